@@ -18,8 +18,10 @@ option(COXSWAIN_WERROR "Treat warnings as errors" ON)
 
 find_program(COXSWAIN_CCACHE ccache)
 if(COXSWAIN_CCACHE)
-  # Without this, ccache keeps nothing that was compiled with a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros ${COXSWAIN_CCACHE})
+  # Without the first setting, ccache keeps nothing that was compiled with a precompiled header. With the other two, a second
+  # checkout uses what the first one has compiled.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
+    CCACHE_NOHASHDIR=1 ${COXSWAIN_CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${COXSWAIN_CCACHE})
 endif()
 
