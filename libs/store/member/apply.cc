@@ -36,7 +36,7 @@ Result<void> Member::apply_entries(const std::vector<raft::Entry>& entries, Prop
       hub_->publish(plan, &state_, wakes);
       record_planned(planned, &writer_.rows());
       for (const EventPtr& event : plan.events)
-        if (event->previous != nullptr) old_versions_.add(bytes_in_memory(*event->previous));
+        if (event->previous != nullptr) upkeep_.add_old_version(bytes_in_memory(*event->previous));
       if (planned.type == Command::Type::kRaise) restored_ = 0;
     }
     check_.applied(plan);
@@ -125,8 +125,7 @@ Result<Applied> Member::read_incoming(const raft::Snapshot& snapshot, State* sta
   COX_ASSIGN_OR_RETURN(*restored, History({std::shared_ptr<void>(), &rows}).restored());
   COX_ASSIGN_OR_RETURN(Applied applied, History({std::shared_ptr<void>(), &rows}).load(state));
   if (applied.index != snapshot.index || applied.term != snapshot.term)
-    return make_error(ErrorCode::kCorruption,
-                      "its rows belong to another log entry than the message says that brought it");
+    return make_error(ErrorCode::kCorruption, "its data and its Raft message name different log entries");
   const Level level = group_level(state->snapshot().index, options_.first_level);
   if (level > options_.level) return newer_level_error(level, options_.level);
   return applied;

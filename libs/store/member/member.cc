@@ -55,10 +55,9 @@ Result<void> Member::start() {
   compare_states();
   if (damaged()) return make_error(ErrorCode::kCorruption, damage_);
   writer_.flush_at(options_.checkpoint_log_bytes);
-  sample_at_ms_ = options_.clock->now_ms();
-  sample_revision_ = applied_.revision;
-  old_versions_.start(sample_revision_, sample_at_ms_);
-  check_.start(sample_at_ms_);
+  const std::int64_t now_ms = options_.clock->now_ms();
+  upkeep_.start(applied_.revision, now_ms);
+  check_.start(now_ms);
   return {};
 }
 
@@ -238,7 +237,7 @@ Result<void> Member::log_outcome(const Result<void>& outcome) {
   Error refusal =
       make_error(ErrorCode::kResourceExhausted, "the log cannot grow: " + outcome.error().message);
   set_health(Health::kReadOnly, refusal.message);
-  retry_at_ms_ = options_.clock->now_ms() + kRetryMs;
+  upkeep_.log_is_full(options_.clock->now_ms());
   return refusal;
 }
 

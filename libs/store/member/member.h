@@ -18,11 +18,11 @@
 #include "libs/store/engine/engine.h"
 #include "libs/store/env/env.h"
 #include "libs/store/log/raft_log.h"
-#include "libs/store/member/old_versions.h"
 #include "libs/store/member/proposals.h"
 #include "libs/store/member/read_barriers.h"
 #include "libs/store/member/replica_check.h"
 #include "libs/store/member/state_writer.h"
+#include "libs/store/member/upkeep.h"
 #include "libs/store/membership/group_history.h"
 #include "libs/store/membership/levels.h"
 #include "libs/store/mvcc/history.h"
@@ -54,8 +54,8 @@ struct MemberOptions {
   // The length of the log (or twice the size of the state) up to which it is kept for a member that copies
   // the state.
   std::uint64_t keep_bytes_for_copy = 4ull << 30;
-  // Identifies this process among all processes of this member: no two have the same last 20 bits at the same
-  // time, and later ones have greater numbers.
+  // The number of this process. Later processes of the member have greater numbers, and those that run at the
+  // same time differ in the lowest 20 bits.
   std::uint64_t incarnation = 0;
   // make_history_number() of a random number, if this member may begin the history of a group. 0: it has no
   // others.
@@ -134,9 +134,9 @@ class Member : private raft::LogReader {
   // start.
   void report_corruption(const std::string& what);
   // Some member is short of room: history is kept for a few seconds only, and the log is not kept for others.
-  void set_short(bool is_short) { short_ = is_short; }
+  void set_short(bool is_short) { upkeep_.set_short(is_short); }
   // For how many bytes of old versions this member has room. 0: it does not matter.
-  void set_most_old_bytes(std::uint64_t bytes) { most_old_bytes_ = bytes; }
+  void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }
   void set_met_levels(MetLevels met) { met_levels_ = std::move(met); }
   void flushed(Result<void> outcome);
   void process_ready();  // does everything that the Raft core has ready
@@ -168,7 +168,6 @@ class Member : private raft::LogReader {
   };
 
   static constexpr std::size_t kReplayRows = 4096;  // of one write to the engine
-  static constexpr std::int64_t kRetryMs = 1000;    // after the disk was full
   static constexpr std::size_t kMostPending = 65536;
 
   // raft::LogReader: the log, and the entry up to which the state can be sent to others.
@@ -240,15 +239,14 @@ class Member : private raft::LogReader {
   void set_damage(std::string reason);
   void leave_when_marked();
 
-  // upkeep.cc
+  // maintenance.cc
   void recover_space();
   std::optional<raft::Payload> raise_of_revisions();
   void raise_revisions();
   void care_for_level();
   void propose_own(std::string command);
   Result<void> rebuild_engine();
-  void compact_by_age();
-  void compact_by_size();
+  void compact();
   void sweep();
   void checkpoint();
   raft::Index needed_by_others() const;
@@ -280,21 +278,14 @@ class Member : private raft::LogReader {
   std::vector<NumberedCommand> early_;  // ...and these writes wait until that number is applied
   Level level_ = kFirstLevel;           // of the state
   MetLevels met_levels_;                // of the other members
-  std::uint64_t level_tick_ = 0;        // care_for_level() waits until then
   Revision restored_ = 0;               // History::restored()
-  raft::Term raised_term_ = 0;          // as leader of this term, it has logged the command for it
+  raft::Term raised_term_ = 0;  // the term in which this member, as leader, logged the command `raise`
 
   ReplicaCheck check_;
   std::string damage_;
   std::uint64_t damage_tick_ = 0;
 
-  std::int64_t retry_at_ms_ = 0;   // recover_space() waits until then
-  std::int64_t spares_at_ms_ = 0;  // and the search for spare segments until then
-  std::int64_t sample_at_ms_ = 0;  // at this time...
-  Revision sample_revision_ = 0;   // ...the store had this revision: compact_by_age()
-  bool short_ = false;
-  OldVersions old_versions_;
-  std::uint64_t most_old_bytes_ = 0;
+  Upkeep upkeep_{options_.limits.retention_ms};
 
   Health health_ = Health::kServing;
   std::string reason_;

@@ -1,216 +1,59 @@
-// What a member does between writes: it looks for room on the disk, flushes the engine, shortens the log,
-// compacts old revisions and deletes their rows.
+#include "libs/store/member/upkeep.h"
+
 #include <algorithm>
 #include <utility>
-
-#include "libs/common/base/check.h"
-#include "libs/store/member/member.h"
-#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
 
-constexpr std::size_t kReplayBytes = 4u << 20;
-constexpr std::size_t kSweepEvents = 500;         // of one upkeep(): a few milliseconds
-constexpr std::int64_t kShortRetentionMs = 2000;  // of history, while room is short
+constexpr std::int64_t kRetryMs = 1000;  // after the disk was full
+constexpr std::int64_t kShortRetentionMs = 2000;
+
+template <typename Time>
+bool is_due(Time& next, Time now, Time interval) {
+  if (now < next) return false;
+  next = now + interval;
+  return true;
+}
 
 }  // namespace
 
-void Member::upkeep() {
-  if (health_ == Health::kStopped) return refuse_all();
-  if (health_ == Health::kReadOnly && !damaged()) recover_space();
-  if (log_->lacks_spares() && options_.clock->now_ms() >= spares_at_ms_) {
-    spares_at_ms_ = options_.clock->now_ms() + kRetryMs;
-    log_->keep_spares();
-  }
-  checkpoint();
-  scrub();
-  if (health_ != Health::kServing || damaged()) return;
-  raise_revisions();
-  care_for_level();
-  report_checks();
-  begin_check();
-  compact_by_age();
-  compact_by_size();
-  sweep();
+void Upkeep::start(Revision revision, std::int64_t now_ms) {
+  sample_at_ms_ = now_ms;
+  sample_revision_ = revision;
+  old_versions_.start(revision, now_ms);
 }
 
-bool Member::busy() const { return applied_.swept < applied_.compacted && !writer_.behind(); }
+void Upkeep::log_is_full(std::int64_t now_ms) { next_space_check_ms_ = now_ms + kRetryMs; }
 
-void Member::recover_space() {
-  if (options_.clock->now_ms() < retry_at_ms_) return;
-  retry_at_ms_ = options_.clock->now_ms() + kRetryMs;
-  if (writer_.behind() && !rebuild_engine().ok()) return;
-  if (const Result<void> room = log_->reserve(refused_bytes_); !room.ok()) {
-    if (room.error().code != ErrorCode::kResourceExhausted) stop(room.error());
-    writer_.flush_at(0);  // the log can be shortened after a flush, and that may be enough
-    return;
-  }
-  if (sole_voter() && !lead_alone()) return;
-  if (!damaged()) set_health(Health::kServing, "");
+bool Upkeep::space_check_due(std::int64_t now_ms) { return is_due(next_space_check_ms_, now_ms, kRetryMs); }
+
+bool Upkeep::spare_segments_due(std::int64_t now_ms) {
+  return is_due(next_spare_segments_ms_, now_ms, kRetryMs);
 }
 
-// The first command of a restored state raises its revision. The same snapshot may have been restored before,
-// and no revision may be used twice. The Unix time in microseconds is above all earlier revisions, because no
-// store writes that fast. If the clock was ahead before, the revisions are above the time. Then they rise by
-// the time, so that each later restore of the same snapshot gets greater ones.
-std::optional<raft::Payload> Member::raise_of_revisions() {
-  constexpr Revision kFirstTime = 1'767'225'600'000'000;  // 2026: no store is older
-  if (restored_ == 0 || raised_term_ == raft_->term()) return std::nullopt;
-  const Revision time = options_.clock->unix_ms() * 1000;
-  const bool repeats = raft::planted(raft::Mutant::kRestoreRepeatsRevisions);
-  if (repeats) return std::make_shared<const std::string>(encode_raise(applied_.revision + restored_));
-  const Revision to = time > applied_.revision
-                          ? time
-                          : applied_.revision + restored_ + std::max<Revision>(0, time - kFirstTime);
-  return std::make_shared<const std::string>(encode_raise(to));
+bool Upkeep::level_check_due(std::uint64_t ticks, int election_ticks) {
+  return is_due(next_level_check_tick_, ticks, static_cast<std::uint64_t>(std::max(1, election_ticks / 2)));
 }
 
-// log_commands() puts the raise before the first command. This one does nothing else, so that old watches
-// learn of the restore without waiting for the first write.
-void Member::raise_revisions() {
-  if (restored_ == 0 || !is_leader() || raised_term_ == raft_->term()) return;
-  propose_own(encode_compact(0));
+std::int64_t Upkeep::short_retention_ms() const {
+  return retention_ms_ > 0 ? std::min(retention_ms_, kShortRetentionMs) : kShortRetentionMs;
 }
 
-void Member::propose_own(std::string command) {
-  std::vector<Proposal> batch;
-  batch.push_back({std::move(command), [](const Result<TxnResult>&) {}});
-  propose(std::move(batch));
+Revision Upkeep::compaction_by_age(Revision revision, Revision compacted, std::int64_t now_ms) {
+  const std::int64_t retention = short_ ? short_retention_ms() : retention_ms_;
+  if (retention <= 0 || now_ms - sample_at_ms_ < retention) return 0;
+  const Revision old = std::exchange(sample_revision_, revision);
+  sample_at_ms_ = now_ms;
+  return old > compacted ? old : 0;
 }
 
-// Tells the others what this release knows, and raises the group's level when all members know more.
-void Member::care_for_level() {
-  if (ticks_ < level_tick_ || raft_->leader() == raft::kNoMember) return;
-  level_tick_ = ticks_ + static_cast<std::uint64_t>(std::max(1, options_.raft.election_ticks / 2));
-  const Levels levels =
-      read_levels(state_.snapshot(), applied_.configuration, options_.first_level, met_levels_);
-  const bool leads = is_leader();
-  Txn txn = plan_levels(levels, options_.raft.id, options_.level, leads);
-  if (txn.ops.empty()) return;
-  propose_own(encode_txn(txn));
-}
-
-// Opens the engine at its last flush, and applies the later entries of the log again. Meanwhile the state in
-// memory serves reads.
-Result<void> Member::rebuild_engine() {
-  // The end of a flush would be taken for that of entries that are being written again.
-  if (writer_.flushing()) return make_error(ErrorCode::kUnavailable, "a checkpoint is running");
-  if (!raft::planted(raft::Mutant::kHistoryWhileRebuilt)) history_->set_whole(false);
-  COX_RETURN_IF_ERROR(options_.engine->reopen());
-  State state;
-  COX_ASSIGN_OR_RETURN(Applied applied, history_->load(&state));
-  COX_ASSIGN_OR_RETURN(const bool copied, history_->copied());
-  if (applied.index > applied_.index) {  // the engine has the copied state that it had refused
-    const Error newer = make_error(ErrorCode::kIo, "the state is newer than the log");
-    stop(newer);
-    return newer;
-  }
-  EngineBatch batch;
-  const auto store = [&]() -> Result<void> {
-    History::record_applied(applied, &batch);
-    COX_RETURN_IF_ERROR(options_.engine->write(batch));
-    batch.clear();
-    return {};
-  };
-  while (applied.index < applied_.index) {
-    const auto entries = log_->entries(applied.index + 1, applied_.index + 1, kReplayBytes);
-    if (entries.empty()) return make_error(ErrorCode::kIo, "the log cannot be read");
-    for (const raft::Entry& entry : entries) {
-      COX_ASSIGN_OR_RETURN(const Planned planned, plan_entry(entry, options_.level, state, &applied));
-      if (!planned.repeated) state.commit(planned.plan);
-      record_planned(planned, &batch);
-      if (batch.size() >= kReplayRows) COX_RETURN_IF_ERROR(store());
-    }
-  }
-  COX_RETURN_IF_ERROR(store());
-  COX_CHECK(applied.index == applied_.index && applied.revision == applied_.revision);
-  if (applied.content != applied_.content)
-    report_corruption("the log leads to another state than the one in memory");
-  applied_.swept = applied.swept;
-  writer_.start(applied.index, copied);
-  history_->set_whole(true);
-  hub_->trim();
-  return {};
-}
-
-Result<void> Member::replay(const raft::LogReader& log, raft::Index to, State* state, Applied* applied) {
-  while (applied->index < to) {
-    const auto entries = log.entries(applied->index + 1, to + 1, kReplayBytes);
-    if (entries.empty()) return make_error(ErrorCode::kIo, "the log cannot be read");
-    for (const raft::Entry& entry : entries) {
-      COX_ASSIGN_OR_RETURN(const Planned planned, plan_entry(entry, this_release().level, *state, applied));
-      if (!planned.repeated) state->commit(planned.plan);
-    }
-  }
-  return {};
-}
-
-void Member::compact_by_age() {
-  const std::int64_t kept = options_.limits.retention_ms;
-  const std::int64_t retention =
-      short_ ? std::min(kept > 0 ? kept : kShortRetentionMs, kShortRetentionMs) : kept;
-  const std::int64_t now = options_.clock->now_ms();
-  if (retention <= 0 || now - sample_at_ms_ < retention) return;
-  const Revision old = std::exchange(sample_revision_, applied_.revision);
-  sample_at_ms_ = now;
-  if (old <= applied_.compacted) return;
-  if (is_leader()) propose_own(encode_compact(old));
-}
-
-// Each member looks after its own disk. All of them compact, so the leader is the first to ask for it, and
-// the others do so only if they have less room.
-void Member::compact_by_size() {
-  if (most_old_bytes_ == 0 || raft_->leader() == raft::kNoMember) return;
-  const std::int64_t retention = options_.limits.retention_ms;
-  const std::int64_t kept_ms = retention > 0 ? std::min(retention, kShortRetentionMs) : kShortRetentionMs;
-  const std::uint64_t most = is_leader() ? most_old_bytes_ : most_old_bytes_ + most_old_bytes_ / 4;
-  const Revision to =
-      old_versions_.excess(applied_.revision, applied_.compacted, most, kept_ms, options_.clock->now_ms());
-  if (to != 0) propose_own(encode_compact(to));
-}
-
-void Member::sweep() {
-  if (applied_.swept >= applied_.compacted || writer_.behind()) return;
-  const auto reached = history_->sweep(applied_.swept, applied_.compacted, kSweepEvents, &writer_.rows());
-  if (!reached.ok()) {
-    writer_.rows().clear();
-    set_health(Health::kReadOnly, "the state cannot be read: " + reached.error().message);
-    return;
-  }
-  applied_.swept = *reached;
-  write_state();
-}
-
-void Member::checkpoint() {
-  if (options_.env == nullptr || !writer_.flush_due(log_->appended_bytes())) return;
-  writer_.begin_flush();
-  if (raft::planted(raft::Mutant::kTruncatedBeforeFlush)) (void)log_->truncate_prefix(writer_.index());
-  writer_.flush_at(log_->appended_bytes() + options_.checkpoint_log_bytes);
-  host_.flush_engine();
-}
-
-// The log is kept for other members while there is room. The larger the state, the more is written while a
-// member copies it.
-raft::Index Member::needed_by_others() const {
-  const auto state_bytes = static_cast<std::uint64_t>(options_.engine->disk_bytes());
-  const std::uint64_t most = std::max(options_.keep_bytes_for_copy, 2 * state_bytes);
-  const bool room = health_ == Health::kServing && !short_ && log_->disk_bytes() <= most;
-  return room ? raft_->needed_by_others() : raft_->last_index();
-}
-
-void Member::flushed(Result<void> outcome) {
-  const std::uint64_t index = writer_.end_flush();
-  if (outcome.ok()) {
-    const bool all = short_ || log_->disk_bytes() > options_.keep_log_bytes;
-    const raft::Index kept = all ? 0 : options_.keep_entries;
-    if (index > kept)  // what cannot be removed now is removed after the next flush
-      (void)log_->truncate_prefix(std::min(index - kept, needed_by_others()));
-    return;
-  }
-  writer_.set_behind();
-  if (health_ == Health::kServing)
-    set_health(Health::kReadOnly, "the state cannot be written: " + outcome.error().message);
+// Each member looks after its own disk, but a compaction applies to all members. So the leader asks for it
+// first, and a follower asks only if it has less room.
+Revision Upkeep::compaction_by_size(Revision revision, Revision compacted, bool leads, std::int64_t now_ms) {
+  if (most_old_bytes_ == 0) return 0;
+  const std::uint64_t most = leads ? most_old_bytes_ : most_old_bytes_ + most_old_bytes_ / 4;
+  return old_versions_.excess(revision, compacted, most, short_retention_ms(), now_ms);
 }
 
 }  // namespace coxswain::store

@@ -1,0 +1,51 @@
+// When a member does its maintenance (maintenance.cc), and how much history it keeps. Pure: time is passed
+// in.
+#pragma once
+
+#include <cstdint>
+
+#include "libs/store/member/old_versions.h"
+#include "libs/store/store.h"
+
+namespace coxswain::store {
+
+class Upkeep {
+ public:
+  // `retention_ms`: how long old versions are kept while there is room. 0: without a limit.
+  explicit Upkeep(std::int64_t retention_ms) : retention_ms_(retention_ms) {}
+  void start(Revision revision, std::int64_t now_ms);
+
+  // While some member is short of disk space, history is kept for a few seconds only.
+  void set_short(bool is_short) { short_ = is_short; }
+  bool is_short() const { return short_; }
+  // How many bytes of old versions this member has room for. 0: there is no limit.
+  void set_most_old_bytes(std::uint64_t bytes) { most_old_bytes_ = bytes; }
+  // A write has replaced a version of this size.
+  void add_old_version(std::uint64_t bytes) { old_versions_.add(bytes); }
+  // The log could not grow. The member looks for space again after a pause.
+  void log_is_full(std::int64_t now_ms);
+
+  // Each of these returns true at most once in its interval. The caller does the work then.
+  bool space_check_due(std::int64_t now_ms);
+  bool spare_segments_due(std::int64_t now_ms);
+  bool level_check_due(std::uint64_t ticks, int election_ticks);
+
+  // These return the revision up to which history is to be compacted now, or 0.
+  Revision compaction_by_age(Revision revision, Revision compacted, std::int64_t now_ms);
+  Revision compaction_by_size(Revision revision, Revision compacted, bool leads, std::int64_t now_ms);
+
+ private:
+  std::int64_t short_retention_ms() const;
+
+  const std::int64_t retention_ms_;
+  bool short_ = false;
+  std::uint64_t most_old_bytes_ = 0;
+  OldVersions old_versions_;
+  std::int64_t next_space_check_ms_ = 0;
+  std::int64_t next_spare_segments_ms_ = 0;
+  std::uint64_t next_level_check_tick_ = 0;
+  std::int64_t sample_at_ms_ = 0;
+  Revision sample_revision_ = 0;  // The store had this revision at `sample_at_ms_`.
+};
+
+}  // namespace coxswain::store
