@@ -65,7 +65,7 @@ Command member_command(const Options& o) {
                  "HOST:PORT at which the other members reach it",
                  {.required = true}}},
                &run_member_add),
-          asks(o, "promote", "Let a member vote that has copied all data",
+          asks(o, "promote", "Give a vote to a learner that has caught up",
                "Example:\n  coxctl store member promote 4", {member_of(o)}, &run_member_promote),
           asks(o, "remove", "Remove a member permanently",
                "Example:\n  coxctl store member remove 2\n\n"
@@ -135,7 +135,8 @@ Command snapshot_command(const Options& o) {
                 "An id for the new group, the same for all members (default for one member: a random id)"},
                {"--bump-revision",
                 &o->bump_revision,
-                "Added to the revision if the clock is behind at the first start. Normally revisions "
+                "Amount to add to the snapshot's revision. It matters only if the clock is behind at the "
+                "first start. Normally revisions "
                 "continue "
                 "from the time, which is above all revisions of the lost cluster",
                 {.positive = true, .show_default = true}}},

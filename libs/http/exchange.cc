@@ -271,10 +271,10 @@ void ExchangeImpl::mark_closed() noexcept {
   const auto tell = [self = shared_from_this()] {
     if (auto closed = std::exchange(self->when_closed_, nullptr)) closed();
   };
-  const bool posted = contain("telling that a client is gone", [&] {
-    boost::asio::post(io_, [tell] { contain("telling that a client is gone", tell); });
+  const bool posted = contain("disconnect callback", [&] {
+    boost::asio::post(io_, [tell] { contain("disconnect callback", tell); });
   });
-  if (!posted) contain("telling that a client is gone", tell);
+  if (!posted) contain("disconnect callback", tell);
 }
 
 }  // namespace coxswain::http

@@ -308,7 +308,8 @@ Result<std::unique_ptr<Starts>> begin_alone(const std::shared_ptr<BallastEnv>& e
   life.has_log = true;
   COX_RETURN_IF_ERROR(check_log_is_there(*env, options.dir, life));
   if (options.on_event)
-    options.on_event(starts.error().message + "; this api-server is alone, and makes it again");
+    options.on_event(starts.error().message +
+                     "; this api-server is the only member, so it recreates the files LIFE and STARTS");
   for (const char* name : {"/LIFE", "/STARTS"}) (void)env->remove(options.dir + name);
   return Starts::begin(env, options.dir, 0);
 }

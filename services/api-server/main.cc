@@ -59,10 +59,9 @@ void add_quota_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
   line.add_option("--store-memory-quota-bytes", options.store_memory_quota_bytes,
                   "Refuse new data when the store's objects take this much memory (default: a third of the "
                   "machine's or the control group's)");
-  line.add_option(
-      "--store-disk-quota-bytes", options.store_disk_quota_bytes,
-      "Refuse new data before the store's files take more than this (default: when the file system has "
-      "no room to write all data twice more)");
+  line.add_option("--store-disk-quota-bytes", options.store_disk_quota_bytes,
+                  "Refuse new data before the store's files take more than this (default: when the free "
+                  "space is less than twice the size of the data)");
 }
 
 void add_log_options(coxswain::CommandLine& line, coxswain::apiserver::ServerOptions& options) {

@@ -74,7 +74,9 @@ Result<void> run(const Options& options, Daemon& daemon) {
 
 int main(int argc, char** argv) {
   Options options;
-  CommandLine line("coxswain-dns answers the DNS queries of pods: names of Services, and all others");
+  CommandLine line(
+      "coxswain-dns answers the DNS queries of pods: it resolves the names of Services and forwards all "
+      "other queries");
   client::add_daemon_flags(line, options.server, options.daemon);
   line.add_option("--node-name", options.place.node_name, "This node's name");
   line.add_option("--node-ip", options.place.node_ip, "Address of this node at which it listens");

@@ -246,7 +246,8 @@ class Planner {
     const auto number = parse_port(port.port);
     const std::string what = "port " + std::to_string(port.port) + "/" + port.protocol;
     if (!protocol || !number) return leave_out(what, "not a port of TCP, UDP or SCTP");
-    if (!seen_ports_.insert({*protocol, *number}).second) return leave_out(what, "the Service has it twice");
+    if (!seen_ports_.insert({*protocol, *number}).second)
+      return leave_out(what, "the Service lists this port twice");
     PortPlan plan{.protocol = *protocol, .port = *number};
     if (port.nodePort != 0) plan.node_port = node_port(port, *protocol);
     if (const auto found = by_port_.find({port.name, *protocol}); found != by_port_.end()) {

@@ -409,7 +409,7 @@ TEST_CASE("what cannot be used is left out and said so") {
       {R"("externalIPs":["255.255.255.255","224.1.1.1","0.0.0.1"],"ports":[{"name":"http","port":80}])",
        "0.0.0.1: no address"},
       {R"("ports":[{"name":"http","port":80},{"name":"x","port":80},{"name":"y","port":99999}])",
-       "port 80/: the Service has it twice"},
+       "port 80/: the Service lists this port twice"},
       {R"("ports":[{"name":"http","port":80},{"name":"x","port":81,"protocol":"}; flush ruleset"}])",
        "81/}; flush ruleset: not"},
   };

@@ -31,8 +31,8 @@ std::string mutate(Surroundings&, Operation& operation) {
                     same_at(*old, object, {"ports"}) &&
                     same_at(*old, object, {"metadata", "labels", "kubernetes.io/service-name"});
   if (same) return {};
-  return "it says where the api-servers are (Service \"kubernetes\" in namespace \"default\"), which only "
-         "they may write";
+  return "this object lists the addresses of the api-servers (Service \"kubernetes\" in namespace "
+         "\"default\"), and only api-servers may change it";
 }
 
 }  // namespace

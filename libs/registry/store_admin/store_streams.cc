@@ -58,8 +58,9 @@ Result<void> catch_up(const Task& task) {
   for (int i = 0; i < kPolls && !task.gone(); ++i)
     if (outcome.wait_for(kPoll) == std::future_status::ready) return outcome.get();
   if (task.gone()) return gave_up();
-  return make_error(ErrorCode::kUnavailable,
-                    "no quorum has answered; try again, or ask with local=true for what this member has");
+  return make_error(
+      ErrorCode::kUnavailable,
+      "no quorum has answered; try again, or add local=true to read this member's data, which may be stale");
 }
 
 // What is alive as of `revision` (0: now). The engine follows the state that is read from: it may need a

@@ -98,7 +98,7 @@ void ServerEndpoints::run(std::stop_token stop) {
     if (next_expiry_ms_ != 0) wait_ms = std::min(wait_ms, next_expiry_ms_ - clock_.now_ms());
     if (!done.ok()) {
       if (throttle.due()) {
-        log_warning("cannot keep the Service kubernetes, its endpoints and the system namespaces",
+        log_warning("cannot reconcile the Service kubernetes, its endpoints and the system namespaces",
                     {{"error", done.error().message}});
       }
       wait_ms = kRetryMs;

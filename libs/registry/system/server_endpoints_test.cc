@@ -441,7 +441,7 @@ TEST_CASE("only the api-servers write where the Service kubernetes leads") {
     const json::Value answer = cluster.json(row.method, row.target, row.code, row.body,
                                             std::string(row.method) == "PATCH" ? merge : "application/json");
     if (row.code == 403)
-      CHECK(answer.get_string("message").find("which only they may write") != std::string::npos);
+      CHECK(answer.get_string("message").find("only api-servers may change it") != std::string::npos);
   }
 }
 

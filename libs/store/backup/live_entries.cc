@@ -57,7 +57,7 @@ Result<std::vector<EntryPtr>> LiveEntries::next(std::size_t max_bytes) {
 Result<void> LiveEntries::check_content() const {
   if (revision_ != applied_.revision || applied_.content.value_or(content_) == content_) return {};
   return make_error(ErrorCode::kCorruption,
-                    "what is on this member's disk is not what was written; do not rely on it: with other "
+                    "the data on this member's disk is corrupt; do not use this snapshot: with other "
                     "members, replace this one (coxctl store member replace), else use the last snapshot");
 }
 

@@ -212,7 +212,7 @@ Result<void> SnapshotDecoder::read_trailer(std::string_view payload) {
     return damaged("it has " + std::to_string(count_) + " entries and says that there are " +
                    std::to_string(count));
   }
-  if (reader.rest() != digest_.finish()) return damaged("the checksum of all of it does not match");
+  if (reader.rest() != digest_.finish()) return damaged("the checksum of the whole file does not match");
   expect_ = Expect::kNothing;
   return {};
 }

@@ -190,12 +190,12 @@ class TlsLink : public PlainLink {
   Error distrust() const {
     const long result = SSL_get_verify_result(ssl_);
     const bool name = result == X509_V_ERR_HOSTNAME_MISMATCH || result == X509_V_ERR_IP_ADDRESS_MISMATCH;
-    return make_error(ErrorCode::kPermissionDenied,
-                      name ? "its certificate is not for " + host_ +
-                                 ": use a name that it is for, or give etcd another certificate"
-                           : std::string("its certificate is not trusted (") +
-                                 X509_verify_cert_error_string(result) +
-                                 "): give the CA that signed it with --etcd-cafile");
+    return make_error(
+        ErrorCode::kPermissionDenied,
+        name ? "its certificate is not for " + host_ +
+                   ": use a host name that is in the certificate, or give etcd another certificate"
+             : std::string("its certificate is not trusted (") + X509_verify_cert_error_string(result) +
+                   "): give the CA that signed it with --etcd-cafile");
   }
   static bool is_refusal(int reason) {
     switch (reason) {

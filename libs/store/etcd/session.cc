@@ -109,7 +109,7 @@ Result<void> EtcdStore::accept_format(const RangeResponse& answer) {
                   " are gone: restart this api-server to begin with empty data");
   COX_RETURN_IF_ERROR(etcd::check_format(answer.kvs.front().value));
   if (copy_.loaded()) {
-    const std::string restart = ": if that is meant, restart this process";
+    const std::string restart = ": if you intended this, restart this process";
     if (answer.header.cluster_id != cluster_) return refuse("this is another etcd than before" + restart);
     if (answer.kvs.front().value != format_ || answer.kvs.front().create_revision != copy_.base())
       return refuse("the keys below " + options_.prefix + " were deleted and created again" + restart);

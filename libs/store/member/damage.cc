@@ -84,7 +84,7 @@ void Member::scrub() {
   if (damaged() || !applied_.content.has_value()) return;
   const std::optional<StateHash> found = check_.scrub(state_.snapshot().index, options_.clock->now_ms());
   if (found.has_value() && *found != *applied_.content && !raft::planted(raft::Mutant::kScrubIgnored))
-    report_corruption("what is in this process's memory is not what was written");
+    report_corruption("the data in the memory of this process is corrupt");
 }
 
 }  // namespace coxswain::store

@@ -61,7 +61,8 @@ Proposals::Answers Proposals::copied(const Sessions& sessions) {
       continue;
     }
     const char* const why =
-        overtaken ? "the write may be done or not: this member has just copied all data from another one; "
+        overtaken ? "the result of the write is unknown, because this member has just copied all data from "
+                    "another one; "
                     "read the object before you write again"
                   : "the write was applied, but its result is not known here; read the object again";
     answers.emplace_back(std::move(it->second.done), make_error(ErrorCode::kDeadlineExceeded, why));

@@ -191,7 +191,7 @@ TEST_CASE("a value that changed in memory is found without any write to it") {
   const_cast<char&>(trio.member(2).state().find("k6", &revision, &compacted)->value[0]) ^= 4;
   trio.run(100);
   CHECK(trio.member(2).health() == Health::kStopped);
-  CHECK(trio.member(2).damage().find("memory is not what was written") != std::string::npos);
+  CHECK(trio.member(2).damage().find("memory of this process is corrupt") != std::string::npos);
   CHECK(trio.member(1).health() == Health::kServing);
   CHECK(trio.write(1, "k6", "w").ok());
 }

@@ -37,7 +37,8 @@ void Member::refuse_above_level(std::vector<Proposal>* batch) const {
   std::erase_if(*batch, [this](const Proposal& proposal) {
     if (level_of(proposal.command) <= level_) return false;
     proposal.done(make_error(ErrorCode::kUnavailable,
-                             "not all members know this yet: install the same release on all of them "
+                             "some members run a release that does not support this command: install the "
+                             "same release on all of them "
                              "(coxctl store status shows which one is behind)"));
     return true;
   });

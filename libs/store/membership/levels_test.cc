@@ -304,7 +304,7 @@ TEST_CASE("members are upgraded one by one, and use what is new when the last on
     for (const std::uint64_t other : {1, 2, 3}) {
       CHECK(group.member(other).level() == kOld);
       CHECK_FALSE(group.compared(other));
-      CHECK(group.check(other).find("not all members know this yet") != std::string::npos);
+      CHECK(group.check(other).find("does not support this command") != std::string::npos);
     }
     group.put(id, "key", std::to_string(id));
     REQUIRE(group.start(id, kNew).ok());

@@ -62,7 +62,7 @@ void MemberCare::consider_voting() {
   roster_.set_yields(beginner.alone && beginner.began_empty);
   // One that is alone serves all the same, but learners and new members do not hear from it.
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
-    notice("this member does not speak with others: " + silence_);
+    notice("this member refuses connections with other members: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);
   member_.abstain(!why.empty());
   const DataElsewhere data = data_elsewhere(standing, beginner);

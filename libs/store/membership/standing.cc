@@ -54,7 +54,8 @@ std::string why_other_history(const std::string& self, const std::string& by) {
          " is not needed: stop it, delete the folder store and the file STORE in its data directory, and "
          "start it again. To go on with the data of " +
          self + ": coxctl store member force-alone, on its machine; with the data of " + by +
-         ": the same on that one's machine. Then add the other members to it, with empty data directories";
+         ": the same command, on the machine of that member. Then add the other members to it, with empty "
+         "data directories";
 }
 
 // A member that began alone and added the others later may have flags that do not name them. So when it has

@@ -243,7 +243,7 @@ Result<void> Starts::meet(const DataLife& life) {
     if (known == counts_.others.end() || may_remember(life, known->second)) return {};
     return make_error(
         ErrorCode::kPermissionDenied,
-        "its disk has no room to count its starts, and its data directory does not contain start " +
+        "its disk is too full to update the file STARTS, and its data directory does not contain start " +
             std::to_string(known->second.number) +
             ", which this member remembers. If the directory is an old copy, replace the member (coxctl "
             "store member replace). Otherwise make room on its disk, then restart it");
@@ -253,13 +253,14 @@ Result<void> Starts::meet(const DataLife& life) {
     if (!comes_after(life, known->second) && !raft::planted(raft::Mutant::kOldCopyLetIn)) {
       const std::string number = std::to_string(known->second.number);
       return make_error(
-          kOldCopy, "its data directory is an old copy: this is its start " +
-                        std::to_string(life.start.number) +
-                        (life.start.number <= known->second.number
-                             ? ", and start " + number + " has been seen already"
-                             : ", but start " + number + " that was seen here is not among those before it") +
-                        ". It lacks the writes that the member has acknowledged since then. While a majority "
-                        "of the others runs, replace the member: coxctl store member replace");
+          kOldCopy,
+          "its data directory is an old copy: this is its start " + std::to_string(life.start.number) +
+              (life.start.number <= known->second.number
+                   ? ", and start " + number + " has been seen already"
+                   : ", but start " + number +
+                         " (the last one that this member saw) is missing from its list of earlier starts") +
+              ". It lacks the writes that the member has acknowledged since then. While a majority "
+              "of the others runs, replace the member: coxctl store member replace");
     }
   }
   if (counts_.others.size() >= kMostOthers && known == counts_.others.end()) return {};

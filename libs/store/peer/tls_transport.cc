@@ -353,8 +353,9 @@ Result<Hello> TlsTransportImpl::greet(TlsStream& stream) {
   if (hello.ok() && hello->from == options_.id && hello->to == options_.id &&
       stream.common_name() == member_name(options_.id) && is_of_members(stream)) {
     COX_RETURN_IF_ERROR(stream.write(frame(encode_welcome(options_.life, hello->version, options_.version))));
-    return make_error(ErrorCode::kUnavailable,
-                      "another process of this member has only asked which process runs here");
+    return make_error(
+        ErrorCode::kUnavailable,
+        "another process with this member's id has connected only to check for a copied data directory");
   }
   if (!speaks())
     return make_error(ErrorCode::kUnavailable, "this member does not speak with other members yet");

@@ -133,7 +133,7 @@ void Replica::change_member(MemberPlan plan, int attempts, MemberDone done) {
           if (!result.ok()) return done(std::move(result).error());
           if (result->succeeded) return await_member(std::move(record), std::move(done));
           if (attempts > 1) return change_member(std::move(plan), attempts - 1, std::move(done));
-          done(make_error(ErrorCode::kConflict, "others change the members at the same time; try again"));
+          done(make_error(ErrorCode::kConflict, "another change of members is in progress; try again"));
         });
       });
 }

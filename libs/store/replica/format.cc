@@ -42,7 +42,7 @@ Result<void> upgrade_log(Env& env, const std::string& root, std::size_t segment_
     return make_error(ErrorCode::kCorruption,
                       root +
                           "/FORMAT says 1, but there is no log of that format; nothing "
-                          "was changed. Restore a backup, FORMAT with the rest");
+                          "was changed. Restore a backup of the whole directory, including the file FORMAT");
   }
   COX_RETURN_IF_ERROR(remove_files(env, dir));  // of an attempt before this one
   auto log = RaftLog::open({&env, dir, segment_bytes, 0},

@@ -190,8 +190,8 @@ ReconcileResult ServiceEndpoints::publish(const Service& service) {
         "endpoint-slice-controller",
         {client::ref_to(service), client::EventType::kWarning, "TooManyPorts",
          std::to_string(left_out) +
-             " pods get no requests: the Service has many ports, and these pods have other numbers for its "
-             "named ports than the rest. Use numbers as targetPort, or fewer ports"});
+             " pods get no requests: the Service has many ports, and these pods map its named ports to "
+             "different numbers than the other pods do. Use numbers as targetPort, or fewer ports"});
   }
   const std::string key = client::key_of(service);
   ReconcileResult written = slices_.write(key, plan_slices(service, groups, slices_.of(key)));

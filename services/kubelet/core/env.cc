@@ -96,7 +96,7 @@ class Builder {
   Result<void> check_size() const {
     if (env_.written_bytes() > kMostWrittenBytes) {
       return make_error(ErrorCode::kInvalidArgument,
-                        "the environment has variables that replace each other, with more than " +
+                        "the environment defines the same variables several times, with more than " +
                             std::to_string(kMostWrittenBytes >> 20) + " MiB together: name each object once");
     }
     if (env_.bytes() <= kMostProgramBytes) return {};

@@ -151,7 +151,7 @@ Result<Forwarding> Forwarding::set_up(const std::string& pod_cidr, const std::st
   out.options_ = {pods, cluster, {}, 0, 0};
   COX_RETURN_IF_ERROR(out.table_.commit(forwarding_rules(out.options_)));
   log_error(
-      "a pod can use up the connections of this node: use a kernel that can limit them, as Debian's "
+      "a pod can fill the conntrack table of this node: use a kernel that can limit them, as Debian's "
       "(CONFIG_NFT_CONNLIMIT, CONFIG_NFT_HASH, CONFIG_NFT_LIMIT), and restart the kubelet",
       {{"error", applied.error().message}});
   return out;

@@ -167,10 +167,11 @@ std::vector<Credentials> PodImages::image_credentials(const v1::Pod& pod, const 
   for (const auto& ref : pod.spec.imagePullSecrets) {
     if (!names.insert(ref.name).second) continue;
     if (bytes > kMostPullSecretBytes) {
-      cluster_.event(pod, "", true, "FailedToRetrieveImagePullSecret",
-                     "The imagePullSecret \"" + ref.name +
-                         "\" and those after it are not used, because those before have more than " +
-                         std::to_string(kMostPullSecretBytes >> 20) + " MiB");
+      cluster_.event(
+          pod, "", true, "FailedToRetrieveImagePullSecret",
+          "The imagePullSecret \"" + ref.name +
+              "\" and all later ones are ignored, because the earlier ones already have more than " +
+              std::to_string(kMostPullSecretBytes >> 20) + " MiB");
       break;
     }
     auto secret = objects.secret(pod.metadata.namespace_, ref.name);

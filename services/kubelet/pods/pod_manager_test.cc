@@ -498,7 +498,7 @@ TEST_CASE("a Secret that a pod names many times is read once for a pull, and all
     node.run(pod);
     REQUIRE(node.eventually([&] { return node.waiting() == "ErrImagePull"; }));
     CHECK(node.cluster.secret_reads == 3);
-    CHECK(node.cluster.all_events().find("The imagePullSecret \"d\" and those after it") !=
+    CHECK(node.cluster.all_events().find("The imagePullSecret \"d\" and all later ones") !=
           std::string::npos);
   }
 }

@@ -64,7 +64,7 @@ Result<void> write_files(const fs::path& folder, const VolumeFiles& files, std::
     out.close();
     if (!out) return io_error("cannot write", target.string());
     if (group >= 0 && ::chown(target.c_str(), static_cast<uid_t>(-1), static_cast<gid_t>(group)) != 0) {
-      return io_error("cannot give to the fsGroup", target.string());
+      return io_error("cannot set the fsGroup as the group of", target.string());
     }
     if (::chmod(target.c_str(), static_cast<mode_t>(file.mode)) != 0)
       return io_error("cannot chmod", target.string());

@@ -266,8 +266,7 @@ class DockerRuntime : public Runtime {
   Result<void> pull(const std::string& reference, const std::optional<Credentials>& credentials,
                     std::stop_token stop) override {
     if (api::same_image_name(reference, kPauseImage))
-      return make_error(ErrorCode::kInvalidArgument,
-                        "this name belongs to the image that holds the network of pods");
+      return make_error(ErrorCode::kInvalidArgument, "this image name is reserved for the pause image");
     http::ClientRequest request;
     request.method = "POST";
     const std::string name = api::tagged_image_name(reference);  // without a tag Docker would pull all tags
@@ -409,7 +408,7 @@ class DockerRuntime : public Runtime {
     for (const WrittenFolder& folder : written_folders(*body)) {
       if (!folder.volume.empty() && !is_only_user(id, folder.volume)) continue;
       if (const auto cleared = remove_tree(folder.path); !cleared.ok())
-        log_warning("cannot delete what a container has written; the container runtime tries it",
+        log_warning("cannot delete what a container has written; the container runtime will try to delete it",
                     {{"container", id}, {"error", cleared.error().message}});
     }
   }

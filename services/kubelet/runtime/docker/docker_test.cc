@@ -289,7 +289,7 @@ TEST_CASE("sandboxes have the kubelet's own image, whatever its name means", "[d
   for (const char* name : {"coxswain/pause:1", "docker.io/coxswain/pause:1"}) {
     const auto pulled = node.runtime->pull(name, std::nullopt);
     REQUIRE_FALSE(pulled.ok());
-    CHECK(pulled.error().message.find("the network of pods") != std::string::npos);
+    CHECK(pulled.error().message.find("reserved for the pause image") != std::string::npos);
   }
 }
 

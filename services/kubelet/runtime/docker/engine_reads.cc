@@ -80,7 +80,7 @@ Result<EngineReads::Limit> EngineReads::limit(const std::string& mount) {
 Result<void> EngineReads::begin() {
   questions_ = Descriptor(::fanotify_init(FAN_CLASS_CONTENT | FAN_CLOEXEC | FAN_NONBLOCK,
                                           O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_LARGEFILE));
-  if (!questions_) return failed("the kernel does not let the kubelet decide about files (fanotify)");
+  if (!questions_) return failed("the kernel does not give the kubelet fanotify permission events");
   end_ = Descriptor(::eventfd(0, EFD_CLOEXEC));
   if (!end_) return failed("cannot make an event");
   try {
