@@ -539,7 +539,12 @@ void Connection::finish_exchange() {
   phase_ = close_after_flush_ ? Phase::kFlushClose : Phase::kReading;
 }
 
+void Connection::report_own_error(int status) const {
+  if (loop_.options.on_own_error) loop_.options.on_own_error(status);
+}
+
 void Connection::send_error(int status, const std::string& message) {
+  report_own_error(status);
   const std::string body = status_body(status, message);
   close_after_flush_ = true;
   linger_ = true;

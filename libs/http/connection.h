@@ -84,6 +84,7 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   void end(ExchangeImpl& exchange);
   // Closes if `exchange` is the current one.
   void abort(const ExchangeImpl& exchange) noexcept {
+    void report_own_error(int status) const;  // see ServerOptions::on_own_error
     if (exchange_.get() == &exchange) close();
   }
 

@@ -104,6 +104,7 @@ void ExchangeImpl::fail(int status, const std::string& message) noexcept {
   if (done_ || closed() || connection == nullptr) return;
   if (answered_.exchange(true)) return connection->abort(*this);
   const auto answer = [&] {
+    connection->report_own_error(status);
     Response response{status, {{"Content-Type", "application/json"}}, {}};
     if (status == 503) response.headers.emplace_back("Retry-After", "1");
     response.body.push_back(Chunk::of(status_body(status, message)));

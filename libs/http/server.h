@@ -137,6 +137,9 @@ struct ServerOptions {
   std::int64_t body_timeout_ms = 60'000;
   std::int64_t idle_timeout_ms = 180'000;
   std::int64_t write_stall_timeout_ms = 60'000;  // a client that takes nothing for so long is cut off
+  // Called on an I/O thread for each error that the server answers by itself, without the gate or the
+  // handler: a malformed, slow or large request, or a handler that failed. May be empty.
+  std::function<void(int status)> on_own_error;
 };
 
 class Server {

@@ -76,6 +76,8 @@ http::Verdict Registry::gate(http::Request& head) {
 
 void Registry::handle(std::shared_ptr<http::Exchange> exchange) { serve(std::move(exchange), false); }
 
+void Registry::note_transport_error(int status) { registry::note_transport_error(*core_, status); }
+
 void Registry::serve(std::shared_ptr<http::Exchange> exchange, bool from_inside) {
   // Taken out of the request: it refers to the exchange from now on, which owns the request.
   auto call = std::static_pointer_cast<Call>(std::exchange(exchange->mutable_request().decided, nullptr));

@@ -58,6 +58,8 @@ class Registry {
   // Answers on the calling thread, on the store's or on a worker; never blocks for long. Without gate()
   // before it, it decides the same.
   void handle(std::shared_ptr<http::Exchange> exchange);
+  // For http::ServerOptions::on_own_error.
+  void note_transport_error(int status);
 
   // Creates the system namespaces, the Service `kubernetes` and its endpoints if they are missing, and
   // corrects them if they are wrong. Adds what this release has more to the default roles. Until then,

@@ -196,6 +196,9 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   edge.io_threads = options.io_threads;
   edge.tls = {certificates.serving.certificate_path, certificates.serving.key_path,
               certificates.ca.certificate_path, false};
+  edge.on_own_error = [&gate](int status) {
+    if (registry::Registry* ready = gate.load(std::memory_order_acquire)) ready->note_transport_error(status);
+  };
   COX_ASSIGN_OR_RETURN(
       std::unique_ptr<http::Server> server,
       http::serve(

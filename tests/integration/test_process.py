@@ -209,6 +209,7 @@ def test_metrics(s):
     for n in range(5):
         s.put_map(f"m-{n}", {})
     s.put_map("a", {})
+    equal(s.call("GET", MAPS, None, {"Expect": "a miracle"}).status, 417, "an error of the HTTP server")
     watch = Watch(s, MAPS + "?watch=1&resourceVersion=0")
     after = samples(s.call("GET", "/metrics").body.decode())
 
@@ -216,6 +217,7 @@ def test_metrics(s):
         return after.get(name, 0) - before.get(name, 0)
     equal(rise('apiserver_request_total{verb="POST",code="201"}'), 5, "creations")
     equal(rise('apiserver_request_total{verb="POST",code="409"}'), 1, "a conflict")
+    equal(rise('apiserver_request_total{verb="other",code="417"}'), 1, "errors of the HTTP server")
     equal(rise('apiserver_request_duration_seconds_count{verb="POST"}'), 6, "timed")
     equal(rise('apiserver_request_duration_seconds_bucket{verb="POST",le="+Inf"}'), 6, "in buckets")
     equal(rise('apiserver_longrunning_requests{verb="WATCH"}'), 1, "a watch")

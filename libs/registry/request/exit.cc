@@ -42,6 +42,8 @@ http::Response refusal_of(const Call& call, http::Response response) {
   return response;
 }
 
+void note_transport_error(Core& core, int status) { core.metrics.count("other", status, 0); }
+
 void begin_stream(const CallPtr& call, std::string content_type) {
   count(*call, 200);
   call->exchange->begin(200, {{"Content-Type", std::move(content_type)}});

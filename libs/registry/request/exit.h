@@ -13,6 +13,8 @@ namespace coxswain::registry {
 void respond_raw(const CallPtr& call, http::Response response);
 // The same for a request of which only the headers are here: the server sends what this returns.
 http::Response refusal_of(const Call& call, http::Response response);
+// The HTTP server has answered with an error by itself, for example because a body was too large or too slow.
+void note_transport_error(Core& core, int status);
 
 // A streamed answer. Its content is written to call->exchange. A stream that fails is dropped instead of
 // ended, so that its client notices.
