@@ -32,7 +32,10 @@ void set_condition(std::vector<Condition>& conditions, Condition condition, std:
   for (Condition& old : conditions) {
     if (old.type != condition.type) continue;
     if (old.status == condition.status) {
-      if (old.reason == condition.reason && old.message == condition.message) return;
+      bool same = old.reason == condition.reason && old.message == condition.message;
+      if constexpr (requires { old.observedGeneration; })
+        same = same && old.observedGeneration == condition.observedGeneration;
+      if (same) return;
       condition.lastTransitionTime = old.lastTransitionTime;
     }
     old = std::move(condition);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/api/rules/int_or_percent.h"
+#include "libs/controllers/conditions.h"
 
 namespace coxswain::controllers {
 namespace {
@@ -23,16 +24,9 @@ void set_allowed(Status& status, bool allowed, std::string reason, std::string m
   condition.type = "DisruptionAllowed";
   condition.status = allowed ? "True" : "False";
   condition.observedGeneration = status.observedGeneration;
-  condition.lastTransitionTime = api::Time{now_unix_ms};
   condition.reason = std::move(reason);
   condition.message = std::move(message);
-  for (api::meta::v1::Condition& old : status.conditions) {
-    if (old.type != condition.type) continue;
-    if (old.status == condition.status) condition.lastTransitionTime = old.lastTransitionTime;
-    old = std::move(condition);
-    return;
-  }
-  status.conditions.push_back(std::move(condition));
+  set_condition(status.conditions, std::move(condition), now_unix_ms);
 }
 
 std::int64_t scaled(const api::IntOrString& value, std::int64_t expected) {

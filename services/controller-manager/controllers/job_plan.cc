@@ -54,7 +54,8 @@ JobCondition make_condition(const char* type, const char* status, std::string re
   return condition;
 }
 
-// False: nothing has changed. A condition that is missing is not added with the status "False".
+// False: nothing has changed. A condition that is missing is not added with the status "False". Unlike
+// set_condition(), a new reason or message also changes lastTransitionTime, as Kubernetes does it for Jobs.
 bool change_condition(JobStatus& status, JobCondition condition) {
   for (JobCondition& old : status.conditions) {
     if (old.type != condition.type) continue;
