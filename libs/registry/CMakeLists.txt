@@ -12,5 +12,6 @@ coxswain_library(registry
   DEPS cox_store cox_store_backup cox_http_server cox_http_client cox_api_schema cox_api_openapi cox_api_protobuf cox_api_meta cox_api_patch cox_api_rules cox_yaml cox_json cox_metrics cox_pki cox_base cox_log cox_threads)
 
 coxswain_test(registry_test SRCS ${tests} DEPS cox_registry)
-coxswain_test(kinds_test SRCS kinds/kinds_test.cc kinds/rules_test.cc kinds/autoscaling/scaler_versions_test.cc DEPS cox_registry)
+file(GLOB_RECURSE tests_of_kinds CONFIGURE_DEPENDS kinds/*_test.cc)
+coxswain_test(kinds_test SRCS ${tests_of_kinds} DEPS cox_registry)
 coxswain_test(registry_group_test SRCS group_test.cc DEPS cox_registry cox_store_testing TIMEOUT 300)
