@@ -1,5 +1,5 @@
 // A PersistentVolumeClaim without a StorageClass gets the default one, the newest if there are several.
-#include "libs/registry/admission/plugin.h"
+#include "libs/registry/admission/default_class.h"
 
 namespace coxswain::registry {
 namespace {
@@ -11,16 +11,8 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
       operation.object.find_path({"metadata", "annotations", "volume.beta.kubernetes.io/storage-class"}) !=
           nullptr)
     return {};
-  std::string name, created;
-  for (const auto& one : surroundings.list("storage.k8s.io", "storageclasses", "")) {
-    if (one->get_string_path({"metadata", "annotations", "storageclass.kubernetes.io/is-default-class"}) !=
-        "true")
-      continue;
-    const std::string since = one->get_string_path({"metadata", "creationTimestamp"});
-    if (!name.empty() && since <= created) continue;
-    name = one->get_string_path({"metadata", "name"});
-    created = since;
-  }
+  const std::string name = default_class(surroundings.list("storage.k8s.io", "storageclasses", ""),
+                                         "storageclass.kubernetes.io/is-default-class");
   if (!name.empty()) spec.set("storageClassName", name);
   return {};
 }
