@@ -30,6 +30,12 @@ def data_of(s, name, ns="default"):
     return s.call("GET", f"/api/v1/namespaces/{ns}/configmaps/{name}").json().get("data")
 
 
+def test_api_versions(s):
+    groups = s.call("GET", "/apis").json()["groups"]
+    served = ["v1", *(version["groupVersion"] for group in groups for version in group["versions"])]
+    equal(coxctl(s, "api-versions").splitlines(), sorted(served), "all versions of all groups")
+
+
 def test_apply_loses_no_change_of_others(s):
     coxctl(s, "apply", "-f", "-", stdin=config_map("m", a=1, b=1))
     mine = coxctl(s, "get", "cm", "m", "-o", "yaml")
