@@ -10,6 +10,7 @@
 #include "libs/registry/request/body.h"
 #include "libs/registry/request/chain.h"
 #include "libs/registry/request/identity.h"
+#include "libs/registry/request/exit.h"
 #include "libs/registry/request/local_exchange.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/system/bootstrap.h"
