@@ -3,7 +3,8 @@
 //   headers: identity -> foreign pages -> request info -> fairness -> authorisation -> route -> options
 //   body:    WebSocket handshake -> freshness -> fairness -> unpacked body -> handler -> exit
 //
-// The server keeps nothing of a body before the request has passed the steps for its headers.
+// The server keeps nothing of a body before the request has passed the steps for its headers. Admission is a
+// part of the write path, and the exit records every answer: see docs/decisions/0026.
 #pragma once
 
 #include "libs/registry/request/call.h"
