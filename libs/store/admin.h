@@ -1,5 +1,5 @@
-// What an operator can ask of the built-in store: who its members are and how they are, changes of them, and
-// copies of all data. store.h has what programs ask of it. An external etcd has tools of its own.
+// The operator's interface to the built-in store: the status of members, membership changes, and copies of
+// all data. store.h is the interface for programs. An external etcd has its own tools.
 //
 // Threads: any. Callbacks run on the store's own thread, or at once, and must return at once.
 #pragma once
@@ -18,38 +18,38 @@
 namespace coxswain::store {
 
 enum class MemberRole : std::uint8_t {
-  kLearner = 1,  // gets everything, has no vote
+  kLearner = 1,  // receives the log, but does not vote
   kVoter = 2,
-  kRemoved = 3,  // for good: an id is never given again
+  kRemoved = 3,  // permanent: an id is never reused
 };
 
-// What every member knows of every other one; a part of the replicated state.
+// The record of one member. It is part of the replicated state.
 struct MemberRecord {
   std::uint64_t id = 0;
   MemberRole role = MemberRole::kVoter;
-  std::string name;           // for people
-  std::string peer_address;   // HOST:PORT, where the others find it
-  std::string client_url;     // of its api-server; empty: it has not said so yet
-  std::uint64_t data_id = 0;  // of its data directory; 0: it has not said so yet
+  std::string name;           // shown to operators
+  std::string peer_address;   // HOST:PORT at which other members reach it
+  std::string client_url;     // The URL of its api-server. Empty: not reported yet.
+  std::uint64_t data_id = 0;  // The id of its data directory. 0: not reported yet.
   bool operator==(const MemberRecord&) const = default;
 };
 
 struct MemberView {
   MemberRecord record;
-  bool in_group = false;     // by the group's configuration; what `record` asks for follows
-  bool votes = false;        // by the configuration
-  bool match_known = false;  // only the leader knows, and not of itself
-  std::uint64_t match = 0;   // the last entry that it surely has
-  std::string hash;          // of its state, at GroupStatus::check_index; empty: it has not said so yet
-  Level level = 0;           // what its release knows, as far as it has said so (libs/store/release.h)
-  bool differs = false;      // from the others: it does not serve, and is to be removed
+  bool in_group = false;     // It is in the Raft configuration, which may lag behind `record`.
+  bool votes = false;        // It is a voter in the Raft configuration.
+  bool match_known = false;  // Only the leader knows `match`, and only for other members.
+  std::uint64_t match = 0;   // The last entry that the member is known to have.
+  std::string hash;          // The hash of its state at GroupStatus::check_index. Empty: not reported yet.
+  Level level = 0;           // The level that it has reported for its release (libs/store/release.h).
+  bool differs = false;      // Its state differs from the quorum's. It does not serve, and must be removed.
 };
 
-// As this member sees it.
+// The status of the group, as this member sees it.
 struct GroupStatus {
   std::string cluster_id;
-  std::uint64_t member = 0;  // this one
-  std::uint64_t leader = 0;  // 0: none, as far as it knows
+  std::uint64_t member = 0;  // the id of this member
+  std::uint64_t leader = 0;  // 0: this member knows no leader
   std::uint64_t term = 0;
   std::uint64_t last_index = 0;       // of its log
   std::uint64_t committed_index = 0;  // as far as it knows
@@ -57,12 +57,12 @@ struct GroupStatus {
   std::uint64_t log_first_index = 0;
   std::int64_t log_bytes = 0;
   std::int64_t state_bytes = 0;
-  Level level = 0;  // of the group: what all members know
+  Level level = 0;  // the group's level, which all members support
   Stats stats;
-  // The last entry at which the members compared their states; 0: they have not, lately.
+  // The last entry at which the members compared their states. 0: there was no recent check.
   std::uint64_t check_index = 0;
   Revision check_revision = 0;
-  std::string agreed_hash;          // of a quorum; empty: not yet
+  std::string agreed_hash;          // the hash that a quorum reported; empty: none yet
   std::vector<MemberView> members;  // by id
 };
 
@@ -72,24 +72,24 @@ class StoreAdmin {
 
   virtual GroupStatus status() const = 0;
 
-  // A change is done when the group's configuration has it, and `done` gets the record as it is then. Errors:
-  // kInvalidArgument (an address or name that cannot be), kConflict (an address that a member has; it would
-  // leave no quorum that can be reached; a learner that is too far behind), kNotFound (no such member),
-  // kUnavailable (there is no leader; nothing happened), kDeadlineExceeded (it was asked for, and may still
-  // happen).
+  // A change is complete when it is in the Raft configuration. Then `done` gets the member's current record.
+  // Errors: kInvalidArgument (an invalid address or name), kConflict (another member has the address, the
+  // change would leave no reachable quorum, or the learner is too far behind), kNotFound (no such member),
+  // kUnavailable (there is no leader, and nothing has changed), kDeadlineExceeded (the change was requested,
+  // and may still happen).
   using MemberDone = std::function<void(Result<MemberRecord>)>;
   virtual void add_member(std::string name, std::string peer_address, MemberDone done) = 0;  // as a learner
   virtual void promote_member(std::uint64_t id, MemberDone done) = 0;
   virtual void remove_member(std::uint64_t id, MemberDone done) = 0;
-  // Removes a member whose data is lost or damaged and puts a new one in its place: same name, same address,
-  // a vote as soon as it has everything. `done` gets the new one's record when the old one is out.
+  // Replaces a member whose data is lost or damaged by a new one with the same name and address, which votes
+  // once it has caught up. `done` gets the new record when the old member has left the configuration.
   virtual void replace_member(std::uint64_t id, MemberDone done) = 0;
-  // To `id`, or to the member with the longest log (0). Done when this member sees the new one lead.
+  // Makes `id` the leader (0: the member with the longest log). Done when this member sees the new leader.
   using LeaderDone = std::function<void(Result<std::uint64_t>)>;
   virtual void transfer_leader(std::uint64_t id, LeaderDone done) = 0;
 
-  // Makes the members compare their states now, not only every few seconds. Done when the check is in the
-  // log; status() shows what they say. Errors as of Store::txn().
+  // Makes the members compare their states now, without waiting for the periodic check. Done when the check
+  // is in the log. status() shows the result. The errors are those of Store::txn().
   using CheckDone = std::function<void(Result<void>)>;
   virtual void check_states(CheckDone done) {
     done(make_error(ErrorCode::kUnimplemented, "this store has no other members"));

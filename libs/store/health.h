@@ -1,4 +1,4 @@
-// How the built-in store does, beyond Stats: for those who watch over the process, and for /metrics.
+// The health of the built-in store, for supervisors and for /metrics. It complements Stats.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 namespace coxswain::store {
 
 struct StoreHealth {
-  std::uint64_t data_bytes = 0;      // what the keys and values that exist take in memory
+  std::uint64_t data_bytes = 0;      // the memory that the current keys and values take
   std::uint64_t max_data_bytes = 0;  // writes that add data are refused above this; 0: there is no limit
   // Why this process must be started again before the store can go on; empty: it need not be. It is not set
   // where a restart would not help: a full disk, a lost quorum, damaged data.
@@ -22,7 +22,7 @@ class HealthReport {
   virtual StoreHealth health() const = 0;  // any thread
 };
 
-// Of a store that has nothing to tell: all is well.
+// Returns the health of `store`. A store that does not report its health counts as healthy.
 inline StoreHealth health_of(const Store& store) {
   const auto* const report = dynamic_cast<const HealthReport*>(&store);
   return report == nullptr ? StoreHealth() : report->health();

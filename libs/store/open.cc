@@ -31,7 +31,7 @@ constexpr std::int64_t kLogPauseMs = 10'000;  // the same refusal may come many 
 // In election time-outs: how long a new group waits for a member that is late, and how long a member with a
 // new address waits for an answer at its earlier one.
 constexpr int kFoundingTimeouts = 15;
-constexpr int kOwnTimeouts = 2;        // how long a member waits that cannot reach itself at its own address
+constexpr int kOwnTimeouts = 2;        // the wait of a member that cannot reach its own address
 constexpr int kListeningTimeouts = 2;  // see listen_for_others()
 
 Clock* clock_of(Clock* clock) { return clock != nullptr ? clock : &system_clock(); }
@@ -51,7 +51,7 @@ struct TwoLocks : FileLock {
   bool in_place() const override { return directory->in_place(); }
 };
 
-// The directory, for this process alone. Its name is locked, too: when the directory is moved away while this
+// Locks the directory for this process. Its name is locked, too: if the directory is moved away while this
 // process runs, nothing may be restored to its place, because this process would write there.
 Result<std::unique_ptr<FileLock>> lock_directory(Env& env, const std::string& dir) {
   auto locks = std::make_unique<TwoLocks>();
@@ -64,12 +64,12 @@ Result<std::unique_ptr<FileLock>> lock_directory(Env& env, const std::string& di
   return std::unique_ptr<FileLock>(std::move(locks));
 }
 
-// What the log and the engine write goes through it: a full disk has space for them.
+// The log and the engine write through this Env, so that they can use the reserve on a full disk.
 std::shared_ptr<BallastEnv> hold_space(Env& env, const std::string& dir) {
   return std::make_shared<BallastEnv>(env, dir + "/reserve");
 }
 
-// A small disk is not to be taken by the log: with its defaults it has some 100 MiB.
+// Shrinks the log on a small disk. With the defaults it takes about 100 MiB.
 void fit_log(Env& env, const LocalStoreOptions& options, MemberOptions* member) {
   constexpr std::uint64_t kShare = 32, kLeast = 1u << 20;
   member->log_segment_bytes = options.log_segment_bytes;
@@ -84,7 +84,7 @@ void fit_log(Env& env, const LocalStoreOptions& options, MemberOptions* member) 
   member->checkpoint_log_bytes = std::min<std::uint64_t>(defaults.checkpoint_log_bytes, 2 * fitting);
 }
 
-// Of today's format, with its engine open.
+// Converts the directory to the current format and opens its engine.
 Result<void> open_directory(const std::shared_ptr<BallastEnv>& ballast, const LocalStoreOptions& options,
                             MemberOptions* member) {
   Env& env = *ballast;
@@ -107,9 +107,10 @@ Result<std::unique_ptr<Store>> open_and_trim(ReplicaOptions replica) {
 
 // ---- a member ----
 
-// A member with the only vote leads at once. But its directory may be an old copy, from when it was alone, or
-// it may have lost its disk. Then the other members call it within moments, and it stops. Until they had time
-// for that, it must not serve: it would answer with old data, and acknowledge writes that are lost.
+// The only voter becomes the leader at once. But its directory may be an old copy from the time when it was
+// the only member, or it may have lost its disk. Then the other members connect to it within moments, and it
+// stops. It must not serve until they have had time for that: it would answer with old data, and acknowledge
+// writes that are then lost.
 void listen_for_others(const Store& store, std::int64_t patience_ms) {
   constexpr std::int64_t kStepMs = 10;
   for (std::int64_t ms = 0; ms < patience_ms && store.stats().serving; ms += kStepMs)
@@ -124,8 +125,8 @@ Result<Identity> settle_identity(Env& env, const GroupStoreOptions& options) {
     return *found;
   }
   COX_ASSIGN_OR_RETURN(Identity identity, plan_identity(options, system_random().next() | 1));
-  // No other member has to find the same id, and a later group at this address (a restored one) is another
-  // one.
+  // A single member gets a random cluster id. No other member has to derive the same id, and a later group at
+  // this address, such as a restored one, gets a different id.
   if (!options.join && options.members.size() == 1 && options.cluster_id.empty())
     identity.cluster = make_uuid(system_random());
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(options.local.dir));
@@ -142,9 +143,9 @@ Result<Identity> settle_identity(Env& env, const GroupStoreOptions& options) {
   return identity;
 }
 
-// The operator starts a group with an api-server that was alone, and with the list of all members. Its data
-// is that of the new group. So it begins as the only member, and refuses the others until they are added:
-// they would begin an empty cluster otherwise.
+// Handles an api-server that had no group, and is now started with the list of all members. Its data becomes
+// the data of the new group. So it begins as the only member, and refuses the others until they are added.
+// Otherwise they would begin an empty cluster.
 Result<void> begin_with_own_data(Env& env, GroupStoreOptions* options) {
   COX_ASSIGN_OR_RETURN(const std::optional<Identity> found, load_identity(env, options->local.dir));
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(options->local.dir));
@@ -262,7 +263,7 @@ Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife&
                         "writes: mount the volume or bring the files back, if you can");
 }
 
-// For a store without other members, which could send it the data.
+// Adds the advice to restore a backup, for a store that has no other members to copy the data from.
 Error with_backup(Error error, const std::string& dir) {
   if (error.code != ErrorCode::kCorruption) return error;
   std::error_code ignored;
@@ -274,8 +275,8 @@ Error with_backup(Error error, const std::string& dir) {
   return error;
 }
 
-// Whose data is damaged gets it from the others. Without a part of it, it would be another member that has
-// forgotten something.
+// Adds the advice to replace the member, which then copies all data from the others. Deleting only the
+// damaged files would leave a member that has forgotten acknowledged writes.
 Error with_way_out(Error error, const GroupStoreOptions& options) {
   if (error.code == ErrorCode::kCorruption) {
     error.message +=
@@ -298,8 +299,8 @@ Result<std::unique_ptr<Store>> open_memory_store(MemoryStoreOptions options) {
   return open_replica(std::move(replica));
 }
 
-// Without other members, all that matters of the files LIFE and STARTS is that there was a log. So they are
-// made again when they are damaged.
+// Without other members, the files LIFE and STARTS only record that there was a log. So they are recreated
+// when they are damaged.
 Result<std::unique_ptr<Starts>> begin_alone(const std::shared_ptr<BallastEnv>& env,
                                             const LocalStoreOptions& options) {
   Result<std::unique_ptr<Starts>> starts = Starts::begin(env, options.dir, 0);
@@ -369,7 +370,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   member.raft.heartbeat_ticks = 2;
   for (const GroupMember& voter : identity.voters) member.initial.voters.push_back(voter.id);
   member.level = options.release.level;
-  member.first_level = kFirstLevel;  // others may have to learn it first
+  member.first_level = kFirstLevel;  // other members may not support a higher level yet
   if (options.release.peer_version >= kHistoryPeerVersion)
     member.new_history = make_history_number(system_random().next());
   member.limits = options.local.limits;

@@ -1,4 +1,4 @@
-// How to get a Store. Everything else in libs/store is behind these functions.
+// The functions that open a Store. They hide the rest of libs/store.
 #pragma once
 
 #include <cstddef>
@@ -32,10 +32,10 @@ struct StoreLimits {
   // Writes that add data are refused (kResourceExhausted) when the keys and values take more memory than
   // this. 0: a third of what this process may use.
   std::uint64_t max_data_bytes = 0;
-  // The same for the store's files. 0: as long as the file system has room to write all data twice more.
+  // The same for the store's files. 0: refused when the free space is less than twice the size of the data.
   std::uint64_t max_disk_bytes = 0;
   // These keys may still be created when other writes that add data are refused: a cluster that cannot renew
-  // its leases cannot delete anything either. See weigh() in replica/room.h for names that stand for several.
+  // its leases cannot delete anything either. See weigh() in replica/room.h for patterns of keys.
   std::vector<std::string> vital_keys;
 };
 
@@ -51,8 +51,8 @@ struct LocalStoreOptions {
   Env* env = nullptr;                            // not owned; null: the real operating system
   std::size_t log_segment_bytes = 16u << 20;     // each log file; allocated ahead
   std::size_t checkpoint_log_bytes = 32u << 20;  // flush state and shorten the log when it has grown by this
-  // A member keeps this many entries that its state has: a member that is further behind gets the whole
-  // state.
+  // How many applied entries a member keeps in its log for lagging members. A member that is further behind
+  // gets the whole state.
   std::uint64_t keep_entries = 20'000;
   std::uint64_t keep_log_bytes = 256u << 20;         // ... unless the log has more than that
   std::function<void(const std::string&)> on_event;  // one line for the log; any thread
@@ -63,7 +63,7 @@ struct GroupMember {
   std::string peer_address;  // HOST:PORT
 };
 
-// What the flag --initial-cluster says: ID=HOST:PORT,... kInvalidArgument: it does not look like that.
+// Parses the flag --initial-cluster. kInvalidArgument: it does not have the form ID=HOST:PORT,...
 Result<std::vector<GroupMember>> parse_initial_cluster(const std::string& text);
 
 // One member of a group of several, each in a process of its own (docs/store.md, "Members").
@@ -71,10 +71,10 @@ struct GroupStoreOptions {
   LocalStoreOptions local;
   std::uint64_t member_id = 0;
   std::string name;                  // for people; empty: member-ID
-  std::vector<GroupMember> members;  // this one among them; of a data directory that has a state: where to
-                                     // look for the others, until the state tells
-  bool join = false;                 // the group is there already and has added this member
-  std::string cluster_id;      // empty: worked out from `members`, of one a random one; required to join
+  std::vector<GroupMember> members;  // Includes this member. If the directory has a state, these addresses
+                                     // are used only until the state provides them.
+  bool join = false;                 // the group exists already, and has added this member
+  std::string cluster_id;      // empty: derived from `members`, or random for one member; required to join
   std::string client_url;      // of this process, told to the others
   std::string listen_address;  // for the other members; empty: the host of this member's peer address
   std::string ca_path;         // PEM: a member shows a certificate of this authority
@@ -82,7 +82,7 @@ struct GroupStoreOptions {
   std::string key_path;
   std::int64_t election_timeout_ms = 1000;
   Release release = this_release();                    // for tests: as if this were an older one
-  std::function<void(const std::string&)> on_removed;  // this member was, and why it is to stop; any thread
+  std::function<void(const std::string&)> on_removed;  // called with the reason after a removal; any thread
 };
 
 // Nothing survives the object. For tests and for measuring what durability costs.
@@ -95,17 +95,17 @@ Result<std::unique_ptr<Store>> open_memory_store(MemoryStoreOptions options = {}
 // threads, fails what is still queued with kUnavailable, and makes the next start fast.
 Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options);
 
-// A directory whose member was put in the place of another one (`coxctl store member replace`) is started
-// with the flags of that one: makes `options` those of the member that it is now. Certificates go by its id.
+// A member that has replaced another one (`coxctl store member replace`) is started with the old member's
+// flags. This changes `options` to those of the new member. Its certificate depends on the new id.
 Result<void> follow_replacement(GroupStoreOptions* options);
 
-// The same, as a member. Further errors: kInvalidArgument (the directory is another member's or cluster's;
-// the list of members makes no sense), kPermissionDenied (certificates). It opens without a quorum: until
-// there is one, writes and barrier() wait or fail, and stats() says so. Destroying it hands leadership over
-// first.
+// Opens the built-in store as a member of a group. Further errors: kInvalidArgument (the directory is another
+// member's or cluster's; the list of members makes no sense), kPermissionDenied (certificates). It opens
+// without a quorum: until there is one, writes and barrier() wait or fail, and stats() says so. Destroying it
+// hands leadership over first.
 Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options);
 
-// What the operator asks of it; the same object, of the same life. Null: that store has no such thing.
+// Returns the operator's interface of `store`, which lives as long as `store`. Null: it has none.
 StoreAdmin* admin_of(Store& store);
 
 }  // namespace coxswain::store

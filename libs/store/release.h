@@ -1,5 +1,5 @@
-// What this build knows and an older one may not. Members of a group may run different releases for a while:
-// that is how a new one is installed without an interruption (docs/decisions/0018).
+// The features that this release supports. Members of a group may run different releases for a while, so that
+// a new release can be installed without an interruption (docs/decisions/0018).
 //
 // A *level* is one number for everything that the members have to agree on after their handshake: the
 // commands in the log, what they mean, and the messages between members. A group has one level. It rises when
@@ -12,8 +12,8 @@
 //   1. Describe the next level here, and return it in release.cc.
 //   2. A new command gets that level in level_of() (mvcc/command.h). It is refused below that level. If a
 //      restored group needs it at once, Restore gives the new state that level (backup/restore.cc).
-//   3. Whatever else changes asks for Member::level() first, and does it in the old way below the new level.
-//   4. tests/chaos/older_release.cc is what the tests take for the release before: set it to the old level.
+//   3. For any other change, check Member::level(), and keep the old behaviour below the new level.
+//   4. Set tests/chaos/older_release.cc, which plays the previous release in tests, to the old level.
 // A release must know all levels of the releases that it can take over from.
 //
 // A key of the store itself that any release can write and keep, such as `coxswain/history`, needs no level.
@@ -34,7 +34,7 @@ struct Release {
   std::uint8_t peer_version = 0;  // the newest version of the handshake that it speaks
 };
 
-// In a file of its own, so that a test can link another one in its place.
+// It is defined in a separate file, so that a test can link a different definition.
 Release this_release();
 
 }  // namespace coxswain::store

@@ -25,8 +25,8 @@ using Revision = std::int64_t;  // the first commit is 1; 0 means "none" or "now
 
 inline constexpr std::size_t kNoSplice = static_cast<std::size_t>(-1);
 
-// One version of one key, in one piece of memory with its key and its value: there are a million of them.
-// Immutable once published.
+// One version of one key. The entry, its key and its value share one allocation, because there can be a
+// million entries. Immutable once published.
 struct Entry {
   std::string_view key;
   std::string_view value;        // with the revision already spliced in
@@ -42,10 +42,10 @@ struct Entry {
   }
   void set_attachment(std::shared_ptr<const void> a) const;
 
-  struct Parts {  // the value's, one behind the other
+  struct Parts {  // the pieces of the value, in order
     std::string_view key, head, number, tail;
   };
-  // make_entry() calls it: there must be room for the parts behind this object.
+  // Only for make_entry(), which allocates room for the parts after this object.
   Entry(const Parts& parts, Revision created, Revision modified, std::int64_t n);
   Entry(const Entry&) = delete;
   Entry& operator=(const Entry&) = delete;
@@ -80,7 +80,7 @@ struct Txn {
   // No key twice; a kDelete of an absent key is a no-op, and a transaction without any effect takes no
   // revision.
   std::vector<Op> ops;
-  // It belongs to the deletion of an object: a full store keeps some room for it.
+  // The transaction is part of the deletion of an object. A full store keeps some room for such transactions.
   bool deletes = false;
 };
 
@@ -101,7 +101,7 @@ struct RangeRequest {
 struct RangeResult {
   std::vector<EntryPtr> entries;  // in key order
   Revision revision = 0;          // what was read
-  bool more = false;              // also without a limit: a large range of the past comes in parts
+  bool more = false;              // also without a limit: a large range at an old revision comes in parts
   std::int64_t remaining = 0;     // keys left behind the last entry, when more; 0: not counted
 };
 
@@ -124,7 +124,7 @@ struct WatchBatch {
 class Watcher {
  public:
   virtual ~Watcher() = default;
-  // Up to about `max_events`. None: caught up, or arm() wakes at once to go on. kCompacted: too far behind.
+  // Returns about `max_events` at most. If none, arm() wakes when there is more. kCompacted: too far behind.
   virtual Result<WatchBatch> poll(std::size_t max_events) = 0;
   // Calls `wake` once, from the store's thread (or at once), when poll has something new. Re-arm
   // after each wake. `wake` may run while or just after the watcher is destroyed: capture weakly.
@@ -139,9 +139,9 @@ struct Stats {
   std::int64_t disk_bytes = 0;
   bool read_only = false;  // disk full: writes are refused until there is room
   std::string read_only_reason;
-  bool serving = true;  // false: reads cannot be fresh and writes not be done, for now
+  bool serving = true;  // false: linearizable reads and writes fail at the moment
   std::string not_serving_reason;
-  std::string alarm;  // what its operator must look at; empty: nothing is known
+  std::string alarm;  // a problem that the operator must look at; empty: none is known
 };
 
 class Store {

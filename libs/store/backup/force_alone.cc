@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::size_t kFrameBytes = 4u << 20;  // of a snapshot, about
 
-// Beside the old directory, under a name that is free.
+// Returns an unused name beside the old directory.
 std::string free_name_beside(const std::string& dir) {
   const std::string wanted = dir + ".before-force-alone";
   std::string name = wanted;
@@ -33,7 +33,7 @@ std::string free_name_beside(const std::string& dir) {
   return name;
 }
 
-// In one step: there is no moment without a store, in which an api-server would begin with an empty one.
+// Swaps atomically. An api-server that found no store in between would begin with an empty one.
 Result<void> swap_directories(const std::string& a, const std::string& b) {
   if (::renameat2(AT_FDCWD, a.c_str(), AT_FDCWD, b.c_str(), RENAME_EXCHANGE) != 0) {
     const std::string reason = std::strerror(errno);

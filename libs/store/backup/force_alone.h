@@ -1,5 +1,5 @@
-// For a group that has lost the majority of its members forever: makes a new group, with one member, out of
-// the data directory of one that is left. Its api-server must not run meanwhile.
+// Recovers a group that has permanently lost its majority: makes a new group with one member from the data
+// directory of a remaining member. The api-server of that member must be stopped.
 //
 // The old directory is read, and stays as it is. The new one is made beside it. When all of it is durable, it
 // gets the name of the old one in one step, so a crash leaves either the old or the new directory there. The
@@ -27,16 +27,16 @@ struct ForcedAlone {
 
 class ForceAlone {
  public:
-  // Reads what is there: everything that is in the log, whether or not a majority had it. Changes nothing but
-  // what every start of a member does. `dir`: the store's, DATA_DIR/store. Errors: kUnavailable (its
-  // api-server runs), kInvalidArgument (not the directory of a member), and those of a start.
+  // Reads the state and the whole log, including uncommitted entries. It changes only what every start of a
+  // member changes. `dir` is DATA_DIR/store. Errors: kUnavailable (its api-server is running),
+  // kInvalidArgument (not the directory of a member), and the errors of a start.
   static Result<std::unique_ptr<ForceAlone>> open(std::string dir);
 
   std::uint64_t member() const { return identity_.member; }
   const std::string& cluster() const { return identity_.cluster; }
   std::int64_t keys() const { return keys_; }
   Revision revision() const { return applied_.revision; }
-  std::vector<MemberRecord> others() const;  // that were not removed
+  std::vector<MemberRecord> others() const;  // the other members, without removed ones
 
   Result<ForcedAlone> finish();  // once
 
@@ -44,7 +44,7 @@ class ForceAlone {
   ForceAlone(std::string dir, Identity identity) : dir_(std::move(dir)), identity_(std::move(identity)) {}
   Result<void> read();
   Result<std::string> own_address() const;
-  std::uint64_t highest_id() const;  // that a member of the group has had
+  std::uint64_t highest_id() const;  // the highest member id that the group has used
   Result<Restored> write(const std::string& to) const;
 
   const std::string dir_;

@@ -26,7 +26,7 @@ Result<std::unique_ptr<LiveEntries>> LiveEntries::open(std::unique_ptr<EngineIma
   return live;
 }
 
-// An image begins with the rows that tell where the state is.
+// An image begins with the metadata rows of the state.
 Result<void> LiveEntries::read_applied() {
   const std::shared_ptr<Engine> meta = open_memory_engine();
   while (begun_.empty()) {

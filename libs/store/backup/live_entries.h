@@ -13,15 +13,15 @@ namespace coxswain::store {
 
 class LiveEntries {
  public:
-  // `revision` 0: the image's own. Errors: kOutOfRange (the image is older), kCompacted, and the engine's.
+  // `revision` 0 means the image's revision. Errors: kOutOfRange (image too old), kCompacted, engine errors.
   static Result<std::unique_ptr<LiveEntries>> open(std::unique_ptr<EngineImage> image, Revision revision);
 
   const Applied& applied() const { return applied_; }
   Revision revision() const { return revision_; }
 
-  // The next entries, from about `max_bytes` of rows. Empty: there are no more. Old versions take time, and
-  // no memory. kCorruption, at the end: at the image's own revision, the entries are not those that were
-  // written.
+  // Returns the next entries, from about `max_bytes` of rows. Empty: there are no more. Skipping old versions
+  // takes time, but no memory. When the image's own revision is read, the last call returns kCorruption if
+  // the entries do not match the stored hash.
   Result<std::vector<EntryPtr>> next(std::size_t max_bytes);
 
  private:
@@ -33,9 +33,9 @@ class LiveEntries {
   const std::unique_ptr<EngineImage> image_;
   Applied applied_;
   Revision revision_ = 0;
-  EngineBatch begun_;  // rows that came with those that tell of the state
+  EngineBatch begun_;  // rows that were read together with the metadata rows
   std::string last_key_;
-  StateHash content_;  // of what was handed out
+  StateHash content_;  // the hash of the entries returned so far
   bool ended_ = false;
 };
 

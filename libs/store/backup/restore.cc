@@ -24,8 +24,8 @@ namespace {
 
 constexpr std::string_view kOwnPrefix = "coxswain/";  // the store's own keys: members of the old group
 constexpr std::size_t kBatchBytes = 1u << 20;
-// The log begins behind an entry that only a restored directory has: a member without this state gets a copy
-// of it, never just the entries that follow.
+// The log begins after an entry that only a restored directory has. So a member without this state always
+// gets a copy of the state, never just the entries that follow.
 constexpr raft::Index kFirstIndex = 1;
 constexpr raft::Term kFirstTerm = 1;
 
@@ -40,8 +40,8 @@ Result<void> remove_file_or_folder(Env& env, const std::string& path) {
   return std::filesystem::is_directory(seen) ? remove_tree(path) : env.remove(path);
 }
 
-// The member that the directory will belong to; none: a store without other members. Another restore of the
-// same file is another group.
+// Returns the identity of the restored member, or none for a store without a group. Each restore of the same
+// file makes a different group.
 Result<std::optional<Identity>> plan_new_identity(const RestoreOptions& options) {
   if (options.bump_revision <= 0)
     return make_error(ErrorCode::kInvalidArgument,
@@ -103,7 +103,7 @@ struct Restore::Work {
 
   const RestoreOptions options;
   Env& env;
-  const std::string dir;  // in the making
+  const std::string dir;  // the temporary directory
   std::optional<Identity> identity;
   SnapshotDecoder decoder;
   std::unique_ptr<FileLock> lock, name_lock;
@@ -113,10 +113,10 @@ struct Restore::Work {
   std::size_t batch_bytes = 0;
   Revision revision = 0;
   std::uint64_t dropped = 0;
-  bool ours = false;  // `dir` is
+  bool ours = false;  // this restore has created `dir`
 };
 
-// What an earlier attempt left is taken away, unless that one still runs.
+// Removes what an earlier restore has left, unless that restore is still running.
 Result<void> Restore::Work::prepare() {
   COX_ASSIGN_OR_RETURN(identity, plan_new_identity(options));
   COX_RETURN_IF_ERROR(check_can_be_moved(options.dir));
@@ -155,7 +155,7 @@ Result<void> Restore::Work::prepare() {
 Result<void> Restore::Work::begin(const SnapshotHeader& header) {
   if (header.revision > std::numeric_limits<Revision>::max() - options.bump_revision)
     return make_error(ErrorCode::kInvalidArgument, "the revision cannot be bumped by so much");
-  revision = std::max<Revision>(header.revision, 1);  // what seal() adds has one
+  revision = std::max<Revision>(header.revision, 1);  // the keys that seal() adds need a revision
   COX_RETURN_IF_ERROR(check_format(env, dir));
   COX_ASSIGN_OR_RETURN(engine, open_rocksdb_engine(dir + "/state"));
   return {};
@@ -183,7 +183,7 @@ Result<void> Restore::Work::write() {
   return {};
 }
 
-// The state's last rows, and a log that begins behind them. All of it durable, then the name.
+// Writes the metadata rows and an empty log, syncs everything, and then gives the directory its final name.
 Result<void> Restore::Work::seal() {
   const EntryPtr history = restored_history(content, revision);  // before the store's own rows are added
   COX_RETURN_IF_ERROR(add(*history));
@@ -214,7 +214,7 @@ Result<void> Restore::Work::seal() {
   COX_RETURN_IF_ERROR(give_to_owner_of(dir, parent_of(options.dir)));  // the api-server may not run as root
   COX_RETURN_IF_ERROR(env.sync_dir(dir));
   COX_RETURN_IF_ERROR(
-      check_free(env, options.dir));  // as far as one can tell: rename() refuses a full one, too
+      check_free(env, options.dir));  // best effort: rename() also refuses a non-empty directory
   COX_RETURN_IF_ERROR(env.rename(dir, options.dir));
   ours = false;
   return env.sync_dir(parent_of(options.dir));

@@ -16,36 +16,36 @@
 namespace coxswain::store {
 
 struct RestoreOptions {
-  std::string dir;  // the store's; missing or empty, its parent exists
-  // The new group, whose members all restore the same file, and this one's id in it. None: a store that is
-  // alone.
+  std::string dir;  // the store's directory; must be missing or empty, and its parent must exist
+  // The members of the new group, which all restore the same file, and the id of this member. An empty list
+  // means a store without a group.
   std::vector<GroupMember> members;
   std::uint64_t member_id = 1;
-  std::vector<std::uint64_t> instead_of;  // other ids that the flags which start it may name
-  // The highest id that a member had before. New members get higher ones, so that no id is given twice.
+  std::vector<std::uint64_t> instead_of;  // older ids that this member's flags may still name
+  // The highest member id of the old group. New members get higher ids, so that no id is reused.
   std::uint64_t highest_id = 0;
-  std::string cluster_id;                  // of the new group, the same for all of it; empty: a random one
-  Revision bump_revision = 1'000'000'000;  // by how much they rise if the clock is behind them; > 0
+  std::string cluster_id;                  // the same for all new members; empty: a random id
+  Revision bump_revision = 1'000'000'000;  // added to the revision if the clock is behind; > 0
   Env* env = nullptr;                      // not owned; null: the real operating system
 };
 
 struct Restored {
   SnapshotSummary snapshot;
   Revision revision = 0;      // of the new store, before its first start
-  std::uint64_t dropped = 0;  // entries of the store's own that do not outlive the group
-  std::string cluster_id;     // of the new group; empty: it is alone
+  std::uint64_t dropped = 0;  // the store's internal keys that were not restored
+  std::string cluster_id;     // of the new group; empty: the store has no group
 };
 
-// Takes the file in pieces. What is written goes to DIR.restoring, which becomes DIR in the end: a file that
-// is damaged, cut off or of another format, and a crash, leave nothing under the final name. One thread.
+// Restores a snapshot file that arrives in pieces. It writes to DIR.restoring, and renames that to DIR at the
+// end. So DIR does not appear after a crash, or if the file is damaged or incomplete. One thread.
 class Restore {
  public:
   // kAlreadyExists: there is a store; kUnavailable: another restore runs; kInvalidArgument: the options.
   static Result<std::unique_ptr<Restore>> open(RestoreOptions options);
-  ~Restore();  // unfinished: takes away what it wrote
+  ~Restore();  // removes the files of an unfinished restore
 
-  Result<void> feed(std::string_view bytes);  // errors as of SnapshotDecoder, and the disk's
-  Result<Restored> finish();                  // the file ends here; durable
+  Result<void> feed(std::string_view bytes);  // returns errors of SnapshotDecoder and of the disk
+  Result<Restored> finish();                  // ends the file and syncs the new store
 
  private:
   struct Work;

@@ -53,7 +53,7 @@ std::unique_ptr<Store> open(const std::string& dir) {
   return *std::move(store);
 }
 
-// What a store that was closed in an orderly way has on its disk.
+// Returns a snapshot of the directory of a store that was closed cleanly.
 std::string snapshot_of(const std::string& dir, Revision revision = 0) {
   const auto engine = open_rocksdb_engine(dir + "/state");
   REQUIRE(engine.ok());
@@ -152,7 +152,7 @@ TEST_CASE("a restored store has what the old one had, at a revision that no clie
   }
 }
 
-TEST_CASE("old revisions of a restored store are compacted, and compares go on") {
+TEST_CASE("old revisions of a restored store are compacted, and compares still work") {
   const Original old;
   const auto restored = restore(old.file, into(old.dir()));
   REQUIRE(restored.ok());
@@ -209,7 +209,7 @@ TEST_CASE("a store that was restored can be saved and restored again") {
   CHECK(store->count("more") == 1);
 }
 
-TEST_CASE("however often a snapshot is restored, no revision is given twice") {
+TEST_CASE("no revision is reused, however often a snapshot is restored") {
   const Original old;
   Revision last = old.revision;
   for (int round = 0; round < 4; ++round) {
@@ -240,7 +240,7 @@ std::unique_ptr<Store> open_at(const std::string& dir, Clock* clock) {
   return *std::move(store);
 }
 
-TEST_CASE("a restored state whose clock is behind its revisions goes on above them") {
+TEST_CASE("a restored store whose clock is behind its revisions continues above them") {
   const Original old;
   RestoreOptions options = into(old.dir());
   options.bump_revision = 5000;
@@ -292,7 +292,7 @@ TEST_CASE("a restored state is refused by a release that does not know its first
   CHECK(start(this_release().level).ok());
 }
 
-TEST_CASE("a directory that is restored for a group is a member's of it") {
+TEST_CASE("a directory that is restored for a group belongs to a member of that group") {
   const Original old;
   RestoreOptions options = into(old.dir());
   options.members = {{1, "h1:1"}, {2, "h2:1"}, {3, "h3:1"}};
@@ -377,7 +377,7 @@ TEST_CASE("a directory with anything in it is not restored into") {
   CHECK(restore(old.file, into(old.dir())).error().code == ErrorCode::kAlreadyExists);
 }
 
-TEST_CASE("what an interrupted restore left is taken away, one that runs is left alone") {
+TEST_CASE("a restore removes the files of an interrupted restore, but not those of a running one") {
   const Original old;
   {
     const auto first = Restore::open(into(old.dir()));
@@ -410,7 +410,7 @@ TEST_CASE("what is mounted in a directory that an interrupted restore left is no
   CHECK(restore(old.file, into(old.dir())).ok());
 }
 
-TEST_CASE("what no restore made is not taken away") {
+TEST_CASE("a restore does not delete files that no restore has made") {
   const Original old;
   std::filesystem::create_directories(old.dir() + ".restoring");
   std::ofstream(old.dir() + ".restoring/thesis.txt") << "years of work";
@@ -419,7 +419,7 @@ TEST_CASE("what no restore made is not taken away") {
   CHECK_FALSE(std::filesystem::exists(old.dir()));
 }
 
-TEST_CASE("what is alive in an image is what reads of that revision see") {
+TEST_CASE("the live entries of an image are those that reads of that revision see") {
   const auto random = seeded_random(20261121);
   for (int run = 0; run < 20; ++run) {
     ReplicaOptions options;
@@ -471,10 +471,10 @@ TEST_CASE("what is alive in an image is what reads of that revision see") {
   }
 }
 
-TEST_CASE("an image of what was not written, and a restored state that was changed, are noticed") {
+TEST_CASE("a corrupt image and a changed restored state are detected") {
   const Original old;
   REQUIRE(restore(old.file, into(old.dir())).ok());
-  open(old.dir());  // it is well
+  open(old.dir());  // it is intact
   const std::string key = "k/1" + std::string(1, '\0');
   {
     const auto engine = open_rocksdb_engine(old.dir() + "/state");
@@ -535,7 +535,7 @@ TEST_CASE("options of a restore that make no sense are refused before anything i
   options.cluster_id = "a b";
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
   options = into(old.dir());
-  options.member_id = 2;  // of what?
+  options.member_id = 2;  // but there is no group
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
   options = into(old.dir());
   options.bump_revision = INT64_MAX;

@@ -13,7 +13,7 @@ struct Sha256::Context {
 
 Sha256::Sha256() : context_(std::make_unique<Context>()) {
   COX_CHECK(context_->digest != nullptr &&
-            EVP_DigestInit_ex(context_->digest, EVP_sha256(), nullptr) == 1);  // only without memory
+            EVP_DigestInit_ex(context_->digest, EVP_sha256(), nullptr) == 1);  // fails only without memory
 }
 
 Sha256::~Sha256() = default;

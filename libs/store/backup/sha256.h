@@ -17,7 +17,7 @@ class Sha256 {
   Sha256& operator=(const Sha256&) = delete;
 
   void add(std::string_view bytes);
-  std::string finish();  // kBytes, not hexadecimal; once, last
+  std::string finish();  // Returns kBytes raw bytes. Must be the last call.
 
  private:
   struct Context;

@@ -125,7 +125,7 @@ Result<void> SnapshotDecoder::feed(std::string_view bytes) {
   return {};
 }
 
-// One piece of the file, if all of it is there.
+// Decodes the next part of the file, if it has arrived completely.
 Result<bool> SnapshotDecoder::step(std::string_view rest, std::size_t* used) {
   if (rest.empty()) return false;
   if (expect_ == Expect::kNothing) return damaged("there are more bytes after its end");

@@ -29,7 +29,7 @@ inline constexpr std::size_t kMaxSnapshotFrame = 64u << 20;  // of a payload; a 
 struct SnapshotHeader {
   std::uint64_t version = kSnapshotVersion;
   std::string cluster_id;
-  std::uint64_t member = 0;  // that it was taken from
+  std::uint64_t member = 0;  // the member that wrote the snapshot
   Revision revision = 0;
   Revision compacted = 0;
   std::uint64_t index = 0;
@@ -39,14 +39,14 @@ struct SnapshotHeader {
   bool operator==(const SnapshotHeader&) const = default;
 };
 
-// The bytes that stand for an entry, in a snapshot and in hashes of a state.
+// Appends the encoding of an entry that snapshots and state hashes use.
 void put_entry(std::string* out, const Entry& entry);
 
-// begin(), entries() as often as there are some, end(): the pieces of the file, in order.
+// Encodes a file in pieces. Call begin(), then entries() any number of times, then end().
 class SnapshotEncoder {
  public:
   std::string begin(const SnapshotHeader& header);
-  // In the order of their keys. All together shorter than kMaxSnapshotFrame.
+  // The entries must be in key order, and together smaller than kMaxSnapshotFrame.
   std::string entries(const std::vector<EntryPtr>& entries);
   std::string end();
 
@@ -64,12 +64,12 @@ struct SnapshotSummary {
   std::string state_hash;   // hexadecimal; of the entries (StateDigest)
 };
 
-// The hash of a state: of all live entries in the order of their keys. Members agree on it at every revision.
+// The hash of all live entries in key order. At a given revision it is the same on all members.
 class StateDigest {
  public:
   void add(const Entry& entry);
   std::uint64_t entries() const { return count_; }
-  std::string finish();  // hexadecimal; once, last
+  std::string finish();  // Returns hexadecimal digits. Must be the last call.
 
  private:
   Sha256 digest_;
@@ -77,8 +77,8 @@ class StateDigest {
   std::uint64_t count_ = 0;
 };
 
-// Takes the file in pieces of any size and holds at most a frame. What it hands out is as it was put in as
-// far as checksums can tell; that the file is whole is only known when finish() says so.
+// Decodes a file that arrives in pieces of any size, and buffers at most one frame. Each frame is checked
+// before the visitor sees it, but only finish() confirms that the file is complete.
 class SnapshotDecoder {
  public:
   struct Visitor {
@@ -88,7 +88,7 @@ class SnapshotDecoder {
   explicit SnapshotDecoder(Visitor visitor) : visitor_(std::move(visitor)) {}
 
   // kCorruption: damaged, and the message says where; kInvalidArgument: not a snapshot, or of a newer
-  // release; or what the visitor said. After an error every call gives that error.
+  // release; or the visitor's error. After an error every call gives that error.
   Result<void> feed(std::string_view bytes);
   Result<SnapshotSummary> finish();  // the file ends here
 
@@ -108,7 +108,7 @@ class SnapshotDecoder {
   const Visitor visitor_;
   Expect expect_ = Expect::kMagic;
   Result<void> outcome_;
-  std::string buffer_;       // not taken yet
+  std::string buffer_;       // bytes that are not decoded yet
   std::uint64_t taken_ = 0;  // bytes of the file before buffer_
   SnapshotHeader header_;
   Sha256 digest_;

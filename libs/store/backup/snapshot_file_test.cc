@@ -1,4 +1,4 @@
-// Snapshot files: what goes in comes out, whatever the pieces; what is damaged is refused, wherever.
+// A snapshot file decodes to what was encoded, in pieces of any size. Damage at any position is refused.
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/clock.h"
@@ -99,7 +99,7 @@ TEST_CASE("a snapshot is read as it was written, in pieces of any size") {
   }
 }
 
-TEST_CASE("a snapshot of nothing is one, too") {
+TEST_CASE("a snapshot of an empty store is valid") {
   SnapshotEncoder encoder;
   std::string file = encoder.begin(some_header());
   file += encoder.end();
@@ -120,7 +120,7 @@ TEST_CASE("a snapshot with any one bit flipped is refused") {
   }
 }
 
-TEST_CASE("a snapshot that is cut off anywhere, or goes on, is refused") {
+TEST_CASE("a snapshot that is truncated anywhere or has trailing bytes is refused") {
   const std::string file = some_file();
   for (std::size_t size = 0; size < file.size(); ++size) {
     INFO(size);
@@ -161,7 +161,7 @@ TEST_CASE("frames in the wrong order or left out are refused, though each is who
   }
 }
 
-TEST_CASE("entries that cannot be are refused, though the checksums are right") {
+TEST_CASE("impossible entries are refused although the checksums are right") {
   CHECK(read_entries_of({entry("a", "1"), entry("b", "1")}).ok());
   CHECK_FALSE(read_entries_of({entry("b", "1"), entry("a", "1")}).ok());
   CHECK_FALSE(read_entries_of({entry("a", "1"), entry("a", "1")}).ok());
@@ -174,7 +174,7 @@ TEST_CASE("entries that cannot be are refused, though the checksums are right") 
   CHECK_FALSE(read_entries_of({entry("a", "1", 3, -1, 1)}).ok());
 }
 
-TEST_CASE("what the reader of a snapshot says ends it") {
+TEST_CASE("an error of the visitor ends the decoding of a snapshot") {
   SnapshotDecoder decoder({nullptr, [](const EntryPtr&) -> Result<void> {
                              return make_error(ErrorCode::kResourceExhausted, "full");
                            }});

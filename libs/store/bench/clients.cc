@@ -15,7 +15,7 @@ namespace coxswain::store::bench {
 namespace {
 
 Txn put_of(const Work& work, std::uint64_t n) {
-  // A number that is prime to any count of keys visits them all, in no order.
+  // Multiplying by a large prime visits all keys in a scattered order.
   const std::uint64_t key = work.keys > 0 ? n * 2'654'435'761u % work.keys : n;
   std::string value = work.value ? work.value(key, n) : value_of(work.value_bytes, n);
   Txn txn;
@@ -23,7 +23,7 @@ Txn put_of(const Work& work, std::uint64_t n) {
   return txn;
 }
 
-// Keeps `clients` questions going until it is told to stop, then waits for the last answers.
+// Keeps `clients` requests in flight until it is told to stop, then waits for the last answers.
 class Loop {
  public:
   using Answered = std::function<void()>;

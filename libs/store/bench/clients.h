@@ -1,5 +1,5 @@
-// Clients of a store. Each waits for its answer before it asks again; the next question is asked by the
-// callback of the answer, so that a hundred clients take no hundred threads.
+// The clients of the benchmark. Each has one request in flight, and sends the next one from the callback of
+// the previous one, so that clients need no threads.
 #pragma once
 
 #include <functional>
@@ -12,11 +12,11 @@ namespace coxswain::store::bench {
 
 struct Work {
   int clients = 1;
-  double seconds = 1;    // of measuring, after a fifth of that to warm up
+  double seconds = 1;    // how long to measure, after a warm-up of a fifth of this time
   std::string prefix;    // of keys
-  std::size_t keys = 0;  // that are written over and over, or read; 0: every write has a new one
+  std::size_t keys = 0;  // how many keys are read or rewritten; 0: every write creates a new key
   std::size_t value_bytes = 0;
-  // What is written n-th, to the key of this number; empty: value_bytes that do not compress.
+  // Returns the value of the n-th write to `key`. If empty, values are `value_bytes` incompressible bytes.
   std::function<std::string(std::uint64_t key, std::uint64_t n)> value = {};
 };
 
@@ -29,13 +29,13 @@ struct Done {
 };
 
 Done put(Store& store, const Work& work);
-// barrier(), then get(): what was acknowledged anywhere before is seen.
+// Makes linearizable reads: barrier(), then get().
 Done read_fresh(Store& store, const Work& work);
 
 // Writes keys 0..n-1 of `work`, or n random ones of `work.keys`.
 void fill(Store& store, const Work& work, std::size_t n);
 
-// One thread that waits for each write; microseconds of each.
+// Writes from one thread, one put at a time. Returns the duration of each put in microseconds.
 std::vector<double> put_one_by_one(Store& store, const Work& work);
 
 std::string key_of(const std::string& prefix, std::uint64_t n);

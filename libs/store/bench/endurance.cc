@@ -1,4 +1,4 @@
-// What millions of writes take of the disk, a million keys of the memory, and how soon they are back.
+// Measures the disk writes of millions of updates, the memory of a million keys, and the time of a restart.
 #include <cstdio>
 #include <filesystem>
 
@@ -31,7 +31,7 @@ std::string uid_of(std::uint64_t n) {
          hex_of(n + 4, 12);
 }
 
-// What a kubelet writes every ten seconds, the most frequent of all small updates: always as long.
+// A Lease of constant length, as a kubelet writes it every ten seconds. It is the most frequent small update.
 std::string lease_of(std::uint64_t node, std::uint64_t n) {
   const std::string name = key_of("node-", node);
   const std::string microseconds = std::to_string(100'000'000'000 + n * 7919);
@@ -44,7 +44,7 @@ std::string lease_of(std::uint64_t node, std::uint64_t n) {
          R"(Z"}})";
 }
 
-// Over 100,000 keys, in tenths: growth would show.
+// Updates 100,000 keys, and reports each tenth of the run separately, so that growth would show.
 void update(const Settings& settings, const char* what, std::uint64_t updates, Work work) {
   constexpr int kParts = 10;
   const auto store = open_in(settings.dir + "/" + std::to_string(work.value_bytes));

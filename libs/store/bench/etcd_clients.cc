@@ -123,7 +123,7 @@ Request put_of(const Work& work, std::uint64_t n) {
   return {etcd::kPutPath, etcd::encode_put(key_of(work.prefix, key), value_of(work.value_bytes, n))};
 }
 
-// Whether the member that leads is the one that answers.
+// Whether the member that sent this status is the leader.
 bool says_it_leads(const std::string& status) {
   constexpr std::uint64_t kHeader = 1, kLeader = 4;  // of StatusResponse, rpc.proto
   std::uint64_t leader = 0;

@@ -1,4 +1,4 @@
-// The same work on Debian's etcd, asked over its own API: gRPC without TLS, over a few connections.
+// Runs the same workloads against Debian's etcd, over a few gRPC connections without TLS.
 #pragma once
 
 #include <vector>
@@ -8,7 +8,7 @@
 
 namespace coxswain::store::bench {
 
-// Of a running etcd: the member that leads.
+// Returns the leader of a running etcd.
 int etcd_leader(const testing::EtcdServer& etcd, int members);
 
 // Throughput; the clients share eight connections with a thread each. Its processor_seconds are those of the

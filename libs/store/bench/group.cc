@@ -27,7 +27,7 @@ Group::Group(const std::string& dir) : dir_(dir) {
   term_ = admin_of(leader())->status().term;
 }
 
-// The followers first: a leader hands over when it goes.
+// Stops the followers first, because a leader that stops would transfer its leadership.
 Group::~Group() {
   for (std::uint64_t id = 1; id <= kMembers; ++id)
     if (id != leader_) stores_.erase(id);

@@ -17,7 +17,7 @@ class Group {
   ~Group();
   Store& leader() { return *stores_.at(leader_); }
   Store& follower() { return *stores_.at(leader_ % 3 + 1); }
-  bool same_leader() const;  // all the time since the start
+  bool same_leader() const;  // whether the leader is unchanged since the start
 
  private:
   GroupStoreOptions options(std::uint64_t id) const;

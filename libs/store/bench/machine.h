@@ -1,4 +1,4 @@
-// What the machine can do, and what this process has taken of it.
+// Measures the speed of the machine, and the resources that this process has used.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,11 @@ std::uint64_t written_bytes();  // that this process has caused to be written to
 std::uint64_t resident_bytes();
 std::uint64_t allocated_bytes();  // that malloc has given out and not got back
 
-// `fraction` of them are at most this. Sorts; of none: 0.
+// Sorts `values` and returns the percentile `fraction`, or 0 if there are no values.
 double percentile(std::vector<double>* values, double fraction);
 
-// The median of writing `bytes` and fdatasync, one after the other into a file of `dir` that was written with
-// zeros and synced before, in microseconds: the least that a durable write can take.
+// Returns the median time, in microseconds, to write `bytes` and fdatasync in a zero-filled file in `dir`. No
+// durable write can be faster.
 double raw_write_us(const std::string& dir, std::size_t bytes, int writes);
 
 // Bytes that do not compress: a different piece of the same pool for every n.

@@ -22,7 +22,7 @@ Numbers ours(const Settings& settings, const Work& work) {
   options.dir = settings.dir + "/one";
   const auto store = open_local_store(options).value();
   Numbers numbers;
-  numbers.single = put_one_by_one(*store, work);  // first: what many write is merged for a while after that
+  numbers.single = put_one_by_one(*store, work);  // first: RocksDB merges for a while after the many clients
   numbers.many = put(*store, work);
   return numbers;
 }

@@ -8,7 +8,7 @@ namespace coxswain::store::bench {
 
 struct Settings {
   std::string dir;
-  bool quick = false;  // a hundredth of it: does it run at all?
+  bool quick = false;  // does a hundredth of the work, only to check that the benchmark runs
   bool etcd = false;   // it is installed: measure it, too
   double seconds() const { return quick ? 0.2 : 8; }
 };

@@ -1,4 +1,4 @@
-// What the store alone can do, durability on, beside etcd where that is installed. Rows of a Markdown table.
+// Benchmarks the store alone, with durability on, and etcd if it is installed. Prints a Markdown table.
 #include <malloc.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -30,7 +30,8 @@ constexpr Section kSections[] = {{"one", bench::run_one_member, "one"},
                                  {"keys", bench::run_restart, "keys"},
                                  {"reads", bench::run_reads, "reads"}};
 
-// In a process of its own: what it takes of memory, processor and disk is its own, too.
+// Runs a section in its own process, so that its memory, processor time and disk writes are counted
+// separately.
 bool run(const Section& section, const bench::Settings& settings) {
   std::fflush(nullptr);
   const pid_t child = ::fork();

@@ -18,8 +18,8 @@ struct Row {
   double measured = 0;
   std::string unit;  // "/s", "us", ...
   std::string note;  // behind the number, in parentheses; empty: nothing
-  // What etcd does in the same minute, where it is installed; else `quoted` stands there, as the number of
-  // another day and machine. 0: nothing to compare with.
+  // The result of etcd in the same run, if etcd is installed. Otherwise the table shows `quoted`, an earlier
+  // result from another machine. 0: there is nothing to compare with.
   std::optional<double> etcd;
   double quoted = 0;
   Goal goal;

@@ -207,7 +207,7 @@ TEST_CASE("every prefix of a changed key is woken, whatever else is watched") {
     return true;
   };
   for (int i = 0; i < 10'000 && !all_woken(); ++i) std::this_thread::sleep_for(std::chrono::milliseconds(5));
-  std::this_thread::sleep_for(std::chrono::milliseconds(20));  // for those that must not be
+  std::this_thread::sleep_for(std::chrono::milliseconds(20));  // gives wrong wakes time to happen
   for (std::size_t i = 0; i < prefixes.size(); ++i) {
     CAPTURE(prefixes[i].first);
     CHECK((*woken)[i].load() == prefixes[i].second);

@@ -200,7 +200,7 @@ bool send_all(int to, const std::string& bytes) {
   return true;
 }
 
-// Empty: it is over.
+// Returns an empty string when the connection has ended.
 std::string receive(int from) {
   std::string buffer(64 << 10, '\0');
   const auto n = ::recv(from, buffer.data(), buffer.size(), 0);

@@ -34,8 +34,8 @@ class EtcdServer {
 
   void kill(int member);  // -9
   void pause(int member, bool on);
-  void start(int member);  // again, with what it had
-  // Its data, while it is killed: gone; copied aside; put back.
+  void start(int member);  // restarts the member with its data
+  // These delete, save and restore the data of a killed member.
   void wipe(int member);
   void save(int member);
   void restore(int member);
@@ -43,9 +43,9 @@ class EtcdServer {
     return members_[static_cast<std::size_t>(member)].client_port.number();
   }
 
-  // How to reach it, each caller below a prefix of its own.
+  // Returns the options to connect. Each call gets its own key prefix.
   EtcdStoreOptions options() const;
-  // Another authority than the one it trusts, with a client certificate of it: {ca, certificate, key}.
+  // Returns options with a CA and a client certificate that this etcd does not trust.
   EtcdStoreOptions with_foreign_certificate() const;
 
  private:
@@ -62,7 +62,7 @@ class EtcdServer {
   std::vector<Member> members_;
 };
 
-// Between a store and an etcd; one direction can be made silent, all connections cut.
+// A proxy between a store and etcd. It can silence one direction, or cut all connections.
 class Proxy {
  public:
   explicit Proxy(std::uint16_t target);
@@ -74,8 +74,8 @@ class Proxy {
   void swallow_answers(bool on) { swallow_answers_ = on; }
   void swallow_requests(bool on) { swallow_requests_ = on; }
   void refuse(bool on) { refuse_ = on; }  // new connections
-  void cut();                             // those that there are
-  // Requests are held; cut() then leaves etcd's side open, and release() sends it what was held: late.
+  void cut();                             // closes the existing connections
+  // Holds requests back. cut() then leaves etcd's side open, and release() delivers them late.
   void hold_requests(bool on) { hold_requests_ = on; }
   void release() { release_ = true; }
 
@@ -101,7 +101,7 @@ class Proxy {
   std::atomic<bool> stopping_{false};
   std::mutex mutex_;  // guards pairs_
   std::vector<Pair> pairs_;
-  std::vector<Pair> late_;  // the thread's: without a client
+  std::vector<Pair> late_;  // connections whose client is gone; used by the proxy's thread
   std::thread thread_;
 };
 

@@ -28,7 +28,7 @@ constexpr auto kPatience = std::chrono::seconds(60);
 
 }  // namespace
 
-// Whatever a member receives, it receives on the thread of its own line.
+// The test network. It delivers the messages to each member on a separate thread.
 class Switchboard {
  public:
   using Delivery = std::function<void(Transport::Receiver&)>;
@@ -162,7 +162,7 @@ void wait_barrier(Store& store) {
   }
 }
 
-// Sees what was acknowledged anywhere, wherever it watches.
+// A watcher that sees all acknowledged writes, whichever member it watches.
 class BarrierWatcher : public Watcher {
  public:
   BarrierWatcher(Store& at, std::unique_ptr<Watcher> watcher) : at_(at), watcher_(std::move(watcher)) {}

@@ -1,5 +1,5 @@
-// Three members in one process, on a network that the test holds in its hands, as one store: whatever is
-// asked goes to another one of them.
+// A Store that consists of three members in one process, on a network that the test controls. Requests go to
+// the members in turn.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@ namespace coxswain::store::testing {
 
 class GroupStore : public Store {
  public:
-  virtual void cut_off(int member, bool on) = 0;  // nothing comes or goes
+  virtual void cut_off(int member, bool on) = 0;  // drops all messages from and to the member
   virtual void mute(int member, bool on) = 0;     // the others do not hear it, but it hears them
   virtual void set_loss(double probability) = 0;
-  virtual void stop(int member) = 0;     // and lets go of its directory
-  virtual void restart(int member) = 0;  // from what it had
+  virtual void stop(int member) = 0;     // also releases its directory
+  virtual void restart(int member) = 0;  // with its old data
   virtual int leader() = 0;              // waits for one that the others follow
   virtual Store& member(int i) = 0;
   virtual std::uint64_t applied(int member) = 0;    // the last entry
-  virtual std::uint64_t log_first(int member) = 0;  // the oldest one that it can send
+  virtual std::uint64_t log_first(int member) = 0;  // the oldest entry in its log
 };
 
 struct GroupOptions {

@@ -37,7 +37,7 @@ std::vector<std::string> store_kinds() {
 
 namespace {
 
-// One of each for the whole program; every store has a prefix of its own in it.
+// The whole program shares one etcd with TLS and one without. Every store has its own prefix.
 std::unique_ptr<Store> open_in_etcd(bool tls, const StoreLimits& limits) {
   static std::unique_ptr<EtcdServer> servers[2];
   std::unique_ptr<EtcdServer>& server = servers[tls ? 1 : 0];

@@ -40,7 +40,7 @@ Result<void> Adoption::remove_tree(const std::string& path) const {
 }
 
 Result<void> Adoption::begin() const {
-  COX_RETURN_IF_ERROR(sync_parent());  // a copy without a name must not count
+  COX_RETURN_IF_ERROR(sync_parent());  // the copy's name must be durable before the marker
   std::unique_ptr<rocksdb::WritableFile> file;
   COX_RETURN_IF_ERROR(rocksdb_result(env_.NewWritableFile(mark(), &file, rocksdb::EnvOptions())));
   COX_RETURN_IF_ERROR(rocksdb_result(file->Sync()));
@@ -51,10 +51,10 @@ Result<void> Adoption::begin() const {
 Result<void> Adoption::finish() const {
   COX_ASSIGN_OR_RETURN(const bool marked, exists(mark()));
   if (!marked) return {};
-  // Without a database in it there is nothing to adopt: what is here stays.
+  // If the copy has no database, there is nothing to adopt, and the current state stays.
   COX_ASSIGN_OR_RETURN(const bool whole, exists(copy_dir() + "/CURRENT"));
   if (whole) {
-    COX_RETURN_IF_ERROR(sync_parent());  // the mark lasts, even if begin() failed before it knew that
+    COX_RETURN_IF_ERROR(sync_parent());  // makes the marker durable, in case begin() failed before its sync
     COX_RETURN_IF_ERROR(remove_tree(dir_));
     COX_RETURN_IF_ERROR(rocksdb_result(env_.RenameFile(copy_dir(), dir_)));
     COX_RETURN_IF_ERROR(sync_parent());

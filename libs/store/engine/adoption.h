@@ -1,5 +1,5 @@
-// How a copy that is whole takes the place of a database: "state.copy" becomes "state". A mark beside them,
-// "state.adopt", says that the copy counts from now on; a start that finds the mark goes on from there.
+// Replaces a database by a complete copy: "state.copy" becomes "state". The marker file "state.adopt" records
+// that the copy is the valid state. A start that finds the marker completes the replacement.
 #pragma once
 
 #include <string>
@@ -17,14 +17,14 @@ class Adoption {
   Adoption(rocksdb::Env& env, std::string dir) : env_(env), dir_(std::move(dir)) {}
 
   std::string copy_dir() const { return dir_ + ".copy"; }
-  // Sets the mark, durably; the copy is durable and closed. After an error finish() shows whether it is
-  // there.
+  // Writes the marker durably. The copy must be synced and closed. After an error the marker may or may not
+  // exist, and finish() handles both cases.
   Result<void> begin() const;
-  // Does what a mark asks for, if there is one; neither database is open.
+  // Completes the replacement if the marker exists. Both databases must be closed.
   Result<void> finish() const;
-  // Removes a copy that does not count. kUnavailable: it does, and finish() has not got to its end.
+  // Removes a copy that has no marker. kUnavailable: the marker exists, and finish() has not completed.
   Result<void> drop_copy() const;
-  // Before a new copy: also makes sure that no mark of an earlier one can come back.
+  // Prepares for a new copy, and makes sure that an old marker cannot reappear after a crash.
   Result<void> make_room() const;
 
  private:

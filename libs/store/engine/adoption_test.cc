@@ -1,5 +1,4 @@
-// Copies that take the place of a state, and RocksDB itself, on a disk that loses power, reads badly and runs
-// full.
+// Tests RocksDB and the adoption of copied states on a disk that loses power, fails reads and fills up.
 #include <algorithm>
 #include <cstdlib>
 #include <future>
@@ -30,7 +29,7 @@ Result<Content> read_all(const Engine& engine) {
   return content;
 }
 
-// In all families, so that a state of two moments shows.
+// Writes to all families, so that a state that mixes two points in time is noticed.
 EngineBatch rows(const std::string& value, int keys) {
   EngineBatch batch;
   for (int i = 0; i < keys; ++i)
@@ -106,7 +105,7 @@ TEST_CASE("RocksDB: a power cut at any step of an adoption leaves the old state 
 }
 
 TEST_CASE("RocksDB: after a power cut it has what was flushed last, all families of one moment") {
-  // Few: RocksDB waits a second after each flush that failed.
+  // Only a few cuts by default, because RocksDB waits a second after each failed flush.
   const char* const more = std::getenv("COXSWAIN_POWER_CUTS");
   const std::uint64_t seeds = more != nullptr ? std::strtoull(more, nullptr, 10) : 12;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
@@ -140,8 +139,8 @@ TEST_CASE("RocksDB: after a power cut it has what was flushed last, all families
   }
 }
 
-// Rows in several files that replace each other, while these are merged into one; the power goes at that step
-// of the merge. Less than 0: never. Empty, or what is wrong then.
+// Merges several files whose rows replace each other, and cuts the power at `step` of the merge (negative:
+// never). Returns what is wrong afterwards, or an empty string.
 std::string merge_and_cut(std::int64_t step, std::int64_t* steps) {
   FaultEnv env(static_cast<std::uint64_t>(step) + 100);
   {
@@ -168,7 +167,7 @@ std::string merge_and_cut(std::int64_t step, std::int64_t* steps) {
   return (*engine)->reclaim().ok() ? "" : "it cannot be merged later";
 }
 
-// At once: RocksDB waits a second after each error.
+// The cases run in parallel, because RocksDB waits a second after each error.
 TEST_CASE("RocksDB: a power cut at any step of a compaction changes nothing") {
   std::int64_t steps = 0;
   REQUIRE(merge_and_cut(-1, &steps) == "");
@@ -185,8 +184,7 @@ TEST_CASE("RocksDB: a power cut at any step of a compaction changes nothing") {
   }
 }
 
-// What a power cut may leave of records that were not synced: zeros in the middle, and some of what is
-// behind.
+// A power cut may leave unsynced records with zeros in the middle, followed by some later bytes.
 TEST_CASE("RocksDB: a list of files with a torn end is read up to there") {
   FaultEnv env(1);
   {

@@ -1,5 +1,4 @@
-// How RocksDB arranges the rows: what an earlier release has arranged otherwise is read, and rows are not
-// written again and again.
+// Tests RocksDB's compaction: it reads the layout of an earlier release, and does not rewrite rows too often.
 #include <rocksdb/db.h>
 
 #include <chrono>
@@ -36,7 +35,7 @@ std::unique_ptr<Engine> open(const std::string& dir) {
   return std::move(engine).value();
 }
 
-// By levels, with rows in the last one, in one between, and in level 0.
+// A database with leveled compaction, with rows in the last level, in a middle one, and in level 0.
 struct Leveled {
   explicit Leveled(const std::string& dir) {
     rocksdb::DBOptions options;
@@ -74,7 +73,7 @@ struct Leveled {
   std::unique_ptr<rocksdb::DB> db;
 };
 
-TEST_CASE("RocksDB: a directory whose versions were compacted by levels is read and goes on") {
+TEST_CASE("RocksDB: a directory with leveled compaction can be read and written") {
   const TempDir dir;
   const std::string state = dir.path() + "/state";
   Rows rows;
@@ -88,7 +87,7 @@ TEST_CASE("RocksDB: a directory whose versions were compacted by levels is read 
   for (int round = 0; round < 3; ++round) {
     const auto engine = open(state);
     REQUIRE(versions_of(*engine) == rows);
-    for (int group = 0; group < 30; ++group) {  // more than are left apart
+    for (int group = 0; group < 30; ++group) {  // enough files to cause a merge
       EngineBatch batch;
       for (std::uint64_t n = 0; n < 3000; n += 11) {
         const std::string value = std::to_string(round) + "/" + std::to_string(group);
@@ -136,7 +135,7 @@ TEST_CASE("RocksDB: a version is flushed, and merged about once more") {
   }
   REQUIRE(engine->flush().ok());
   const auto written = static_cast<double>(settled_bytes() - before);
-  if (written == 0) return;  // memory is the disk: nothing can be said
+  if (written == 0) return;  // the file system is in memory, so nothing can be measured
   CHECK(written / static_cast<double>(put) < 2.2);
 }
 

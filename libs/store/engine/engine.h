@@ -1,4 +1,4 @@
-// Ordered bytes on disk: the narrow part of a storage engine that the store needs.
+// The storage engine: an ordered map of bytes on disk, with only the operations that the store needs.
 //
 // Writes are atomic but durable only after flush(): the log (libs/store/log) is what makes them safe.
 // flush() makes durable everything written before it was called, all families at one point in time.
@@ -28,11 +28,11 @@ struct EngineWrite {
 };
 using EngineBatch = std::vector<EngineWrite>;
 
-// Everything as of one moment, for a copy elsewhere. One thread.
+// A point-in-time view of all rows, used to copy the state. One thread.
 class EngineImage {
  public:
   virtual ~EngineImage() = default;
-  // The next rows, about so many bytes of them; none: that was all. kUnavailable: the engine was replaced.
+  // Returns about `max_bytes` of rows, or none at the end. kUnavailable: the engine was replaced.
   virtual Result<EngineBatch> next(std::size_t max_bytes) = 0;
 };
 
@@ -58,32 +58,32 @@ class Engine {
   // Keys >= `from` in order. One scan may or may not see writes made while it runs.
   virtual Result<void> scan(Family family, std::string_view from, const Visitor& visit) const = 0;
   virtual Result<void> flush() = 0;
-  // After an error of write() or flush(): starts again from what was flushed last. What was written since
-  // is gone, and the caller writes it again. An error: not yet; every call fails until it succeeds.
+  // Reopens the engine at its last flush, after an error of write() or flush(). The caller must repeat the
+  // later writes. If reopen() fails, all other calls fail until it succeeds.
   virtual Result<void> reopen() = 0;
   virtual std::int64_t disk_bytes() const = 0;
-  // Gives the file system back the room of what was deleted: everything is written once more, which takes its
-  // time and needs room for what remains. Ends early when the engine is replaced, and for good after
-  // stop_reclaiming().
+  // Frees the disk space of deleted rows by rewriting all remaining rows, which takes time and needs space
+  // for them. It ends early when the engine is replaced. After stop_reclaiming(), it ends early and never
+  // runs again.
   virtual Result<void> reclaim() { return {}; }
   virtual void stop_reclaiming() {}
 
   virtual Result<std::unique_ptr<EngineImage>> image() const = 0;
-  // There is room for one copy. While it exists, other calls for it get kUnavailable. Any thread.
+  // Only one copy can exist at a time. While it exists, this returns kUnavailable. Any thread.
   virtual Result<std::unique_ptr<EngineCopy>> start_copy() = 0;
-  virtual bool has_copy() const { return false; }  // there is one now. Any thread
-  // Puts `copy` (of this engine) in the place of everything that is here, durably. A crash leaves the one or
-  // the other. After an error, reopen(): that shows which.
+  virtual bool has_copy() const { return false; }  // whether a copy exists; any thread
+  // Replaces all rows durably by those of `copy`, which came from start_copy(). A crash leaves either the old
+  // or the new rows. After an error, call reopen() to find out which.
   virtual Result<void> adopt(std::unique_ptr<EngineCopy> copy) = 0;
 };
 
-// Loses everything with the object, unless `disk` is given: then flush() copies there and opening
-// starts from there, which is how tests crash an engine.
+// The memory engine loses its rows when it is destroyed, unless it has a MemoryDisk. flush() copies the rows
+// to that disk, and a new engine starts from them. Tests use this to simulate a crash.
 struct MemoryDisk;
 std::shared_ptr<MemoryDisk> make_memory_disk();
 std::unique_ptr<Engine> open_memory_engine(std::shared_ptr<MemoryDisk> disk = nullptr);
 
-// The room for one copy, shared by an engine and its copy.
+// Ensures that an engine has at most one copy. The engine and its copy share this object.
 class CopySlot {
  public:
   using Hold = std::shared_ptr<void>;  // occupied until it is destroyed

@@ -45,7 +45,7 @@ class NoLog : public rocksdb::Logger {
   void Logv(const char*, va_list) override {}
 };
 
-// Current values live in memory above, so that caches and buffers here can stay small.
+// The store keeps current values in memory, so RocksDB's caches and buffers can be small.
 rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   rocksdb::DBOptions options;
   options.env = env;
@@ -54,7 +54,7 @@ rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   options.atomic_flush = true;  // the applied index and what it covers reach the disk together
   options.avoid_flush_during_shutdown = true;
   options.max_background_jobs = 2;
-  options.bytes_per_sync = 1u << 20;  // as it goes: a file synced all at once holds up the log's fdatasync
+  options.bytes_per_sync = 1u << 20;  // syncing a whole file at once would delay the log's fdatasync
   options.max_open_files = 256;
   options.max_file_opening_threads = 1;
   options.skip_stats_update_on_db_open = true;
@@ -67,10 +67,9 @@ rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   return options;
 }
 
-// Hardly anything of `versions` is read but at a start, which reads all of it: many sorted runs cost little,
-// and what is written again and again costs much. A run takes part in a merge when some twenty others of its
-// size are there, and all are merged when what is newer than the oldest one is five times as much, which is
-// when what was swept gives its room back.
+// `versions` is rarely read, except at a start, which reads all of it. So many sorted runs cost little, while
+// rewriting costs much. A run is merged when there are about twenty others of its size. All runs are merged
+// when the newer ones are five times as large as the oldest, and only then is the space of swept rows freed.
 void keep_many_runs(rocksdb::ColumnFamilyOptions* options) {
   constexpr int kRuns = 24;
   options->compaction_style = rocksdb::kCompactionStyleUniversal;
@@ -101,7 +100,7 @@ bool no_more_space(std::uint64_t) { return false; }
 
 class RocksImage;
 
-// What must let go before a database is closed.
+// The readers that must release the database before it is closed.
 struct Readers {
   std::mutex mutex;
   std::set<RocksImage*> images;
@@ -118,7 +117,7 @@ class RocksEngine : public Engine {
 
   Result<void> start() {
     COX_RETURN_IF_ERROR(reopen());
-    return adoption_.drop_copy();  // that an earlier process did not finish
+    return adoption_.drop_copy();  // left by an earlier process
   }
   Result<void> reopen() override {
     const std::unique_lock lock = lock_all();
@@ -130,7 +129,7 @@ class RocksEngine : public Engine {
   Result<void> write(const EngineBatch& batch) override {
     const std::shared_lock lock(mutex_);
     if (db_ == nullptr) return closed();
-    // One allocation: a buffer that grows with a group is copied, page by fresh page, again and again.
+    // Allocates once, because a growing buffer would be copied to fresh pages again and again.
     std::size_t bytes = 64;
     for (const EngineWrite& write : batch)
       bytes += write.key.size() + (write.value.has_value() ? write.value->size() : 0) + kRowOverhead;
@@ -181,7 +180,7 @@ class RocksEngine : public Engine {
     if (db_ == nullptr) return closed();
     rocksdb::CompactRangeOptions options;
     options.exclusive_manual_compaction = false;
-    options.allow_write_stall = true;  // else it waits for writes to flow, for ever where the disk is full
+    options.allow_write_stall = true;  // otherwise it waits for stalls to end, forever on a full disk
     options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
     for (auto* family : families_) {
       if (reclaims_no_more_) return {};
@@ -212,18 +211,19 @@ class RocksEngine : public Engine {
   }
 
  private:
-  // To replace the database.
+  // Takes the locks that are needed to replace the database.
   std::unique_lock<std::shared_mutex> lock_all() {
     end_compactions();
     return std::unique_lock(mutex_);
   }
-  // For good: what is closed next need not wait for a reclaim(). DisableManualCompaction() waits itself, for
-  // ever after an error: it does not wake a compaction that waits for another one.
+  // Ends compactions permanently, so that closing need not wait for a reclaim(). DisableManualCompaction() is
+  // no alternative: after an error it waits forever, because it does not wake a compaction that waits for
+  // another one.
   void end_compactions() {
     const std::shared_lock lock(mutex_);
     if (db_ != nullptr) rocksdb::CancelAllBackgroundWork(db_.get(), /*wait=*/false);
   }
-  // Under `mutex_`. An empty database is made once, never in the place of one that was here.
+  // Needs `mutex_`. Creates an empty database only the first time, never in place of one that existed.
   Result<void> open() {
     const auto cache = rocksdb::NewLRUCache(8u << 20, 2);
     std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
@@ -263,7 +263,7 @@ class RocksEngine : public Engine {
   const std::shared_ptr<Readers> readers_ = std::make_shared<Readers>();
 };
 
-// Iterators that were made one after the other see different moments; a snapshot of RocksDB's binds them.
+// The iterators of all families use one RocksDB snapshot, so that they see the same point in time.
 class RocksImage : public EngineImage {
  public:
   RocksImage(rocksdb::DB* db, const std::vector<rocksdb::ColumnFamilyHandle*>& families,
@@ -328,7 +328,7 @@ class RocksCopy : public EngineCopy {
   }
   ~RocksCopy() override {
     close();
-    (void)adoption_.drop_copy();  // what is left goes with the next copy, or the next start
+    (void)adoption_.drop_copy();  // leftovers are removed by the next copy or the next start
   }
   Result<void> write(const EngineBatch& batch) override { return engine_->write(batch); }
   Engine& rows() override { return *engine_; }

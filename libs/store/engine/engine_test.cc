@@ -1,5 +1,4 @@
-// What the engines promise about copies: an image is of one moment, and a copy takes the place of everything
-// or of nothing.
+// Tests the engines' guarantees for copies: an image shows one point in time, and adoption is atomic.
 #include "libs/store/engine/engine.h"
 
 #include <sys/resource.h>
@@ -83,7 +82,7 @@ TEST_CASE("an image is of one moment, whatever is written while it is read") {
   CHECK(content_of(*engine) != then);
 }
 
-TEST_CASE("a copy changes nothing before it is adopted, and is everything afterwards, durably") {
+TEST_CASE("a copy changes nothing before it is adopted, and durably replaces all rows afterwards") {
   Disk disk(GENERATE(false, true));
   auto engine = disk.open();
   REQUIRE(engine->write(rows(0, 100, "old-")).ok());
@@ -110,7 +109,7 @@ TEST_CASE("a copy changes nothing before it is adopted, and is everything afterw
   CHECK(content_of(*engine).size() == expected.size() + 1);
 }
 
-TEST_CASE("RocksDB: an image of what was replaced says so, and may outlive the engine") {
+TEST_CASE("RocksDB: an image of a replaced state returns an error, and may outlive the engine") {
   Disk disk(true);
   auto engine = disk.open();
   REQUIRE(engine->write(rows(0, 100, "old-")).ok());
@@ -123,8 +122,8 @@ TEST_CASE("RocksDB: an image of what was replaced says so, and may outlive the e
   CHECK(late->next(1000).error().code == ErrorCode::kUnavailable);
 }
 
-// The steps of an adoption on disk: mark; old state away; copy in its place; mark away.
-TEST_CASE("RocksDB: the power goes in the middle of an adoption") {
+// The steps of an adoption: write the marker, delete the old state, rename the copy, delete the marker.
+TEST_CASE("RocksDB: the power fails in the middle of an adoption") {
   namespace fs = std::filesystem;
   for (int step = 0; step < 5; ++step) {
     CAPTURE(step);

@@ -68,7 +68,7 @@ void remove_uncut_state(const std::string& dir) {
 
 namespace {
 
-// File systems without second names keep nothing.
+// Does nothing on file systems without hard links.
 Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
   const std::string kept = uncut_state(dir);
   if (env.FileExists(kept + "/CURRENT").ok()) return {};  // of the first attempt to start
@@ -80,7 +80,7 @@ Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
   for (const std::string& name : names) {
     if (name == "." || name == ".." || name == "LOCK") continue;
     const rocksdb::Status linked = env.LinkFile(dir + "/" + name, kept + "/" + name);
-    // Linux answers "not permitted" where a file system has no second names.
+    // Linux answers "not permitted" where a file system has no hard links.
     if (linked.IsNotSupported() || linked.ToString().find("not permitted") != std::string::npos) return {};
     if (!linked.ok() && !env.FileExists(kept + "/" + name).ok()) return rocksdb_result(linked);
   }

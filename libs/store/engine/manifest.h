@@ -1,6 +1,6 @@
-// RocksDB's list of its files (MANIFEST-N) after a power cut. What was being appended then can be there in
-// part, with zeros in the middle, and RocksDB refuses to open for that, though nothing that was flushed is in
-// it.
+// Repairs RocksDB's list of files (MANIFEST-N) after a power cut. The last record may be incomplete, or
+// have zeros in the middle. RocksDB then refuses to open, although no flushed data depends on that
+// record.
 #pragma once
 
 #include <cstddef>
@@ -15,18 +15,18 @@ class Env;
 
 namespace coxswain::store {
 
-// How many of its bytes are whole records, from the start. 0: it is damaged, since there are whole parts of
-// records behind the first one that is not.
+// Returns the length of the prefix that consists of complete records. Returns 0 if the file is corrupt, which
+// is the case when intact fragments follow the first broken record.
 std::size_t whole_records(std::string_view manifest);
 
-// Cuts off what is behind the whole records, durably. False: there is nothing to cut, or it is no torn end.
+// Durably cuts off what follows the complete records. False: nothing follows, or it is not a torn end.
 //
 // A torn end cannot be told from a damaged last record. RocksDB deletes the tables that are not in the list,
 // so before the cut, all files get a second name in the directory `dir`.uncut. When the state that is left is
 // older than the start of the log, the store does not start, and nothing is lost.
 Result<bool> cut_torn_manifest(rocksdb::Env& env, const std::string& dir);
 std::string uncut_state(const std::string& dir);
-// The store has started with that state.
+// Removes `dir`.uncut. Call it when the store has started successfully.
 void remove_uncut_state(const std::string& dir);
 
 }  // namespace coxswain::store

@@ -16,15 +16,15 @@ class Status;
 
 namespace coxswain::store {
 
-// Makes the disk have about so many bytes more. False: it cannot. Any thread.
+// Frees about `bytes` of disk space. Returns false if it cannot. Any thread.
 using MakeSpace = std::function<bool(std::uint64_t bytes)>;
 
-// Where there is no space for what it writes it asks for some, and writes it after all. `files`: where they
-// are, so that tests can break a disk; null: with the operating system.
+// When a write finds the disk full, the engine calls the MakeSpace function and retries. `files` lets tests
+// inject disk faults; null means the real file system.
 Result<std::unique_ptr<Engine>> open_rocksdb_engine(const std::string& dir, MakeSpace make_space,
                                                     std::shared_ptr<rocksdb::FileSystem> files = nullptr);
 
-// For the engine.
+// Converts a status of RocksDB to an Error.
 Error rocksdb_error(const rocksdb::Status& status);
 Result<void> rocksdb_result(const rocksdb::Status& status);
 std::unique_ptr<rocksdb::Env> rocksdb_env(MakeSpace make_space, std::shared_ptr<rocksdb::FileSystem> files);

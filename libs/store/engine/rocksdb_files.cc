@@ -1,5 +1,5 @@
-// RocksDB's files, each write of which gets its space first. A write that fails half-way cannot be repeated,
-// and RocksDB takes a lack of space for an error that only a new start ends.
+// RocksDB's files, which allocate space before each write. A write that fails half-way cannot be repeated,
+// and RocksDB recovers from a full disk only when it is reopened.
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
 
@@ -27,7 +27,7 @@ class WritableFile : public rocksdb::FSWritableFileOwnerWrapper {
 
   IOStatus Append(const rocksdb::Slice& data, const IOOptions& options, IODebugContext* debug) override {
     if (!data.empty()) {
-      // Where the file system cannot do this, the write itself tells.
+      // If the file system cannot allocate in advance, the write itself reports a full disk.
       while (lacks_space(target()->Allocate(size_, data.size(), options, debug)))
         if (!make_space_(data.size())) return IOStatus::NoSpace("No space left on device");
     }

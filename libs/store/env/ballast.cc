@@ -6,7 +6,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::uint64_t kStep = 1u << 20;  // the least that is lent: each time costs a sync
+constexpr std::uint64_t kStep = 1u << 20;  // the least that is freed at once: each time costs a sync
 
 constexpr std::uint64_t kFewFiles = 8;  // inodes: fewer are left at times for an unprivileged process only
 
@@ -130,7 +130,7 @@ Result<void> BallastEnv::write(std::uint64_t bytes, const std::function<Result<v
   return outcome;
 }
 
-// A file may also fail to open for want of descriptors: then space is no help.
+// An open may also fail for lack of descriptors. Freeing space does not help then.
 Result<std::unique_ptr<File>> BallastEnv::open(const std::string& path, bool create) {
   auto file = env_.open(path, create);
   while (create && !file.ok() && file.error().code == ErrorCode::kResourceExhausted) {

@@ -1,9 +1,9 @@
-// Disk space that is held back in a file, so that a store can go on when its disk is full: what is written
-// through this Env and finds no space takes as much of the held space as it needs, and is written after all.
-// RocksDB, which has files of its own, asks lend() for it.
-// A disk can also lack inodes while it has space: other programs may have made very many small files. So some
-// empty files are held, too, and deleted when the store must make a file. Which writes are accepted when
-// there is so little is for replica/room.h to say. Thread-safe.
+// Reserves disk space in a file, so that the store can continue when its disk is full. When a write
+// through this Env finds no space, the Env frees enough of the reserve and repeats the write. RocksDB does
+// its own I/O, and calls lend() for that. A disk with free space can still lack inodes, when other
+// programs have created very many small files. So the Env also keeps some empty files, and deletes them
+// when the store must create a file. replica/room.h decides which writes are accepted when space is short.
+// Thread-safe.
 #pragma once
 
 #include <functional>
@@ -17,17 +17,17 @@ namespace coxswain::store {
 
 class BallastEnv : public Env {
  public:
-  // `path` is the file that holds the space; what an earlier process held there is taken over.
+  // `path` is the reserve file. If an earlier process has left one, its space is taken over.
   BallastEnv(Env& env, std::string path);
 
-  // False: this file system gives files a size without space, so that none can be held.
+  // False: this file system creates only sparse files, so it cannot reserve space.
   bool can_hold() const;
   std::uint64_t held() const;
-  std::uint64_t lent() const;     // taken from what was held, and not held again since
-  void hold(std::uint64_t size);  // as much as this from now on, if the disk has it
+  std::uint64_t lent() const;     // bytes that were freed from the reserve and not reserved again yet
+  void hold(std::uint64_t size);  // resizes the reserve, as far as the disk has space
 
   std::uint64_t held_files() const;
-  void hold_files(std::uint64_t count);  // at least so many from now on, if the disk has the inodes
+  void hold_files(std::uint64_t count);  // reserves at least `count` inodes, if the disk has them
 
   Result<std::unique_ptr<File>> open(const std::string& path, bool create) override;
   Result<std::vector<std::string>> list(const std::string& dir) override { return env_.list(dir); }
@@ -41,13 +41,13 @@ class BallastEnv : public Env {
   Result<DiskSpace> space(const std::string& dir) override { return env_.space(dir); }
   Result<std::unique_ptr<FileLock>> lock(const std::string& path) override { return env_.lock(path); }
 
-  // Gives at least so many bytes back to the disk, or some inodes if those are what it lacks. False: nothing
-  // that would help is held any more.
+  // Frees at least `bytes` of the reserve, or some inodes if the disk lacks inodes. Returns false if the
+  // reserve has nothing left that would help.
   bool lend(std::uint64_t bytes);
 
  private:
   friend class BallastFile;
-  // Tries again, with space from here, as long as the disk is full and there is some.
+  // Runs a write. While it fails on a full disk, frees a part of the reserve and retries.
   Result<void> write(std::uint64_t bytes, const std::function<Result<void>()>& attempt);
   void drop();        // mutex_ held
   bool lend_files();  // mutex_ held

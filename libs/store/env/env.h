@@ -1,5 +1,5 @@
-// The operating system's files behind one seam, so that tests can crash it, fill its disk and break its
-// fsync (fault_env.h). Only what the log and the data directory need; RocksDB does its own I/O.
+// An interface to the file system, so that tests can simulate crashes, full disks and failing fsyncs
+// (fault_env.h). It covers only what the log and the data directory need. RocksDB does its own I/O.
 //
 // Errors: kResourceExhausted = no space or quota (ENOSPC, EDQUOT), or no descriptor or memory to open
 // something: nothing happened, and a later try may succeed; kNotFound; kUnavailable = locked by another
@@ -24,8 +24,8 @@ class File {
   virtual Result<void> write_at(std::uint64_t offset, std::string_view data) = 0;
   // Short only at the end of the file.
   virtual Result<std::string> read_at(std::uint64_t offset, std::size_t size) = 0;
-  // Everything written so far is durable, with the size. After an error it may or may not be: the
-  // kernel drops dirty pages it could not write, so a second call that succeeds proves nothing.
+  // Makes all written data and the file's size durable. After an error, the data may or may not be durable:
+  // the kernel drops dirty pages that it could not write, so a successful second call proves nothing.
   virtual Result<void> sync() = 0;
   // Whether the disk has `bytes`, which were read at the beginning of the file. A page that the kernel could
   // not write can stay in its memory and count as clean. Then it is never written, and later syncs succeed
@@ -36,9 +36,9 @@ class File {
   virtual Result<void> allocate(std::uint64_t size) = 0;
   virtual Result<void> truncate(std::uint64_t size) = 0;
   virtual Result<std::uint64_t> size() = 0;
-  // What it takes of the disk: less than its size where the file system cannot reserve space.
+  // The disk space that the file uses. It is less than the size if the file system cannot reserve space.
   virtual Result<std::uint64_t> disk_bytes() { return size(); }
-  // False: its name leads elsewhere, because it was moved or deleted.
+  // False: the file was moved or deleted since it was opened.
   virtual bool in_place() const { return true; }
 };
 
@@ -46,7 +46,7 @@ class File {
 class FileLock {
  public:
   virtual ~FileLock() = default;
-  // False: the file was moved or deleted, and so were perhaps the others in its directory.
+  // False: the lock file was moved or deleted, perhaps with its whole directory.
   virtual bool in_place() const { return true; }
 };
 
@@ -67,7 +67,7 @@ class Env {
   virtual Result<void> remove(const std::string& path) = 0;
   virtual Result<void> rename(const std::string& from, const std::string& to) = 0;
   virtual Result<void> sync_dir(const std::string& dir) = 0;  // names made or removed are durable
-  // The same, for as long as it is held, without a new descriptor each time: only sync() may be called.
+  // Opens a directory, so that it can be synced later without a new descriptor. Only sync() may be called.
   virtual Result<std::unique_ptr<File>> open_dir(const std::string& dir) = 0;
   virtual Result<DiskSpace> space(const std::string& dir) = 0;
   virtual Result<std::unique_ptr<FileLock>> lock(const std::string& path) = 0;

@@ -51,7 +51,7 @@ class FaultFile : public File {
     if (!data.empty())
       for (std::size_t page = offset / kPage; page <= (offset + data.size() - 1) / kPage; ++page)
         inode_->clean.erase(page);
-    // The write in which the power goes may be in the cache in part.
+    // A write that the power cut interrupts may be partly in the cache.
     if (!alive.ok()) data = data.substr(0, env_->random_->below(data.size() + 1));
     bool fits = true;
     if (env_->space_.has_value() && env_->no_reservations_) {
@@ -213,7 +213,7 @@ void FaultEnv::settle_moves() {
 void FaultEnv::power_on() {
   const std::lock_guard lock(mutex_);
   settle_moves();
-  // Names made or removed since the last sync_dir: either way.
+  // Each name that was created or removed since the last sync_dir survives by chance.
   std::map<std::string, std::shared_ptr<Inode>> survivors = durable_;
   for (const auto& [path, inode] : names_) {
     if (durable_.count(path) == 0 && random_->below(2) == 0) survivors[path] = inode;

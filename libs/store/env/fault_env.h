@@ -1,4 +1,4 @@
-// A disk in memory that loses power, runs full and breaks, for tests. Same seed, same accidents.
+// An in-memory disk for tests that can lose power, fill up and fail. The same seed gives the same faults.
 //
 // Every call that may change the disk is one step. crash_after(n) lets n more steps through; from then on
 // every call fails as if the machine had gone. power_on() then decides what survived: synced bytes always,
@@ -33,8 +33,8 @@ class FaultEnv : public Env {
   void set_space(std::optional<std::uint64_t> bytes);  // total size of all files; none: unlimited
   void set_inodes(std::uint64_t count);                // how many files there may be; 0: unlimited
   void set_no_reservations(bool on);                   // allocate() only sets sizes, as on some file systems
-  // Once: EIO, and the dirty pages never get to the disk. `readable`: as on ext4 and XFS, they can still be
-  // read, and later syncs succeed; otherwise what is on the disk is read again.
+  // The next sync fails with EIO, and its dirty pages never reach the disk. With `readable`, they can still
+  // be read and later syncs succeed, as on ext4 and XFS. Otherwise reads return what is on the disk.
   void fail_next_sync(bool readable = false);
   void fail_next_write();                    // once: EIO
   void fail_read_after(std::int64_t reads);  // once, after so many that succeed: EIO; -1: none
@@ -43,7 +43,7 @@ class FaultEnv : public Env {
   void set_no_descriptors(bool on);          // nothing can be opened: EMFILE
   bool flip_bit(const std::string& path, std::uint64_t offset);  // in what is on disk
 
-  // What a power cut would leave at least: for a copy of the disk, and to put one back while nothing is open.
+  // The durable contents of all files. Tests use it to copy a disk, and to restore one while no file is open.
   using Files = std::map<std::string, std::string>;
   Files durable_files() const;
   void replace_files(const Files& files);
@@ -61,8 +61,8 @@ class FaultEnv : public Env {
 
   struct Inode {
     std::string now;                   // what a read sees
-    std::string durable;               // what a crash leaves at least
-    std::size_t written = 0;           // reserved beyond this without data
+    std::string durable;               // what certainly survives a crash
+    std::size_t written = 0;           // the space after this offset is reserved, but has no data
     std::set<std::size_t> clean = {};  // pages of `now` that no sync writes, because an earlier one failed
 
     void sync();

@@ -1,4 +1,4 @@
-// RocksDB on a disk that breaks (fault_env.h): the same one that the log is on, if a test wants that.
+// Runs RocksDB on a FaultEnv (fault_env.h), which a test can share with the log.
 #pragma once
 
 #include <memory>
@@ -9,8 +9,8 @@
 
 namespace coxswain::store {
 
-// `env` outlives it. `make_space`: as of open_rocksdb_engine() for a real disk; null: there is none to be
-// had.
+// `env` must outlive the engine. `make_space` is the same as for a real disk (open_rocksdb_engine()). If it
+// is null, no space can be freed.
 Result<std::unique_ptr<Engine>> open_rocksdb_engine(FaultEnv& env, const std::string& dir,
                                                     MakeSpace make_space = nullptr);
 

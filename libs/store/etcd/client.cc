@@ -110,7 +110,7 @@ void Client::pump(std::int64_t now_ms) {
   readable_ = *more;
   if (dropping_.has_value()) return;
   if (Result<void> sent = flush(); !sent.ok()) {
-    // Why it was closed may be there to be read.
+    // The server may have sent the reason for closing the connection.
     more = read_some(now_ms);
     drop(more.ok() ? sent.error() : more.error());
   }
@@ -156,7 +156,7 @@ void Client::dispatch(GrpcEvent event) {
       const OnMessage handler = it->second.on_message;  // which may cancel the stream
       return handler(std::move(event.message));
     }
-    // One message is the answer; how the call ends says whether it counts.
+    // A unary call has one message. The call's final status decides whether that message is used.
     it->second.done = [done = std::move(it->second.done),
                        message = std::move(event.message)](Answer answer) mutable {
       done(answer.ok() ? Answer(std::move(message)) : std::move(answer));

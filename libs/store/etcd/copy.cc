@@ -16,7 +16,8 @@ void Copy::load(std::unique_ptr<State> fresh, std::set<std::string> foreign, Rev
                 Revision compacted) {
   const Revision oldest = std::max(state_.snapshot().compacted, compacted - base);
   fresh->load_revisions(revision - base, oldest);
-  // The hub first: what is older than its new floor is then read from etcd, not undone from another state.
+  // Restart the hub first. Then revisions below its new floor are read from etcd, and not reconstructed from
+  // the wrong state.
   if (loaded_) {
     hub_->restart(revision - base, oldest);
   } else {

@@ -39,7 +39,7 @@ struct Fixture {
   }
 };
 
-TEST_CASE("etcd copy: a revision is shown when all of it is there, however it is cut") {
+TEST_CASE("etcd copy: a revision becomes visible when all of its fragments have arrived") {
   Fixture f;
   const auto watcher = f.copy.hub().watch("", 0).value();
   REQUIRE(f.feed({f.put("a", "1", 105)}, true).ok());
@@ -53,7 +53,7 @@ TEST_CASE("etcd copy: a revision is shown when all of it is there, however it is
   CHECK(show(batch.events) == "put 5:a=51@5/5#1<null put 5:b=51@5/5#1<null put 7:a=72@7/7#1<a=51@5/5#1");
   CHECK(batch.progress == 7);
   CHECK(f.copy.applied() == 107);
-  // What was cut off half-way comes again.
+  // The events of an interrupted revision are sent again.
   REQUIRE(f.feed({f.put("c", "", 109)}, true).ok());
   f.copy.interrupted();
   REQUIRE(f.feed({f.put("c", "", 109)}).ok());
@@ -78,13 +78,13 @@ TEST_CASE("etcd copy: deletions carry the final state, and revisions of other pr
   CHECK(f.copy.state().snapshot().compacted == 10);
 }
 
-TEST_CASE("etcd copy: what cannot be is refused") {
+TEST_CASE("etcd copy: impossible events are refused") {
   Fixture f;
   REQUIRE(f.feed({f.put("a", "1", 103)}).ok());
   CHECK(f.feed({f.put("a", "1", 103)}).error().code == ErrorCode::kCorruption);
 }
 
-TEST_CASE("etcd copy: what another program wrote there is absent, and reported as long as it is there") {
+TEST_CASE("etcd copy: a key that another program wrote is treated as absent, and reported while it exists") {
   Fixture f;
   REQUIRE(f.feed({f.put("a", "1", 101)}).ok());
   REQUIRE(f.feed({f.meta("/c/data/b", "by hand", 102), f.put("c", "1", 102)}).ok());

@@ -61,7 +61,7 @@ class Writers {
       if (counted->version != n || created->version != 1 || deleted->value != "bye") ++wrong_;
     }
   }
-  // Again as long as nothing happened for certain; null: unknown, or it is over.
+  // Retries while the write has certainly not happened. Null: the result is unknown, or the test has ended.
   EntryPtr write(const Txn& txn) {
     while (!stopping_) {
       const Result<TxnResult> result = store_.txn_wait(txn);
@@ -124,7 +124,7 @@ class Follower {
   Revision last_ = 0;
 };
 
-// A process that begins now reads the same from etcd as this one has.
+// Checks that a new store reads the same data from etcd as `store` has.
 void check_same(const Store& store, const EtcdStoreOptions& options) {
   const auto fresh = open_etcd_store(options).value();
   CHECK(show(fresh->range({}).value().entries) == show(store.range({}).value().entries));
@@ -238,7 +238,7 @@ TEST_CASE("a lost answer: the write is found to have been made") {
   CHECK(value_in(*store, "b") == "1");
 }
 
-TEST_CASE("a lost request: the write is made after all, once") {
+TEST_CASE("a write whose request was lost is sent again and executed once") {
   Cut cut;
   const auto store = open_etcd_store(cut.options).value();
   const auto witness = open_etcd_store(cut.direct).value();
@@ -252,7 +252,7 @@ TEST_CASE("a lost request: the write is made after all, once") {
   REQUIRE(soon([&] { return value_in(*witness, "b") == "1"; }));
 }
 
-TEST_CASE("a request that arrives late, after it was made again: the fence keeps it out") {
+TEST_CASE("the fence refuses a request that arrives after it was sent again") {
   Cut cut;
   const auto store = open_etcd_store(cut.options).value();
   REQUIRE(store->txn_wait({{}, {put("a", "1")}}).ok());
@@ -269,10 +269,10 @@ TEST_CASE("a request that arrives late, after it was made again: the fence keeps
   std::this_thread::sleep_for(milliseconds(300));
   const auto witness = open_etcd_store(cut.direct).value();
   CHECK(witness->get("a").value()->version == 2);
-  CHECK_FALSE(witness->get("b").ok());  // it does not rise again
+  CHECK_FALSE(witness->get("b").ok());  // the late request does not create it again
 }
 
-TEST_CASE("no server answers any more: what was sent is unknown, what was not sent did not happen") {
+TEST_CASE("when no server answers, sent writes have an unknown result and unsent writes fail") {
   Cut cut;
   const auto store = open_etcd_store(cut.options).value();
   REQUIRE(store->txn_wait({{}, {put("a", "1")}}).ok());
@@ -297,7 +297,7 @@ TEST_CASE("no server answers any more: what was sent is unknown, what was not se
   CHECK(store->txn_wait({{}, {put("a", "4")}}).value().entries[0]->version == 3);
 }
 
-TEST_CASE("what another process fenced off is sent again") {
+TEST_CASE("a write that the fence of another process refused is sent again") {
   EtcdServer etcd;
   const EtcdStoreOptions options = etcd.options();
   const auto store = open_etcd_store(options).value();
@@ -349,7 +349,7 @@ TEST_CASE("etcd compacts what a store that was cut off has not seen: its watcher
   CHECK(fresh->poll(10).value().events.size() == 1);
 }
 
-TEST_CASE("a start after a compaction finds what is left of the past") {
+TEST_CASE("a store that starts after a compaction finds the remaining history") {
   EtcdServer etcd;
   const EtcdStoreOptions options = etcd.options();
   {
@@ -395,7 +395,7 @@ TEST_CASE("an etcd that went back is not served: revisions would be used twice")
   etcd.start(0);
   REQUIRE(soon([&] { return store->stats().not_serving_reason.find("went back") != std::string::npos; }));
   CHECK(value_in(*store, "a") == "2");
-  CHECK(value_in(*open_etcd_store(options).value(), "a") == "1");  // who begins now takes it as it is
+  CHECK(value_in(*open_etcd_store(options).value(), "a") == "1");  // a new process accepts the older data
 }
 
 }  // namespace

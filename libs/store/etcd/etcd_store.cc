@@ -22,7 +22,7 @@ constexpr std::size_t kMaxBarriers = 65536;
 constexpr std::int64_t kPageKeys = 500;
 constexpr std::int64_t kIdleMs = 1'000;
 constexpr std::int64_t kExpireEveryMs = 50;
-constexpr std::int64_t kPatienceMs = 1'000;  // a change of connections is no outage
+constexpr std::int64_t kPatienceMs = 1'000;  // a reconnect within this time is not reported as an outage
 
 Error closing() { return make_error(ErrorCode::kUnavailable, "the store is closing"); }
 
@@ -81,7 +81,7 @@ EtcdStore::~EtcdStore() {
   }
   wake_.signal();
   if (thread_.joinable()) thread_.join();
-  client_.shut(closing());  // what is under way comes back
+  client_.shut(closing());  // ends the calls in flight
   fail_all();
   copy_.hub().close();
 }

@@ -5,10 +5,10 @@
 //   writes.cc   sends writes, and finds out whether they were done
 //   upkeep.cc   sends all other requests: barriers, reads of old revisions, compactions
 //
-// A write is done when the watch has an event with its id. Then readers of this store see it, and it does
-// not matter if etcd's answer was lost. If no event comes, the fence decides: a key whose revision every
+// A write is done when the watch has an event with its id. Then readers of this store see it, and it does not
+// matter if etcd's answer was lost. If no event comes, the fence decides: a key whose revision every
 // transaction compares. When the fence was written again, no earlier attempt can take effect any more, and
-// the events of those that did come before the event of the fence.
+// the events of executed attempts arrive before the fence's event.
 #pragma once
 
 #include <atomic>
@@ -67,7 +67,7 @@ class EtcdStore : public Store, private Client::Events {
     enum class State {
       kReady,     // has certainly not been executed
       kSent,      // was sent, and has no answer yet
-      kLost,      // may have been executed or not
+      kLost,      // may or may not have been executed
       kAnswered,  // was executed, and waits until the copy has it
     };
     Txn txn;
@@ -168,7 +168,7 @@ class EtcdStore : public Store, private Client::Events {
   std::string format_;  // the value of the format key
   Revision goal_ = 0;   // etcd's revision when this connection began
   bool must_load_ = true;
-  int permanent_failures_ = 0;  // one after the other, before the first success
+  int permanent_failures_ = 0;  // consecutive failures before the first success
   struct Load {
     std::unique_ptr<State> state;
     std::set<std::string> foreign;
@@ -215,7 +215,7 @@ class EtcdStore : public Store, private Client::Events {
   std::thread thread_;
 };
 
-// What a call that failed means to callers of the store.
+// Converts a failed gRPC call to the error that callers of the store get.
 Error error_of(const CallEnd& end);
 bool is_compacted(const CallEnd& end);
 

@@ -50,7 +50,7 @@ bool says(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-TEST_CASE("what one process wrote is there for the next, and watches go on where they were") {
+TEST_CASE("the next process sees the writes of the previous one, and watches resume") {
   const EtcdStoreOptions options = shared_etcd().options();
   std::string before;
   {
@@ -69,7 +69,7 @@ TEST_CASE("what one process wrote is there for the next, and watches go on where
   CHECK(progress == store->revision());
 }
 
-TEST_CASE("a start with less history than there was: old reads go to etcd, old watches are told") {
+TEST_CASE("after a start with a shorter history, old reads go to etcd and old watches get an error") {
   EtcdStoreOptions options = shared_etcd().options();
   {
     const auto store = open_etcd_store(options).value();
@@ -105,7 +105,7 @@ TEST_CASE("many keys and large ones are loaded in pages") {
   CHECK(store->get("z79").value()->value == std::string(1u << 20, 'z'));
 }
 
-TEST_CASE("after a barrier one process sees what another one was told") {
+TEST_CASE("after a barrier a process sees the acknowledged writes of another one") {
   const EtcdStoreOptions options = shared_etcd().options();
   const auto one = open_etcd_store(options).value();
   const auto other = open_etcd_store(options).value();
@@ -125,7 +125,7 @@ TEST_CASE("after a barrier one process sees what another one was told") {
   CHECK_FALSE(lost.succeeded);
   CHECK(lost.current->value == "x");
   CHECK(other->get("a").value()->value == "x");
-  // A bookmark of a quiet watch follows what strangers do, too.
+  // The bookmark of a quiet watch also advances with the writes of other programs.
   const auto watcher = one->watch("b", 0).value();
   must_put(*stranger, "a", "again");
   REQUIRE(barrier(*one).ok());
@@ -133,7 +133,7 @@ TEST_CASE("after a barrier one process sees what another one was told") {
   CHECK(one->revision() > lost.revision);
 }
 
-TEST_CASE("what others wrote below the prefix is left alone") {
+TEST_CASE("keys that other programs wrote below the prefix are left alone") {
   EtcdStoreOptions options = shared_etcd().options();
   RawEtcd raw(options);
   raw.put(options.prefix + "/pods/a", "a Kubernetes cluster's");
@@ -146,7 +146,7 @@ TEST_CASE("what others wrote below the prefix is left alone") {
   CHECK(says(refusal(options, ErrorCode::kInvalidArgument), "not written by Coxswain"));
 }
 
-TEST_CASE("what is written by hand is reported until it is gone, and harms nothing else") {
+TEST_CASE("a key that was written by hand is reported until it is deleted, and harms nothing else") {
   const EtcdStoreOptions options = shared_etcd().options();
   const auto store = open_etcd_store(options).value();
   must_put(*store, "a", "1");
@@ -158,7 +158,7 @@ TEST_CASE("what is written by hand is reported until it is gone, and harms nothi
   const auto next = open_etcd_store(options).value();
   CHECK(show(next->range({}).value().entries) == show(store->range({}).value().entries));
   REQUIRE(soon([&] { return !next->stats().serving; }));
-  // Of a store with less history: it is in what is loaded, not in what is watched.
+  // A store with a shorter history finds the key when it loads the data, not in its watch.
   EtcdStoreOptions short_history = options;
   short_history.limits.history_events = 1;
   const auto other = open_etcd_store(short_history).value();
@@ -196,7 +196,7 @@ TEST_CASE("a full etcd is read-only until it has room") {
   REQUIRE(barrier(*store).ok());
 }
 
-TEST_CASE("old versions are compacted by age, by one of all") {
+TEST_CASE("one of the api-servers compacts old versions by age") {
   EtcdStoreOptions options = shared_etcd().options();
   options.limits.retention_ms = 500;
   const auto one = open_etcd_store(options).value();

@@ -5,8 +5,8 @@
 namespace coxswain::store::etcd {
 namespace {
 
-constexpr std::int64_t kTickAfterMs = 5;          // events of ours are mostly here by then
-constexpr std::int64_t kTickAfterReplayMs = 150;  // etcd looks for those who are behind every 100 ms
+constexpr std::int64_t kTickAfterMs = 5;          // events of the store's own keys usually arrive by then
+constexpr std::int64_t kTickAfterReplayMs = 150;  // etcd serves lagging watchers every 100 ms
 
 }  // namespace
 

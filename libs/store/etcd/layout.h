@@ -11,7 +11,7 @@
 
 namespace coxswain::store::etcd {
 
-// Who wrote: a process and its transaction. 16 bytes; unique.
+// Identifies a transaction: the process that sent it, and its number there. 16 bytes.
 using TxnId = std::string;
 inline constexpr std::size_t kTxnIdBytes = 16;
 TxnId make_txn_id(std::uint64_t process, std::uint64_t number);
@@ -26,7 +26,7 @@ std::string encode_envelope(const Envelope& envelope);
 Result<Envelope> decode_envelope(std::string_view bytes);  // kCorruption; views `bytes`
 std::string spliced(const Envelope& envelope, Revision revision);
 
-// What deletions of one transaction leave behind, below PREFIX/meta/last-words/N in the same transaction.
+// The final states of the objects that one transaction deletes. It writes them to PREFIX/meta/last-words/N.
 struct LastWords {
   TxnId id;
   std::vector<Op> deletions;  // key, value, splice_at
@@ -63,7 +63,7 @@ class Layout {
   const std::string all_, data_, format_, fence_, tick_, compact_, last_words_;
 };
 
-// For people: what is wrong with it and what to do.
+// Returns the message for a key that another program wrote, with what the operator should do.
 std::string foreign_key(const std::string& etcd_key);
 
 // An entry of the store; `base` is etcd's revision of the store's revision 0. kCorruption: not ours.

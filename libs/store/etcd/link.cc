@@ -166,7 +166,7 @@ class TlsLink : public PlainLink {
     ERR_clear_error();
     return what();
   }
-  // Fine when it only has to wait.
+  // Returns success if the operation only has to wait.
   Result<void> lack(int done) {
     const int why = SSL_get_error(ssl_, done);
     if (why == SSL_ERROR_WANT_READ) return wants(POLLIN, Result<void>());

@@ -40,7 +40,7 @@ struct RangeResponse {
   std::int64_t count = 0;  // of the range, whatever the limit
 };
 
-// Compares, what to do when all hold, and what when not: in the order they are added.
+// A transaction: its compares, and its operations for success and for failure, in the order they are added.
 class TxnRequest {
  public:
   // An absent key has revision and version 0.
@@ -73,7 +73,7 @@ struct WatchResponse {
   bool created = false;
   bool canceled = false;
   bool fragment = false;              // more of the same follows
-  std::int64_t compact_revision = 0;  // when canceled: what was asked for is older than this
+  std::int64_t compact_revision = 0;  // when canceled: the requested revision is older than this one
   std::string cancel_reason;
   std::vector<WatchEvent> events;
 };

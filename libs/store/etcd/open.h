@@ -33,7 +33,7 @@ struct EtcdStoreOptions {
   std::int64_t connect_timeout_ms = 3'000;  // to one endpoint, TLS included
   std::int64_t request_timeout_ms = 5'000;  // of one request; then the next endpoint is tried
   std::int64_t write_timeout_ms = 10'000;   // of a write with all its attempts, a barrier or an old read
-  std::int64_t keepalive_ms = 10'000;       // silence before a ping; half as long again: it ends
+  std::int64_t keepalive_ms = 10'000;       // idle time before a ping, which gets half as long to return
   // Called with one line of text when the store starts to serve, and when it stops, with the reason. Called
   // on the store's thread. May be empty.
   std::function<void(const std::string& what)> on_change;

@@ -1,4 +1,4 @@
-// etcd itself, for tests: what others do to it. Each call waits.
+// Direct access to etcd, so that tests can act as other clients. Each call blocks.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,4 @@
-// From a new connection to one that serves: it checks the server and the data, loads the data, and watches
-// changes.
+// Sets up a new connection: checks the server and the data, loads the data, and watches changes.
 #include <algorithm>
 
 #include "libs/common/base/clock.h"
@@ -23,7 +22,7 @@ std::int64_t bytes_of(const std::vector<KeyValue>& kvs) {
 
 }  // namespace
 
-// The answer to a step of this; without it the connection is of no use.
+// Decodes the answer to one step of the setup. If that fails, the connection is useless.
 template <typename Decoded>
 Client::Done EtcdStore::expect(Result<Decoded> (*decode)(std::string_view),
                                std::function<void(Decoded)> then) {
@@ -97,7 +96,8 @@ void EtcdStore::check_format() {
                  goal_ = answer.header.revision;
                  if (!must_load_) return open_watch();
                  load_.base = answer.kvs.front().create_revision;
-                 // As much of the past as the ring holds, so that watches go on over a restart.
+                 // Load an older revision and replay as much history as the ring holds, so that watches
+                 // resume after a restart.
                  const auto window = static_cast<Revision>(options_.limits.history_events);
                  begin_load(std::max({load_.base, goal_ - window, copy_.applied()}));
                }));
@@ -155,7 +155,7 @@ void EtcdStore::load_page() {
   client_.call(kRangePath, encode_range(page), [this](Client::Answer answer) {
     if (!answer.ok() && is_compacted(answer.error())) return find_compacted();
     if (!answer.ok() && answer.error().code == kGrpcResourceExhausted && load_.limit > kFirstPageKeys) {
-      load_.limit = kFirstPageKeys;  // larger ones than before
+      load_.limit = kFirstPageKeys;  // these values are larger than the earlier ones
       return load_page();
     }
     if (!answer.ok()) return client_.drop(error_of(answer.error()));
@@ -173,7 +173,7 @@ void EtcdStore::load_page() {
   });
 }
 
-// A watch of what is gone is told where it would have to begin.
+// etcd answers a watch of a compacted revision with the oldest revision that it still has.
 void EtcdStore::find_compacted() {
   auto stream = std::make_shared<StreamId>(0);
   const auto on_message = [this, stream](const std::string& message) {
@@ -247,7 +247,7 @@ void EtcdStore::begin_serving() {
   tell_serving();
 }
 
-// Reads and writes go on beside foreign keys; but this is not how it should be.
+// Reads and writes continue while there are foreign keys, but the operator is told about them.
 void EtcdStore::tell_serving() {
   set_trouble(copy_.foreign().empty() ? "" : foreign_key(*copy_.foreign().begin()), true);
 }

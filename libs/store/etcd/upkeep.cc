@@ -1,4 +1,4 @@
-// What is asked of etcd beside writes: old revisions, freshness, compaction, how large it is.
+// The requests to etcd other than writes: reads of old revisions, barriers, compaction, and its size.
 #include <algorithm>
 
 #include "libs/store/etcd/etcd_store.h"
@@ -52,7 +52,7 @@ void EtcdStore::expire_asks(std::int64_t now) {
   for (const Barrier& barrier : take_late(&barriers_, now)) barrier.done(late());
 }
 
-// One linearizable read for all who wait, and then its revision.
+// Sends one linearizable read for all waiting barriers. They then wait until the copy has its revision.
 void EtcdStore::send_barrier() {
   if (barriers_.empty() || barrier_sent_) return;
   barrier_sent_ = true;
@@ -96,9 +96,9 @@ void EtcdStore::send_tick() {
 
 // ---- compaction ----
 
-// Each api-server remembers where etcd was, waits for the time to pass, and then tries to move the key on
-// from the version it saw; who succeeds compacts to what it remembers. So it happens once, and never too
-// early.
+// Each api-server records etcd's revision, waits for the retention time, and then tries to advance the
+// compact key from the version that it saw. The api-server whose write succeeds compacts to the revision that
+// it recorded. So each compaction happens once, and never too early.
 void EtcdStore::compact_by_age() {
   const std::int64_t every = options_.limits.retention_ms;
   const std::int64_t now = now_ms();
@@ -109,7 +109,7 @@ void EtcdStore::compact_by_age() {
 
 void EtcdStore::move_compaction() {
   TxnRequest request;
-  // No key has this version: the first time, it is only looked at.
+  // The first time, the compare uses an impossible version, so the key is only read.
   request.compare_version(layout_.compact(), compact_known_ ? compact_version_ : -1);
   request.then_put(layout_.compact(), std::to_string(compact_to_));
   request.else_range({layout_.compact()});

@@ -110,7 +110,7 @@ TEST_CASE("grpc: messages are cut out of any pieces") {
   CHECK(decode_grpc_message("one%0Aline") == "one line");
 }
 
-TEST_CASE("etcd: values carry who wrote them and where the revision goes") {
+TEST_CASE("etcd: a stored value has the id of its transaction and the position of its revision") {
   const TxnId id = make_txn_id(1, 2);
   const std::string bytes = encode_envelope({id, 1, "<>"});
   const Envelope got = decode_envelope(bytes).value();
@@ -132,14 +132,14 @@ TEST_CASE("etcd: values carry who wrote them and where the revision goes") {
   CHECK_FALSE(decode_last_words(id + std::string("\xff\xff\xff\xff\x0f")).ok());
 }
 
-TEST_CASE("etcd: whose format it is") {
+TEST_CASE("etcd: the format key of another program or a newer release is refused") {
   CHECK(check_format(encode_format("a-b")).ok());
   CHECK_FALSE(check_format("coxswain etcd store 1x a-b").ok());
   CHECK(check_format("coxswain etcd store 2 a").error().message.find("newer release") != std::string::npos);
   CHECK(check_format("k8s").error().message.find("not written by Coxswain") != std::string::npos);
 }
 
-TEST_CASE("etcd: where it is") {
+TEST_CASE("etcd: the address of etcd is parsed") {
   const auto two = parse_etcd_target("etcd://a:1,[::1]:65535").value();
   REQUIRE(two.endpoints.size() == 2);
   CHECK(to_string(two.endpoints[0]) == "a:1");

@@ -11,8 +11,8 @@ namespace {
 
 bool deletes(const Op& op) { return op.type == Op::Type::kDelete; }
 
-// Deletions that may all find nothing: each writes the final state only if it finds its key, because what
-// has no effect must not take a revision.
+// Adds deletions that may all find no key. Each writes its final state only if its key exists, because a
+// transaction without an effect must not use a revision.
 void add_uncertain(const Layout& layout, const Txn& txn, const TxnId& id, TxnRequest* request) {
   for (std::size_t i = 0; i < txn.ops.size(); ++i) {
     TxnRequest nested;
@@ -42,7 +42,7 @@ TxnRequest encode_write(const Layout& layout, const Txn& txn, const TxnId& id, R
                         Revision fence) {
   TxnRequest request;
   for (const Compare& compare : txn.compares) {
-    // No key has a negative one, nor does any ever get one: what cannot hold does not.
+    // A compare with a negative revision fails, as it must: no key of the store ever has such a revision.
     const Revision there = compare.mod_revision == 0 ? 0 : compare.mod_revision + base;
     request.compare_mod_revision(layout.data(compare.key), there);
     request.else_range({layout.data(compare.key)});

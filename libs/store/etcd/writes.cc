@@ -1,4 +1,4 @@
-// Writes: sent, and their outcome found out.
+// Sends writes to etcd, and determines their outcome.
 #include "libs/store/etcd/etcd_store.h"
 
 namespace coxswain::store::etcd {
@@ -107,7 +107,8 @@ void EtcdStore::write_failed(const TxnId& id, Write& write, const CallEnd& end) 
   if (!surely_not_executed(end)) {
     write.state = Write::State::kLost;
     lost_ = true;
-    // Its event or a fence would settle it; the latter is sent when this connection, or the next, serves.
+    // The write's event or a fence will decide its outcome. The fence is sent when this or the next
+    // connection serves.
     return;
   }
   if (!passes_by_itself(end)) return finish(writes_.find(id), error_of(end));
@@ -121,7 +122,7 @@ void EtcdStore::ready_again(const TxnId& id, Write& write) {
   ready_.push_front(id);
 }
 
-// What the watch brings: ours are done.
+// Completes this process's writes whose ids the watch has shown.
 void EtcdStore::write_shown(const Change& change) {
   for (const TxnId& id : change.ids) {
     const auto it = writes_.find(id);
@@ -135,7 +136,8 @@ void EtcdStore::write_shown(const Change& change) {
   if (change.fence != 0) fence_shown(change.fence);
 }
 
-// No attempt with an older fence will be executed any more; those that were have been shown.
+// The watch has shown a fence. etcd executes no attempt with an older fence any more, and the watch has
+// already shown all executed attempts.
 void EtcdStore::fence_shown(Revision fence) {
   fence_ = std::max(fence_, fence);
   fencing_ = false;
@@ -165,14 +167,14 @@ void EtcdStore::send_fence() {
   if (!lost_ || fencing_) return;
   fencing_ = true;
   client_.call(kPutPath, encode_put(layout_.fence(), ""), [this](const Client::Answer& answer) {
-    fencing_ = false;  // once more if it failed: there is no harm in two
+    fencing_ = false;  // a failed fence is sent again; a second one does no harm
     if (!answer.ok()) {
       const CallEnd& end = answer.error();
       return client_.drop(make_error(ErrorCode::kUnavailable, end.message));
     }
     const Result<ResponseHeader> header = decode_header_of(*answer);
     if (!header.ok()) return client_.drop(header.error());
-    // Its event settles what was lost; until then there is nothing more to fence.
+    // The fence's event decides the outcome of the lost writes. No other fence is needed until it arrives.
     fencing_ = copy_.applied() < header->revision;
     fence_ = std::max(fence_, header->revision);
   });

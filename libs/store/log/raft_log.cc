@@ -82,7 +82,7 @@ Result<std::unique_ptr<RaftLog>> RaftLog::open(Options options, const Origin& or
 }
 
 Result<void> RaftLog::recover(const Origin& origin) {
-  // A log that is there has a mark in front; one that is not begins where the state is.
+  // An existing log begins with a mark. A new log begins at the position of the state.
   const bool may_be_new = origin.index == 0 || origin.hard_state.term > 0;
   auto opened =
       Wal::open(*options_.env, {options_.dir, options_.segment_bytes, may_be_new, options_.spare_segments},
@@ -154,7 +154,7 @@ Result<void> RaftLog::replay_entry(std::uint64_t number, raft::Entry entry) {
                    " are missing");
   }
   if (entry.index <= base_) {
-    // The front segment begins in the middle of what was replaced; what is before it is gone.
+    // The first segment begins in the middle of entries that were replaced. Earlier entries were deleted.
     begin(entry.index - 1, std::nullopt);
   } else if (entry.index <= last_) {
     cut(entry.index);
@@ -176,7 +176,7 @@ Result<void> RaftLog::reserve(std::size_t bytes) {
   return wal_ == nullptr ? Result<void>() : wal_->reserve(bytes + record_bytes(kMostHeadBytes));
 }
 
-// In front of every segment: where the log is by then.
+// Returns the first record of a segment, which describes the log at that point.
 std::string RaftLog::mark() const {
   return mark_record(Kind::kMark, hard_state_, last_, term(last_).value_or(0));
 }

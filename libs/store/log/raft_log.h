@@ -1,4 +1,4 @@
-// The Raft log on disk: entries, votes and terms as records of the Wal, and what the core reads of them.
+// The Raft log on disk. It stores entries, votes and terms as records of the Wal.
 //
 // A record is one of (numbers are varints):
 //   mark  := 1 term vote commit index entry-term   at the start of a segment: the hard state, and the last
@@ -32,12 +32,12 @@ class RaftLog : public raft::LogReader {
     std::size_t cache_bytes = 4u << 20;  // of entries that need not be read from disk again
     std::size_t spare_segments = 0;      // as of Wal
   };
-  // What the state has, durably: the log may begin there.
+  // The position of the durable state. The log may begin there.
   struct Origin {
     raft::Index index = 0;
     raft::Term term = 0;
     raft::HardState hard_state;  // of a log that does not exist yet
-    bool copied = false;         // from another member: a log that does not fit is started again
+    bool copied = false;         // The state came from another member, so a log that does not match is reset.
   };
 
   // kCorruption: damaged, or it does not reach the origin. Nothing is changed on disk then.
@@ -47,24 +47,24 @@ class RaftLog : public raft::LogReader {
 
   // How many bytes append() needs at most.
   static std::size_t bytes_for(std::size_t entries, std::size_t payload_bytes);
-  // Room for so many. kResourceExhausted: there is none, and nothing happened.
+  // Reserves space for `bytes`. kResourceExhausted: there is no space, and nothing has changed.
   Result<void> reserve(std::size_t bytes);
-  // `commit`, if it is not 0, is stored behind the entries, as one more: it may speak of them.
-  // kResourceExhausted only where reservations are not kept: nothing happened.
+  // A nonzero `commit` is stored in an extra record after the entries, so it may cover them. Only on file
+  // systems that do not honour reservations can this return kResourceExhausted; then nothing was written.
   Result<void> append(const std::optional<raft::HardState>& hard_state,
                       const std::vector<raft::Entry>& entries, raft::Index commit = 0);
   Result<void> sync();
-  // Starts the log again after an entry that the state has, durably. There is room for bytes_for(1, 0).
+  // Restarts the log after an entry that the durable state contains. Reserve bytes_for(1, 0) first.
   Result<void> restart(raft::Index index, raft::Term term);
 
   void keep_spares() {
     if (wal_ != nullptr) wal_->keep_spares();
   }
   bool lacks_spares() const { return wal_ != nullptr && wal_->lacks_spares(); }
-  // Why entries() gave less than there is: there was no descriptor or memory to read it, which may pass.
+  // Why entries() returned too few entries: a lack of descriptors or memory, which may be temporary.
   const std::string& starved() const { return starved_; }
 
-  // The state has everything up to `index`, durably: older segments may go.
+  // Deletes old segments. The durable state must contain all entries up to `index`.
   Result<void> truncate_prefix(raft::Index index);
   // This member needs no entries up to `index` any more; those that are not cached are read from disk.
   void forget(raft::Index index);
@@ -106,11 +106,11 @@ class RaftLog : public raft::LogReader {
   raft::Index base_ = 0;  // the entry before the first one
   std::optional<raft::Term> base_term_ = 0;
   raft::Index last_ = 0;
-  bool has_mark_ = false;  // the first record there ever was
+  bool has_mark_ = false;  // whether the log has its very first record
   std::deque<Run> runs_;
   std::deque<raft::Entry> cache_;  // the newest ones, without a gap, up to last_
   std::size_t cache_bytes_ = 0;
-  raft::Index needed_ = 0;  // entries behind this one stay cached
+  raft::Index needed_ = 0;  // entries after this one stay cached
   std::vector<raft::Index> changes_;
   mutable std::string starved_;
 };

@@ -14,7 +14,7 @@ using raft::EntryKind;
 using raft::HardState;
 using raft::Index;
 
-// What a log holds, as plain as can be.
+// A minimal model of a log.
 struct Model {
   HardState hard_state;
   std::vector<Entry> entries;  // from 1 on
@@ -32,7 +32,7 @@ bool same(const Entry& a, const Entry& b) {
   return a.term == b.term && a.index == b.index && a.kind == b.kind && data;
 }
 
-// Everything that the log says, against the model; from its first entry on.
+// Compares the whole log with the model, from the log's first entry on.
 bool holds(const RaftLog& log, const Model& model) {
   if (log.hard_state() != model.hard_state || log.last_index() != model.last()) return false;
   const std::vector<Entry> all = log.entries(log.first_index(), log.last_index() + 1, raft::kNoLimit);
@@ -170,7 +170,7 @@ TEST_CASE("a new log begins where the state is") {
   CHECK(again->last_index() == 80);
 }
 
-TEST_CASE("in memory there is what is cached") {
+TEST_CASE("a log without a disk has only its cached entries") {
   auto opened = RaftLog::open({nullptr, "", 0, 500}, {});
   REQUIRE(opened.ok());
   RaftLog& log = **opened;
@@ -183,7 +183,7 @@ TEST_CASE("in memory there is what is cached") {
   CHECK(log.entries(40, 51, raft::kNoLimit).empty());
 }
 
-// One life: groups until the power goes. `possible`: what may be there afterwards.
+// Appends groups until the power fails. `possible` gets the logs that may exist afterwards.
 void live(FaultEnv& env, Random& random, std::vector<Model>* possible) {
   Model now = possible->back();
   auto opened = RaftLog::open(small(env, random.below(2000)), {});
@@ -212,7 +212,7 @@ void live(FaultEnv& env, Random& random, std::vector<Model>* possible) {
   }
 }
 
-TEST_CASE("a crash leaves any prefix of the last group and all of those before, at any step") {
+TEST_CASE("a crash at any step leaves all earlier groups and any prefix of the last one") {
   int torn = 0;
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     FaultEnv env(seed);
@@ -247,7 +247,7 @@ TEST_CASE("a log starts again after a state that was copied") {
     CHECK(log->last_index() == 100);
     CHECK(log->term(100) == 5);
     CHECK_FALSE(log->term(99).has_value());
-    CHECK(log->hard_state() == HardState{2, 7, 100});  // what was promised stays promised
+    CHECK(log->hard_state() == HardState{2, 7, 100});  // the term and the vote are kept
     write_all(*log, entries(6, 101, 160));
   }
   auto log = open(env, 100, 5);

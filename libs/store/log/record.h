@@ -21,7 +21,7 @@ struct Record {
 std::size_t record_bytes(std::size_t payload_bytes);
 void append_record(std::string* out, std::uint64_t index, std::uint64_t durable, std::string_view head,
                    std::string_view body);
-// Nothing: not a whole, undamaged record.
+// Returns nullopt if `bytes` do not begin with a complete, undamaged record.
 std::optional<Record> parse_record(std::string_view bytes);
 
 std::string make_segment_header(std::uint64_t first_index);

@@ -22,8 +22,8 @@ std::string segment_name(std::uint64_t first) {
   return std::string(name) + std::string(kSuffix);
 }
 
-// A record behind a damaged one, written when the damaged one was known to be durable, proves that something
-// durable was lost. Records of the same, never synced group prove nothing.
+// A damaged record was durable if a later record says that it was. Records of the same unsynced group prove
+// nothing.
 bool proves_damage(std::string_view bytes, std::size_t from, std::uint64_t missing) {
   for (std::size_t at = (from + 7) & ~std::size_t{7}; at + kRecordHeaderBytes <= bytes.size(); at += 8) {
     if (bytes[at] == '\0') continue;
@@ -123,9 +123,9 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
   return cut_tail(bytes, at);
 }
 
-// The process before this one stopped because an fsync had failed, and the kernel still has what is not on
-// the disk. Some of it may be acknowledged: an fsync can report an error that belongs to the one before it.
-// Only a new file surely gets all of it, because the kernel believes that the pages of this one are written.
+// The previous process stopped because an fsync failed, and the page cache has data that is not on the disk.
+// Some of that data may have been acknowledged, because an fsync can report the error of an earlier write.
+// The kernel considers these pages written, so only a new file brings all of them to the disk.
 Result<void> Wal::write_again(const std::string& path, std::string_view bytes) {
   const std::string fresh = options_.dir + "/" + std::string(kWrittenAgain);
   COX_ASSIGN_OR_RETURN(std::unique_ptr<File> file, env_.open(fresh, true));
@@ -140,7 +140,7 @@ Result<void> Wal::write_again(const std::string& path, std::string_view bytes) {
   return dir_->sync();
 }
 
-// Zeros again behind the last entry, so that leftovers are never taken for new entries.
+// Zeroes the segment after the last entry, so that leftovers are never taken for new entries.
 Result<void> Wal::cut_tail(const std::string& bytes, std::size_t at) {
   if (bytes.find_first_not_of('\0', at) == std::string::npos) return {};
   COX_RETURN_IF_ERROR(file_->truncate(at));
@@ -164,7 +164,7 @@ Result<void> Wal::start_segment(const Segment& segment, std::size_t size) {
   return {};
 }
 
-// Nothing is ever written to a file of this name but the header of a segment that it did not become.
+// A spare file contains at most the header of a segment that it did not become.
 Result<void> Wal::find_spares() {
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env_.list(options_.dir));
   for (const std::string& name : names) {
@@ -196,7 +196,7 @@ void Wal::keep_spares() {
   }
 }
 
-// The header first: as long as the name is not a segment's it means nothing.
+// Writes the header before the rename. A header in a file with the name of a spare is ignored.
 Result<void> Wal::use_spare(const Segment& segment, std::size_t size) {
   Spare& spare = spares_.back();
   if (size > options_.segment_bytes) COX_RETURN_IF_ERROR(spare.file->allocate(size));
@@ -229,7 +229,7 @@ Result<void> Wal::roll(std::size_t need) {
   return {};
 }
 
-// In place: its header is durable, and without it the segment would be damaged if this went wrong.
+// Grows the segment in place. Creating it again could lose its durable header, and so damage the log.
 Result<void> Wal::grow_segment(std::size_t size) {
   COX_RETURN_IF_ERROR(file_->allocate(size));
   const Result<void> durable = file_->sync();
@@ -238,8 +238,8 @@ Result<void> Wal::grow_segment(std::size_t size) {
   return {};
 }
 
-// Part of a group may be in the page cache, and the kernel may write it back at any time: only when the cut
-// itself is durable is it true that nothing happened.
+// Part of a group may be in the page cache, and the kernel may write it back at any time. So the append is
+// undone only when the cut itself is durable.
 Result<void> Wal::undo_append() {
   COX_RETURN_IF_ERROR(file_->truncate(offset_));
   capacity_ = offset_;
@@ -322,7 +322,7 @@ Result<void> Wal::read(std::uint64_t number,
   return {};
 }
 
-// One at a time, oldest first: what a crash brings back must join what was kept.
+// Deletes one segment at a time, oldest first, so that a crash cannot leave a gap in the log.
 Result<void> Wal::truncate_prefix(std::uint64_t number) {
   while (segments_.size() > 1 && segments_[1].first <= number + 1) {
     COX_RETURN_IF_ERROR(env_.remove(segments_.front().path));

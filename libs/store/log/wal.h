@@ -1,6 +1,6 @@
-// A log of records, each with the next number: append-only, checksummed, in preallocated segment files. The
-// only thing that makes a commit durable. What is in the records is raft_log.h's business. Format and
-// recovery rules: docs/store.md.
+// The write-ahead log: consecutively numbered, checksummed records, appended to preallocated segment files.
+// Only this log makes a commit durable. raft_log.h defines the content of the records. docs/store.md has the
+// format and the rules of recovery.
 //
 // One thread. After kIo from append() or sync() the log must not be used any more: what is on disk is not
 // known (fsyncgate: a failed fsync that is repeated may lie).
@@ -23,7 +23,7 @@ class Wal {
     std::string dir;  // exists
     std::size_t segment_bytes = 16u << 20;
     bool may_be_new = true;  // else a log without any segment is kCorruption
-    // Kept ready beside the log, with their space and an open descriptor, for when there is neither.
+    // Segments that are allocated and opened in advance, for when there is no space or no descriptor.
     std::size_t spare_segments = 0;
   };
   // A record in two parts, written one behind the other.
@@ -38,12 +38,12 @@ class Wal {
   // is changed on disk.
   static Result<std::unique_ptr<Wal>> open(Env& env, Options options, const Replay& replay);
 
-  // Room for a group of so many bytes (record_bytes() of each): a new segment when the open one is too short,
-  // a spare one when no new one can be made. Ends with kResourceExhausted when there is neither; nothing
-  // happened. kIo: stop.
+  // Reserves space for a group of records (the sum of their record_bytes()). If the open segment is too
+  // short, it creates a new one, or uses a spare one if that fails. kResourceExhausted: there is no spare
+  // segment either, and nothing has changed. After kIo the log must not be used.
   Result<void> reserve(std::size_t bytes);
-  // Appends one group, for which there is room, and gives its records the next numbers. kResourceExhausted:
-  // no space, on file systems that do not keep what was reserved; the log is durably as before. kIo: stop.
+  // Appends and numbers a group of records, after reserve(). kResourceExhausted: the file system did not
+  // honour the reservation, and the log is durably unchanged. After kIo the log must not be used.
   Result<void> append(const std::vector<Piece>& group);
   // Only after this is the group durable. Called by the thread that appended it. kIo: stop.
   Result<void> sync();
@@ -55,7 +55,7 @@ class Wal {
   // Removes the segments that hold nothing after `number`. The last one stays.
   Result<void> truncate_prefix(std::uint64_t number);
 
-  // Makes the spare segments that are missing, if it can: now and then.
+  // Tries to create the spare segments that are missing. Call it periodically.
   void keep_spares();
   bool lacks_spares() const { return spares_.size() < options_.spare_segments; }
 

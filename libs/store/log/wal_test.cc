@@ -103,7 +103,7 @@ TEST_CASE("a crash while the front is removed leaves no gap") {
   }
 }
 
-TEST_CASE("a log that must be there is not made") {
+TEST_CASE("a missing log is not created when it must exist") {
   FaultEnv env(1);
   CHECK(Opened(env, 4096, false).wal.error().code == ErrorCode::kCorruption);
   CHECK(env.list("/log").value().empty());
@@ -156,7 +156,7 @@ TEST_CASE("a missing segment is reported") {
   CHECK(Opened(env).wal.error().code == ErrorCode::kCorruption);
 }
 
-TEST_CASE("a full disk refuses the group, keeps the log, and lets go on when there is room") {
+TEST_CASE("a full disk refuses the group and keeps the log, and appends work again when there is room") {
   const bool reserve = GENERATE(true, false);
   FaultEnv env(1);
   env.set_no_reservations(!reserve);
@@ -252,8 +252,8 @@ TEST_CASE("errors of the disk are kIo") {
   CHECK(other->sync().error().code == ErrorCode::kIo);
 }
 
-// fsync fails once, for example because a thin volume is full. The process ends, and the kernel still has
-// what was not written.
+// One fsync fails, for example because a thin volume is full. The process ends, and the unwritten data stays
+// in the page cache.
 TEST_CASE("what a failed fsync did not write is written by the next process") {
   constexpr std::size_t kPages = 3;  // of the disk; a record fills more than one
   for (const bool first_group : {true, false}) {
@@ -316,7 +316,7 @@ TEST_CASE("synced entries survive a crash at any step, with any sectors lost") {
       }
     }
   }
-  CHECK(torn > 0);  // the accidents do happen
+  CHECK(torn > 0);  // the test does produce torn writes
 }
 
 }  // namespace

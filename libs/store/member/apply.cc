@@ -1,5 +1,4 @@
-// From the log to the state: committed entries are applied in their order. Or the state of another member
-// takes the place of this one.
+// Applies committed entries to the state, in order, or replaces the state by a snapshot from another member.
 #include <algorithm>
 #include <utility>
 
@@ -62,7 +61,7 @@ Result<void> Member::follow_own_rows(const State::Plan& plan) {
   return level_ > options_.level ? newer_level_error(level_, options_.level) : Result<void>();
 }
 
-// Works out what an entry does to `state`, without changing it, and moves `applied` behind the entry.
+// Works out what an entry does to `state`, without changing it, and advances `applied` to the entry.
 Result<Member::Planned> Member::plan_entry(const raft::Entry& entry, Level known, const State& state,
                                            Applied* applied) {
   COX_CHECK(entry.index == applied->index + 1);
@@ -133,11 +132,11 @@ Result<Applied> Member::read_incoming(const raft::Snapshot& snapshot, State* sta
 }
 
 // First the state is replaced, then the log begins after it. After a crash in between, the mark in the state
-// says that the log may not fit. Nothing is replaced before the whole copy was read and found right.
+// says that the log may not fit. Nothing is replaced before the whole copy has been read and verified.
 Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   COX_CHECK(incoming_ != nullptr);
   COX_RETURN_IF_ERROR(log_outcome(log_->reserve(RaftLog::bytes_for(1, 0))));
-  if (writer_.flushing())  // its end would be taken for that of the new state
+  if (writer_.flushing())  // its completion would be mistaken for a flush of the new state
     return make_error(ErrorCode::kUnavailable, "a checkpoint is running");
   State state;
   Revision restored = 0;

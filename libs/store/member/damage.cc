@@ -13,7 +13,7 @@ void Member::compare_states() {
   const std::optional<raft::Index> check = check_.difference(applied_.checks, options_.raft.id);
   if (!check.has_value()) return;
   set_damage(difference_text(options_.raft.id, *check));
-  // A restart would not help, so the next start must know it.
+  // A restart would not help, so the refusal is recorded for the next start.
   EngineBatch batch;
   History::record_refusal(damage_, &batch);
   if (options_.engine->write(batch).ok()) (void)options_.engine->flush();
@@ -70,7 +70,7 @@ void Member::leave_when_marked() {
     set_health(Health::kStopped, damage_);
 }
 
-// The log is good, and the next start checks everything else. So nothing is written down.
+// The log is good, and the next start checks everything else. So nothing is recorded on disk.
 void Member::report_corruption(const std::string& what) {
   if (damaged() || health_ == Health::kStopped) return;
   set_damage(

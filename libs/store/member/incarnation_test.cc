@@ -1,5 +1,5 @@
-// A member numbers its writes by its process. When an earlier process had a greater number, because the clock
-// went back since, it has to notice, wherever it learns of that.
+// A member numbers its writes with the incarnation of its process. If the clock went back, an earlier process
+// had a greater incarnation. The member must notice that, both in the log and in a copied state.
 #include <algorithm>
 #include <map>
 
@@ -107,9 +107,9 @@ TEST_CASE("a member that took a state answers writes at once, also after its clo
   }
 }
 
-// The state has the write, and then one of the earlier process that was late: it does not say any more what
-// became of the first.
-TEST_CASE("a write that may be in a copied state is never called one that did not happen") {
+// The copied state contains the write, followed by a late write of the earlier process. So the state no
+// longer shows whether the first write was applied.
+TEST_CASE("a write that may be in a copied state is never reported as not applied") {
   Follower follower;
   follower.step(Follower::from_leader(raft::MessageKind::kHeartbeat));
   follower.write("a");

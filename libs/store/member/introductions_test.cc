@@ -1,5 +1,5 @@
-// After a crash a member does not know if the last entries of its log are committed. It must not forget what
-// they say of the others.
+// After a crash a member does not know if the last entries of its log are committed. It must still use the
+// data directories that these entries record for other members.
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/clock.h"
@@ -27,7 +27,7 @@ raft::Entry introduction(raft::Index index, const MemberRecord& of) {
 
 DataLife directory(std::uint64_t id) { return {id, {1, 1}, this_release().level}; }
 
-TEST_CASE("a directory that the log knows and the state does not is not forgotten") {
+TEST_CASE("a data directory that is recorded in the log but not yet in the state is remembered") {
   FaultEnv env(1);
   const MemberRecord two{2, MemberRole::kVoter, "two", "two:1", "https://two", 22};
   {

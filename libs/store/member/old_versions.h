@@ -12,9 +12,9 @@ namespace coxswain::store {
 
 class OldVersions {
  public:
-  // How many there are from before is not known.
+  // Starts counting. The size of the old versions from before this call is not known.
   void start(Revision revision, std::int64_t now_ms);
-  // A write has made a version old that takes so many bytes.
+  // Records that a write has superseded a version of `bytes` bytes.
   void add(std::uint64_t bytes) { bytes_ += bytes; }
   // To be called after each group of writes. Returns the revision up to which history is to be compacted, so
   // that about half of `most_bytes` is left; 0: it is not too much. What is newer than `kept_ms` stays in any
@@ -28,8 +28,8 @@ class OldVersions {
     std::uint64_t bytes = 0;  // bytes_ at that revision
     std::int64_t at_ms = 0;
   };
-  std::uint64_t bytes_ = 0;     // all that became old since the start
-  std::deque<Mark> marks_;      // never empty after start(); the first one is where history begins, about
+  std::uint64_t bytes_ = 0;     // the size of all versions that were superseded since start()
+  std::deque<Mark> marks_;      // never empty after start(); the first mark is near the start of the history
   std::int64_t ask_at_ms_ = 0;  // a compaction is under way until then
 };
 

@@ -5,7 +5,7 @@
 namespace coxswain::store {
 namespace {
 
-// Writes that each make 10 bytes old, and compactions that take place at once.
+// Simulates writes that each supersede 10 bytes, and compactions that happen at once.
 struct Writes {
   std::uint64_t most = 1000;
   std::int64_t now_ms = 0;

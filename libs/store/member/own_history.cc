@@ -10,8 +10,8 @@ constexpr std::size_t kReadBytes = 4u << 20;
 
 }  // namespace
 
-// From the state, or from what the log has behind it: a crash may have made this member forget what is
-// committed.
+// Reads the history from the state, or from the later entries of the log, because a crash may have made this
+// member forget which entries are committed.
 Result<void> Member::read_own_history() {
   own_history_.applied(state_.snapshot().index);
   raft::Index next = applied_.index + 1;
@@ -49,8 +49,8 @@ bool Member::take(raft::Message* message) const {
   return true;
 }
 
-// A new leader writes the number of the history when it knows that there is none, and then what has waited
-// for that. True: the core has more to do.
+// A new leader writes the history number once it knows that the log has none, and then the writes that have
+// waited for the number. Returns true if the Raft core has more to do.
 bool Member::begin_own_history() {
   if (!is_leader()) {
     early_.clear();  // it is sent again, to the next leader

@@ -89,8 +89,8 @@ Proposals::Answers Proposals::refuse(const Error& error) {
   return answers;
 }
 
-// The next number would not do: the process before this one may have had it, and its writes may still be on
-// their way.
+// Adding one is not enough: the previous process may have used that number, and its writes may still be in
+// flight.
 void Proposals::raise_incarnation(std::uint64_t known) {
   constexpr std::uint64_t kOfProcess = (1u << 20) - 1;
   if (known >= incarnation_) incarnation_ = ((known >> 20) + 1) << 20 | (own_ & kOfProcess);

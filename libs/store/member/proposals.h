@@ -1,5 +1,5 @@
-// The writes that this member was asked for and that are not applied yet. Each gets a number: the group
-// applies it once, however often it is sent (mvcc/sessions.h). Values only; member.h drives it.
+// The writes that this member has accepted and not applied yet. Each gets a number, so that the group applies
+// it once, however often it is sent (mvcc/sessions.h). This class does no I/O; member.h drives it.
 #pragma once
 
 #include <cstdint>
@@ -49,12 +49,12 @@ class Proposals {
   void applied(const Origin& origin, TxnResult* result, Answers* answers);
   // This member has copied a state: the results of the writes in it are not known here.
   Answers copied(const Sessions& sessions);
-  // Those that wait for more than `patience` ticks.
+  // Fails the writes that have waited for more than `patience` ticks.
   Answers expire(std::uint64_t tick, std::uint64_t patience);
   Answers refuse(const Error& error);
 
-  // An earlier process of this member had the incarnation `known`, because its clock was ahead: the group
-  // would apply nothing that has a smaller one.
+  // Raises the incarnation above `known`, which an earlier process of this member used when its clock was
+  // ahead. The group would not apply commands with a smaller incarnation.
   void raise_incarnation(std::uint64_t known);
 
  private:
@@ -72,8 +72,8 @@ class Proposals {
   std::map<std::uint64_t, Waiting> waiting_;  // by number
 };
 
-// The leader's: the commands that it has put into its log in this term and has not applied. Members send
-// their commands again, and each is to be in the log once.
+// The commands that the leader has appended in this term and not applied yet. Members resend their commands,
+// and the leader uses this class to append each only once.
 class LoggedCommands {
  public:
   void begin_term(raft::Term term) {

@@ -1,6 +1,6 @@
-// Reads wait until this member has applied all writes that were acknowledged before (Raft, §6.4). Each is
-// asked about with a context, and the leader answers with an index of the log. Values only; member.h drives
-// it.
+// Makes reads wait until this member has applied all previously acknowledged writes (Raft, §6.4). For each
+// read, the member sends a ReadIndex request with a context, and the leader answers with a log index. This
+// class does no I/O; member.h drives it.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,8 @@ class ReadBarriers {
   std::uint64_t add(Done done, std::uint64_t tick);
   // The leader has answered: the read may be served when the entry `index` is applied.
   void confirm(std::uint64_t context, raft::Index index);
-  // Those that have waited for an answer for at least `age` ticks, with new contexts to ask again: an answer
-  // to an old context may speak of an old quorum.
+  // Returns new contexts for the reads that have waited at least `age` ticks for the leader. A context is not
+  // reused, because an answer to it may rest on an old confirmation by the quorum.
   std::vector<std::uint64_t> to_ask_again(std::uint64_t tick, std::uint64_t age);
 
   std::vector<Done> take_served(raft::Index applied);

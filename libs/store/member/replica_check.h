@@ -18,11 +18,11 @@
 namespace coxswain::store {
 
 struct CheckOptions {
-  std::int64_t compare_ms = 5000;   // members compare their states as often as that, if something has changed
-  std::int64_t scrub_ms = 600'000;  // between two walks through the state in memory
-  std::int64_t scrub_step_ms = 10;  // at most one step of a walk in this time
-  std::size_t scrub_entries = 256;  // of a step
-  std::size_t scrub_bytes = 256u << 10;  // about
+  std::int64_t compare_ms = 5000;        // the interval between comparisons, if the state has changed
+  std::int64_t scrub_ms = 600'000;       // the interval between scans of the state in memory
+  std::int64_t scrub_step_ms = 10;       // the shortest interval between two steps of a scan
+  std::size_t scrub_entries = 256;       // of a step
+  std::size_t scrub_bytes = 256u << 10;  // per step, approximately
 };
 
 class ReplicaCheck {
@@ -46,8 +46,8 @@ class ReplicaCheck {
     raft::Index check = 0;
     StateHash state;
   };
-  std::vector<Report> unreported(const Checks& checks);  // each once...
-  void report_again();                                   // ...or, after this, once more
+  std::vector<Report> unreported(const Checks& checks);  // returns each report once
+  void report_again();                                   // makes unreported() return them once more
   bool has_reports() const { return !own_.empty(); }
 
   // Whether it is time for the leader to ask all members for their states.

@@ -1,4 +1,4 @@
-// Members that differ, in one thread and in memory: what they notice, what they still do, and what they say.
+// Tests members whose states differ, in one thread and in memory: detection, behaviour and messages.
 #include <catch2/catch.hpp>
 
 #include "libs/store/conformance/stores.h"
@@ -117,7 +117,7 @@ class Trio {
   std::vector<std::unique_ptr<Member>> members_;
 };
 
-TEST_CASE("members that are alike agree, when something was written and not otherwise") {
+TEST_CASE("members with equal states agree, and compare only after a write") {
   Trio trio;
   REQUIRE(trio.write(2, "k", "v").ok());
   trio.run(20);
@@ -170,7 +170,7 @@ TEST_CASE("a member that differs stops, says so, and does not come back") {
   CHECK(again.error().message == reason);
 }
 
-TEST_CASE("two that differ: both say so and go on") {
+TEST_CASE("two members that differ both report it and continue") {
   Trio trio(2);
   REQUIRE(trio.write(1, "k", "v").ok());
   trio.plant_key(2);
@@ -210,7 +210,7 @@ EngineWrite row_of(Engine& engine, Family family, const std::string& prefix) {
   return row;
 }
 
-TEST_CASE("rows that are not what was written are found at the start") {
+TEST_CASE("corrupt rows are detected at the start") {
   const TempDir dir;
   LocalStoreOptions options;
   options.dir = dir.path() + "/store";
@@ -234,7 +234,7 @@ TEST_CASE("rows that are not what was written are found at the start") {
   CHECK(opened.error().message.find("restore a backup") != std::string::npos);
 }
 
-TEST_CASE("a state from before the seals is taken, and sealed") {
+TEST_CASE("a state without a seal is accepted and sealed") {
   const TempDir dir;
   LocalStoreOptions options;
   options.dir = dir.path() + "/store";
@@ -258,7 +258,7 @@ std::vector<EngineBatch> rows_of(const Engine& engine) {
   }
 }
 
-TEST_CASE("a state is sent as it was applied, or its member is told") {
+TEST_CASE("the sender of a state detects rows that differ from what it applied") {
   Trio trio;
   REQUIRE(trio.write(1, "k", "v").ok());
   trio.run(10);

@@ -1,5 +1,6 @@
-// The same snapshot is restored again and again. No revision may be given twice, and every watch from before
-// must end with kCompacted (410 for clients). The same runs with planted bugs must fail (raft/mutants.h).
+// The same snapshot is restored again and again. No revision may be reused, and every watch from before a
+// restore must end with kCompacted (410 for clients). The same runs with planted bugs must fail
+// (raft/mutants.h).
 #include <algorithm>
 #include <string>
 #include <vector>

@@ -22,7 +22,7 @@ class StateWriter {
   void start(raft::Index index, bool copied);
 
   EngineBatch& rows() { return rows_; }  // of entries that are applied, and not written yet
-  // Writes them. False: there was nothing to write, or the engine is behind.
+  // Writes rows() to the engine. False: there was nothing to write, or the engine is behind.
   Result<bool> write(const Applied& applied);
 
   raft::Index index() const { return index_; }  // of the last entry that the engine has
@@ -35,7 +35,7 @@ class StateWriter {
   void flush_at(std::uint64_t log_bytes) { flush_at_bytes_ = log_bytes; }
   bool flush_due(std::uint64_t log_bytes) const;
   void begin_flush() { flush_index_ = index_; }
-  raft::Index end_flush() { return std::exchange(flush_index_, 0); }  // the entry up to which it was
+  raft::Index end_flush() { return std::exchange(flush_index_, 0); }  // returns the last flushed entry
 
  private:
   const std::shared_ptr<Engine> engine_;

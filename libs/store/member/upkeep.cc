@@ -66,8 +66,8 @@ std::optional<raft::Payload> Member::raise_of_revisions() {
   return std::make_shared<const std::string>(encode_raise(to));
 }
 
-// log_commands() puts the raise before the first command. This one does nothing else, so that old watches
-// learn of the restore without waiting for the first write.
+// log_commands() puts the `raise` command before the first write. This function logs it without a write, so
+// that old watches learn of the restore at once.
 void Member::raise_revisions() {
   if (restored_ == 0 || !is_leader() || raised_term_ == raft_->term()) return;
   propose_own(encode_compact(0));
@@ -94,7 +94,7 @@ void Member::care_for_level() {
 // Opens the engine at its last flush, and applies the later entries of the log again. Meanwhile the state in
 // memory serves reads.
 Result<void> Member::rebuild_engine() {
-  // The end of a flush would be taken for that of entries that are being written again.
+  // The completion of a running flush would be mistaken for a flush of the replayed entries.
   if (writer_.flushing()) return make_error(ErrorCode::kUnavailable, "a checkpoint is running");
   if (!raft::planted(raft::Mutant::kHistoryWhileRebuilt)) history_->set_whole(false);
   COX_RETURN_IF_ERROR(options_.engine->reopen());
@@ -158,8 +158,8 @@ void Member::compact_by_age() {
   if (is_leader()) propose_own(encode_compact(old));
 }
 
-// Each member looks after its own disk. All of them compact, so the leader is the first to ask for it, and
-// the others do so only if they have less room.
+// Each member monitors its own disk. A compaction applies to all members, so the leader requests it first,
+// and a follower does so only if it has less room.
 void Member::compact_by_size() {
   if (most_old_bytes_ == 0 || raft_->leader() == raft::kNoMember) return;
   const std::int64_t retention = options_.limits.retention_ms;

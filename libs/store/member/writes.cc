@@ -1,4 +1,4 @@
-// What the callers of a member wait for: writes on their way to the leader's log, and reads.
+// The requests that callers of a member wait for: writes that go to the leader's log, and read barriers.
 #include <algorithm>
 #include <iterator>
 #include <utility>

@@ -12,7 +12,7 @@ Result<void> Admission::admit(raft::MemberId id, const DataLife& life) const {
 Result<void> Admission::judge(raft::MemberId id, const DataLife& life) const {
   const Result<void> admitted = roster_->admit(id, life);
   if (!admitted.ok()) {
-    // That member would say the same of this one, but it may not know its address.
+    // The other member would refuse this one for the same reason, but it may not know this one's address.
     if (admitted.error().code == kOtherHistory) roster_->answered(id, admitted);
     return admitted;
   }
@@ -27,7 +27,7 @@ Result<void> Admission::judge(raft::MemberId id, const DataLife& life) const {
 }
 
 void Admission::answered(raft::MemberId id, const Result<void>& outcome) const {
-  // A member that this one refuses cannot take anything back: it may have forgotten why it said it.
+  // A member that this one refuses cannot withdraw its own refusal: it may have lost the data that caused it.
   if (!outcome.ok() || !roster_->refuses(id)) starts_->answered(id, outcome);
   roster_->answered(id, outcome);
 }

@@ -1,5 +1,5 @@
-// Decides whether another member may speak with this one. It asks everything that knows something about the
-// other one: the list of members (roster.h), and the starts of data directories (starts.h). Any thread.
+// Decides whether another member may connect with this one. It consults the list of members (roster.h) and
+// the recorded starts of data directories (starts.h). Any thread.
 #pragma once
 
 #include <memory>
@@ -19,7 +19,7 @@ class Admission {
   // To be asked for both sides of a connection, and again for each message: the other member may have been
   // removed since.
   Result<void> admit(raft::MemberId id, const DataLife& life) const;
-  // What another member said when this one introduced itself.
+  // Records the answer of member `id` to this member's handshake.
   void answered(raft::MemberId id, const Result<void>& outcome) const;
 
  private:

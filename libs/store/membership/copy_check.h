@@ -44,13 +44,13 @@ class CopyCheck {
   struct Question : Place {
     bool decided = false;
     std::int64_t asked_ms = -1;  // when it was asked last; -1: never
-    std::int64_t silent_ms = 0;  // without an answer; pauses in which this process did not run do not count
+    std::int64_t silent_ms = 0;  // time without an answer, not counting pauses of this process
   };
 
   const DataLife self_;
   std::vector<Question> questions_;
   std::size_t next_ = 0;
-  std::string original_;  // where it runs; empty: it has not answered
+  std::string original_;  // the address of the original; empty: it has not answered
 };
 
 }  // namespace coxswain::store

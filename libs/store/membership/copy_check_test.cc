@@ -26,7 +26,7 @@ TEST_CASE("a member that cannot reach itself goes on soon") {
   CHECK(check.takes_part());
 }
 
-TEST_CASE("a copy of a running member takes no part, also when that one ends") {
+TEST_CASE("a copy of a running member takes no part, even after the original has stopped") {
   CopyCheck check(kSelf, {{"a:1", 2000}, {"b:1", 15'000}});
   check.heard(&kSelf, 0);
   CHECK(check.next()->address == "b:1");
@@ -61,7 +61,7 @@ TEST_CASE("a machine that has moved waits until nothing uses its earlier address
   }
 }
 
-TEST_CASE("time in which a process stood still is no silence") {
+TEST_CASE("a pause of the process does not count as time without an answer") {
   CopyCheck check(kSelf, {{"b:1", 15'000}});
   check.heard(nullptr, 1000);
   check.heard(nullptr, 60'000);

@@ -57,7 +57,7 @@ void OwnHistory::stored(const std::vector<raft::Entry>& entries) {
 }
 
 void OwnHistory::follow(const raft::Entry& entry) {
-  if (entry.index <= at_) {  // that of a leader whose entries were not committed
+  if (entry.index <= at_) {  // it replaces the uncommitted entry that had the number
     at_ = 0;
     number_ = kNoHistory;
   }

@@ -1,11 +1,11 @@
-// Which history the data of a member belongs to. A group that begins, and a snapshot that is restored, have a
-// number in the key `coxswain/history`. Two sets of data with different numbers must never be in one group:
-// their logs can look alike, and the leader would replace acknowledged writes. Pure.
+// Identifies the history that a member's data belongs to. Each new group and each restored snapshot gets a
+// number in the key `coxswain/history`. Data with different numbers must never be in one group: the logs can
+// look alike, and the leader would replace acknowledged writes. Pure.
 //
-// The first leader writes the number before anything else: it takes no write until the number is applied. So
-// when a log has any command behind the number, the number is committed, also if no leader is left that says
-// so. Such a history is *settled*, and its member never leaves it. Before that, a member has nothing to lose:
-// its number may be replaced by that of another leader, as any entry that is not committed.
+// The first leader writes the number first, and accepts no write until it is applied. So a command after the
+// number in a log proves that the number is committed, even if no leader is left to confirm it. Such a
+// history is *settled*, and the member never leaves it. Until then the member has nothing to lose: another
+// leader may replace the number, like any uncommitted entry.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +20,9 @@ namespace coxswain::store {
 
 inline constexpr std::string_view kHistoryKey = "coxswain/history";
 
-// What members tell each other: the number, which is even, and 1 more when it is settled.
+// The history number as members exchange it. The number is even, and 1 is added when it is settled.
 using HistoryMark = std::uint64_t;
-inline constexpr HistoryMark kUntoldHistory = 0;  // of a release that does not say
+inline constexpr HistoryMark kUntoldHistory = 0;  // from a release that does not report its history
 inline constexpr HistoryMark kNoHistory = 2;      // there is no number in the log or the state
 constexpr bool is_settled(HistoryMark mark) { return mark % 2 == 1; }
 constexpr std::uint64_t history_number(HistoryMark mark) { return mark - mark % 2; }
@@ -31,20 +31,20 @@ constexpr bool histories_differ(HistoryMark a, HistoryMark b) {
   return is_settled(a) && is_settled(b) && a != b;
 }
 
-// A number that can be one, from any 64 bits.
+// Makes a valid history number from any 64 bits.
 constexpr std::uint64_t make_history_number(std::uint64_t random) { return (random | 4) & ~std::uint64_t{1}; }
 Txn begin_history(std::uint64_t number);
-// Of a state that is restored: the same for all members that restore the same snapshot. `at`: its revision.
+// The history key of a state restored at revision `at`. The same snapshot gives the same number.
 EntryPtr restored_history(const StateHash& content, Revision at);
 
-// The group has begun without any data, and not from a snapshot or with an earlier release.
+// Whether the group began without data, and not from a snapshot or with an earlier release.
 bool began_empty(const Index& state);
 
 class OwnHistory {
  public:
-  // What the state says, at a start or when it has changed.
+  // Reads the history from the state. Call it at the start and when the state has changed.
   void applied(const Index& state);
-  // In the order of the log; those that replace others say so by their index.
+  // Takes stored entries in log order. An entry replaces an earlier one with the same index.
   void stored(const std::vector<raft::Entry>& entries);
   bool is_applied() const { return applied_; }
   HistoryMark mark() const { return settled_ ? number_ + 1 : number_; }
@@ -64,7 +64,7 @@ enum class Verdict {
   kRefuseVote,  // it answers, and does not vote for the sender
   kIgnore,
 };
-// `term`: of the receiver. An empty member that knows of data behaves as if it had that history.
+// `term` is the receiver's. An empty member that knows of a member with data passes that history as `own`.
 Verdict judge(HistoryMark own, raft::Term term, const raft::Message& message);
 
 }  // namespace coxswain::store

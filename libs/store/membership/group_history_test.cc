@@ -21,7 +21,7 @@ raft::Entry number(raft::Index index, std::uint64_t history) { return entry(inde
 raft::Entry write(raft::Index index) { return entry(index, {{}, {put("key", "value")}}); }
 raft::Entry first_of_leader(raft::Index index) { return {1, index, raft::EntryKind::kData, nullptr}; }
 
-TEST_CASE("a history is settled when its number is applied, or when the log goes on behind it") {
+TEST_CASE("a history is settled when its number is applied, or when a command follows it in the log") {
   struct Row {
     std::string what;
     std::vector<raft::Entry> log;
@@ -49,7 +49,7 @@ TEST_CASE("a history is settled when its number is applied, or when the log goes
   }
 }
 
-TEST_CASE("the state says which history it has, and whether that began with nothing") {
+TEST_CASE("the state records its history, and whether that began without data") {
   const auto applied = [](const std::vector<EntryPtr>& entries) {
     State state;
     for (const EntryPtr& entry : entries) state.load(entry);
@@ -115,12 +115,12 @@ TEST_CASE("members of different histories do not follow or elect each other") {
     for (const Kind kind : of_leaders) CHECK(verdict(kind) == row.of_leader);
     for (const Kind kind : questions) CHECK(verdict(kind) == row.question);
     for (const Kind kind : others) CHECK(verdict(kind) == row.other);
-    // A leader of an earlier term learns that it is none any more.
+    // A leader of an earlier term learns that it is no longer the leader.
     if (row.theirs != kOtherSettled) CHECK(verdict(Kind::kHeartbeat, 4) == take);
   }
 }
 
-// Three members in one thread, without handshakes: only the messages tell whose data is whose.
+// Three members in one thread, without handshakes. Only the messages carry the history of each member.
 class Three : private MemberHost {
  public:
   void start(std::uint64_t id) {

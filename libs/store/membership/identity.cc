@@ -132,7 +132,7 @@ Result<Identity> plan_identity(const GroupStoreOptions& options, std::uint64_t d
   std::sort(identity.voters.begin(), identity.voters.end(),
             [](const GroupMember& a, const GroupMember& b) { return a.id < b.id; });
   if (identity.cluster.empty()) {
-    // The same for all who are started with the same list.
+    // All members that are started with the same list derive the same id.
     std::string all;
     for (const GroupMember& voter : identity.voters)
       all += std::to_string(voter.id) + "=" + voter.peer_address + "\n";

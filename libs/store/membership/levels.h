@@ -1,11 +1,11 @@
-// The level of a group (libs/store/release.h), and what its members know: rows of the store itself, written
-// by ordinary transactions, which every release understands. Pure.
+// The level of a group (libs/store/release.h), and the levels that its members support. Both are rows in the
+// store, written by ordinary transactions, which every release understands. Pure.
 //
 //   coxswain/level      the group's level. Without this row it is the first one
 //   coxswain/levels/ID  the highest level that this member's release knows. Without this row: the group's
 //
-// A release from before levels does not correct its row after a downgrade. So what a member says in the
-// handshake counts, too.
+// A release from before levels does not correct its row after a downgrade. So if a member reports a lower
+// level in the handshake, that level is used.
 #pragma once
 
 #include <map>
@@ -33,7 +33,7 @@ struct Levels {
   Revision members_version = 0;                // changes before a member is added
 };
 
-// What the releases of other members know, by their last handshakes with this one.
+// The levels that other members reported in their last handshakes with this member.
 using MetLevels = std::map<raft::MemberId, Level>;
 
 // `first`: the level of a state that has no row for it.
@@ -41,11 +41,11 @@ Level group_level(const Index& index, Level first);
 Levels read_levels(const State::Snapshot& state, const raft::Configuration& now, Level first,
                    const MetLevels& met);
 
-// The level that all members know. `self` knows `own`, whatever its row says.
+// The highest level that all members support. For `self` it uses `own` instead of the row.
 Level common_level(const Levels& levels, raft::MemberId self, Level own);
 
-// What member `self`, whose release knows `own`, has to write now: the group's level, if it leads and all
-// members know a higher one; else its own row, if that is wrong. Empty: nothing.
+// Returns the transaction that member `self`, whose release has level `own`, should write, if any. A leader
+// raises the group's level when all members support it. Otherwise a member corrects its own row.
 Txn plan_levels(const Levels& levels, raft::MemberId self, Level own, bool leads);
 
 // The row of a state that was just restored. The first command there raises the revisions

@@ -78,7 +78,7 @@ TEST_CASE("the level of a group rises to what all members know, and never earlie
   }
 }
 
-TEST_CASE("members that were asked for count before they are in the group, and removed ones do not") {
+TEST_CASE("added members count for the level before they have joined, and removed members do not") {
   State state;
   const auto row = [&](std::uint64_t id, MemberRole role) {
     MemberRecord record;
@@ -318,7 +318,7 @@ TEST_CASE("members are upgraded one by one, and use what is new when the last on
   }
 }
 
-// It has always compared states, and its data says nothing about levels.
+// That release has always compared states, and its data has no level.
 TEST_CASE("a group of the release from before levels is upgraded") {
   Group group({kBeforeLevels, kBeforeLevels, kBeforeLevels});
   group.put(1, "key", "0");
@@ -349,7 +349,7 @@ TEST_CASE("a member that never comes back delays the new level until it is remov
   for (const std::uint64_t id : {1, 2}) CHECK(group.member(id).level() == kNew);
 }
 
-TEST_CASE("what a member says in the handshake counts more than what it wrote") {
+TEST_CASE("a lower level in the handshake overrides the level in the member's row") {
   Group group({kNew, kNew, kOld});
   for (const std::uint64_t id : {1, 2}) group.member(id).set_met_levels({{3, kOld}});
   group.stop(3);
@@ -391,7 +391,7 @@ TEST_CASE("a member with an older release refuses a state that is too new, and c
   CHECK(group.get(3, "key") == "value");
 }
 
-// It had said that it knows the level, and was downgraded while it was away.
+// The member had reported the new level, and was downgraded while it was down.
 TEST_CASE("a member with an older release stops where the level rises, and goes on with a newer one") {
   Group group({kOld, kNew, kNew});
   group.stop(3);
@@ -427,7 +427,7 @@ TEST_CASE("a restored group has the level of its first command, and an older rel
   CHECK(group.check(3).empty());
 }
 
-// One that was downgraded sends what it has waited for, or a release that does not know levels does.
+// Such a command comes from a member that was downgraded, or from a release that does not know levels.
 TEST_CASE("a leader logs no command above the group's level that another member sends") {
   Group group({kNew, kOld, kOld});
   const std::uint64_t leader = group.member(1).raft().leader();

@@ -25,7 +25,7 @@ void MemberCare::after_tick() {
   if (member_.raft().role() == raft::Role::kLeader) lead_members();
 }
 
-// While there is no leader that says what is committed, the log may know more of the members than the state.
+// Until a leader reports what is committed, the log may have newer member records than the state.
 void MemberCare::read_introductions() {
   const raft::Index applied = member_.applied().index, last = member_.log().last_index();
   const std::tuple unapplied{applied, last, member_.log().term(last).value_or(0)};
@@ -60,7 +60,7 @@ void MemberCare::consider_voting() {
   beginner.alone =
       raft.configuration().voters == std::vector{options_.self.id} && !raft.configuration().joint();
   roster_.set_yields(beginner.alone && beginner.began_empty);
-  // One that is alone serves all the same, but learners and new members do not hear from it.
+  // A member that is the only voter still serves, but it does not connect to learners and new members.
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
     notice("this member does not speak with others: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);
@@ -94,8 +94,8 @@ void MemberCare::tell_members() {
   options_.on_members(roster_.records());
 }
 
-// Its vote may be needed until it is out of the configuration. It may never hear from a leader that it is
-// out; then the others say so when it connects to them.
+// A removed member's vote may be needed until it has left the configuration. It may never learn from a leader
+// that it has left. In that case the other members tell it when it connects to them.
 void MemberCare::notice_removal() {
   const MemberRecord* own = list_->find(options_.self.id);
   const bool wanted = own != nullptr && own->role == MemberRole::kRemoved;
@@ -117,8 +117,8 @@ void MemberCare::introduce_self() {
   Txn txn = plan_introduce(*list_, raft.configuration(), options_.self);
   if (txn.ops.empty()) return;
   introduce_at_ms_ = options_.clock->now_ms() + kIntroduceMs;
-  // When another member was faster, this one tries again at once: until the others know its directory, they
-  // cannot notice that it has lost it.
+  // After a conflict with another member's write, this member retries at once. Until the others know its data
+  // directory, they cannot notice if it loses that directory.
   options_.write(std::move(txn), [this](const Result<TxnResult>& result) {
     if (result.ok() && !result->succeeded) introduce_at_ms_ = options_.clock->now_ms();
   });
@@ -129,8 +129,9 @@ void MemberCare::lead_members() {
   const auto change = next_change(*list_, raft.configuration(), [&](raft::MemberId id) {
     if (id == options_.self.id) return MemberProgress{true, true};
     const auto it = raft.progress().find(id);
-    // At first, a new leader takes every member for active. Only a confirmation shows that one is. It may
-    // have been given by a process that has ended since, and the next one may have lost the data.
+    // At first, a new leader assumes that every member is active. Only an acknowledgement proves it. An
+    // acknowledgement may also come from a process that has ended since, whose successor may have lost the
+    // data.
     if (it == raft.progress().end() || it->second.match() == 0) return MemberProgress{};
     const bool active = it->second.recently_active() && !it->second.cut_off() && !roster_.refuses(id);
     return MemberProgress{active, active && it->second.match() + kCaughtUp >= raft.last_index()};

@@ -1,7 +1,7 @@
-// What a member does about the list of members, at every tick: it tells the roster who the members are,
-// decides whether it may vote, introduces itself, and as the leader changes the configuration of the group
-// until it is as the operator wants it. It has no thread and no connection, so the simulation runs the same
-// code as a replica (replica.h). One thread.
+// Manages membership on every tick of a member. It updates the roster, decides whether this member may vote,
+// and writes this member's own record. On the leader, it also changes the Raft configuration until that
+// matches the list of members. It has no thread and no connection, so the simulation runs the same code as a
+// replica (replica.h). One thread.
 #pragma once
 
 #include <functional>
@@ -19,25 +19,25 @@
 namespace coxswain::store {
 
 struct MemberCareOptions {
-  MemberRecord self;                  // as the others should know it; its role is theirs to say
+  MemberRecord self;                  // this member's record; the role in it is ignored
   std::shared_ptr<Roster> roster;     // kept up to date
-  std::set<raft::MemberId> founders;  // the others with whom the group begins; none: it was there before
+  std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
   std::int64_t founding_ms = 0;       // how long a new group waits for founders that do not answer
   Clock* clock = nullptr;
-  std::function<void(const std::vector<MemberRecord>&)> on_members;  // they have changed
+  std::function<void(const std::vector<MemberRecord>&)> on_members;  // called when the list changes
   std::function<void(const std::string&)> on_removed;                // this member was removed; called once
   std::function<void(const std::string&)> on_event;                  // one line for the operator
   std::function<void(Txn, Store::TxnDone)> write;
-  std::function<void()> before_change;  // of the configuration, by this member
+  std::function<void()> before_change;  // called before this member changes the configuration
 };
 
 class MemberCare {
  public:
-  // `member` outlives this, and this outlives all calls of what it gave to `write`.
+  // `member` must outlive this object, which must outlive the callbacks that it passes to `write`.
   MemberCare(MemberCareOptions options, Member& member)
       : options_(std::move(options)), roster_(*options_.roster), member_(member) {}
 
-  // After Member::start(), and before another member is let in: its data must be known by then.
+  // Call it after Member::start() and before any member connects, so that this member's data is known.
   void start();
   void before_tick() { consider_voting(); }  // of the member
   void after_tick();
@@ -62,14 +62,14 @@ class MemberCare {
   std::int64_t started_ms_ = 0;
   std::optional<MemberList> list_;  // as of its version
   raft::Configuration told_;
-  // Where the log was searched for introductions (behind an entry, up to another one and its term), and
-  // whether there were any.
+  // The part of the log that was last searched for introductions (the index before it, its last index, and
+  // the term of that entry), and whether it had any.
   std::tuple<raft::Index, raft::Index, raft::Term> introductions_read_;
   bool introductions_found_ = false;
-  std::int64_t introduce_at_ms_ = 0;  // not before
+  std::int64_t introduce_at_ms_ = 0;  // the earliest time of the next introduction
   bool removed_ = false;              // on_removed was called
   std::string why_not_to_lead_;
-  std::string silence_;  // Standing::silence, as it was told
+  std::string silence_;  // Standing::silence, as last reported
 };
 
 }  // namespace coxswain::store

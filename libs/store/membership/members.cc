@@ -30,7 +30,7 @@ Revision revision_of(const MemberList& list, std::uint64_t id) {
   return 0;
 }
 
-// Of the configuration, with or without a record.
+// Finds a member of the list or of the configuration, even if it has no record.
 std::optional<MemberRecord> known(const MemberList& list, const raft::Configuration& now, std::uint64_t id) {
   if (const MemberRecord* record = list.find(id)) return *record;
   if (!now.contains(id)) return std::nullopt;
@@ -52,8 +52,8 @@ Result<MemberRecord> find_known(const MemberList& list, const raft::Configuratio
   return *record;
 }
 
-// Whether a member that votes now, and is to vote on, is left without this one. One that was promoted may
-// never get its vote, and a removal cannot be taken back.
+// Whether another current voter remains a voter without this member. A member that was promoted does not
+// count, because it may never get its vote, and a removal cannot be undone.
 bool others_vote(const MemberList& list, const raft::Configuration& now, std::uint64_t without) {
   return std::any_of(now.voters.begin(), now.voters.end(), [&](raft::MemberId id) {
     const MemberRecord* const record = list.find(id);
@@ -242,7 +242,7 @@ Txn plan_introduce(const MemberList& list, const raft::Configuration& now, const
   Txn txn;
   std::optional<MemberRecord> record = known(list, now, self.id);
   if (!record.has_value() || record->role == MemberRole::kRemoved) return txn;
-  if (record->data_id != 0 && record->data_id != self.data_id) return txn;  // that is another directory's
+  if (record->data_id != 0 && record->data_id != self.data_id) return txn;  // a different data directory
   MemberRecord wanted = self;
   wanted.role = record->role;
   if (list.find(self.id) != nullptr && *record == wanted) return txn;

@@ -1,5 +1,5 @@
-// Who the members are, as rows of the store itself: what the operator wants and how each one is found. The
-// leader makes the group's configuration follow, one change at a time. Pure.
+// The list of members, as rows in the store: the role that the operator wants for each, and its address. The
+// leader changes the Raft configuration to match the list, one change at a time. Pure.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,8 @@ inline constexpr std::string_view kMembersVersionKey = "coxswain/members-version
 std::string encode_member(const MemberRecord& record);
 Result<MemberRecord> decode_member(std::string_view bytes);  // kCorruption
 
-// The records as of one moment. Changes of the list are made one after the other: each compares and moves
-// `version`.
+// The list of members at one revision. Changes of the list are serialized: each one compares `version` and
+// changes it.
 struct MemberList {
   std::vector<MemberRecord> records;  // by id
   std::vector<Revision> revisions;    // of each
@@ -33,7 +33,7 @@ struct MemberList {
   const MemberRecord* find(std::uint64_t id) const;
 };
 MemberList read_members(const State::Snapshot& state);
-// The row of a member that was removed, as far as anything is known of it, for a state that is made by hand.
+// Returns the row of a removed member of which only the id is known, for a restored state.
 EntryPtr removed_member(std::uint64_t id, Revision at);
 Revision members_version(const State::Snapshot& state);  // MemberList::version, without reading the list
 
@@ -43,10 +43,10 @@ Result<void> check_peer_address(std::string_view address);
 Result<void> check_member_name(std::string_view name);
 
 struct MemberChange {
-  MemberRecord record;  // as it will be
-  Txn txn;              // empty: it is that already
+  MemberRecord record;  // the record after the change
+  Txn txn;              // empty: there is nothing to change
 };
-// Errors as of StoreAdmin. `now` is the group's configuration: its members count even without a record.
+// The errors are those of StoreAdmin. Members of the Raft configuration `now` count even without a record.
 Result<MemberChange> plan_add(const MemberList& list, const raft::Configuration& now, std::string name,
                               std::string peer_address);
 Result<MemberChange> plan_promote(const MemberList& list, const raft::Configuration& now, std::uint64_t id);
@@ -58,12 +58,12 @@ struct Replacement {
   MemberRecord removed;  // the old one, as it will be
 };
 Result<Replacement> plan_replace(const MemberList& list, const raft::Configuration& now, std::uint64_t id);
-// What a member says of itself: nothing (empty) when its record says it already or it was removed.
+// The transaction that updates a member's own record. Empty: the record is current, or the member is removed.
 Txn plan_introduce(const MemberList& list, const raft::Configuration& now, const MemberRecord& self);
 
 // What the leader knows of the others.
 struct MemberProgress {
-  bool active = false;     // heard of within an election time-out
+  bool active = false;     // it has answered within an election time-out
   bool caught_up = false;  // its log is about as long as the leader's
 };
 // The next change that the configuration needs and that is safe: it leaves a majority that can be reached,
@@ -71,11 +71,11 @@ struct MemberProgress {
 std::optional<raft::Change> next_change(const MemberList& list, const raft::Configuration& now,
                                         const std::function<MemberProgress(raft::MemberId)>& progress);
 
-// What members said of themselves in these entries of the log, which are not applied yet. They may be
-// committed.
+// Returns the records that members wrote about themselves in these log entries, which are not applied yet but
+// may be committed.
 std::vector<MemberRecord> introductions(const std::vector<raft::Entry>& entries);
 
-// Whether the configuration is as the record wants it.
+// Whether the configuration gives the member the role that its record asks for.
 bool is_settled(const MemberRecord& record, const raft::Configuration& now);
 
 }  // namespace coxswain::store

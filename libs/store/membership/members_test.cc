@@ -33,7 +33,7 @@ MemberRecord put_of(const Txn& txn, std::size_t i) {
   return puts[i];
 }
 
-TEST_CASE("a member of another cluster that counts this one as its own is an alarm while it runs") {
+TEST_CASE("a claim by a member of another cluster raises an alarm while that member runs") {
   Roster roster({});
   CHECK(roster.alarm(0).empty());
   roster.claimed(2, 100, 1'000);
@@ -65,7 +65,7 @@ TEST_CASE("a member is replaced in one transaction, by one with a new id and its
   }
 }
 
-TEST_CASE("asked for again it is the same one, until that one is there") {
+TEST_CASE("a repeated replacement returns the same new member until that member has started") {
   raft::Configuration now;
   now.voters = {1, 3};
   MemberList list = list_of(
@@ -114,7 +114,7 @@ TEST_CASE("the last member that votes stays until another one votes") {
   CHECK(plan_remove(list, now, 1).ok());
 }
 
-TEST_CASE("who cannot be replaced") {
+TEST_CASE("an impossible replacement is refused") {
   struct Row {
     MemberList list;
     std::uint64_t id;

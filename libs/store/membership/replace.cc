@@ -26,8 +26,8 @@ bool is_before(const ReplacedMember& member, std::uint64_t id) {
   return std::find(member.before.begin(), member.before.end(), id) != member.before.end();
 }
 
-// Whom the flags that start the new member may name: any of the members that replaced each other, as the
-// operator may have changed them in between. The last one comes first.
+// Returns the ids that the flags of the new member may name, the latest first. These are all members that
+// have replaced each other, because the operator may have changed the flags in between.
 std::vector<std::uint64_t> flags_of(Env& env, const ReplacedMember& member) {
   std::vector<std::uint64_t> ids = member.before;
   ids.push_back(member.old);
@@ -91,7 +91,7 @@ Result<void> check_can_be_moved(const std::string& dir) {
 void drop_held_space(Env& env, const std::string& dir) {
   (void)remove_tree(dir + "/reserve.files");
   (void)env.remove(dir + "/reserve");
-  // A state that was being put in the place of the earlier one is the data.
+  // If the adoption of a copied state was interrupted, that copy is the data, and must be kept.
   std::error_code failed;
   if (!fs::exists(dir + "/state.adopt", failed) && !failed) (void)remove_tree(dir + "/state.copy");
 }
@@ -100,7 +100,7 @@ Result<std::unique_ptr<FileLock>> lock_replaced(Env& env, const ReplacedMember& 
   COX_RETURN_IF_ERROR(check_can_be_moved(member.dir));
   if (!has_store(env, member.dir)) return std::unique_ptr<FileLock>();
   const auto found = load_identity(env, member.dir);
-  // A file that is damaged is a reason to be here.
+  // A damaged file is expected here: it is a reason for a replacement.
   if (found.ok() || found.error().code != ErrorCode::kCorruption) {
     COX_RETURN_IF_ERROR(found);
     COX_RETURN_IF_ERROR(check_replaced(*found, member));
@@ -111,7 +111,7 @@ Result<std::unique_ptr<FileLock>> lock_replaced(Env& env, const ReplacedMember& 
 Result<std::string> replace_directory(Env& env, const ReplacedMember& member, std::uint64_t fresh) {
   drop_held_space(env, member.dir);
   const std::string made = member.dir + ".replacing";
-  COX_RETURN_IF_ERROR(remove_tree(made));  // of an attempt that did not get far
+  COX_RETURN_IF_ERROR(remove_tree(made));  // left by an earlier attempt
   COX_RETURN_IF_ERROR(env.make_dir(made));
   Identity identity;
   identity.member = fresh;

@@ -12,7 +12,7 @@
 namespace coxswain::store {
 
 struct ReplacedMember {
-  std::string dir;        // the store's, DATA_DIR/store; its parent exists
+  std::string dir;        // DATA_DIR/store; its parent must exist
   std::string cluster;    // the group's id
   std::uint64_t old = 0;  // the member whose data is given up
   // Members at the same address that were removed before: the flags may still name one of them, and an

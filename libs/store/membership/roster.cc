@@ -101,10 +101,11 @@ Result<void> Roster::admit(std::uint64_t id, const DataLife& life) const {
   const std::string name = "member " + std::to_string(id);
   const auto at =
       std::find_if(records_.begin(), records_.end(), [id](const MemberRecord& r) { return r.id == id; });
-  // Who was removed may have begun a cluster of its own since. Then it matters more that it has other data.
+  // A removed member may since have started its own cluster. Then its different history is the more important
+  // reason for the refusal.
   if (histories_differ(history_, life.history) && at != records_.end() && at->role == MemberRole::kRemoved)
     return other_history_error(name);
-  // One that is not there is one that the others added, and that this member has not heard of yet.
+  // A member without a record was added by the others, and this member has not learned of it yet.
   if (at != records_.end() && at->role == MemberRole::kRemoved) {
     const auto heir = std::find_if(records_.begin(), records_.end(), [&](const MemberRecord& r) {
       return r.role != MemberRole::kRemoved && r.peer_address == at->peer_address && !r.peer_address.empty();

@@ -1,5 +1,5 @@
-// What this process knows about the other members. The replica fills it from the state, and the connections
-// ask it whom to let in. Any thread.
+// What this process knows about the other members. The replica fills it from the state, and the transport
+// uses it to decide which members may connect. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -19,26 +19,26 @@ class Roster {
  public:
   explicit Roster(std::vector<MemberRecord> records) : records_(std::move(records)) {}
 
-  // Those of the state; earlier members that have no record yet stay.
+  // Takes the records in the state. Known members that have no record yet are kept.
   void update(const std::vector<MemberRecord>& records);
   std::vector<MemberRecord> records() const;  // by id
-  // Those of the log that are not applied yet, see introductions(): they replace the ones of the last call.
+  // Takes the records in unapplied log entries (see introductions()). They replace those of the last call.
   void set_introductions(std::vector<MemberRecord> records);
 
   // Whether member `id` may connect with this data directory and this release. Its certificate was checked
   // before.
   Result<void> admit(std::uint64_t id, const DataLife& life) const;
-  // How the last question whether that member may speak was answered (admission.h).
+  // Records whether member `id` was admitted or refused the last time (admission.h).
   void judged(std::uint64_t id, bool admitted);
   bool refuses(std::uint64_t id) const;
   // Whether the state says which data directory that member has.
   bool knows_directory(std::uint64_t id) const;
-  // Of the group. False: it has this level already.
+  // Sets the level of the group. Returns false if it is unchanged.
   bool set_level(Level level);
-  // What a member that was let in says of its release and its data.
+  // Records what an admitted member reported about its release and its data.
   void met(std::uint64_t id, const DataLife& life);
   MetLevels met_levels() const;
-  // Of the data of this member.
+  // Sets the history of this member's data.
   void set_history(HistoryMark history);
   HistoryMark history() const;
 
@@ -50,19 +50,19 @@ class Roster {
   void set_yields(bool yields);
   bool yields(std::uint64_t objects) const;
 
-  // What another member said when this one introduced itself.
+  // Records the answer of member `id` to this member's handshake.
   void answered(std::uint64_t id, const Result<void>& outcome);
-  // Member `by` has data of another cluster with so many objects, and counts this member as one of that
-  // cluster.
+  // Records a claim: member `by` belongs to another cluster, which has `objects` objects, and counts this
+  // member as a member of that cluster.
   void claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_ms);
-  // When such calls end, a member that had served for a long time before them continues: an old machine was
-  // switched on for a while. A member that got such a call soon after its start (`started_ms`) may have lost
-  // its disk, and does not continue.
+  // When claims stop, a member that had served for a long time before them continues, because probably an old
+  // machine was switched on for a while. A member that was claimed soon after its start (`started_ms`) may
+  // have lost its disk, and does not continue.
   void forget_old_claims(std::int64_t now_ms, std::int64_t started_ms);
-  // A warning for the operator if there was such a call in the last seconds: two clusters run on the same
-  // machines.
+  // Returns a warning for the operator if this member was claimed in the last seconds, which means that two
+  // clusters run on the same machines.
   std::string alarm(std::int64_t now_ms) const;
-  // Why this member does not speak with others yet (copy_check.h); empty: it does.
+  // Sets why this member refuses connections with other members (copy_check.h). Empty: it does not.
   void set_silence(const std::string& why);
   Standing standing() const;
 
@@ -84,7 +84,7 @@ class Roster {
   Standing standing_;                        // guarded by mutex_
   std::uint64_t caller_ = 0;                 // guarded by mutex_; the last one that claimed this member...
   std::int64_t called_ms_ = 0;               // guarded by mutex_; ...and when
-  std::int64_t first_claim_ms_ = 0;          // guarded by mutex_; of those that are not forgotten
+  std::int64_t first_claim_ms_ = 0;          // guarded by mutex_; the first claim that is not forgotten
   std::int64_t claimed_ms_ = 0;              // guarded by mutex_; when Standing::claimed_by called last
 };
 

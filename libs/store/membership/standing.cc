@@ -8,11 +8,11 @@
 namespace coxswain::store {
 namespace {
 
-// Who says so has data of this group, or of another one that began with the same members.
+// A member that gives this answer has data of this group, or of another one that began with the same members.
 bool knows_group(ErrorCode code) { return code == kOtherHistory || code == kRemovedMember; }
 
-// What keeps a beginner from voting. One that has data is only stopped by a member that knows other data: the
-// others may have reasons that say nothing about its group.
+// Returns the refusal that keeps this member from voting. A member with data is stopped only by a member that
+// knows other data, because other reasons for a refusal say nothing about its group.
 const Standing::Refusal* objection(const Standing& standing, const Beginner& beginner) {
   const Standing::Refusal* found = nullptr;
   for (const Standing::Refusal& refusal : standing.refusals) {
@@ -58,7 +58,7 @@ std::string why_other_history(const std::string& self, const std::string& by) {
 }
 
 // A member that began alone and added the others later may have flags that do not name them. So when it has
-// lost its disk, it cannot ask them, and begins alone again. But they call it.
+// lost its disk, it cannot ask them, and begins alone again. But they connect to it.
 std::string why_claimed(const std::string& self, const std::string& by, const Beginner& beginner,
                         std::uint64_t their_objects) {
   const std::string sizes = their_objects == 0 ? ""
@@ -73,7 +73,7 @@ std::string why_claimed(const std::string& self, const std::string& by, const Be
          ", then restart this member";
 }
 
-// Whose data is the right one is not for this member to decide.
+// This member cannot decide which history is the right one. The operator must.
 std::string why_undecided(const Standing& standing, const Beginner& beginner) {
   const std::string self = "member " + std::to_string(beginner.self);
   const DataElsewhere data = data_elsewhere(standing, beginner);
@@ -100,8 +100,8 @@ void Standing::answered(raft::MemberId by, const Result<void>& outcome) {
     return;
   }
   welcomed_by.erase(by);
-  // It is asked again several times a second: as long as the kind of its answer is the same, the first text
-  // stays. Each change is a line in the log.
+  // The other member is asked several times a second. The first text is kept while the error code stays the
+  // same, because each change is logged.
   if (known == refusals.end())
     refusals.push_back({by, outcome.error()});
   else if (known->error.code != outcome.error().code)

@@ -24,24 +24,24 @@ struct Standing {
   };
   std::set<raft::MemberId> welcomed_by;
   std::vector<Refusal> refusals;  // in their order, without those of members that accepted this one later
-  std::string old_copy;           // why this directory is an old copy; empty: it is none, as far as is known
-  raft::MemberId old_copy_by = raft::kNoMember;     // the member that says so, and that can take it back
+  std::string old_copy;           // why this directory is an old copy; empty: no member has said so
+  raft::MemberId old_copy_by = raft::kNoMember;     // the member that said so, and can withdraw it
   std::map<raft::MemberId, HistoryMark> histories;  // of the data of the other members
-  raft::MemberId claimed_by = raft::kNoMember;  // has data of another cluster, in which this one is a member
-  std::uint64_t claimed_objects = 0;            // in that data; 0: it does not say
-  std::string silence;                          // why this member does not speak with the others yet
+  raft::MemberId claimed_by = raft::kNoMember;      // a member of another cluster that claims this one
+  std::uint64_t claimed_objects = 0;                // the number of objects in that cluster; 0: not reported
+  std::string silence;                              // why this member refuses connections with other members
 
   void answered(raft::MemberId by, const Result<void>& outcome);
 };
 
-// What this member knows of itself, for the questions below.
+// The facts about this member that the functions below need.
 struct Beginner {
   raft::MemberId self = raft::kNoMember;
   std::set<raft::MemberId> strangers;  // see strangers_of()
   bool empty = false;                  // nothing was ever stored here
   bool waited = false;                 // it has waited long enough for members that do not answer
   bool began_empty = false;   // its group began without data or a snapshot (membership/group_history.h)
-  bool alone = false;         // it is the only one with a vote
+  bool alone = false;         // it is the only voter
   std::uint64_t objects = 0;  // in its data
 };
 
@@ -69,7 +69,7 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner);
 // An empty member that may vote must not become the leader while another member has data: it would begin an
 // empty group.
 struct DataElsewhere {
-  raft::MemberId at = raft::kNoMember;  // who has data. None: this member has data, or knows of no data
+  raft::MemberId at = raft::kNoMember;  // a member with data; none: this member has data, or knows of none
   HistoryMark history = kUntoldHistory;
   std::string why_not_to_lead;
 };

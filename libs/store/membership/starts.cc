@@ -21,7 +21,7 @@ Error damaged(const std::string& name) {
                     "the file " + name + " is damaged; replace this member (coxctl store member replace)");
 }
 
-// What a file says; when there is none, `out` stays as it is.
+// Decodes a file into `out`. If the file does not exist, `out` is unchanged.
 template <typename T>
 Result<void> read(Env& env, const std::string& dir, const std::string& name,
                   Result<T> (*decode)(std::string_view), T* out) {
@@ -55,16 +55,16 @@ std::vector<std::uint64_t> processes_before(const OwnLife& life, std::uint64_t n
   return out;
 }
 
-// Whether `known` may be an earlier start of the directory that now has this life. Starts with an earlier
-// release have no names.
+// Whether `known` may be an earlier start of the directory that `life` describes. Starts with an earlier
+// release have no process number.
 bool comes_after(const DataLife& life, const Start& known) {
   if (life.start.number <= known.number) return false;
   const std::uint64_t back = life.start.number - known.number - 1;
   return back >= life.before.size() || life.before[back] == 0 || life.before[back] == known.process;
 }
 
-// Whether the directory may have had the start `known`, although the present one could not be counted. It
-// must say so as long as it has names of earlier starts: an old copy may have a full disk, too.
+// Whether the directory may have had the start `known`, although the present start could not be counted. If
+// it lists earlier starts, `known` must be among them, because an old copy may have a full disk, too.
 bool may_remember(const DataLife& life, const Start& known) {
   const auto names = [&life](std::uint64_t process) {
     return std::find(life.before.begin(), life.before.end(), process) != life.before.end();
@@ -160,14 +160,14 @@ Result<void> Starts::speaks_with(std::uint64_t member) const {
 Result<Start> Starts::introduce(std::uint64_t to) {
   COX_RETURN_IF_ERROR(speaks_with(to));
   const std::lock_guard lock(mutex_);
-  // An old copy that counted how often it is refused would push the starts that give it away out of its own
-  // memory.
+  // A refused directory does not count starts. Otherwise the starts that expose it as an old copy would drop
+  // out of its list.
   if (life_.refused_by == 0) count();
   return own_;
 }
 
-// A number that is not durable might be given twice, and the second process be taken for an old copy. So the
-// number comes first: a start whose process is not written down is one without a name.
+// A start number that is not durable might be used twice, and the second process would be taken for an old
+// copy. So the number is written first. If the process number is then lost, the start merely has none.
 void Starts::count() {
   if (std::exchange(introduced_, true)) return;
   const std::uint64_t before = std::exchange(counts_.self, own_.number);
@@ -187,7 +187,7 @@ void Starts::note_log() {
   const std::lock_guard lock(mutex_);
   if (life_.has_log) return;
   life_.has_log = true;
-  (void)save_life();  // without room: at the next start
+  (void)save_life();  // if the disk is full, the next start saves it
 }
 
 void Starts::answered(std::uint64_t by, const Result<void>& outcome) {
@@ -231,7 +231,7 @@ Result<void> Starts::know(std::uint64_t member, std::uint64_t data_id, bool begu
   if (strangers_.count(member) > 0) return {};
   unsure_.insert(member);
   life_.met[member] = data_id;
-  (void)save_life();  // without room it is known for as long as this process lives
+  (void)save_life();  // if the disk is full, only this process remembers it
   return {};
 }
 
@@ -264,7 +264,7 @@ Result<void> Starts::meet(const DataLife& life) {
   }
   if (counts_.others.size() >= kMostOthers && known == counts_.others.end()) return {};
   counts_.others[life.data_id] = life.start;
-  (void)save();  // without room it is known for as long as this process lives
+  (void)save();  // if the disk is full, only this process remembers it
   return {};
 }
 

@@ -48,7 +48,7 @@ struct Start {
   bool operator==(const Start&) const = default;
 };
 
-// What a member tells others about its data directory, its present start and its release.
+// What a member reports in the handshake about its data directory, its current start and its release.
 struct DataLife {
   std::uint64_t data_id = 0;
   Start start;
@@ -58,7 +58,7 @@ struct DataLife {
   HistoryMark history = kUntoldHistory;  // of its data, now
 };
 
-// The reasons of a refusal to which the refused member reacts. Other reasons have other codes.
+// The error codes of refusals to which the refused member reacts. Other refusals have other codes.
 inline constexpr ErrorCode kOtherDirectory = ErrorCode::kConflict;
 inline constexpr ErrorCode kOldCopy = ErrorCode::kOutOfRange;
 inline constexpr ErrorCode kOtherHistory = ErrorCode::kAlreadyExists;  // membership/group_history.h
@@ -71,7 +71,7 @@ struct StartCounts {
 std::string encode_starts(const StartCounts& counts);
 Result<StartCounts> decode_starts(std::string_view text);  // kCorruption
 
-inline constexpr std::size_t kKeptStarts = 64;  // so many starts are kept with their processes
+inline constexpr std::size_t kKeptStarts = 64;  // how many starts are kept with their processes
 
 struct OwnLife {
   std::map<std::uint64_t, std::uint64_t> starts;  // from the number of a start to its process
@@ -99,7 +99,7 @@ class Starts {
   const std::vector<std::uint64_t>& before() const { return before_; }
   // The contents of the file LIFE when this process started.
   const OwnLife& life_then() const { return life_then_; }
-  // Writes down that this directory has a log. Any thread.
+  // Records on disk that this directory has a log. Any thread.
   void note_log();
   // Takes the answer of member `by` to the introduction of this one. Any thread.
   void answered(std::uint64_t by, const Result<void>& outcome);
@@ -108,7 +108,7 @@ class Starts {
   // writes. This is no error if the group has not `begun`, or if the state `confirms` the new directory. Any
   // thread.
   Result<void> know(std::uint64_t member, std::uint64_t data_id, bool begun, bool confirms);
-  // Compares what a member tells with what is known of its directory, and notes it on the disk. kOldCopy: a
+  // Compares what a member reports with what is known of its directory, and records it on disk. kOldCopy: a
   // later start of that directory is known. Any thread.
   Result<void> meet(const DataLife& life);
 

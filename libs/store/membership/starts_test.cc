@@ -39,7 +39,7 @@ TEST_CASE("each start of a directory is counted, and an old copy of it is told a
   CHECK(again->meet({data, {3, 13}}).ok());
 }
 
-TEST_CASE("an old copy stays one, however often it is started") {
+TEST_CASE("an old copy is still refused, however often it is started") {
   const testing::TempDir directory, copy, other;
   const auto start = [](const testing::TempDir& at, std::uint64_t process) {
     const auto starts = Starts::begin(files(), at.path(), process).value();
@@ -98,7 +98,7 @@ TEST_CASE("an old copy is also refused when its disk is full") {
   CHECK(seen->meet({77, uncounted, kFirstLevel, {}}).ok());       // an earlier release
 }
 
-TEST_CASE("a start with an earlier release has no name, and breaks nothing") {
+TEST_CASE("a start with an earlier release has no process number, and breaks nothing") {
   const testing::TempDir directory, other;
   const auto start = [&](std::uint64_t process) {
     const auto starts = Starts::begin(files(), directory.path(), process).value();
@@ -170,7 +170,7 @@ TEST_CASE("a directory remembers where its member was when it last took part") {
   CHECK(begin("")->life_then().address == "10.0.0.2:2380");
 }
 
-TEST_CASE("a member remembers with which directory another one came first") {
+TEST_CASE("a member remembers the first data directory of another member") {
   const testing::TempDir directory;
   const auto begin = [&] { return Starts::begin(files(), directory.path(), 5).value(); };
   {
@@ -187,7 +187,7 @@ TEST_CASE("a member remembers with which directory another one came first") {
   CHECK(starts->know(3, 80, true, false).error().code == kOtherDirectory);
 }
 
-TEST_CASE("a member remembers no directory of one that does not let it in") {
+TEST_CASE("a member does not record the directory of a member that refuses it") {
   const testing::TempDir directory;  // restored; the others still have the data from before
   {
     const auto starts = Starts::begin(files(), directory.path(), 5).value();
@@ -203,7 +203,7 @@ TEST_CASE("a member remembers no directory of one that does not let it in") {
   CHECK(starts->know(3, 81, true, false).error().code == kOtherDirectory);
 }
 
-TEST_CASE("a file of starts that makes no sense is damaged") {
+TEST_CASE("an invalid file STARTS is reported as damaged") {
   const StartCounts counts{3, {{7, {2, 9}}}};
   CHECK(decode_starts(encode_starts(counts))->others.at(7) == Start{2, 9});
   for (const char* text :
@@ -281,7 +281,7 @@ TEST_CASE("a group of one that began empty stops when it is a member of a cluste
   CHECK(why_not_to_vote(standing, beginner).empty());
 }
 
-TEST_CASE("a member with an empty directory that another one refuses is not of a new group") {
+TEST_CASE("an empty member that another member refuses does not start a new group") {
   struct Row {
     std::string why;  // what member 3 says, which has the data
     Error error;
@@ -379,7 +379,7 @@ TEST_CASE("a member with data that the state does not know may have replaced a f
   CHECK(heirs_of_founders(standing, records) == std::set<raft::MemberId>{4, 6, 7});
 }
 
-TEST_CASE("members of the release before understand each other with those of this one") {
+TEST_CASE("members of the previous release and of this one understand each other") {
   Hello hello{Purpose::kMail, "blue", 1, 5, 2, 1000, {4, 9}};
   CHECK(decode_hello(encode_hello(hello))->start == Start{4, 9});
   hello.version = 2;

@@ -1,5 +1,5 @@
-// The contract of store.h in the plainest code that can be right: every version of every key in a
-// std::map, every event in a vector, one mutex. The randomised tests compare the real stores with it.
+// The contract of store.h in the simplest correct code: every version of every key in a std::map, every event
+// in a vector, one mutex. The randomised tests compare the real stores with it.
 #pragma once
 
 #include <memory>

@@ -12,22 +12,22 @@
 
 namespace coxswain::store {
 
-// Adds up the rows of a state, each family in the order of its keys. One thread.
+// Computes the hash of a state from its rows, which arrive in key order per family. One thread.
 class StateSum {
  public:
   StateSum();
   Result<void> add(const EngineBatch& rows);
-  // After all of them: whether they are the state after that entry, and whole. kCorruption.
+  // Call it after the last row. kCorruption: the rows are not the complete state after that entry.
   Result<void> check(std::uint64_t index, std::uint64_t term) const;
 
  private:
-  std::shared_ptr<Engine> meta_;  // the rows that say where it is
+  std::shared_ptr<Engine> meta_;  // the metadata rows of the state
   std::string key_;               // of the last version
   StateHash content_;
 };
 
-// next() fails with kCorruption and sets `damaged` if the rows cannot be read, or are not what they say that
-// they are. One thread.
+// An image that verifies its rows. next() fails with kCorruption and sets `damaged` if the rows cannot be
+// read, or do not match their stored hash. One thread.
 class CheckedImage : public EngineImage {
  public:
   CheckedImage(std::unique_ptr<EngineImage> image, std::uint64_t index, std::uint64_t term,

@@ -73,7 +73,7 @@ void Checks::report(std::uint64_t index, raft::MemberId member, const StateHash&
   }
 }
 
-// A member that gets the whole log does not know at first who the members are, and judges when it does.
+// A member that replays the whole log does not know the members at first. It judges the check once it does.
 void Checks::judge(Point* point, const raft::Configuration& members) {
   if (members.voters.empty()) return;
   const auto vote_for = [&](const std::optional<StateHash>& hash) {
@@ -124,7 +124,7 @@ std::string difference_text(raft::MemberId member, std::uint64_t index) {
 std::string Checks::alarm() const {
   if (!marked_.empty()) return difference_text(marked_.begin()->first, marked_.begin()->second);
   for (auto point = points_.rbegin(); point != points_.rend() && !point->agreed.has_value(); ++point) {
-    // Of the last one some may still have to speak.
+    // For the latest check, some members may not have reported yet.
     if (!point->disputed() || (point == points_.rbegin() && !point->split)) continue;
     return "members have different states as of entry " + std::to_string(point->index) +
            ", and no majority says which is right: compare them with a backup (coxctl store snapshot), then "

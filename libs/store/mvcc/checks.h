@@ -27,8 +27,8 @@ class Checks {
     Revision revision = 0;
     Revision compacted = 0;
     std::map<raft::MemberId, StateHash> reports;
-    std::optional<StateHash> agreed;  // by a quorum
-    bool split = false;               // no quorum will agree, whatever the others say
+    std::optional<StateHash> agreed;  // the hash that a quorum reported
+    bool split = false;               // no quorum can agree, whatever the remaining members report
     bool operator==(const Point&) const = default;
 
     bool disputed() const;  // members differ, and no quorum agrees
@@ -60,7 +60,7 @@ class Checks {
   std::map<raft::MemberId, std::uint64_t> marked_;
 };
 
-// What a member that differs says of itself.
+// The message of a member whose own state differs from the quorum's.
 std::string difference_text(raft::MemberId member, std::uint64_t index);
 
 }  // namespace coxswain::store

@@ -36,12 +36,12 @@ TEST_CASE("every part of an entry is in its hash, and the order of entries is no
   CHECK(there == back);
   back -= one;
   CHECK(back == hash("other", "v", 3, 5, 2));
-  // Written down: members of several releases must agree on it.
+  // The value is fixed, because members of several releases must agree on it.
   CHECK(to_string(hash_bytes("")) == "25f82ee5719b0b4c42b4398414fe50fc");
   CHECK(to_string(one) == "9bcfa18e532f91cb4631b900bff5f22e");
 }
 
-TEST_CASE("no bit of a value can flip without the hash") {
+TEST_CASE("every flipped bit of a value changes the hash") {
   const auto random = seeded_random(7);
   std::set<std::string> seen;
   for (std::size_t size : {1u, 7u, 8u, 31u, 32u, 33u, 64u, 100u}) {
@@ -64,7 +64,7 @@ TEST_CASE("what a quorum says is right, and a member that differs is marked") {
   checks.report(10, 3, kWrong, members);
   checks.report(10, 1, kRight, members);
   CHECK(checks.marked().empty());
-  CHECK(checks.alarm().empty());  // member 2 has not spoken
+  CHECK(checks.alarm().empty());  // member 2 has not reported
   Checks silent = checks;
   silent.begin(11, 7, 2);
   CHECK(silent.alarm().find("members have different states as of entry 10") == 0);
@@ -102,11 +102,11 @@ TEST_CASE("a quorum of both halves while the members change, and learners do not
   CHECK_FALSE(checks.find(10)->agreed.has_value());
   checks.report(10, 5, kRight, members);
   CHECK(checks.find(10)->agreed == kRight);
-  checks.report(10, 6, kWrong, members);  // it has spoken
+  checks.report(10, 6, kWrong, members);  // it has reported
   CHECK(checks.marked().empty());
 }
 
-TEST_CASE("two of two that differ: an alarm, and neither is right") {
+TEST_CASE("when the only two members differ, there is an alarm and neither is marked") {
   Checks checks;
   const raft::Configuration members = voters({1, 2});
   checks.begin(10, 7, 2);
@@ -121,7 +121,7 @@ TEST_CASE("two of two that differ: an alarm, and neither is right") {
   CHECK(checks.alarm().empty());
 }
 
-TEST_CASE("a member that does not know the others yet judges when it does") {
+TEST_CASE("a member judges a check once it knows the other members") {
   Checks late, early;
   const raft::Configuration members = voters({1, 2, 3});
   for (Checks* checks : {&late, &early}) {

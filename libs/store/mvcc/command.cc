@@ -159,7 +159,7 @@ Result<Command> decode_command(std::string_view bytes, Level known) {
     case Command::Type::kReport:
       for (std::uint64_t* number : {&command.check, &command.hash.high, &command.hash.low})
         *number = in.varint();
-      if (!command.origin.has_value()) in.fail();  // whose it is
+      if (!command.origin.has_value()) in.fail();  // a report needs an origin
       break;
   }
   if (!in.ok() || !in.done()) return make_error(ErrorCode::kCorruption, "malformed command in the log");

@@ -1,5 +1,5 @@
-// What the log carries: fully determined commands, encoded. Applying the same commands in the same order
-// gives the same state on every member. The format is in docs/store.md.
+// The commands in the log, and their encoding. Commands are deterministic: applying the same commands in the
+// same order gives the same state on every member. The format is in docs/store.md.
 #pragma once
 
 #include <limits>
@@ -15,7 +15,7 @@
 namespace coxswain::store {
 
 struct Command {
-  // 3 is taken: a command with its origin.
+  // The value 3 is reserved for a command with an origin.
   enum class Type : std::uint8_t { kTxn = 1, kCompact = 2, kCheck = 4, kReport = 5, kRaise = 6 };
   Type type = Type::kTxn;
   Txn txn;  // kTxn
@@ -26,7 +26,7 @@ struct Command {
   std::optional<Origin> origin;
 };
 
-// From which level of the group on a command may be in the log (libs/store/release.h).
+// The lowest level of the group at which a command may be in the log (libs/store/release.h).
 constexpr Level level_of(Command::Type type) {
   switch (type) {
     case Command::Type::kTxn:
@@ -39,11 +39,11 @@ constexpr Level level_of(Command::Type type) {
   }
   return std::numeric_limits<Level>::max();  // of a release that is newer than this one
 }
-// The same of a command that is encoded, without an origin.
+// The same for an encoded command without an origin.
 Level level_of(std::string_view command);
 
-// kInvalidArgument: empty, NUL-containing or repeated keys, a splice outside of the value, a value or all of
-// it too large.
+// kInvalidArgument: a key is empty, repeated or contains NUL, a splice is outside of its value, or a value or
+// the whole transaction is too large.
 Result<void> check_txn(const Txn& txn, std::size_t max_value_bytes, std::size_t max_bytes);
 
 std::string encode_txn(const Txn& txn);
@@ -51,7 +51,7 @@ std::string encode_compact(Revision revision);
 std::string encode_raise(Revision revision);
 std::string encode_check();
 std::string encode_report(std::uint64_t check, const StateHash& hash);
-// Any of them, with its origin in front.
+// Prefixes an encoded command with its origin.
 std::string encode_with_origin(const Origin& origin, std::string_view command);
 // kCorruption; kInvalidArgument: a command above the level that this release knows.
 Result<Command> decode_command(std::string_view bytes, Level known = this_release().level);

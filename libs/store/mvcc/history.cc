@@ -16,7 +16,8 @@ constexpr std::string_view kChecksKey = "checks";
 constexpr std::string_view kSealKey = "seal";
 constexpr std::string_view kRefusalKey = "refused";
 constexpr std::size_t kSuffix = 9;  // NUL, then the inverted revision: newest first
-// Of the values in a page of events: a small change of a large object reads two versions of it.
+// The limit on the values in a page of events. Even a small change of a large object reads two versions of
+// it.
 constexpr std::size_t kPageBytes = 1024 * 1024;
 
 Error damaged(const char* what) {
@@ -89,7 +90,7 @@ bool next_event(WireReader* in, EventRow* row) {
   return in->ok();
 }
 
-// What the rows of one moment add up to, these included; with what is this member's own.
+// The seal covers the digest of the state, and also the metadata that may differ between members.
 StateHash seal_of(const Applied& applied) {
   const StateHash digest = applied.digest();
   std::string bytes;
@@ -242,7 +243,7 @@ Result<Applied> History::applied() const {
   COX_ASSIGN_OR_RETURN(const std::optional<std::string> row_of_seal, engine_->get(Family::kMeta, kSealKey));
   if (!row_of_seal.has_value()) return applied;
   COX_ASSIGN_OR_RETURN(const Seal seal, decode_seal(*row_of_seal));
-  // Behind it an older release has gone on, which knows nothing of seals.
+  // An older release, which knows nothing of seals, has applied entries after the seal was written.
   if (seal.index < applied.index) return applied;
   applied.content = seal.content;
   const bool whole = seal_of(applied) == seal.all || raft::planted(raft::Mutant::kLoadNotChecked);

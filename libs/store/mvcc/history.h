@@ -13,21 +13,21 @@
 
 namespace coxswain::store {
 
-// Where the state in the engine is; written in one batch with the rows it speaks of.
+// The metadata of the state in the engine. It is written in the same batch as the rows that it covers.
 struct Applied {
-  std::uint64_t index = 0;            // of the last log entry that is in...
+  std::uint64_t index = 0;            // the last applied log entry...
   std::uint64_t term = 0;             // ...and its term
-  raft::Configuration configuration;  // of the last change up to there; empty: there was none
+  raft::Configuration configuration;  // as of that entry; empty: the log has had no configuration entry
   Revision revision = 0;
   Revision compacted = 0;
   Sessions sessions;
   Checks checks;
-  // Of all current entries. None: not known, because they were changed by hand and not read since.
+  // The hash of all current entries. nullopt: they were changed directly, and have not been hashed since.
   std::optional<StateHash> content;
   Revision swept = 0;  // superseded rows up to here are physically gone; <= compacted
 
-  // The hash of all that is the same on every member. The list of members and the checks are not in it,
-  // because a member that gets the whole log learns them late. Only when `content` is known.
+  // The hash of everything that is the same on every member. It leaves out the configuration and the checks,
+  // because a member that replays the whole log learns them late. `content` must be known.
   StateHash digest() const;
 };
 
@@ -66,13 +66,13 @@ class History {
   // what to do), kIo.
   Result<Applied> load(State* state) const;
 
-  // While the engine lacks rows that it had before, reads of old revisions get kUnavailable. Call it on the
-  // replica's thread.
+  // Tells whether the engine has all its rows. While it is being rebuilt, reads of old revisions get
+  // kUnavailable. Call it on the replica's thread.
   void set_whole(bool whole);
 
-  // `revision` must be retained: the caller checks before and, as a sweep may run, after.
+  // `revision` must not be compacted. The caller checks that before and after, because a sweep may run.
   Result<EntryPtr> get(std::string_view key, Revision revision) const;  // null: absent then
-  // Ends behind about `max_bytes` of values, with `more`.
+  // Stops after about `max_bytes` of values, and then sets `more`.
   Result<void> range(const RangeRequest& request, RangeResult* result, std::size_t max_bytes) const;
 
   struct Page {
@@ -82,8 +82,8 @@ class History {
   Result<Page> events(Revision after, std::string_view prefix, std::size_t max_events,
                       std::size_t max_scan) const;
 
-  // Deletes what events in (from, to] superseded, looking at no more than about `max_events` of them;
-  // returns how far it came.
+  // Deletes what events in (from, to] superseded, looking at no more than about `max_events` of them; returns
+  // the last revision that it has swept.
   Result<Revision> sweep(Revision from, Revision to, std::size_t max_events, EngineBatch* batch) const;
 
  private:
@@ -91,7 +91,7 @@ class History {
   Result<Page> read_events(Revision after, std::string_view prefix, std::size_t max_events,
                            std::size_t max_scan) const;
 
-  // Reads that overlap with a rebuild may have seen anything.
+  // A read that overlaps with a rebuild of the engine may have seen incomplete data.
   bool is_whole(std::uint64_t began) const { return began % 2 == 0 && rebuilds_ == began; }
   static Error not_whole();
 

@@ -1,4 +1,4 @@
-// Ranges of the past: what one read of them costs has a bound, and all parts together are the whole.
+// Tests ranges at old revisions: each read has a bounded cost, and the parts together give the whole range.
 #include "libs/store/mvcc/history.h"
 
 #include <algorithm>
@@ -24,7 +24,7 @@ History history_of(int keys, std::size_t value_bytes) {
 
 }  // namespace
 
-TEST_CASE("keys behind a page of the past are counted as long as they are few") {
+TEST_CASE("the keys after a page of an old revision are counted if they are few") {
   const History history = history_of(10'003, 1);
   const auto remaining = [&](std::size_t limit) {
     RangeResult page;
@@ -38,7 +38,7 @@ TEST_CASE("keys behind a page of the past are counted as long as they are few") 
   CHECK(remaining(10'002) == 1);
 }
 
-TEST_CASE("keys behind a page of the past are not counted when that reads much") {
+TEST_CASE("the keys after a page of an old revision are not counted if that would read much") {
   const History history = history_of(100, 10'000);
   RangeResult page;
   REQUIRE(history.range({"k", "", 1, 1}, &page, 100'000).ok());
@@ -50,7 +50,7 @@ TEST_CASE("keys behind a page of the past are not counted when that reads much")
   CHECK(page.remaining == 5);
 }
 
-TEST_CASE("a large range of the past comes in parts, with a limit and without") {
+TEST_CASE("a large range at an old revision comes in parts, with and without a limit") {
   const History history = history_of(100, 1'000);
   const std::size_t limit = GENERATE(0, 70);
   RangeRequest request{"k", "", 1, limit};

@@ -1,5 +1,5 @@
-// Finds values in memory that have changed by themselves. It reads all keys in small steps while writes
-// continue, and adds up the hashes. At the end, the sum must be that of all writes. Pure.
+// Detects corrupted values in memory. It hashes all keys in small steps while writes continue. At the end of
+// the scan, the sum must equal the hash that the writes have maintained. Pure.
 #pragma once
 
 #include <optional>
@@ -12,10 +12,10 @@ namespace coxswain::store {
 
 class Scrub {
  public:
-  // The next keys of `index`, about so many bytes; at the end of a walk: the hash of everything that is
-  // there.
+  // Hashes the next keys of `index`, up to about `max_bytes`. At the end of a scan, it returns the hash of
+  // all entries.
   std::optional<StateHash> step(const Index& index, std::size_t max_entries, std::size_t max_bytes);
-  // Every change of the index between two steps.
+  // Must be called for every change of the index between two steps.
   void changed(const State::Plan& plan);
   // Begins again, because the whole state was replaced.
   void reset() { *this = {}; }

@@ -23,7 +23,7 @@ struct Fixture {
   std::optional<StateHash> step() { return scrub.step(state.snapshot().index, 3, 1 << 20); }
 };
 
-TEST_CASE("a walk finds what the writes add up to, whatever is written meanwhile") {
+TEST_CASE("a scan finds the same hash as the writes, also with concurrent writes") {
   Fixture fixture;
   const auto random = seeded_random(5);
   const auto any_key = [&] { return "k" + std::to_string(random->below(40)); };
@@ -40,7 +40,7 @@ TEST_CASE("a walk finds what the writes add up to, whatever is written meanwhile
   CHECK(walks > 50);
 }
 
-TEST_CASE("a value that is no longer what was written") {
+TEST_CASE("a scan detects a corrupt value") {
   Fixture fixture;
   for (int i = 0; i < 20; ++i) fixture.write("k" + std::to_string(10 + i), true);
   const int steps_before = GENERATE(0, 2, 5);

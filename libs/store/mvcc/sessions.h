@@ -1,9 +1,9 @@
-// Which commands have been applied, so that one that is in the log twice (it was sent again, through another
-// leader) happens once. A part of the replicated state. Pure.
+// Records which commands have been applied, so that a command that is in the log twice (because it was resent
+// to another leader) is applied once. It is a part of the replicated state. Pure.
 //
-// Every member numbers its commands 1, 2, 3, ...; a process that is started again begins at 1 with a greater
-// incarnation. With each command it says below which number it waits for nothing any more: nothing of that
-// can be applied later.
+// Every member numbers its commands 1, 2, 3, ... After a restart it begins at 1 again, with a greater
+// incarnation. Each command also carries the lowest number that its member still waits for. Commands below
+// that number are never applied afterwards.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +31,7 @@ class Sessions {
   bool admit(const Origin& origin);
   // Whether a command that was sent has been applied.
   bool applied(std::uint64_t member, std::uint64_t incarnation, std::uint64_t sequence) const;
-  std::uint64_t incarnation(std::uint64_t member) const;  // 0: never heard of
+  std::uint64_t incarnation(std::uint64_t member) const;  // 0: the member is unknown
 
   bool empty() const { return sessions_.empty(); }
   std::string encode() const;

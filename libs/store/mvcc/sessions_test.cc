@@ -40,7 +40,7 @@ TEST_CASE("a process that is started again begins at 1, and late commands of the
   CHECK(sessions.incarnation(1) == 6);
 }
 
-TEST_CASE("sessions and origins are stored and read again; damage is told") {
+TEST_CASE("sessions and origins are stored and read again, and damage is reported") {
   Sessions sessions;
   for (const std::uint64_t number : {1, 2, 5, 9}) sessions.admit({7, 100, number, 1});
   sessions.admit({3, 1, 1, 1});

@@ -16,7 +16,7 @@ namespace coxswain::store {
 
 using EventPtr = std::shared_ptr<const Event>;
 
-// What a key with its value takes in memory, about: with its place in the index and what is derived from it.
+// Estimates the memory of a key and its value, including the index entry and derived data.
 constexpr std::uint64_t bytes_in_memory(std::size_t key_bytes, std::size_t value_bytes) {
   return key_bytes + value_bytes + 200;
 }
@@ -32,7 +32,7 @@ class State {
     Revision compacted = 0;
   };
 
-  // What a command does, worked out but not done.
+  // The effect of a command, computed but not committed yet.
   struct Plan {
     TxnResult result;
     std::vector<EventPtr> events;    // all of one revision, in the order of the ops
@@ -40,7 +40,7 @@ class State {
     Revision compact_to = 0;         // 0: not a compaction
   };
 
-  // Start-up only: rows in key order, then where they are.
+  // For the start only: load the entries in key order, then set the position of the state.
   void load(EntryPtr entry) {
     data_bytes_ += bytes_in_memory(*entry);
     index_.put(std::move(entry));
@@ -51,8 +51,8 @@ class State {
   void replace(State&& other);
 
   Plan plan(Command command) const;  // writer only
-  // Writer only; visible to snapshots from here on. Revisions only grow; where they come from elsewhere
-  // (libs/store/etcd) some are skipped, and some have no events.
+  // Writer only. Makes the plan visible to new snapshots. Revisions only grow. With an external etcd
+  // (libs/store/etcd), some revisions are skipped, and some have no events.
   void commit(const Plan& plan);
 
   Snapshot snapshot() const;
@@ -67,8 +67,8 @@ class State {
   std::uint64_t data_bytes_ = 0;
 };
 
-// Reads of `state` with some keys as `overlay` says (null: absent); for revisions that are still in the
-// ring of recent events.
+// An overlay replaces some keys of a state in a read (null: the key is absent). It serves reads of revisions
+// that are still in the ring of recent events.
 using Overlay = std::vector<std::pair<std::string_view, EntryPtr>>;  // sorted by key
 void read_range(const Index& index, const Overlay& overlay, const RangeRequest& request, RangeResult* result);
 

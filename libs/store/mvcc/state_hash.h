@@ -1,6 +1,6 @@
-// A hash of a set of entries that needs no order: the sum of the hashes of its members. It changes with every
-// write by what comes and what goes, whatever the size of the set. 128 bits; against accidents (a bug, a bit
-// that flips), not against an attacker who looks for two sets with one hash. The same on every machine. Pure.
+// An order-independent hash of a set of entries: the sum of their hashes. A write adds the new entry's hash
+// and subtracts the old one's, whatever the size of the set. Its 128 bits detect accidents (bugs, bit flips),
+// but do not resist an attacker who looks for collisions. It is the same on every machine. Pure.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ struct StateHash {
 };
 
 StateHash hash_bytes(std::string_view bytes);
-StateHash hash_entry(const Entry& entry);   // all of it
+StateHash hash_entry(const Entry& entry);   // covers all fields
 std::string to_string(const StateHash& h);  // 32 hexadecimal digits
 
 }  // namespace coxswain::store

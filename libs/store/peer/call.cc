@@ -73,9 +73,10 @@ Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& 
   const std::uint8_t theirs = version_of_answer(*bytes);
   if (theirs < version && theirs >= kOldestPeerVersion) return call(tls, options, at, to, purpose, theirs);
   const auto answer = decode_welcome(*bytes);
-  // Another member may have taken the place of this one, and may have the data that this group began without.
+  // A different member answers at this address. It may have replaced the expected one, and may have the data
+  // that this group began without.
   if (other) return refuse(!answer.ok() && answer.error().code == kOtherHistory ? answer.error() : that_is);
-  // What it says of its data is known before this member may take the answer for a reason to vote.
+  // Record what the member reports about its data first, because its answer may allow this member to vote.
   const Result<void> known = answer.ok() ? options.admit(to, *answer) : Result<void>(answer.error());
   options.on_answer(to, answer.ok() ? Result<void>() : Result<void>(answer.error()));
   if (!known.ok()) return named(known.error());

@@ -17,8 +17,8 @@
 namespace coxswain::store {
 namespace {
 
-constexpr int kBacklog = 4096;  // the kernel caps it; a short one is filled by strangers within a moment
-constexpr std::size_t kAtOnce = 256;  // accepted before those that speak are looked at again
+constexpr int kBacklog = 4096;        // the kernel caps it; an attacker fills a short one at once
+constexpr std::size_t kAtOnce = 256;  // accepted before the waiting connections are polled again
 constexpr auto kNoDescriptors = std::chrono::milliseconds(20);
 
 std::string host_of(const sockaddr_storage& from) {

@@ -14,9 +14,9 @@
 
 namespace coxswain::store {
 
-// The address on which a member listens that others reach at `host`: the same address if that is possible.
-// On many machines their own name has a loopback address, which other machines cannot reach. Then the member
-// listens on all addresses.
+// Returns the listen address for a member whose peer address has the host `host`: that host, if possible. On
+// many machines the host name resolves to a loopback address, which other machines cannot reach. Then the
+// member listens on all addresses.
 std::string own_listen_address(const std::string& host);
 
 class Door {

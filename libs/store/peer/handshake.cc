@@ -45,10 +45,10 @@ std::vector<std::uint64_t> read_before(WireReader* reader) {
   return before;
 }
 
-// Why a member is refused, as its answer says it: 1, 2, ...
+// The reasons of a refusal, in the order of their codes in the answer: 1, 2, ...
 struct Refusal {
   ErrorCode code;
-  std::uint8_t since;  // which version of the handshake; below it, the first one stands for it
+  std::uint8_t since;  // the first handshake version with this code; older ones get code 1
 };
 constexpr std::array<Refusal, 5> kRefusals = {{{ErrorCode::kPermissionDenied, kOldestPeerVersion},
                                                {kOtherDirectory, 3},

@@ -2,11 +2,11 @@
 // This is version 10. Members with different releases use the version of the older one: it refuses a newer
 // hello and answers with its own version, and the other member connects again with that one.
 //
-// To change the handshake, add a version: put what is new behind what is there, only from that version on,
-// and return the new number from this_release(). Go on to speak the older versions down to
-// kOldestPeerVersion, which may rise when no supported release needs the old ones. What is sent after the
-// handshake has no version: it changes with the level of the group (libs/store/release.h), which both sides
-// know by then.
+// To change the handshake, add a version: append the new fields, send them only from that version on, and
+// return the new number from this_release(). Keep supporting the older versions down to
+// kOldestPeerVersion, which may rise when no supported release needs them. Messages after the handshake
+// have no version. They change with the level of the group (libs/store/release.h), which both sides know
+// by then.
 //
 //   frame  := u32 length, u32 crc32c of the payload (both big-endian), payload
 //   hello  := "COXPEER" version purpose cluster-bytes from data-id to unix-ms
@@ -46,10 +46,10 @@
 namespace coxswain::store {
 
 inline constexpr std::uint8_t kOldestPeerVersion = 2;
-inline constexpr std::uint8_t kHistoryPeerVersion = 6;  // since this version, members tell their history,
+inline constexpr std::uint8_t kHistoryPeerVersion = 6;  // since this version, members report their history,
 inline constexpr std::uint8_t kAddressPeerVersion = 8;  // since this one their address,
 inline constexpr std::uint8_t kObjectsPeerVersion = 9;  // since this one how much data they have,
-inline constexpr std::uint8_t kSignPeerVersion = 10;    // and since this one that messages arrive
+inline constexpr std::uint8_t kSignPeerVersion = 10;    // and since this one, that messages have arrived
 inline constexpr auto kSignEvery = std::chrono::milliseconds(200);
 inline constexpr std::size_t kFrameHead = 8;
 inline constexpr std::size_t kMaxFrameBytes = 32u << 20;
@@ -66,12 +66,12 @@ struct Hello {
   std::int64_t unix_ms = 0;  // by the clock of `from`
   Start start;               // of `from`
   std::uint8_t version = this_release().peer_version;
-  Level level = kFirstLevel;               // what the release of `from` knows
+  Level level = kFirstLevel;               // the level that the release of `from` supports
   std::vector<std::uint64_t> before = {};  // the processes of its earlier starts
   HistoryMark history = kUntoldHistory;    // of its data
-  std::string host = {};                   // where `from` is found; empty: it does not say
+  std::string host = {};                   // the address of `from`; empty: not reported
   std::uint16_t port = 0;
-  std::uint64_t objects = 0;  // in its data; 0: it does not say
+  std::uint64_t objects = 0;  // the number of objects in its data; 0: not reported
 
   DataLife life() const { return {data_id, start, level, before, history}; }
 };

@@ -25,12 +25,12 @@ constexpr auto kLongestPause = std::chrono::milliseconds(250);
 constexpr std::size_t kCallsBeforeElsewhere = 7;  // without an answer; then it tries other addresses
 constexpr std::size_t kMostElsewhere = 8;
 
-// How long messages may be on their way without any sign of their arrival: so many times
+// How long messages may be in flight without a sign of their arrival, in multiples of
 // PeerOptions::mail_silence_ms.
 constexpr int kSilencesWithoutSign = 5;
 
-// Whether the other member gets what is written on a connection. A proxy in between can take all of it and
-// pass nothing on. On a slow line signs come, too, while a large message arrives.
+// Checks that the other member receives what is written to a connection. A proxy in between can accept
+// everything and forward nothing. On a slow line, signs also arrive during a large message.
 class Signs {
  public:
   Signs(TlsStream& stream, std::chrono::milliseconds patience) : stream_(stream), patience_(patience) {}
@@ -89,8 +89,8 @@ class MemberMail::Sender {
     arrived_.notify_all();
   }
   const PeerAddress& at() const { return at_; }
-  // It says that it is there, so that is where it is called next: where it was before, a machine that hangs
-  // may cost seconds each time.
+  // The member has reported this address, so it is tried next. At the old address, a machine that hangs may
+  // cost seconds for each attempt.
   void add_address(const PeerAddress& at, std::uint64_t process) {
     const std::lock_guard lock(mutex_);
     // A machine that hangs keeps its connections. What is sent to an earlier process there is lost.
@@ -123,7 +123,8 @@ class MemberMail::Sender {
   }
 
  private:
-  // What waits, as much as goes out in one write; empty: stop, or `idle` is of no use any more.
+  // Takes as many queued messages as fit into one write. Empty: the sender must stop, or `idle` is no longer
+  // usable.
   std::string take(const TlsStream& idle, Signs* signs) {
     constexpr auto kLookAgain = std::chrono::milliseconds(500);
     std::unique_lock lock(mutex_);
@@ -157,7 +158,7 @@ class MemberMail::Sender {
     return connected_;
   }
 
-  // The next address to call it at, after so many calls in vain.
+  // Returns the address to try after `in_vain` failed attempts.
   PeerAddress address(std::size_t in_vain) {
     if (first_ != nullptr) return first_->reached();
     const std::lock_guard lock(mutex_);
@@ -179,7 +180,7 @@ class MemberMail::Sender {
     connected_ = false;
   }
 
-  // Also without mail: the other member knows by the connection that this one runs.
+  // Connects even without mail, because the connection shows the other member that this one is running.
   void run() {
     auto wait = kFirstPause;
     std::size_t in_vain = 0;
@@ -210,7 +211,7 @@ class MemberMail::Sender {
         told = line.error().message;
         options_.on_refusal(told);
       }
-      // A connection that passes small messages only is of no use: it is made again, too.
+      // The connection for small messages is useless without this one, so it is closed and made again, too.
       if (first_ != nullptr) first_->held_.shut();
       receiver_.unreachable(to_);
       if (!pause(wait)) return;
@@ -219,7 +220,7 @@ class MemberMail::Sender {
       bytes.clear();
     }
   }
-  // Until the connection breaks; gives back what surely was not sent.
+  // Sends until the connection breaks. Returns the bytes that were certainly not sent.
   std::string talk(Line* line, std::string bytes) {
     TlsStream& stream = *line->stream;
     Signs signs(stream, kSilencesWithoutSign * std::chrono::milliseconds(options_.mail_silence_ms));
@@ -240,8 +241,7 @@ class MemberMail::Sender {
     return {};
   }
 
-  // A message is in the queue only after the history that it belongs to is known: it is told before that
-  // message.
+  // Sends a changed history before the messages. A message is queued only after its history is known.
   Result<void> say_history(Line* line) const {
     COX_RETURN_IF_ERROR(options_.speaks_with(to_));
     const bool same = line->said.version < kHistoryPeerVersion || line->said.history == options_.history();
@@ -261,7 +261,7 @@ class MemberMail::Sender {
   std::condition_variable arrived_;
   std::deque<std::string> queue_;  // framed
   std::size_t bytes_ = 0;
-  bool writes_ = false;  // what take() gave
+  bool writes_ = false;  // the result of take() is being written
   bool stopping_ = false;
   std::vector<PeerAddress> elsewhere_;  // guarded by mutex_
   std::optional<PeerAddress> next_;     // guarded by mutex_

@@ -1,6 +1,6 @@
-// All mail to one member, which is all Raft messages but snapshots. Entries can take seconds on a slow line,
-// and heartbeats must not wait behind them: the leader would be taken for lost. So entries have a connection
-// of their own.
+// Sends "mail" to one member: all Raft messages except snapshots. Entries can take seconds on a slow line. If
+// heartbeats waited behind them, the follower would consider the leader lost. So entries have their own
+// connection.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ class MemberMail {
   void stop();  // does not wait
   const PeerAddress& at() const;
   PeerAddress reached();  // where it answered last
-  // The member says that it is there.
+  // Adds an address that the member has reported for itself.
   void add_address(const PeerAddress& at, std::uint64_t process);
   void send(raft::Message message);  // does not wait
   bool sends_entries();              // whether entries wait here, or are being written
@@ -31,7 +31,7 @@ class MemberMail {
  private:
   class Sender;
   std::unique_ptr<Sender> urgent_;
-  std::unique_ptr<Sender> entries_;  // ends first: it asks the other one
+  std::unique_ptr<Sender> entries_;  // destroyed first, because it uses the other sender
 };
 
 }  // namespace coxswain::store

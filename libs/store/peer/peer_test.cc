@@ -1,5 +1,5 @@
-// Members over real connections: which ones are let in, what is refused and with which text, and that a
-// member that is stuck costs the others nothing.
+// Tests members over real connections: admission, refusals and their messages, and that a stuck member does
+// not delay the others.
 #include <arpa/inet.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -220,7 +220,7 @@ TEST_CASE("a member knows whether entries are still being sent to another one") 
   CHECK(eventually([&] { return !one.transport->sends_entries(2); }));
 }
 
-TEST_CASE("a state goes on where it was when its connection broke") {
+TEST_CASE("the transfer of a state resumes after its connection broke") {
   constexpr int kRows = 30'000;
   Authority authority;
   Peer one(authority, 1);
@@ -293,7 +293,7 @@ TEST_CASE("a state whose answer is lost arrives once") {
   CHECK(relay.bytes() < 4'000'000);  // what had arrived was not sent again
 }
 
-TEST_CASE("the state of a later leader goes before that of an earlier one, whichever came first") {
+TEST_CASE("the state of a later leader replaces that of an earlier one, whichever came first") {
   // The state that comes first takes seconds, so that the other one comes before its end.
   const bool earlier_first = GENERATE(true, false);
   Authority authority;
@@ -324,7 +324,7 @@ TEST_CASE("the state of a later leader goes before that of an earlier one, which
   CHECK(two.engine->get(Family::kVersions, "key-104999").value()->substr(0, 5) == "later");
 }
 
-TEST_CASE("strangers are refused, with words that help") {
+TEST_CASE("strangers are refused with a helpful message") {
   Authority authority, others;
   Peer one(authority, 1);
   struct Row {
@@ -408,7 +408,7 @@ TEST_CASE("mail goes to the newest process of a member, although an earlier one 
   }));
 }
 
-TEST_CASE("a process that is asked by its own member says who it is, also before it speaks with others") {
+TEST_CASE("a process answers a check for a copy, even before it connects to other members") {
   Authority authority;
   const DataLife original{77, {0, 10}}, copy{77, {0, 11}};
   Peer first(authority, 1, [&](PeerOptions& options) {
@@ -438,7 +438,7 @@ TEST_CASE("a process that is asked by its own member says who it is, also before
   CHECK(first.mails() == 0);
 }
 
-// A peer that has its certificate and does what it wants.
+// A peer that has a valid certificate and violates the protocol.
 struct Rogue {
   Rogue(Authority& authority, const PeerAddress& at)
       : tls(load_peer_tls(authority.issue(member_name(2))).value()),
@@ -451,7 +451,7 @@ struct Rogue {
 };
 
 // OpenSSL would read all of them before it looks who signed them.
-TEST_CASE("a certificate with twenty more behind it is refused, also from a member") {
+TEST_CASE("a certificate followed by twenty more is refused, even from a member") {
   Authority authority;
   Peer one(authority, 1);
   const PeerTls shown = authority.issue(member_name(2));
@@ -693,7 +693,7 @@ TEST_CASE("a port that is taken and files that are no certificates are named") {
   CHECK(keyless.error().message.find("/nowhere.key") != std::string::npos);
 }
 
-TEST_CASE("rows survive the way, and what is no rows is refused") {
+TEST_CASE("rows are encoded and decoded, and invalid rows are refused") {
   const EngineBatch rows = {{Family::kMeta, "a", "1"},
                             {Family::kEvents, std::string("\0\1", 2), std::string()},
                             {Family::kVersions, "gone", std::nullopt}};

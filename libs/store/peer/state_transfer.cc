@@ -85,7 +85,7 @@ Result<void> StateToSend::give_rows(TlsStream& stream, const std::function<bool(
 Result<const std::string*> StateToSend::next_frame() {
   if (at_ == frames() && !ended_) {
     const Result<EngineBatch> batch = image_->next(kRowsBytes);
-    // No other connection will mend that.
+    // A new connection would not repair this error.
     if (!batch.ok()) return make_error(ErrorCode::kIo, batch.error().message);
     ended_ = batch->empty();
     if (!ended_) {
@@ -103,7 +103,7 @@ Result<const std::string*> StateToSend::next_frame() {
 
 // ---- in ----
 
-// Until no other connection works on a state.
+// Waits until no other connection is receiving a state.
 Result<void> StatesComing::enter(const Offer& offer, std::int64_t patience_ms,
                                  std::unique_lock<std::mutex>* lock) {
   const auto until = SteadyClock::now() + std::chrono::milliseconds(patience_ms);

@@ -1,4 +1,4 @@
-// Members of a test over real connections, and a line between two of them that breaks or is slow.
+// Test members with real connections, and a relay between two of them that can break or be slow.
 #pragma once
 
 #include <arpa/inet.h>
@@ -51,7 +51,7 @@ struct Authority {
   int serial = 0;
 };
 
-// A member that writes down what it gets.
+// A member that records what it receives.
 struct Peer : Transport::Receiver {
   Peer(
       Authority& authority, MemberId id, std::function<void(PeerOptions&)> change = [](PeerOptions&) {}) {
@@ -129,9 +129,9 @@ inline raft::Message state_message(MemberId from, MemberId to) {
   return message;
 }
 
-// Between a member and another one: cuts every connection after so many bytes, as often as it is told to; or
-// when the other one answers after so many bytes, so that the answer is lost. Or it takes its time for each
-// 16 KiB.
+// A relay between two members. It can cut a given number of connections after a given number of bytes. It can
+// also cut a connection when the receiver answers after those bytes, so that the answer is lost. Or it can
+// pause after every 16 KiB.
 class Relay {
  public:
   Relay(PeerAddress to, std::size_t cut_after, int cuts, bool answers = false)
@@ -152,7 +152,7 @@ class Relay {
   PeerAddress address() const { return {"127.0.0.1", ntohs(address_.sin_port)}; }
   std::size_t bytes() const { return bytes_; }  // that came from the sender
   void slow_down(int ms) { pause_ms_ = ms; }
-  // The newest connection stays open, and nothing that the sender writes there goes on from here.
+  // Keeps the newest connection open, but discards everything that the sender writes to it.
   void swallow_newest() { swallowed_ = connections_.load(); }
 
  private:

@@ -47,7 +47,7 @@ class Socket {
   int fd_;
 };
 
-// The socket does not block; every wait is a poll with a deadline, so that shut() and time-outs are felt.
+// The socket does not block; every wait is a poll with a deadline, so that shut() and time-outs take effect.
 class Stream : public TlsStream {
  public:
   Stream(SSL_CTX* context, Socket socket, std::int64_t timeout_ms, std::int64_t silence_ms)
@@ -222,8 +222,8 @@ class Peers : public TlsPeers {
     return stamp_of_files({files_.ca_path, files_.certificate_path, files_.key_path});
   }
 
-  // Certificates that were renewed count from the next connection on. Files that do not belong together, as
-  // in the moment while they are written, are looked at again later.
+  // Renewed certificates are used from the next connection on. If the files do not match, for example while
+  // they are being written, they are read again later.
   tls::Context context() {
     const std::lock_guard lock(mutex_);
     const auto now = Clock::now();

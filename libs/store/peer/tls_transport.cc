@@ -27,14 +27,14 @@ namespace {
 using raft::MemberId;
 using SteadyClock = std::chrono::steady_clock;
 
-// Threads at a time. Clients that have not shown a member's certificate yet have places of their own, and
-// only take them from others of that kind.
+// Limits on the number of threads. Clients that have not shown a member's certificate yet have separate
+// slots, and can only displace each other.
 constexpr std::size_t kMostOwn = 64;  // states that are sent, senders that are stopped
 constexpr std::size_t kMostStrangers = 32;
 constexpr std::size_t kMostStrangersOfAddress = 8;
 // Connections of one member: two for mail, one for a state, and those that broke.
 constexpr std::size_t kMostOfMember = 8;
-// How long a state is tried to be gone on with after its connection broke.
+// How long the sender tries to resume the transfer of a state after its connection broke.
 constexpr auto kResumeFor = std::chrono::seconds(30);
 constexpr auto kResumePause = std::chrono::milliseconds(200);
 
@@ -83,8 +83,8 @@ class TlsTransportImpl : public TlsTransport {
     std::atomic<bool> done{false};
     std::thread thread;
     // Under `mutex_`, of a connection that came in:
-    std::string address;                // of a stranger; empty: it is none
-    MemberId member = raft::kNoMember;  // who it turned out to be
+    std::string address;                // of an unidentified client; empty: a member
+    MemberId member = raft::kNoMember;  // set when the client is identified
   };
   using Works = std::list<std::unique_ptr<Work>>;
 
@@ -100,7 +100,7 @@ class TlsTransportImpl : public TlsTransport {
                        std::vector<std::unique_ptr<MemberMail>>* gone);
   void add_sender(MemberId to, const PeerAddress& at);  // mutex_ held
   void learn_address(const Hello& hello);
-  // Whether this member may speak with others; until then it is silent, and only answers itself.
+  // Checks whether this member is a copy. Until that is ruled out, it answers only its own checks.
   void check_copy(Held& held);
   void speak();
   bool speaks() {
@@ -137,7 +137,7 @@ class TlsTransportImpl : public TlsTransport {
 void TlsTransportImpl::set_peers(const std::map<MemberId, PeerAddress>& peers) {
   auto gone = std::make_shared<std::vector<std::unique_ptr<MemberMail>>>();
   replace_senders(peers, gone.get());
-  // One that is connecting takes its time to stop: the caller does not wait for it.
+  // A sender that is connecting is slow to stop, so it is destroyed in another thread.
   if (!gone->empty() && begin("", [gone](Work&) { gone->clear(); })) gone.reset();
 }
 
@@ -149,7 +149,7 @@ void TlsTransportImpl::replace_senders(const std::map<MemberId, PeerAddress>& pe
   if (!speaks_ || stopping_) return;
   for (auto it = senders_.begin(); it != senders_.end();) {
     const auto wanted = peers.find(it->first);
-    // One that never was in the list is not known yet: learn_address().
+    // A member that was never in the list keeps its sender: it came from learn_address().
     if (wanted == peers.end() ? before.count(it->first) == 0 : wanted->second == it->second->at()) {
       ++it;
       continue;
@@ -246,7 +246,7 @@ bool TlsTransportImpl::make_room(const std::string& address) {
          2 * kMostStrangers;
 }
 
-// It has shown that it is a member: it no longer takes a stranger's place.
+// The client has proved that it is a member, so it no longer takes a stranger's slot.
 void TlsTransportImpl::let_in(Work& work, MemberId member) {
   const std::lock_guard lock(mutex_);
   work.address.clear();
@@ -343,7 +343,7 @@ void TlsTransportImpl::serve(int fd, Work& work) {
   if (hello.ok() && hello->purpose == Purpose::kMail) receiver_->unreachable(hello->from);
   if (ended.ok() || ended.error().code == ErrorCode::kUnavailable) return;
   if (ended.error().code == ErrorCode::kUnimplemented && !hello.ok())
-    return;  // it calls again, or says why not
+    return;  // it connects again with this version, or logs why it cannot
   options_.on_refusal("the connection of " + stream->common_name() + " was ended: " + ended.error().message);
 }
 
@@ -485,7 +485,7 @@ Result<void> TlsTransportImpl::take_rows(TlsStream& stream, raft::Message messag
     return received;
   }
   if (received.ok()) {
-    // Without a copy only the answer was missing.
+    // If there is no copy, the state had arrived before, and only the answer was lost.
     if (state.copy != nullptr) receiver_->receive_state(std::move(message), std::move(state.copy));
     coming_.arrived(state);
   } else {
@@ -521,7 +521,7 @@ void TlsTransportImpl::send_state(raft::Message message, std::unique_ptr<EngineI
   if (at.port == 0 || !begin("", std::move(give))) receiver->state_sent(to, false);
 }
 
-// Over as many connections as it takes, as long as it goes on.
+// Sends the state, and reconnects as often as needed while the transfer makes progress.
 Result<void> TlsTransportImpl::give_state(StateToSend& state, const PeerAddress& at, MemberId to,
                                           Held& held) {
   auto give_up_at = SteadyClock::now() + kResumeFor;

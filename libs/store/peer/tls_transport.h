@@ -35,11 +35,11 @@ struct PeerOptions {
   // Called before this member introduces itself to another one. Returns the start that it names. If empty:
   // the start in `life`.
   std::function<Result<Start>(raft::MemberId)> introduce;
-  PeerAddress address;  // where other members reach this one; they are told
-  // Before it speaks with others, this member finds out whether its data directory is a copy of that of a
-  // running one (membership/copy_check.h). For these times it calls its own address, and an earlier one, and
-  // expects no answer. 0: it does not call. `on_silence` gets the reason for which this member does not
-  // speak yet; empty: it speaks. Any thread.
+  PeerAddress address;  // this member's address, which it reports to the other members
+  // Before it connects to others, this member checks whether its data directory is a copy of a running
+  // member's (membership/copy_check.h). These are the times that it waits for an answer at its own address
+  // and at an earlier one. 0: it does not check. `on_silence` gets the reason why this member refuses
+  // connections with other members, or an empty string when it accepts them. Any thread.
   std::int64_t own_patience_ms = 0, moved_patience_ms = 0;
   std::optional<PeerAddress> earlier_address;  // as the data directory says; set_peers() may name another one
   std::function<void(const std::string&)> on_silence = [](const std::string&) {};
@@ -71,7 +71,7 @@ struct PeerOptions {
   PeerTls tls;
   Clock* clock = &system_clock();  // not owned
   std::int64_t io_timeout_ms = 5000;
-  std::int64_t mail_silence_ms = 1000;  // connects again if the other machine acknowledges nothing so long
+  std::int64_t mail_silence_ms = 1000;  // reconnects when nothing is acknowledged for this time
   std::size_t queue_messages = 4096;
   std::size_t queue_bytes = 64u << 20;
   std::size_t state_bytes_per_second = 64u << 20;  // leaves room for mail and for clients

@@ -21,7 +21,7 @@ struct Configuration {
   std::vector<MemberId> voters;
   std::vector<MemberId> outgoing;       // while joint: the old voters; both majorities must agree
   std::vector<MemberId> learners;       // get entries, have no vote
-  std::vector<MemberId> learners_next;  // still in `outgoing`; learners as soon as it is left
+  std::vector<MemberId> learners_next;  // still in `outgoing`; they become learners after the joint phase
 
   bool operator==(const Configuration&) const = default;
   bool joint() const { return !outgoing.empty(); }
@@ -37,14 +37,14 @@ struct Change {
   MemberId id = kNoMember;
 };
 
-// The configuration to go to first: joint as soon as more than one vote moves, else the final one.
-// kInvalidArgument: nothing would be left to vote, a member twice, too many, no change. kConflict: joint
-// already.
+// Returns the next configuration: a joint one if more than one vote changes, otherwise the final one.
+// kInvalidArgument: no voter would be left, a member is listed twice, there are too many members, or nothing
+// changes. kConflict: the configuration is already joint.
 Result<Configuration> plan_change(const Configuration& now, const std::vector<Change>& changes);
 Configuration leave_joint(const Configuration& joint);
 
 std::string encode_configuration(const Configuration& configuration);
-// Bounded; kCorruption when it is not one.
+// Limits the size of the result. kCorruption: the bytes are not a configuration.
 Result<Configuration> decode_configuration(std::string_view bytes);
 
 enum class Vote { kWon, kLost, kPending };

@@ -50,7 +50,7 @@ void Raft::start_election(Role role, bool transfer) {
     question.to = id;
     send(question);
   }
-  // Alone: that was it. Its own vote is durable before anything depends on it.
+  // Count the own vote, which is enough for a single voter. It is durable before anything depends on it.
   Message own;
   own.kind = pre_vote ? MessageKind::kPreVoteReply : MessageKind::kVoteReply;
   own.from = options_.id;
@@ -78,10 +78,11 @@ void Raft::handle_vote(const Message& m) {
   send(std::move(reply));
 }
 
-// A change takes effect when it is applied, so members that do not know that it is committed may wait for
-// ever: the only voter of the newest configuration, refused by one that is no voter now and has a longer
-// log; or a new voter whose log is longer than that of the candidate, and that does not know that it is one.
-// So questions and answers say what is committed; if the entry is the same here, so is everything before it.
+// A change takes effect when it is applied, so members that do not know that it is committed may wait
+// forever. One example is the only voter of the newest configuration, whom a former voter with a longer log
+// refuses. Another is a new voter that does not know that it is one, and has a longer log than the candidate.
+// So vote requests and responses carry the commit index. If the receiver has the same entry, it has all
+// earlier ones, too.
 void Raft::tell_commit(Message* m) const {
   m->commit = log_.committed();
   m->commit_term = log_.term(m->commit).value_or(0);
@@ -109,17 +110,18 @@ void Raft::handle_vote_reply(const Message& m) {
   become_leader();
 }
 
-// Some member voted for another candidate, and the rest may be gone: a split vote is repeated after a moment
-// of chance. Not before a refusal came: where messages take long, that is how long they take.
+// Some member voted for another candidate, and the rest may be down. So the candidate repeats a split vote
+// after a short random time. It does so only after a refusal has arrived, because messages may simply be
+// slow.
 void Raft::hurry() {
   const int spread = std::max(1, options_.election_ticks * 3 / 10);
   const int moment = 2 + static_cast<int>(random() % static_cast<unsigned>(spread));
   election_timeout_ = std::min(election_timeout_, election_elapsed_ + moment);
 }
 
-// The leader's process has died, most likely. It counts as silent: this member may vote for others, and asks
-// for votes after what is left of its time-out, the share of chance. If the leader lives, its next message
-// sets that right, and those who still hear it refuse (§4.2.3, §9.6): no term passes.
+// The leader's process has most likely died. This member treats the leader as silent: it may vote for others,
+// and campaigns after only the random part of its time-out. If the leader is alive, its next message resets
+// this, and the members that still hear it refuse the pre-vote (§4.2.3, §9.6), so the term does not change.
 void Raft::on_lost_leader() { election_elapsed_ = std::max(election_elapsed_, options_.election_ticks); }
 
 // §6.2: a leader that cannot reach a quorum steps down, so that its clients look elsewhere.

@@ -43,8 +43,9 @@ Message from_leader(MessageKind kind) {
 
 }  // namespace
 
-// Leaders of this release begin where the logs part, and so replace the third entry at once. Others need not.
-TEST_CASE("§3.5: a follower takes for committed only what it has compared with the leader's log") {
+// Leaders of this release begin where the logs diverge, and so replace the third entry at once. Other leaders
+// need not.
+TEST_CASE("§3.5: a follower commits only entries that it has compared with the leader's log") {
   const StoredLog log({1, 1, 2});
   Raft follower = follower_of_three(log, 0);
   Message append = from_leader(MessageKind::kAppend);
@@ -56,7 +57,7 @@ TEST_CASE("§3.5: a follower takes for committed only what it has compared with 
 }
 
 // The others have forgotten what they had acknowledged, and were elected without this member.
-TEST_CASE("a follower does not count for entries that contradict what it knows to be committed") {
+TEST_CASE("a follower does not acknowledge entries that contradict its committed ones") {
   const StoredLog log({1, 1, 2, 2, 2});  // all of them are committed
   const auto entries = [](Index index, const std::vector<Term>& terms) {
     std::vector<Entry> out;
@@ -93,7 +94,7 @@ TEST_CASE("a follower does not count for entries that contradict what it knows t
   }
 }
 
-TEST_CASE("a follower whose state is newer than that of the leader takes none that contradicts it") {
+TEST_CASE("a follower whose state is newer than the leader's accepts no state that contradicts it") {
   for (const Term term : {2, 3}) {
     const StoredLog log({1, 1, 2, 2, 2});
     Raft follower = follower_of_three(log, 5);

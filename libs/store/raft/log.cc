@@ -18,10 +18,10 @@ Log::Log(const LogReader& stored, Index applied, Index committed)
   for (const Index index : stored.changes()) note_change(index);
 }
 
-// The leader that proposed this change had applied the one before (at most one is in flight), and its log up
-// to here is ours. So that one is committed, even if a crash made all members forget it: without this,
-// members that lost what they had applied could elect a leader by a configuration two steps old, beside one
-// of the newest.
+// The leader that proposed this change had applied the previous one (at most one is in flight), and its log
+// matches ours up to here. So the previous change is committed, even if a crash made all members forget that.
+// Without this rule, such members could elect a leader in a configuration that is two steps old, while the
+// newest configuration elects another one.
 void Log::note_change(Index index) {
   if (index <= applied_) return;
   if (!changes_.empty() && !planted(Mutant::kChangeForgottenWithCommit)) commit_to(changes_.back());
@@ -55,8 +55,8 @@ std::optional<Term> Log::term(Index index) const {
 
 bool Log::contradicts(Index index, Term term) const {
   if (index > committed_) return false;
-  // Of what is gone it is only known that its terms are not newer than that of the entry before the first
-  // one. That is enough: a leader commits by counting only what has its own term.
+  // For deleted entries, we only know that their terms are not newer than that of the entry before the first
+  // one. That is enough, because a leader commits by counting replicas only for entries of its own term.
   const Index oldest = first() - 1;
   const std::optional<Term> here = this->term(std::max(index, oldest));
   return here.has_value() && (index < oldest ? term > *here : term != *here);
@@ -79,7 +79,7 @@ std::vector<Entry> Log::entries(Index from, Index to, std::size_t max_bytes) con
     if (snapshot_.has_value()) return out;
     const Index stop = std::min(to, unstable_from);
     out = stored_.entries(from, stop, max_bytes);
-    if (out.size() < stop - from) return out;  // full, or not to be read
+    if (out.size() < stop - from) return out;  // the limit is reached, or the log cannot be read
     from = stop;
   }
   std::size_t bytes = 0;

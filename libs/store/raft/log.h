@@ -17,12 +17,12 @@ class LogReader {
   virtual ~LogReader() = default;
   virtual Index first_index() const = 0;  // the oldest entry there; last_index() + 1 when there is none
   virtual Index last_index() const = 0;
-  // For first_index() - 1 .. last_index(); nothing: it is gone.
+  // Valid for first_index() - 1 .. last_index(). nullopt: the entry was deleted.
   virtual std::optional<Term> term(Index index) const = 0;
   // From `from` on, before `to`: as many as fit into max_bytes, but one at least. Empty: they cannot be read.
   virtual std::vector<Entry> entries(Index from, Index to, std::size_t max_bytes) const = 0;
-  virtual std::vector<Index> changes() const = 0;  // which of them are of a configuration, in order
-  // The newest state that can be sent to a follower. Nothing: not now, ask again.
+  virtual std::vector<Index> changes() const = 0;  // the indexes of the configuration entries, in order
+  // The newest state that can be sent to a follower. nullopt: none is available now, ask again later.
   virtual std::optional<Snapshot> snapshot() const = 0;
 };
 
@@ -37,24 +37,24 @@ class Log {
   Index committed() const { return committed_; }
   Index applied() const { return applied_; }
   Index durable() const { return durable_; }
-  // Of the configuration entries that are not applied yet, the first one is committed.
+  // Whether the first unapplied configuration entry is committed.
   bool change_unapplied() const { return !changes_.empty() && changes_.front() <= committed_; }
-  Index committed_change() const;  // the last of them that is; 0: none
+  Index committed_change() const;  // the last committed one of these entries; 0: none
   Term last_term() const;
   std::optional<Term> term(Index index) const;
   bool matches(Index index, Term term) const { return this->term(index) == term; }
-  // Whether the committed entry at `index` is surely another one than that of `term`.
+  // Whether the committed entry at `index` certainly has a term other than `term`.
   bool contradicts(Index index, Term term) const;
   // §3.6.1: may a candidate whose log ends like this lead?
   bool up_to_date(Index index, Term term) const;
   std::vector<Entry> entries(Index from, Index to, std::size_t max_bytes) const;
 
-  // The leader's own.
+  // Appends entries that this member has created as the leader.
   void append(std::vector<Entry> entries);
-  // A follower's: only what is missing or differs is taken; the last index of `entries`, or of `after` when
-  // there are none. `after` matches.
+  // Merges a leader's entries, which follow the matching entry `after`. It takes only those that are missing
+  // or differ. Returns the last index of `entries`, or `after` if there are none.
   Index merge(Index after, const std::vector<Entry>& entries);
-  // The last index <= `index` whose term is <= `term`: where a probe may go on.
+  // Returns the last index <= `index` whose term is <= `term`. A probe continues there.
   Index last_not_after(Index index, Term term) const;
 
   std::optional<Snapshot> newest_snapshot() const;

@@ -41,7 +41,7 @@ void Raft::switch_configuration(const Configuration& next) {
   // §4.2.2: a leader that is no voter any more leads until the change is committed, and not longer.
   sync_progress();
   if (!configuration_.is_voter(options_.id)) {
-    broadcast_append();  // those who stay should know that it is committed
+    broadcast_append();  // tells the remaining members that it is committed
     return become_follower(term_, kNoMember);
   }
   if (transferee_ != kNoMember && !configuration_.is_voter(transferee_)) transferee_ = kNoMember;
@@ -49,7 +49,7 @@ void Raft::switch_configuration(const Configuration& next) {
   broadcast_append();
 }
 
-// §4.3: the joint configuration is only a passage. A new leader finishes what the old one began.
+// §4.3: the joint configuration is transitional. A new leader finishes the change that the old one began.
 void Raft::leave_joint_when_applied() {
   if (role_ != Role::kLeader || !configuration_.joint() || pending_change_ > log_.applied()) return;
   transferee_ = kNoMember;

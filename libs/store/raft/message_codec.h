@@ -1,5 +1,5 @@
-// Messages as bytes between members: version 1. Everything is checked while it is read, so that what step()
-// gets makes sense in itself, also from a hostile sender:
+// The wire format of Raft messages, version 1. The decoder validates everything, so that step() gets only
+// well-formed messages, even from a hostile sender:
 //
 //   message  := version=1 kind flags from to term index log_term commit commit_term hint
 //               context
@@ -7,12 +7,12 @@
 //   flags    := 1 reject | 2 transfer
 //   entry    := term kind data       indexes follow the message's: index + 1, index + 2, ...
 //
-// What changes here belongs to a level of the group (libs/store/release.h): below it, a member sends what
-// every older release reads, and it goes on to read that. So members never have to agree on a version of a
-// message.
+// A change of this format needs a new level of the group (libs/store/release.h). Below that level, a member
+// sends the old format, and it always reads the old format. So members never have to negotiate the version of
+// a message.
 //
-// Numbers are varints, data and configurations have their length in front. docs/store.md has the same for
-// those who write another member.
+// Numbers are varints. Data and configurations are prefixed with their length. docs/store.md also describes
+// the connections between members.
 #pragma once
 
 #include <string>

@@ -45,7 +45,7 @@ bool refused(const Message& m) {
 
 }  // namespace
 
-TEST_CASE("a message comes out as it went in") {
+TEST_CASE("a message is decoded as it was encoded") {
   const Result<Message> a = decode_message(encode_message(append()));
   REQUIRE(a.ok());
   CHECK(a->entries.size() == 3);
@@ -89,7 +89,7 @@ TEST_CASE("a message comes out as it went in") {
   }
 }
 
-TEST_CASE("what makes no sense in itself is no message") {
+TEST_CASE("an inconsistent message is refused") {
   const auto with = [](Message m, auto change) {
     change(m);
     return m;
@@ -110,7 +110,7 @@ TEST_CASE("what makes no sense in itself is no message") {
   CHECK(refused(with(snapshot(), [](Message& m) { m.snapshot->configuration = {}; })));
 }
 
-TEST_CASE("every cut and every wrong byte is survived, and cuts are noticed") {
+TEST_CASE("truncated messages are refused, and no wrong byte crashes the decoder") {
   for (const Message& m : {append(), snapshot()}) {
     const std::string whole = encode_message(m);
     for (std::size_t size = 0; size < whole.size(); ++size) {
@@ -129,7 +129,7 @@ TEST_CASE("every cut and every wrong byte is survived, and cuts are noticed") {
   }
 }
 
-TEST_CASE("a newer version is named, and a length that lies costs nothing") {
+TEST_CASE("the error names a newer version, and a false length allocates nothing") {
   std::string newer = encode_message(append());
   newer[0] = 2;
   const Result<Message> read = decode_message(newer);

@@ -13,8 +13,8 @@ enum class Mutant : std::uint8_t {
   kVoteTwice,                  // §3.4
   kVoteNotPersisted,           // §3.8
   kTermNotPersisted,           // §3.8
-  kCommitNotPersisted,         // the members that could tell it again may have been removed
-  kRemovalOvertakesDisk,       // a removed member knows that it is, and leaves, before the leader's disk does
+  kCommitNotPersisted,         // the members that could report the commit may have been removed
+  kRemovalOvertakesDisk,       // a member learns of its removal before the leader has stored it
   kCommitBeforeItsEntries,     // a torn write leaves the commit index beside what was to be replaced
   kAckBeforePersist,           // §3.8: the follower answers an append before it is durable
   kReadWithoutQuorum,          // §6.4
@@ -23,8 +23,8 @@ enum class Mutant : std::uint8_t {
   kLearnerCounted,             // §4.2.1
   kJointNeedsOnlyIncoming,     // §4.3
   kChangeWhileChangePending,   // at most one in flight
-  kChangeForgottenWithCommit,  // two changes in the log, and the first one not taken for committed
-  kConfigurationLostOnRestart,  // the members as of the start, not as of what was applied
+  kChangeForgottenWithCommit,  // a second change in the log is not taken as proof that the first is committed
+  kConfigurationLostOnRestart,  // a restart uses the initial members, not the applied ones
   kSnapshotOverNewerState,      // an old snapshot rolls a follower back
   kAppendWithoutMatch,          // §3.5: the follower does not compare the entry before
   kAppendCutsMatching,          // a delayed append cuts off newer entries that match
@@ -34,43 +34,43 @@ enum class Mutant : std::uint8_t {
   kStuckAtHigherTerm,           // §4.2.3 without pre-vote: a member that was away never comes back
   kLeaseOfPausedLeader,         // §6.4.1: a clock that stood still proves nothing
   kConfigurationOnOneSide,      // §4.1: followers continue with the old members
-  // Of the member around the core, and of the state machine.
+  // Bugs in the member around the core, and in the state machine.
   kLogNotSynced,
-  kAppliedApartFromData,  // how far the state has got is stored before the rows
-  kTruncatedBeforeFlush,  // the log loses what the state has, but not durably
-  kLogBeforeCopiedState,  // the log begins behind a state that is not there yet
+  kAppliedApartFromData,  // the applied index is stored before the rows
+  kTruncatedBeforeFlush,  // the log is truncated before the state is durable
+  kLogBeforeCopiedState,  // the log restarts after a snapshot that is not durable yet
   kCommandTwice,          // sent again, and applied again
-  kRevisionReused,        // after a restart, when the last write was a deletion
-  kWatchResumesLate,      // by one revision
-  kBookmarkTooFar,        // before its events
-  kLostWake,              // of a watcher of a shorter prefix
-  kSweepLosesDelete,      // compaction takes the tombstone and leaves what it covered
+  kRevisionReused,        // the revision of a final deletion is reused after a restart
+  kWatchResumesLate,      // a resumed watch skips one revision
+  kBookmarkTooFar,        // a bookmark is sent before its events
+  kLostWake,              // the watcher of a shorter prefix is not woken
+  kSweepLosesDelete,      // compaction removes the tombstone and keeps the deleted version
   kStoredBehindHole,      // rows go to an engine that lacks earlier ones
-  kHistoryWhileRebuilt,   // read from an engine that lacks what the log has
-  kSessionsForgotten,     // with a restart: what was applied is applied again
-  kAckWhenForwarded,      // before it is in any log
-  kIncarnationReused,     // a process numbers its writes as the one before it did
+  kHistoryWhileRebuilt,   // history is read from an engine that is being rebuilt
+  kSessionsForgotten,     // after a restart, applied commands are applied again
+  kAckWhenForwarded,      // a write is acknowledged before it is in any log
+  kIncarnationReused,     // a process reuses the write numbers of the previous one
   kCommitLoweredAlone,    // a member that began alone forgets at its start what the group committed later
   kHashMissesValues,      // the replica hash of keys and revisions only
-  kHashNotCarried,        // over a restart or to another member
-  kHashedLate,            // where the report is made, not where the check is
+  kHashNotCarried,        // the hash is lost in a restart or a snapshot
+  kHashedLate,            // the state is hashed at the time of the report, not of the check
   kDifferenceIgnored,     // a member that differs goes on
   kDamagedServes,         // it knows that it differs, and goes on
   kScrubIgnored,          // the result is not used
-  kLoadNotChecked,        // a state is taken as it is found
-  kImageNotChecked,       // a state is sent as it is
-  kBadCopyAdopted,        // a copy takes the place of the state before it was read
+  kLoadNotChecked,        // a loaded state is not verified
+  kImageNotChecked,       // a state is sent without verification
+  kBadCopyAdopted,        // a copy replaces the state before it is verified
   kLevelRaisedEarly,      // the group's level rises although a member does not know it
   kCommandAboveLevel,     // a command is proposed before all members know it
   kHistorySettledEarly,   // the number of a history counts before it is committed
-  // Of a store that was restored from a snapshot. The simulation restores none: member/restores_test.cc.
+  // Bugs in a restored store. The simulation restores no snapshots, so member/restores_test.cc finds them.
   kRestoreRepeatsRevisions,  // each restore of the same snapshot goes on at the same revision
   kRestoreKeepsWatches,      // watches from before the restore go on
-  // Of the handshake between members.
-  kOldCopyLetIn,          // a directory that has forgotten its last starts
-  kLostDiskLetIn,         // a member that comes with another directory than before
-  kEmptyMemberVotes,      // without asking whether others have data
-  kStartCountedTooEarly,  // also one that fails before it speaks with another member
+  // Bugs in the handshake between members.
+  kOldCopyLetIn,          // a directory that has forgotten its last starts is admitted
+  kLostDiskLetIn,         // a member with a different data directory is admitted
+  kEmptyMemberVotes,      // an empty member votes without asking whether others have data
+  kStartCountedTooEarly,  // a start counts even if it fails before any connection to a member
   kCopyBesideOriginal,    // the start of a copy counts although the original is connected
   kCount,
 };

@@ -21,7 +21,7 @@ bool Progress::paused() const {
 }
 
 void Progress::become_probe() {
-  // A snapshot that arrived saves asking for what it brought.
+  // After a snapshot has arrived, the probe starts after that snapshot.
   next_ = state_ == State::kSnapshot ? std::max(match_, pending_snapshot_) + 1 : match_ + 1;
   state_ = State::kProbe;
   pending_snapshot_ = 0;

@@ -1,5 +1,5 @@
-// What a leader knows about one follower (§3.5, §10.2.1): how far its log matches, what is on its way, and
-// how fast to send.
+// What a leader knows about one follower (§3.5, §10.2.1): how far its log matches, which messages are in
+// flight, and how fast to send.
 #pragma once
 
 #include <cstddef>
@@ -11,8 +11,8 @@
 
 namespace coxswain::store::raft {
 
-// A follower that takes a snapshot does not answer while it loads it. After so many checks of the quorum (one
-// in each election time-out: ten minutes with 1 s) it counts as gone.
+// A follower does not answer while it loads a snapshot. It counts as gone after this many quorum checks.
+// There is one check per election time-out, so this is ten minutes with a time-out of 1 s.
 inline constexpr int kMostSilentRounds = 600;
 
 struct FlowLimits {
@@ -23,9 +23,9 @@ struct FlowLimits {
 class Progress {
  public:
   enum class State : std::uint8_t {
-    kProbe,      // where the logs match is not known: one message at a time
-    kReplicate,  // known: as many as the limits allow
-    kSnapshot,   // the follower takes a snapshot: nothing until the member reports
+    kProbe,      // the match index is unknown: one message at a time
+    kReplicate,  // the match index is known: as many messages as the limits allow
+    kSnapshot,   // a snapshot is in flight: no appends until its result is reported
   };
 
   Progress(FlowLimits limits, Index next) : limits_(limits), next_(next) {}
@@ -34,12 +34,12 @@ class Progress {
   Index match() const { return match_; }
   Index next() const { return next_; }
   bool recently_active() const { return recently_active_; }  // since the last check of the quorum
-  // So many checks of the quorum in a row had heard nothing from it.
+  // The number of consecutive quorum checks without a message from the follower.
   int silent_rounds() const { return silent_rounds_; }
   // Its connection broke, and it has not answered since. It may have lost what it confirmed before.
   bool cut_off() const { return cut_off_; }
-  // From here on it needs the log, because it takes a snapshot and must go on behind it; none: it does not,
-  // or it has been silent for too long.
+  // The index from which the leader must keep its log, so that the follower can continue after its snapshot.
+  // nullopt: the follower takes no snapshot, or has been silent for too long.
   std::optional<Index> needs_log_from() const;
 
   bool paused() const;
@@ -51,9 +51,9 @@ class Progress {
 
   // An append up to `last` (0: no entries) was sent.
   void sent(Index last, std::size_t bytes);
-  // An accepted append: is anything new?
+  // Handles an accepted append. Returns whether the match index has advanced.
   bool update(Index index);
-  // A refused append after `refused`: does it tell anything new? Then the next one goes after `hint` at most.
+  // Handles a rejected append after `refused` (false: stale). The next append follows `hint` at the latest.
   bool retreat(Index refused, Index hint);
   // Any sign of life ends the wait of a probe, and lets one message into a full window.
   void resume();
@@ -62,7 +62,7 @@ class Progress {
     cut_off_ = false;
   }
   void connection_broke() { cut_off_ = true; }
-  void caught_up() { settling_ = false; }  // everything that there is was sent
+  void caught_up() { settling_ = false; }  // all entries were sent
   void end_round();                        // the quorum was checked
 
  private:
@@ -73,8 +73,8 @@ class Progress {
   Index match_ = 0;
   Index next_;
   Index pending_snapshot_ = 0;
-  Index snapshot_index_ = 0;  // of the last one that was sent, in this term; 0: none was
-  bool settling_ = false;     // it took one, and has not caught up since
+  Index snapshot_index_ = 0;  // of the last snapshot sent in this term; 0: none
+  bool settling_ = false;     // the follower took a snapshot, and has not caught up since
   bool recently_active_ = false;
   bool cut_off_ = false;
   int silent_rounds_ = 0;

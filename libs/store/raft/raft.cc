@@ -75,13 +75,13 @@ void Raft::tick() {
       election_elapsed_ = 0;
       start_election(Role::kPreCandidate, false);
     } else if (election_elapsed_ >= election_timeout_ && leader_ != kNoMember) {
-      become_follower(term_, kNoMember);  // without a vote it can do nothing else, but others should not wait
+      become_follower(term_, kNoMember);  // it cannot lead without a vote, and others should not wait for it
     }
     return;
   }
   if (election_elapsed_ >= options_.election_ticks) {
     election_elapsed_ = 0;
-    transferee_ = kNoMember;  // it had its time
+    transferee_ = kNoMember;  // the transfer has timed out
     check_quorum();
     if (role_ != Role::kLeader) return;
   }
@@ -115,14 +115,14 @@ void Raft::step(Message message) {
   }
 }
 
-// §3.3, §4.2.3, §9.6. False: the message ends here.
+// §3.3, §4.2.3, §9.6. Returns false if the message needs no further handling.
 bool Raft::step_term(const Message& m) {
   const bool question = m.kind == MessageKind::kVote || m.kind == MessageKind::kPreVote;
   const bool from_leader =
       m.kind == MessageKind::kAppend || m.kind == MessageKind::kHeartbeat || m.kind == MessageKind::kSnapshot;
   if (m.term > term_) {
     if (question && !m.transfer && leader_ != kNoMember && election_elapsed_ < options_.election_ticks) {
-      return false;  // stickiness: there is a leader, and it was heard of lately
+      return false;  // stickiness: this member has recently heard from a leader
     }
     if (m.kind == MessageKind::kPreVote || (m.kind == MessageKind::kPreVoteReply && !m.reject)) return true;
     if (planted(Mutant::kLeaderIgnoresHigherTerm) && role_ == Role::kLeader) return false;
@@ -130,8 +130,9 @@ bool Raft::step_term(const Message& m) {
     return true;
   }
   if (m.term == term_) return true;
-  // A member with a newer term that cannot win (pre-vote, stickiness) must bring an old leader to that term,
-  // and a candidate that was away to its senses.
+  // Answer a message of an older term, so that its sender learns the current term. Otherwise a member with a
+  // newer term that cannot win (because of pre-vote or stickiness) would never make an old leader step down,
+  // and a candidate that was cut off would keep campaigning.
   if ((from_leader || m.kind == MessageKind::kPreVote) && !planted(Mutant::kStuckAtHigherTerm)) {
     Message reply;
     reply.kind = from_leader ? MessageKind::kAppendReply : MessageKind::kPreVoteReply;
@@ -200,8 +201,8 @@ void Raft::step_follower(const Message& m) {
   }
 }
 
-// `commit` never speaks of entries that are written with it: a crash might leave it beside what they
-// replaced.
+// `commit` never covers entries that are written together with it. A crash might store it without them, and
+// it would then cover the entries that they replace.
 HardState Raft::hard_state() const {
   Index commit = std::min(log_.committed(), log_.durable());
   if (planted(Mutant::kCommitBeforeItsEntries)) commit = log_.committed();
@@ -227,8 +228,9 @@ Ready Raft::ready() {
   if (out.hard_state.has_value() && planted(Mutant::kVoteNotPersisted)) out.hard_state->vote = kNoMember;
   if (out.hard_state.has_value() && planted(Mutant::kTermNotPersisted)) out.hard_state->term = 0;
   if (out.hard_state.has_value() && planted(Mutant::kCommitNotPersisted)) out.hard_state->commit = 0;
-  // A leader's messages promise nothing about its own disk, once its term is on it (§10.2.1). But a member
-  // that hears of its removal leaves: what it knows must be on this disk then.
+  // Once its term is durable, a leader may send messages before its own disk write (§10.2.1). The exception
+  // is a removal: the removed member leaves when it hears of it, so the commit must be on the leader's disk
+  // first.
   const bool may_overtake = role_ == Role::kLeader && !identity_changed() &&
                             (out.change == 0 || planted(Mutant::kRemovalOvertakesDisk));
   for (Message& message : messages_) {

@@ -25,7 +25,7 @@ namespace coxswain::store::raft {
 struct Options {
   MemberId id = kNoMember;
   int election_ticks = 10;        // a time-out is drawn from [election_ticks,
-  int election_spread_ticks = 0;  // election_ticks + this); 0: as much again
+  int election_spread_ticks = 0;  // election_ticks + this); 0: election_ticks
   int heartbeat_ticks = 1;
   std::uint64_t seed = 0;  // of the election time-outs
   FlowLimits flow;
@@ -76,18 +76,18 @@ class Raft {
   // They are committed when `committed` has these entries. If it has an entry of another term at such an
   // index, they were replaced.
   Outcome propose(std::vector<Payload> payloads);
-  // `target` from plan_change() of configuration().
+  // `target` must come from plan_change() with the current configuration().
   Outcome propose_configuration(const Configuration& target);
   // A ReadState with this context may follow. If none does, ask again with a new context. The caller chooses
   // the contexts.
   Outcome read_index(std::uint64_t context);
   Outcome transfer_leadership(MemberId to);
   void campaign();        // without waiting for the time-out
-  void abstain(bool on);  // it neither votes nor leads; it follows
-  void yield(bool on);    // it votes, and does not lead
+  void abstain(bool on);  // the member follows, but neither votes nor leads
+  void yield(bool on);    // the member votes, but does not lead
 
-  // From the member. The first: a connection with that member broke, or none can be had. If it leads, a
-  // follower need not wait until it has been silent for an election time-out (on_lost_leader()).
+  // Reports from the member. report_unreachable(): the connection with `id` broke or cannot be made. If `id`
+  // is the leader, a follower need not wait for a whole election time-out (on_lost_leader()).
   void report_unreachable(MemberId id);
   void report_snapshot(MemberId id, bool arrived);
 
@@ -105,17 +105,17 @@ class Raft {
   const Configuration& configuration() const { return configuration_; }
   const std::map<MemberId, Progress>& progress() const { return progress_; }  // the leader's
   const Log& log() const { return log_; }
-  Index needed_by_others() const;  // the leader's: those who take a state of it need the log from here on
-  // True: the log lacks what this member once said it has. It must not go on.
+  Index needed_by_others() const;  // leader only: followers that take a snapshot need the log from here
+  // True: the log lacks entries that this member has acknowledged. The member must stop.
   bool forgot() const { return forgot_; }
-  // True: the leader has other entries where this member knows of committed ones. So other members have
-  // forgotten what they acknowledged. This one must neither confirm nor replace anything.
+  // True: the leader's log contradicts entries that this member knows to be committed. So other members have
+  // lost acknowledged entries. This member must neither acknowledge nor replace any entry.
   bool group_forgot() const { return group_forgot_; }
 
  private:
   struct PendingRead {
     std::uint64_t context = 0;
-    MemberId from = kNoMember;  // who asked, and with which context
+    MemberId from = kNoMember;  // the member that asked, and its context
     std::uint64_t from_context = 0;
     Index index = 0;
     std::set<MemberId> acks;
@@ -182,8 +182,8 @@ class Raft {
   MemberId vote_ = kNoMember;
   MemberId leader_ = kNoMember;
   Role role_ = Role::kFollower;
-  HardState offered_;    // with the last Ready
-  HardState persisted_;  // as far as this knows
+  HardState offered_;    // as handed out with the last Ready
+  HardState persisted_;  // as known to be durable
   std::uint64_t random_;
 
   int election_elapsed_ = 0;
@@ -195,7 +195,7 @@ class Raft {
   bool abstains_ = false;
   bool yields_ = false;
 
-  // The leader's.
+  // Used only by the leader.
   std::map<MemberId, Progress> progress_;  // of all other members
   MemberId transferee_ = kNoMember;
   Index pending_change_ = 0;  // no other change before this is applied
@@ -205,7 +205,7 @@ class Raft {
       postponed_reads_;  // until something of this term is committed
   std::uint64_t read_round_ = 0;
 
-  // Out with the next Ready.
+  // These are handed out with the next Ready.
   std::vector<Message> messages_;
   std::vector<ReadState> read_states_;
 };

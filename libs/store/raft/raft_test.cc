@@ -1,4 +1,4 @@
-// The core's rules, each as a little play (script.h). Sections are those of Ongaro's thesis, "Consensus:
+// The core's rules, each as a short script (script.h). Sections are those of Ongaro's thesis, "Consensus:
 // Bridging Theory and Practice"; "figure 8" is the paper's.
 #include "libs/store/raft/raft.h"
 
@@ -468,7 +468,7 @@ expect 3 commit 3
 )") == "");
 }
 
-TEST_CASE("the log behind a state is kept for its new owner while that one, silent, loads it") {
+TEST_CASE("the leader keeps the log after a snapshot while the silent follower loads it") {
   const std::string sent = kStateOnItsWay + std::string(R"(
 propose 1 b
 propose 1 c
@@ -482,7 +482,8 @@ expect 1 keeps 2
     for (int i = 0; i < rounds; ++i) out += "tick 1 5\ndeliver\ntick 1 5\ndeliver\n";
     return out + "expect 1 leader\n";
   };
-  // It comes to itself, goes on from the log, and is like any other then: gone as soon as it is silent.
+  // The follower answers again and continues from the log. From then on, it counts as gone as soon as it is
+  // silent.
   const std::string loaded = "heal\ntick 1\ndeliver\nexpect 3 values a,b,c\nexpect 1 keeps 4\n" +
                              std::string("cut 3\npropose 1 d\ndeliver\n");
   CHECK(play(sent + "arrived 1 3\n" + silence(3) + "expect 1 keeps 2\n") == "");

@@ -1,5 +1,6 @@
-// Linearizable reads without the log (§6.4): where the leader had committed when the read came, once a quorum
-// has confirmed after that that it still leads. No clock is trusted.
+// Linearizable reads without a log entry (§6.4). The read index is the leader's commit index when the read
+// arrived. It is valid once a quorum has confirmed afterwards that the leader still leads. No clock is
+// trusted.
 #include <algorithm>
 
 #include "libs/common/base/check.h"

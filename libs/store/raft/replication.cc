@@ -39,7 +39,7 @@ void Raft::broadcast_append() {
     if (send_append(id, true)) fill(id);
 }
 
-// Everything that the window has room for.
+// Sends as many entries as the window allows.
 void Raft::fill(MemberId to) {
   while (send_append(to, false)) {
   }
@@ -89,7 +89,8 @@ void Raft::broadcast_heartbeat() {
 }
 
 void Raft::send_heartbeat(MemberId to, std::uint64_t context) {
-  // A follower may have lost its tail: what it is not known to have must not be committed by this.
+  // A heartbeat commits only entries that the follower is known to have, because it may have lost the end of
+  // its log.
   Message m;
   m.kind = MessageKind::kHeartbeat;
   m.to = to;
@@ -166,7 +167,8 @@ void Raft::handle_heartbeat_reply(const Message& m) {
   progress.heard_of();
   if (!m.overtakes_entries) {  // otherwise they would be sent again with each heartbeat and each read
     progress.resume();
-    // Lost appends show here: an empty one is refused, and the back-off finds where to go on.
+    // This detects lost appends: the follower refuses an empty append, and the back-off finds where to
+    // continue.
     if (progress.match() < log_.last()) send_append(m.from, true);
   }
   if (m.context != 0) acknowledge_read(m.from, m.context);
@@ -180,8 +182,8 @@ void Raft::report_unreachable(MemberId id) {
   if (it->second.state() == Progress::State::kReplicate) it->second.become_probe();
 }
 
-// While a state is on its way others write on: if the log behind it were gone when it has arrived, that
-// member would need another state, and so on for as long as they write.
+// Clients keep writing while a snapshot is in flight. If the log after the snapshot were deleted by the time
+// it arrives, the follower would need another snapshot, again and again.
 Index Raft::needed_by_others() const {
   Index needed = log_.last();
   for (const auto& [id, progress] : progress_)
@@ -213,7 +215,8 @@ void Raft::handle_append(const Message& m) {
   reply.to = m.from;
   reply.index = m.index;
   if (m.index < log_.committed() && !planted(Mutant::kAppendCutsMatching)) {
-    // Late, or the leader does not know yet how much is here. It counts this member for what was compared.
+    // The append is late, or the leader does not know yet how long this log is. The reply acknowledges only
+    // entries that were compared.
     reply.index = std::min<Index>(log_.committed(), m.index + m.entries.size());
   } else if (log_.matches(m.index, m.log_term) ||
              (planted(Mutant::kAppendWithoutMatch) && m.index <= log_.last())) {
@@ -228,7 +231,7 @@ void Raft::handle_append(const Message& m) {
 }
 
 void Raft::handle_heartbeat(const Message& m) {
-  // What is committed and surely matches cannot go again.
+  // A commit index beyond this log means that this member has lost entries that it had acknowledged.
   if (m.commit > log_.last() && !planted(Mutant::kHeartbeatCommitsUnmatched)) {
     forgot_ = true;
     return;
@@ -253,7 +256,7 @@ void Raft::handle_snapshot(const Message& m) {
     log_.restore(snapshot);
     configuration_ = snapshot.configuration;
   }
-  reply.index = snapshot.index;  // what is committed behind it was not compared
+  reply.index = snapshot.index;  // committed entries after the snapshot were not compared
   send(std::move(reply));
 }
 

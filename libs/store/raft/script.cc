@@ -195,7 +195,7 @@ void Play::deliver(const std::function<bool(const Message&)>& which) {
   COX_CHECK(!"it never ends");
 }
 
-// "2->1 AppendReply reject index=3 hint=2": what is not nothing.
+// Describes the nonzero fields of a message: "2->1 AppendReply reject index=3 hint=2".
 std::string Play::describe(const Message& m) const {
   std::string out = std::to_string(m.from) + "->" + std::to_string(m.to) + " " +
                     kKinds[static_cast<std::size_t>(m.kind)] + " term=" + std::to_string(m.term);
@@ -231,7 +231,7 @@ std::string text(const Configuration& c) {
   return out;
 }
 
-// What is on its way has all these words: "expect sent 2->1 VoteReply reject".
+// Expects a message in flight whose description has all these words: "expect sent 2->1 VoteReply reject".
 std::string Play::expect_sent(const Words& words) {
   std::string seen;
   for (const Envelope& envelope : network_) {
@@ -276,7 +276,7 @@ std::string Play::expect(const Words& words) {
   return compare(wanted, join(list, ","));
 }
 
-// Who there is, and what they have on disk.
+// The commands that set up the members and their disks.
 bool Play::set_up(const Words& words) {
   const std::string& command = words[0];
   if (command == "group") {  // group 1,2,3 [LEARNERS]: they start with this configuration

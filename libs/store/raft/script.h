@@ -7,7 +7,7 @@
 
 namespace coxswain::store::raft {
 
-// "" or the first line that did not hold: "line 7: expect 2 leader: it is a follower".
+// Returns "", or the first line that failed: "line 7: expect 2 leader: it is a follower".
 std::string play(std::string_view script);
 
 }  // namespace coxswain::store::raft

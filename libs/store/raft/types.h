@@ -48,18 +48,18 @@ struct Snapshot {
 
 enum class MessageKind : std::uint8_t {
   kAppend,          // §3.5: entries after (index, log_term), and how far the leader has committed
-  kAppendReply,     // index: the last entry that now matches; rejected: `index` did not, `hint` may
+  kAppendReply,     // index: the last matching entry; if rejected, `index` did not match and `hint` may
   kVote,            // §3.4: index, log_term: the candidate's last entry
                     // commit, commit_term: what it knows to be committed
-  kVoteReply,       // commit, commit_term: the same of who answers
-  kPreVote,         // §9.6: the same question without consequences; term: the one it would campaign in
-  kPreVoteReply,    // the same
-  kHeartbeat,       // commit: what surely matches; context: of a read that waits for a quorum
+  kVoteReply,       // commit, commit_term: what the voter knows to be committed
+  kPreVote,         // §9.6: like kVote, but changes no state; term: the term of the planned election
+  kPreVoteReply,    // like kVoteReply
+  kHeartbeat,       // commit: at most the follower's match index; context: a read that waits for a quorum
   kHeartbeatReply,  //
   kSnapshot,        // §5: sent when the entries that the follower needs are gone
   kTimeoutNow,      // §3.10: campaign at once
-  kReadIndex,       // §6.4: a follower asks the leader where a read may be served
-  kReadIndexReply,  // index: there
+  kReadIndex,       // §6.4: a follower asks the leader for a read index
+  kReadIndexReply,  // index: the read index
   kForward,         // entries: what another member wants the leader to propose; not for the core
   kTransfer,        // context: the new leader (kNoMember: the member with the longest log); not for the core
 };
@@ -76,9 +76,9 @@ struct Message {
   Index hint = 0;
   std::uint64_t context = 0;
   bool reject = false;
-  bool transfer = false;  // kVote: the old leader asked for it, so its lease does not count
-  // Of the sender's data (membership/group_history.h). Not for the core, and not in the bytes of a message:
-  // the connection says it.
+  bool transfer = false;  // kVote: part of a leadership transfer, so voters ignore the old leader's lease
+  // The history of the sender's data (membership/group_history.h). The core does not use it. It is not
+  // encoded in the message: the receiver takes it from the connection's handshake.
   std::uint64_t history = 0;
   // kHeartbeatReply: entries are still being sent to the member that answers, so they are not lost. Not in
   // the bytes of a message: the receiver knows it.

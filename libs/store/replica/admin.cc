@@ -8,7 +8,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr int kAttempts = 8;  // of a change that others make at the same time
+constexpr int kAttempts = 8;  // attempts of a change that conflicts with other changes
 constexpr std::int64_t kPatienceMs = 10'000;
 
 Error alone_error() {
@@ -103,8 +103,7 @@ void Replica::remove_member(std::uint64_t id, MemberDone done) {
 }
 
 void Replica::replace_member(std::uint64_t id, MemberDone done) {
-  // The new one has to be started before it can be in the group: what is waited for is that the old one is
-  // out.
+  // The new member cannot join before it is started. So the request waits only until the old one has left.
   auto fresh = std::make_shared<MemberRecord>();
   change_member(
       [id, fresh](const MemberList& list, const raft::Configuration& now) -> Result<MemberChange> {
@@ -119,7 +118,7 @@ void Replica::replace_member(std::uint64_t id, MemberDone done) {
       });
 }
 
-// From a fresh list; again when another call changed it in between.
+// Plans the change on the current list, and retries when another request has changed the list in between.
 void Replica::change_member(MemberPlan plan, int attempts, MemberDone done) {
   if (transport_ == nullptr) return done(alone_error());
   barrier(

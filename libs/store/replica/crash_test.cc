@@ -1,4 +1,5 @@
-// Crashes, broken disks and full disks under the whole replica. One seed is one story; a failure prints it.
+// Crashes, broken disks and full disks under the whole replica. Each seed gives one scenario, and a failure
+// prints its seed.
 #include <atomic>
 #include <map>
 #include <thread>
@@ -112,7 +113,7 @@ void verify(const Store& store, Ledger* ledger) {
   ledger->highest = store.revision();
 }
 
-// History in the engine, the ring and the index must tell one story after a replay.
+// After a replay, the history in the engine, the ring and the index must agree.
 void verify_history(Store& store) {
   const Stats stats = store.stats();
   const Revision from = std::max<Revision>(stats.compacted, 1);
@@ -284,7 +285,7 @@ TEST_CASE("after a failed fsync and a restart, a power cut loses nothing") {
   CHECK((*store)->get("b").value()->value == "2");
 }
 
-// Unsynced data is lost at the end of some lives. The failed fsync may be one of the log or one of RocksDB.
+// Unsynced data is lost at the end of some runs. The failed fsync may be one of the log or one of RocksDB.
 TEST_CASE("any fsync may fail, with RocksDB on the disk of the log") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Machine machine(seed);
@@ -347,7 +348,7 @@ TEST_CASE(
   CHECK(store->txn_wait({{}, {put("a", "1")}}).value().revision == last + 1);
 }
 
-// With room again it writes on, from where it was.
+// Frees space, and checks that the store continues at the next revision.
 void give_room(Machine& machine, Store& store, Revision last) {
   machine.env.set_space(std::nullopt);
   machine.clock.advance_ms(2000);
@@ -455,7 +456,7 @@ TEST_CASE("group commit: a thousand transactions in flight share one write and o
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   REQUIRE(committed == kInFlight);
   CHECK(machine.env.steps() - before == 2);
-  // One by one the same would take two each.
+  // Written one by one, each of them takes one write and one fsync.
   for (int i = 0; i < 10; ++i) REQUIRE(store->txn_wait({{}, {put("one", std::to_string(i))}}).ok());
   CHECK(machine.env.steps() - before == 22);
 
@@ -463,7 +464,7 @@ TEST_CASE("group commit: a thousand transactions in flight share one write and o
   machine.env.crash_after(0);
   store.reset();
   machine.env.power_on();
-  machine.disk = make_memory_disk();  // the log alone tells it all
+  machine.disk = make_memory_disk();  // everything is recovered from the log alone
   store = machine.boot().value();
   CHECK(store->count("k") == kInFlight);
   CHECK(store->revision() == 1 + kInFlight + 10);

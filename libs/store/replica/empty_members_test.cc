@@ -6,7 +6,7 @@
 
 namespace coxswain::store::testing {
 
-TEST_CASE("a first member that has lost its disk begins no cluster beside those that it has added",
+TEST_CASE("a first member that has lost its disk starts no cluster beside the members that it added",
           "[open-group]") {
   Cluster cluster;
   const GroupStoreOptions flags = cluster.grow_to_three()[1];  // they name no other member
@@ -163,7 +163,7 @@ TEST_CASE("members that were restored from different snapshots do not become one
   CHECK_FALSE(cluster.has(3, "key"));
 }
 
-TEST_CASE("empty members leave the lead to the one that was restored", "[open-group]") {
+TEST_CASE("empty members let the restored member become the leader", "[open-group]") {
   for (int round = 0; round < 4; ++round) {
     Cluster cluster;
     cluster.restore(1, 10);

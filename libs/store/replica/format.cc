@@ -30,8 +30,8 @@ Result<void> remove_files(Env& env, const std::string& dir) {
   return names->empty() ? Result<void>() : env.sync_dir(dir);
 }
 
-// Format 1 had a log without terms. Its entries become those of term 1, in a log beside it; FORMAT says which
-// of the two counts, so that a crash anywhere starts again or goes on.
+// Format 1 had a log without terms. Its entries are copied to a new log, with term 1. FORMAT says which of
+// the two logs is valid, so the conversion can be repeated or continued after a crash at any step.
 Result<void> upgrade_log(Env& env, const std::string& root, std::size_t segment_bytes,
                          const std::shared_ptr<Engine>& engine) {
   COX_ASSIGN_OR_RETURN(const Applied applied, History(engine).applied());
@@ -119,8 +119,7 @@ Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, 
     COX_RETURN_IF_ERROR(env.make_dir(old_log_dir(dir)));  // a crash may have come before it was made
     COX_RETURN_IF_ERROR(upgrade_log(env, dir, log_segment_bytes, engine));
   } else if (format < kFormat) {
-    COX_RETURN_IF_ERROR(
-        write_format(env, dir));  // the same, but for commands that older releases do not know
+    COX_RETURN_IF_ERROR(write_format(env, dir));  // only the allowed commands differ between these formats
   }
   return remove_files(env, old_log_dir(dir));  // what an upgrade left behind
 }

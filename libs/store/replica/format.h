@@ -1,4 +1,4 @@
-// What a data directory looks like, and how an older one becomes one of today:
+// The layout of a data directory, and the conversion of older formats:
 //
 //   FORMAT   "coxswain store N"; the first file that is made and the first that is read
 //   raft/    the log (log/raft_log.h); of format 1: log/, entries without terms
@@ -22,11 +22,11 @@ std::string lock_beside(const std::string& dir);
 // Where the log is.
 std::string log_dir(const std::string& dir);
 
-// The format that the directory has; a new one is marked as of today's. kInvalidArgument: of a newer release;
-// kCorruption: not to be told. What it does not know, it does not touch.
+// Returns the directory's format, and marks a new directory with the current one. It changes nothing if it
+// fails. kInvalidArgument: a newer release wrote it. kCorruption: the format cannot be determined.
 Result<std::int64_t> check_format(Env& env, const std::string& dir);
 
-// The log's directory, made and of today's format. A crash anywhere in between starts again or goes on.
+// Creates the log's directory or converts it to the current format. It can be repeated after a crash.
 Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, std::size_t log_segment_bytes,
                          const std::shared_ptr<Engine>& engine);
 

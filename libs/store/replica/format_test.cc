@@ -1,5 +1,4 @@
-// Data directories of format 1, as the release before wrote them, become ones of today's, wherever the power
-// goes.
+// Data directories of format 1 are converted to the current format, even if the power fails at any step.
 #include "libs/store/replica/format.h"
 
 #include <algorithm>
@@ -20,7 +19,8 @@ constexpr std::uint64_t kEntries = 40;
 std::string key(std::uint64_t n) { return "key-" + std::to_string(n); }
 std::string value(std::uint64_t n) { return "value-" + std::to_string(n) + std::string(200, '.'); }
 
-// Rows as they were: the state has the first `stored` entries, the log has all, and no terms anywhere.
+// Writes a directory of format 1: the state has the first `stored` entries, the log has all, and there are no
+// terms.
 void write_format_1(FaultEnv& env, Engine& engine, std::uint64_t stored) {
   EngineBatch batch;
   State state;
@@ -103,7 +103,7 @@ TEST_CASE("a store of format 1 opens, with everything, and goes on") {
   }
 }
 
-TEST_CASE("the power may go at any step of that") {
+TEST_CASE("the conversion of format 1 survives a power cut at any step") {
   std::int64_t steps = 1;
   for (std::int64_t step = 0; step < steps; ++step) {
     FaultEnv env(static_cast<std::uint64_t>(step) + 1);

@@ -1,5 +1,5 @@
-// A disk that is full, and loses power as well: what the store holds back there (env/ballast.h) is used by
-// the log and by RocksDB, and must still be enough to delete everything.
+// Tests a disk that is full and also loses power. The log and RocksDB use the store's reserve
+// (env/ballast.h), which must still be enough to delete everything.
 #include <atomic>
 #include <future>
 #include <map>
@@ -48,7 +48,7 @@ struct Machine {
     clock.advance_ms(20);
     return store.txn_wait({{}, {op}});
   }
-  // Also when it is refused for a moment.
+  // Writes, and retries while the write is refused for a moment.
   Result<TxnResult> write(Store& store, const Op& op) {
     Result<TxnResult> done = write_once(store, op);
     for (int i = 0; i < 3000 && !done.ok() && !env.crashed(); ++i) {
@@ -66,7 +66,7 @@ struct Machine {
   std::string unknown;  // the key whose deletion the last power cut met
 };
 
-// First with objects, until they are refused; then another program takes the rest.
+// Fills the disk with objects until they are refused. Then another program takes the remaining space.
 std::string fill(Machine& machine) {
   const auto store = machine.boot();
   if (!store.ok()) return store.error().message;
@@ -94,7 +94,7 @@ std::string check(Store& store, Machine& machine) {
   return now == machine.there ? "" : "after a power cut there are other objects than before";
 }
 
-// One life: until the power goes, or nothing is left.
+// Starts the store and deletes keys until the power fails, or until none are left.
 std::string delete_some(Machine& machine) {
   const auto store = machine.boot();
   if (!store.ok()) return machine.env.crashed() ? "" : store.error().message;
@@ -126,7 +126,7 @@ std::string delete_all(std::uint64_t seed) {
   return written.ok() ? "" : written.error().message;
 }
 
-// At once: RocksDB waits a second after each error.
+// The cases run in parallel, because RocksDB waits a second after each error.
 TEST_CASE("on a full disk everything can be deleted, wherever the power goes") {
   std::vector<std::future<std::string>> runs;
   for (std::uint64_t seed = 1; seed <= 8; ++seed)

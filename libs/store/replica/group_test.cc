@@ -1,5 +1,5 @@
-// Three real replicas (threads, RocksDB, fsyncs) on a network in memory. What may go wrong in every order is
-// the simulation's; here it is that threads, disks and clocks do the same.
+// Three real replicas (threads, RocksDB, fsyncs) on a network in memory. The simulation covers the possible
+// orders of faults. These tests check that real threads, disks and clocks behave in the same way.
 #include <algorithm>
 #include <atomic>
 #include <future>
@@ -162,7 +162,7 @@ TEST_CASE("a state over a real connection") {
   CHECK(content(group->member(behind)) == content(group->member(group->leader())));
 }
 
-// How long a read that came without a leader waited on, once there was one.
+// Returns how long a read that arrived without a leader still waited after a leader was elected.
 std::int64_t waited_on_ms(GroupStore& group) {
   Clock& clock = system_clock();
   const int old = group.leader();
@@ -199,7 +199,8 @@ TEST_CASE("a read that waits for a leader goes on as soon as there is one") {
   for (int round = 0; round < 7; ++round) waited_ms.push_back(waited_on_ms(*group));
   std::sort(waited_ms.begin(), waited_ms.end());
   CAPTURE(waited_ms);
-  // Five of seven. Of reads that are only asked again, more than every second one would take longer.
+  // Checks five of seven reads. If reads were only retried periodically, more than half of them would take
+  // longer.
   CHECK(waited_ms[4] <= 400);
 }
 
@@ -226,7 +227,7 @@ TEST_CASE("a leader whose disk is full hands over to a member that can write") {
   CHECK(content(group->member(full)) == content(other));
 }
 
-// Whether it says so soon: a load balancer asks for it.
+// Whether the store soon reports this value of `serving`, which load balancers use.
 bool comes_to(Store& store, bool serving) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
   while (store.stats().serving != serving && std::chrono::steady_clock::now() < deadline)
@@ -287,7 +288,7 @@ TEST_CASE("a member that is off does not keep the others from taking new data") 
     const auto done = group->member(other).txn_wait({{}, {put("first-" + std::to_string(i), "data")}});
     if (!done.ok() && done.error().code == ErrorCode::kResourceExhausted) break;
   }
-  for (int i = 0; i < 100; ++i) {  // as long as the full member answers, its word counts
+  for (int i = 0; i < 100; ++i) {  // the full member's row counts as long as that member answers
     CHECK_FALSE(taken("early-" + std::to_string(i)));
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }

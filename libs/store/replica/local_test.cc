@@ -90,7 +90,8 @@ TEST_CASE("a store whose log is not mounted does not start with an empty one") {
 TEST_CASE("a store whose disk hangs says so, and refuses what it has not begun") {
   const std::unique_ptr<Store> store = std::move(open_memory_store().value());
   std::promise<void> begun, disk;
-  // The thread that writes to the disk also gives the answers: this one takes as long as the disk hangs.
+  // The thread that writes to the disk also runs the callbacks. So a callback that blocks simulates a hanging
+  // disk.
   store->txn({{}, {put("a", "1")}}, [&](const Result<TxnResult>&) {
     begun.set_value();
     disk.get_future().wait();
@@ -109,7 +110,7 @@ TEST_CASE("a store whose disk hangs says so, and refuses what it has not begun")
   CHECK_FALSE(store->get("b").ok());
 }
 
-TEST_CASE("a store without other members makes damaged notes about its life again") {
+TEST_CASE("a store without other members recreates a damaged file LIFE") {
   const TempDir dir;
   const auto options = options_in(dir.path());
   REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());

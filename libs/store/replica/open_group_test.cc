@@ -43,7 +43,7 @@ TEST_CASE("the leader is killed or leaves, and the others continue", "[open-grou
   CHECK(cluster.get(first, "after") == "the leader left");
 }
 
-TEST_CASE("groups of one that begin at the same address are not the same", "[open-group]") {
+TEST_CASE("single-member groups that begin at the same address get different cluster ids", "[open-group]") {
   Cluster cluster;
   cluster.open(1, cluster.options(1, {}));
   const std::string first = cluster.admin(1).status().cluster_id;
@@ -412,7 +412,7 @@ TEST_CASE("an old copy from when the member was alone serves nothing", "[open-gr
   CHECK(cluster.says(1, "is an old copy"));
 }
 
-TEST_CASE("a directory that is not what it was is refused", "[open-group]") {
+TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));

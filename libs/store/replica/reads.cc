@@ -51,7 +51,8 @@ std::string Replica::why_not_serving() const {
   if (hangs()) return kDiskHangs;
   if (transport_ == nullptr) return "";
   if (group_.leader == raft::kNoMember) return why_no_leader();
-  // Its disk is full, for example. The leader can write, or no member can: then it still serves reads.
+  // A follower that cannot write, for example on a full disk, falls behind and does not serve. A leader that
+  // cannot write still serves reads, because then no member can write.
   if (health_ == Health::kReadOnly && group_.role != raft::Role::kLeader) return reason_;
   return no_reads_;
 }

@@ -15,7 +15,7 @@ constexpr std::size_t kGroupTxns = 4096;  // one group commit; bounds the log wr
 constexpr std::size_t kGroupBytes = 8u << 20;
 constexpr std::int64_t kPauseMs = 500;
 constexpr std::size_t kBarriers = 65536;
-constexpr std::size_t kMessages = 4096;  // that wait; more are lost, as if the network had
+constexpr std::size_t kMessages = 4096;  // queued messages; more are dropped, as a network might
 constexpr std::size_t kMessageBytes = 64u << 20;
 
 std::size_t bytes_of(const raft::Message& message) {
@@ -24,7 +24,7 @@ std::size_t bytes_of(const raft::Message& message) {
   return bytes;
 }
 
-// Processes that are started one after the other have times that grow, and by chance differ if they do not.
+// Later processes get greater incarnations from the clock. Random bits separate processes with the same time.
 MemberOptions with_incarnation(MemberOptions options) {
   if (options.incarnation == 0) {
     const auto now_ms = static_cast<std::uint64_t>(options.clock->unix_ms());
@@ -104,7 +104,7 @@ Replica::~Replica() {
   refuse_admin();
 }
 
-// Another member leads first, so that no client has to wait for an election.
+// Transfers leadership before this member stops, so that no client has to wait for an election.
 void Replica::leave() {
   constexpr int kTries = 250;
   if (transport_ == nullptr || !thread_.joinable()) return;
@@ -297,7 +297,7 @@ Replica::Mail Replica::take() {
   return mail;
 }
 
-// As many as make one group; the others wait for the next.
+// Takes as many proposals as fit into one group commit. The others wait for the next one.
 Replica::Batch Replica::take_proposals() {
   Batch& queue = mail_.proposals;
   Batch batch;
@@ -321,7 +321,8 @@ void Replica::work(Mail mail) {
     member_.report_corruption("the data on the disk of this member differs from what it has applied");
   for (Incoming& state : mail.states) member_.install(std::move(state.message), std::move(state.copy));
   if (!mail.messages.empty()) member_.step(std::move(mail.messages));
-  // After what was received before: the last messages of a leader that died are no sign of life.
+  // Handle reports after the messages, so that the last messages of a dead leader do not count as a sign of
+  // life.
   for (const Report& report : mail.reports) {
     if (report.state_arrived.has_value())
       member_.report_state(report.id, *report.state_arrived);
@@ -330,7 +331,7 @@ void Replica::work(Mail mail) {
   }
   if (mail.hand_over.has_value()) member_.hand_over(*mail.hand_over);
   if (!mail.barriers.empty()) {
-    // One round to a quorum for all of them.
+    // All waiting barriers share one ReadIndex request.
     member_.read_barrier([waiting = std::make_shared<std::vector<BarrierDone>>(std::move(mail.barriers))](
                              const Result<void>& outcome) {
       for (BarrierDone& done : *waiting) done(outcome);
@@ -340,7 +341,7 @@ void Replica::work(Mail mail) {
   if (!mail.proposals.empty()) member_.propose(std::move(mail.proposals));
 }
 
-// A tick that comes late is one tick: time that this member missed proves nothing.
+// A late tick counts as one tick. Time in which this member did not run says nothing about the other members.
 void Replica::tick() {
   if (care_ != nullptr) care_->before_tick();
   publish_why_not_to_lead();
@@ -409,7 +410,7 @@ void Replica::publish_status() {
                std::memory_order_release);
 }
 
-// In place: this is done for every group, and the members are nearly always the same ones.
+// Updates the map in place, because this runs for every group commit and the members rarely change.
 void Replica::publish_match(const std::map<raft::MemberId, raft::Progress>& progress) {
   auto at = group_.match.begin();
   for (const auto& [id, of] : progress) {
@@ -424,7 +425,8 @@ void Replica::send(raft::Message message) {
   COX_CHECK(transport_ != nullptr);  // a group of one has no connections
   if (!message.snapshot.has_value()) return transport_->send(std::move(message));
   const raft::MemberId to = message.to;
-  // The rows of now, which are those of the message: what is applied later is not stored yet.
+  // The engine's current rows match the snapshot message, because entries that were applied later are not
+  // stored yet.
   Result<std::unique_ptr<EngineImage>> image = engine_->image();
   if (image.ok()) {
     const raft::Snapshot& about = *message.snapshot;

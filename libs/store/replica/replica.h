@@ -30,9 +30,9 @@ struct ReplicaOptions {
   std::unique_ptr<FileLock> lock;        // held as long as the replica lives
   std::shared_ptr<BallastEnv> ballast;   // `member.env`, if that holds back disk space
   std::string cluster_id;
-  MemberRecord self;                  // as the others should know it; its role is theirs to say
+  MemberRecord self;                  // this member's record; the role in it is ignored
   std::shared_ptr<Roster> roster;     // kept up to date; null: a group of one
-  std::set<raft::MemberId> founders;  // the others with whom the group begins; none: it was there before
+  std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
   std::int64_t founding_ms = 0;       // how long a new group waits for founders that do not answer
   std::function<void(const std::vector<MemberRecord>&)> on_members;  // they changed; the replica's thread
   std::function<void(const std::string&)>
@@ -137,9 +137,9 @@ class Replica : public Store,
   // Any thread.
   void enqueue(Member::Proposal proposal);
   void leave();
-  // Whether the replica's thread has stood still for seconds, because its disk does not answer; mutex_ held.
+  // Whether the replica's thread has been blocked on its disk for seconds. mutex_ must be held.
   bool hangs() const;
-  // Refuses what that thread has not taken yet. It is called with each new request, which is often enough.
+  // Refuses the requests that the blocked thread has not taken yet. Each new request calls it.
   void refuse_waiting();
 
   // admin.cc: any thread
@@ -180,12 +180,12 @@ class Replica : public Store,
   const StoreLimits limits_;
   const std::vector<std::string> vital_keys_;  // those of `limits_` and the store's own
   const std::uint64_t max_data_bytes_;
-  RoomKeeper keeper_;            // the replica's thread, as what follows
+  RoomKeeper keeper_;            // This and the following fields belong to the replica's thread.
   Room room_ = Room::kEnough;    // of the group: what may be written
-  std::int64_t look_at_ms_ = 0;  // not before
+  std::int64_t look_at_ms_ = 0;  // the earliest time of the next check
   std::int64_t tell_room_at_ms_ = 0;
   std::int64_t forget_room_at_ms_ = 0;
-  std::int64_t refused_at_ms_ = 0;  // new data was, last
+  std::int64_t refused_at_ms_ = 0;  // when new data was last refused
   bool told_full_ = false;
   const bool durable_;
   const std::unique_ptr<Transport> transport_;
@@ -198,10 +198,10 @@ class Replica : public Store,
   Clock& clock_;
   std::int64_t tick_at_ms_ = 0;                   // the replica's thread
   raft::MemberId told_leader_ = raft::kNoMember;  // the replica's thread
-  bool reading_ = false;                          // the replica's thread, as what follows: try_to_read()
-  std::int64_t read_at_ms_ = 0;                   // not before
+  bool reading_ = false;                          // try_to_read() is waiting; the replica's thread
+  std::int64_t read_at_ms_ = 0;                   // the earliest time of its next read; the replica's thread
   std::atomic<bool> alone_{false};    // no other member can write: this one is the only voter, and it leads
-  std::atomic<bool> damaged_{false};  // what is here must not be read; `reason_` says why
+  std::atomic<bool> damaged_{false};  // the state must not be read; `reason_` says why
   Member member_;                     // the replica's thread, except for what all threads may read
   const std::unique_ptr<MemberCare> care_;  // the replica's thread; null: a group of one
   const State& state_;
@@ -212,7 +212,7 @@ class Replica : public Store,
   mutable std::mutex mutex_;  // guards the rest
   std::condition_variable arrived_;
   Mail mail_;
-  std::int64_t round_ms_ = 0;      // when the replica's thread looked here last, by the system's clock
+  std::int64_t round_ms_ = 0;      // when the replica's thread last took its mail, by the system clock
   std::size_t queued_bytes_ = 0;   // of proposals
   std::size_t message_bytes_ = 0;  // of messages
   bool stopping_ = false;
@@ -225,7 +225,7 @@ class Replica : public Store,
   std::string no_reads_;     // why reads that must be fresh fail here; empty: they do not
   bool needs_restart_ = false;
   std::condition_variable flush_wanted_;
-  bool flushing_ = false;  // asked for, not done
+  bool flushing_ = false;  // a flush was requested and has not finished
   Group group_;
   struct MemberWait {
     MemberRecord record;
@@ -234,7 +234,7 @@ class Replica : public Store,
   };
   struct LeaderWait {
     std::uint64_t id = 0;      // 0: any other member
-    std::uint64_t before = 0;  // who led
+    std::uint64_t before = 0;  // the previous leader
     LeaderDone done;
     std::int64_t until_ms = 0;
   };

@@ -12,9 +12,9 @@ constexpr std::int64_t kStatusGrowth = 4096;      // a pod's status that becomes
 constexpr std::int64_t kMarkGrowth = 256;         // a deletionTimestamp
 constexpr std::uint64_t kSmallBytes = 64u << 10;  // of a write when room is scarce
 constexpr std::uint64_t kVitalBytes = 4096;       // of a lease
-constexpr std::uint64_t kRowBytes = 64;           // of what a member says of itself
+constexpr std::uint64_t kRowBytes = 64;           // the size of a member's own rows
 
-// What is wanted of `there`, in eighths; more than 8 of them: there is enough.
+// Returns how many eighths of `wanted` are there. More than 8 means that there is enough.
 std::uint64_t eighths(std::uint64_t there, std::uint64_t wanted) {
   return wanted == 0 ? 16 : std::min<std::uint64_t>(16, there / std::max<std::uint64_t>(1, wanted / 8));
 }
@@ -36,9 +36,9 @@ std::uint64_t free_for_store(const RoomFigures& figures, const RoomLimits& limit
   return std::min(figures.free_bytes, limits.store_bytes - std::min(limits.store_bytes, figures.store_bytes));
 }
 
-// With a reserve there is enough if it is held in full, and the log can grow beside it. What the log and
-// merges give back from time to time is no room for more data: so much must be free before new data is taken
-// again.
+// With a reserve, there is enough room if the reserve is complete and the log can grow beside it. The log and
+// merges free space from time to time, which is not room for more data. So that much must be free before new
+// data is accepted again.
 Room room_on_disk(const RoomFigures& figures, const RoomLimits& limits, Room before) {
   if (figures.disk_bytes == 0) return Room::kEnough;
   const std::uint64_t wanted = wanted_bytes(figures, limits);
@@ -71,7 +71,7 @@ std::uint64_t wanted_bytes(const RoomFigures& figures, const RoomLimits& limits)
 std::uint64_t reserve_to_hold(const RoomFigures& figures, const RoomLimits& limits, Room before) {
   const std::uint64_t wanted = wanted_bytes(figures, limits);
   const std::uint64_t full =
-      wanted + std::min(wanted / 8, limits.work_bytes);  // not a bit more for each write
+      wanted + std::min(wanted / 8, limits.work_bytes);  // grows in steps, not with each write
   const std::uint64_t held = figures.reserve_bytes, free = figures.free_bytes;
   if (held >= wanted) {
     const std::uint64_t most = held > 2 * full ? full : held;
@@ -80,8 +80,8 @@ std::uint64_t reserve_to_hold(const RoomFigures& figures, const RoomLimits& limi
     return std::max(wanted, most - std::min(most, beside - free));
   }
   if (held + free >= full + 2 * limits.work_bytes) return full;
-  // It does not fit. Other programs keep half of the free space; but what deletions gave back is held again
-  // at once, before others take it.
+  // The full reserve does not fit. Other programs keep half of the free space. But space that deletions have
+  // freed is reserved again at once, before other programs take it.
   const std::uint64_t again = held + std::min(figures.lent_bytes, free);
   const std::uint64_t most = std::min(full, std::max({held, again, (held + free) / 2}));
   if (most <= wanted || held + free < limits.work_bytes) return most;
@@ -143,7 +143,8 @@ Weight weigh(const Txn& txn, const State& state, const std::vector<std::string>&
 }
 
 bool may_write(Room room, const Weight& weight) {
-  // It frees at least as much as it writes, so that there is an end to it.
+  // A transaction that frees at least as much as it writes cannot fill the disk, however often it is
+  // repeated.
   const bool makes_room = -weight.growth >= static_cast<std::int64_t>(weight.put_bytes);
   if (room == Room::kEnough || makes_room) return true;
   const bool small_step = !weight.creates && weight.growth <= kMarkGrowth && weight.put_bytes <= kSmallBytes;

@@ -1,8 +1,8 @@
 // How much room the store has left, and which writes it still accepts. Pure.
 //
-// A store that is full must be able to be emptied through the API. So writes that add data are refused early:
-// while there is still room for what a deletion needs, which is a little log and, for the disk to get its
-// room back, all remaining data written once more. The less is left, the fewer writes may have some of it.
+// Users must be able to empty a full store through the API. So writes that add data are refused early, while
+// there is still room for deletions. These need a little log, and space to rewrite all remaining data, which
+// frees the disk. The less room is left, the fewer kinds of writes are accepted.
 #pragma once
 
 #include <cstdint>
@@ -16,30 +16,30 @@ namespace coxswain::store {
 
 enum class Room : std::uint8_t {
   kEnough,
-  kShort,   // nothing new; what is there may change and hardly grow
-  kScarce,  // ...and only in small steps
-  kLast,    // only deletions, their small steps, and compactions
+  kShort,   // no new keys; existing keys may change, but hardly grow
+  kScarce,  // like kShort, but only small changes
+  kLast,    // only deletions, the small writes that they need, and compactions
 };
 
 struct RoomFigures {
   std::uint64_t data_bytes = 0;     // of all keys and values, as they are in memory
   std::uint64_t store_bytes = 0;    // of the store's files
   std::uint64_t disk_bytes = 0;     // of the file system; 0: the store has no files
-  std::uint64_t free_bytes = 0;     // of it
-  std::uint64_t reserve_bytes = 0;  // that the store holds back there (env/ballast.h)
-  std::uint64_t lent_bytes = 0;     // that it held back before it had to use them
+  std::uint64_t free_bytes = 0;     // free on the file system
+  std::uint64_t reserve_bytes = 0;  // the size of the store's reserve (env/ballast.h)
+  std::uint64_t lent_bytes = 0;     // the part of the reserve that the store has had to use
   std::uint64_t disk_files = 0;     // inodes of the file system; 0: it has no limit
-  std::uint64_t free_files = 0;     // of them
-  std::uint64_t reserve_files = 0;  // that the store holds back
+  std::uint64_t free_files = 0;     // free inodes
+  std::uint64_t reserve_files = 0;  // inodes in the reserve
 };
 struct RoomLimits {
   std::uint64_t data_bytes = 0;   // 0: none
   std::uint64_t store_bytes = 0;  // 0: none
-  std::uint64_t work_bytes = 0;   // of disk beside the data: what the log grows by until it is shortened
+  std::uint64_t work_bytes = 0;   // disk space for the log, which grows by this much between truncations
   bool with_reserve = false;      // a reserve can be held on this file system
 };
-// How much of the disk must be there for all data to be deleted, however fast: the final states of deleted
-// objects, what remains once more, and what merges of both need for a while.
+// The disk space that is needed to delete all data, however fast: for the final states of deleted objects,
+// for a second copy of the remaining data, and temporarily for the merges of both.
 std::uint64_t wanted_bytes(const RoomFigures& figures, const RoomLimits& limits);
 // How many inodes are held back: each file that the store makes needs one, and it makes a few for each full
 // log.
@@ -53,10 +53,10 @@ std::uint64_t most_old_bytes(const RoomFigures& figures, const RoomLimits& limit
 
 struct RoomFound {
   Room room = Room::kEnough;
-  bool by_store = false;  // its own data fills it; else others do, and deleting objects would not help much
+  bool by_store = false;  // true: the store's data fills the disk; false: other programs do
   std::string reason;     // empty: there is enough
 };
-// `before`: what was found last time, so that it does not change to and fro.
+// `before` is the previous result. It adds hysteresis, so that the result does not flap.
 RoomFound find_room(const RoomFigures& figures, const RoomLimits& limits, Room before);
 
 // What a transaction would do to the data.
@@ -67,21 +67,21 @@ struct Weight {
   bool vital = false;    // all its puts are of vital keys
   bool deletes = false;  // as in Txn
 };
-// A vital key that ends with '/' stands for all keys that begin with it, and one that ends with '-' for those
-// with a number behind it.
+// A vital key that ends with '/' matches all keys with that prefix. One that ends with '-' matches the keys
+// that continue with a number.
 Weight weigh(const Txn& txn, const State& state, const std::vector<std::string>& vital_keys);
 bool may_write(Room room, const Weight& weight);
 
-// A group has room if a quorum of its voters has it: one machine with a disk that others have filled does not
-// stop the group. But when it is the store's own data that does not fit somewhere, it must stop growing
-// everywhere: else that member would fall behind for good.
+// A group has room if a quorum of its voters has room, so one disk that other programs have filled does not
+// stop the group. But if the store's own data does not fit on one member, the data must stop growing on all
+// members. Otherwise that member would fall behind permanently.
 struct MemberRoom {
   Room room = Room::kEnough;
   bool by_store = false;
 };
 Room room_of_group(std::vector<MemberRoom> voters);
 
-// What a member tells the others, as a row of the store: none while it has enough.
+// Each member reports its lack of room in a row with this prefix. It has no row while it has enough room.
 inline constexpr std::string_view kRoomPrefix = "coxswain/room/";
 std::string room_key(std::uint64_t member);
 std::string encode_room(const MemberRoom& room);

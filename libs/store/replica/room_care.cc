@@ -6,11 +6,11 @@ namespace {
 
 constexpr std::int64_t kLookMs = 20;    // between two looks at the disk, while there is enough room
 constexpr std::int64_t kTellMs = 1000;  // between two rows for the other members
-// RocksDB merges its files when there are two dozen. A small disk has no room for that: they may have so many
-// times the size of what is in them.
+// RocksDB merges its files when there are two dozen, and a small disk has no room for that many. So the files
+// may be at most this many times as large as their data.
 constexpr std::uint64_t kMostWaste = 4;
 constexpr int kSilentRounds = 5;  // a member that has not answered for so many election time-outs is off
-constexpr std::int64_t kCalmMs = 10'000;  // there is room for so long before that is said
+constexpr std::int64_t kCalmMs = 10'000;  // there must be room for this long before that is logged
 
 constexpr const char* kWayOut =
     ". Deletions still work. Make room (delete objects, or other files on that disk): writes resume by "
@@ -32,7 +32,7 @@ RoomKeeper::Options Replica::room_options(const ReplicaOptions& options) {
   return out;
 }
 
-// Of the whole group: this member takes writes for all of them.
+// Updates the room of the whole group, because this member accepts writes on behalf of all members.
 void Replica::look_at_room() {
   const std::int64_t now_ms = clock_.now_ms();
   if (room_ == Room::kEnough && now_ms < look_at_ms_) return;
@@ -67,8 +67,8 @@ void Replica::look_at_room() {
   tell_room(reason);
 }
 
-// A member that is off cannot say that it has room again, so its last word must not count for ever. When it
-// is back, it says what is true then.
+// A member that is down cannot report that it has room again, so its last report must expire. When it
+// returns, it reports its current state.
 void Replica::forget_room_of_lost(raft::MemberId id) {
   const raft::Raft& raft = member_.raft();
   const auto at = raft.progress().find(id);
@@ -80,7 +80,7 @@ void Replica::forget_room_of_lost(raft::MemberId id) {
   txn({{}, {{Op::Type::kDelete, room_key(id), {}, kNoSplice}}}, [](const Result<TxnResult>&) {});
 }
 
-// To the operator, and to the other members.
+// Reports the room to the operator and to the other members.
 void Replica::tell_room(const std::string& reason) {
   const std::int64_t now_ms = clock_.now_ms();
   const bool full = room_ != Room::kEnough;
@@ -107,7 +107,7 @@ void Replica::tell_room(const std::string& reason) {
   txn({{}, {std::move(op)}}, [](const Result<TxnResult>&) {});
 }
 
-// Nothing of it has happened yet.
+// Refuses the proposals for which there is no room. They have had no effect yet.
 void Replica::refuse_for_room(Batch* proposals) {
   look_at_room();
   if (room_ == Room::kEnough) return;

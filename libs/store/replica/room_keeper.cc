@@ -38,10 +38,10 @@ bool RoomKeeper::measure(RoomFigures* figures) const {
 }
 
 const RoomFound& RoomKeeper::look(std::uint64_t data_bytes, std::uint64_t log_bytes) {
-  // A state that is copied from another member may use all the room there is, also what is held back. When it
-  // has arrived, it gives back what the present one has.
+  // A state that is copied from another member may use all free space, including the reserve. When it has
+  // arrived, the space of the old state is freed.
   if (options_.env != nullptr && options_.engine->has_copy())
-    return found_ = {};  // others need not know how little room the state has that is being replaced
+    return found_ = {};  // a shortage during the copy is not reported to the other members
   RoomFigures figures;
   figures.data_bytes = data_bytes;
   if (options_.env != nullptr && measure(&figures)) {
@@ -53,7 +53,7 @@ const RoomFound& RoomKeeper::look(std::uint64_t data_bytes, std::uint64_t log_by
       (void)measure(&figures);
     }
   }
-  // Others keep what is left when there are few; what was deleted by the store is held again.
+  // When few inodes are free, other programs keep them. Inodes that the store has freed are reserved again.
   if (limits_.with_reserve && figures.disk_files != 0 && figures.reserve_files < kReserveFiles &&
       figures.free_files >= kReserveFiles) {
     options_.ballast->hold_files(kReserveFiles);

@@ -1,5 +1,5 @@
-// Measures the room that a store has (room.h), says how much disk is held back, and gives the disk back what
-// was deleted. One thread, the replica's; the slow part runs in one of its own.
+// Measures the room that a store has (room.h), sizes the disk reserve, and frees the disk space of deleted
+// data. Used by the replica's thread. The slow part runs in a separate thread.
 #pragma once
 
 #include <atomic>
@@ -18,7 +18,7 @@ class RoomKeeper {
  public:
   struct Options {
     Env* env = nullptr;                   // null: the store has no files
-    std::string dir;                      // one on the store's file system
+    std::string dir;                      // a directory on the store's file system
     std::shared_ptr<BallastEnv> ballast;  // through which the store writes; null: no space is held back
     std::shared_ptr<Engine> engine;
     RoomLimits limits;
@@ -33,7 +33,7 @@ class RoomKeeper {
   const RoomLimits& limits() const { return limits_; }
   std::uint64_t most_old_bytes() const { return most_old_bytes_; }
 
-  // History up to `swept` was deleted from the engine's tables: once for each, the disk gets it back.
+  // Frees the disk space of the history that was swept up to `swept`, once for each value of `swept`.
   void reclaim(Revision swept);
 
  private:

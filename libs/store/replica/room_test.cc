@@ -86,7 +86,7 @@ TEST_CASE("how much of the disk is held back") {
   }
 }
 
-TEST_CASE("what is held back for more data than there is gives way while room is short") {
+TEST_CASE("a reserve that is larger than the data needs shrinks while room is short") {
   const RoomFigures figures{100 * kMiB, 0, 8000 * kMiB, 90 * kMiB, 388 * kMiB, 0};
   const RoomLimits limits{0, 0, 48 * kMiB, true};
   CHECK(reserve_to_hold(figures, limits, Room::kShort) == 286 * kMiB);
@@ -101,7 +101,7 @@ TEST_CASE("how many bytes of old versions fit on the disk") {
   CHECK(most_old_bytes({0, 0, 9000 * kMiB, 0}, none) == kMiB);
 }
 
-TEST_CASE("what may be written then") {
+TEST_CASE("which writes are accepted at each level of room") {
   State state;
   state.load(make_entry("/registry/a", std::string(10'000, 'a'), 1, 1, 1));
   state.load(make_entry("/registry/big", std::string(1'000'000, 'b'), 1, 1, 1));
@@ -110,7 +110,7 @@ TEST_CASE("what may be written then") {
   struct Row {
     const char* what;
     std::vector<Op> ops;
-    Room worst;  // up to which it is taken
+    Room worst;  // the worst level at which the write is accepted
     bool deletes = false;
   };
   const std::vector<Row> rows = {
@@ -149,7 +149,7 @@ TEST_CASE("what may be written then") {
   }
 }
 
-TEST_CASE("a group goes on without one machine's disk, but not beyond what its members can hold") {
+TEST_CASE("a group tolerates one disk that others filled, but not data that a member cannot hold") {
   const MemberRoom fine, full{Room::kLast, false}, low{Room::kShort, false}, too_much{Room::kShort, true};
   struct Row {
     std::vector<MemberRoom> voters;

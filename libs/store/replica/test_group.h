@@ -1,4 +1,4 @@
-// Members as processes have them: a directory, an identity and certificates each, on real connections.
+// Test members that are set up like real ones: with a directory, an identity, certificates and connections.
 #pragma once
 
 #include <arpa/inet.h>
@@ -94,7 +94,7 @@ class Cluster {
   void open_three() {
     for (std::uint64_t id = 1; id <= 3; ++id) open(id, of_three(id));
   }
-  // Member 1 begins alone and adds the others. Returns the flags of all: each knows only those before it.
+  // Member 1 starts alone and adds the others. Returns their flags, which name only earlier members.
   std::map<std::uint64_t, GroupStoreOptions> grow_to_three() {
     std::map<std::uint64_t, GroupStoreOptions> flags;
     flags[1] = options(1, {});
@@ -127,14 +127,14 @@ class Cluster {
     });
   }
   void close(std::uint64_t id) { stores_.erase(id); }
-  void crash(std::uint64_t id) {  // its directory is as it was before the orderly end
+  void crash(std::uint64_t id) {  // restores the directory as it was before the orderly shutdown
     const std::string found = dir(id) + ".found";
     std::filesystem::copy(dir(id), found, std::filesystem::copy_options::recursive);
     close(id);
     wipe(id);
     std::filesystem::rename(found, dir(id));
   }
-  // A copy of the machine of a running member, at another address, which is started there.
+  // Starts a copy of a running member's machine at another address.
   std::unique_ptr<Store> start_copy(std::uint64_t id) {
     GroupStoreOptions out = of_three(id);
     const std::string copy = dir(id) + ".copy";
@@ -175,7 +175,7 @@ class Cluster {
     out.cluster_id = "second";
     return out;
   }
-  bool has(std::uint64_t id, const std::string& key) {  // here, whatever the others have
+  bool has(std::uint64_t id, const std::string& key) {  // reads locally, without a barrier
     const auto entry = stores_.at(id)->get(key);
     return entry.ok() && *entry != nullptr;
   }
@@ -183,8 +183,8 @@ class Cluster {
     other_ports_.push_back(std::move(ports_.at(id)));
     ports_.erase(id);
   }
-  // Its machine hangs: the kernel there goes on accepting connections, and nothing answers. Its disk is
-  // attached to another machine. Close what is returned at the end.
+  // Simulates a machine that hangs, and whose disk is attached to another machine: its kernel still accepts
+  // connections, but nothing answers. The caller must close the returned descriptor.
   int hang(std::uint64_t id) {
     close(id);
     sockaddr_in at{};
@@ -229,7 +229,7 @@ class Cluster {
   Result<TxnResult> put(std::uint64_t at, const std::string& key, const std::string& value) {
     return stores_.at(at)->txn_wait(txn({}, {testing::put(key, value)}));
   }
-  // What any client would read: it asks again when there is no leader.
+  // Reads as a client would, and retries while there is no leader.
   std::string get(std::uint64_t at, const std::string& key) {
     Result<void> fresh;
     if (!eventually([&] { return (fresh = wait_barrier(at)).ok(); })) return fresh.error().message;
@@ -265,7 +265,7 @@ class Cluster {
     REQUIRE(replace_directory(posix_env(), lost, fresh->id).ok());
     return fresh->id;
   }
-  // Of an api-server whose flags never change, whatever member it is now.
+  // Returns the options of an api-server that restarts with `flags`, even if its member was replaced.
   GroupStoreOptions restarted(GroupStoreOptions flags) {
     GroupStoreOptions out = std::move(flags);
     REQUIRE(follow_replacement(&out).ok());

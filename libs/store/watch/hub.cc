@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t kScanPerLock = 2048;  // events a poll looks at before it lets others in
 constexpr std::size_t kHistoryScan = 4096;  // revisions a poll reads from the engine at a time
 
-// What the ring alone keeps alive: current values are the index's.
+// The memory that only the ring keeps alive. Current values are counted for the index.
 std::size_t cost_of(const Event& event) {
   const auto size = [](const Entry& entry) { return entry.key.size() + entry.value.size() + 128; };
   std::size_t cost = sizeof(Event) + 32;
@@ -39,7 +39,7 @@ class HubWatcher : public Watcher {
   }
 
   ~HubWatcher() override {
-    std::function<void()> dropped;  // what it captured dies without the lock
+    std::function<void()> dropped;  // its captures are destroyed outside the lock
     const std::lock_guard lock(hub_->mutex_);
     dropped = hub_->disarm(&bucket_->second, &self_);
     if (--bucket_->second.members == 0) hub_->buckets_.erase(bucket_);
@@ -61,7 +61,7 @@ class HubWatcher : public Watcher {
       const Revision before = self_.handed;
       COX_RETURN_IF_ERROR(poll_history(max_events, &lock, &batch));
       if (!batch.events.empty()) return batch;
-      // Much of an old history may not concern it. Others have their turn before it goes on: arm() wakes it
+      // A long history may have no events for this watcher. It returns to let others run, and arm() wakes it
       // at once.
       if (self_.next < hub_->first_ && self_.handed != before) return batch;
     }
@@ -85,7 +85,8 @@ class HubWatcher : public Watcher {
   }
 
  private:
-  // Armed and not woken, or just scanned to the end: nothing up to now concerns it.
+  // Advances a watcher that is armed and not woken, or has scanned to the end: no event up to now concerns
+  // it.
   void catch_up() {
     self_.next = hub_->next_sequence();
     self_.handed = hub_->revision_;
@@ -100,7 +101,8 @@ class HubWatcher : public Watcher {
     return false;
   }
 
-  // True: done. False: call again, others had to get a turn. Stops only between transactions.
+  // Returns true when done, and false when it has paused for other threads. It stops only between
+  // transactions.
   bool poll_ring(std::size_t max_events, WatchBatch* batch) {
     const std::uint64_t end = hub_->next_sequence();
     const std::uint64_t pause = self_.next + kScanPerLock;
@@ -220,8 +222,8 @@ void Hub::publish(const State::Plan& plan, State* state, Wakes* wakes) {
   for (const EventPtr& event : plan.events) wake_key(event->entry->key, sequence, event->revision, wakes);
 }
 
-// Every prefix of `key` that someone waits for, from the longest: the greatest bucket not above the candidate
-// is either such a prefix or shows how much shorter the next one must be.
+// Wakes the watchers of every prefix of `key`, the longest first. The greatest bucket that is not above the
+// candidate is either such a prefix, or shows how much shorter the next candidate must be.
 void Hub::wake_key(std::string_view key, std::uint64_t sequence, Revision revision, Wakes* wakes) {
   std::string_view candidate = key;
   for (;;) {

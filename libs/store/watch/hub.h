@@ -1,6 +1,6 @@
-// Watching: one ring of recent events that all watchers share, a cursor for each of them, and wake lists
-// per prefix, so that an event costs only those who wait for it. A cursor that the ring has left behind
-// goes on from the engine's history until it has caught up.
+// Serves watches. All watchers share one ring of recent events, and each has a cursor into it. There is a
+// wake list per prefix, so an event costs time only for the watchers that wait for it. A watcher that falls
+// behind the ring reads from the engine's history until it has caught up.
 //
 // Threads: publish() and trim() belong to the store's thread; everything else is for any thread.
 #pragma once
@@ -36,10 +36,10 @@ class Hub : public std::enable_shared_from_this<Hub> {
   // Commits `plan` to `state` and the ring as one step for all readers; without events, bookmarks may move
   // on. The caller runs `wakes` later.
   void publish(const State::Plan& plan, State* state, Wakes* wakes);
-  // Forgets what exceeds the bounds; only when the engine has all that was published.
+  // Drops the events that exceed the ring's bounds. The engine must have all published events.
   void trim();
 
-  // What the events after `revision` up to `upto` changed below `prefix`, undone: each key with its version
+  // Finds the keys below `prefix` that changed after `revision` and up to `upto`, and returns their versions
   // as of `revision`. False: the ring does not have all of these events. Keys live as long as `*keep`.
   bool undo(Revision revision, Revision upto, std::string_view prefix, Overlay* overlay,
             std::vector<EventPtr>* keep) const;

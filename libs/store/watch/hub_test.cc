@@ -1,4 +1,4 @@
-// The hub where revisions come from elsewhere: gaps, no history behind the ring, a new start.
+// Tests the hub with revisions from an external etcd: gaps, no history behind the ring, and restarts.
 #include <catch2/catch.hpp>
 
 #include "libs/store/watch/hub.h"
@@ -74,7 +74,7 @@ TEST_CASE("the ring answers no reads of old versions after a state was copied") 
   CHECK_FALSE(range_recent(feed.state, *feed.hub, request, &result).value());
 }
 
-TEST_CASE("a new start ends every watch, even of those who were caught up, and wakes them") {
+TEST_CASE("a restart of the hub ends and wakes every watcher, even one that had caught up") {
   Feed feed(100);
   feed.apply("a", 11);
   const auto caught_up = feed.hub->watch("", 11).value();
@@ -95,7 +95,7 @@ TEST_CASE("a new start ends every watch, even of those who were caught up, and w
   CHECK(fresh->poll(10).value().events.size() == 1);
 }
 
-// Something happens while the rows of events are read.
+// An engine that runs a callback while the rows of events are read.
 class BusyEngine : public Engine {
  public:
   Result<void> write(const EngineBatch& batch) override { return engine_->write(batch); }
@@ -151,7 +151,7 @@ TEST_CASE("events that leave the ring while a watcher reads the history are not 
   }
 }
 
-TEST_CASE("a watcher looks at a part of a long history at a time, also if nothing in it is for it") {
+TEST_CASE("a watcher scans a long history in parts, even if no event in it matches") {
   constexpr Revision kLast = 20'000;
   const std::shared_ptr<Engine> engine = open_memory_engine();
   EngineBatch rows;

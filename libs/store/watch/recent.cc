@@ -25,7 +25,7 @@ Result<bool> get_recent(const State& state, const Hub& hub, std::string_view key
   Revision compacted = 0;
   *found = state.find(key, &current, &compacted);
   COX_RETURN_IF_ERROR(check_revision(revision, current, compacted));
-  // Whatever was last changed at or before the revision is what was there then.
+  // An entry that was last changed at or before the revision is also the version at that revision.
   if (revision == 0 || revision == current || (*found != nullptr && (*found)->mod_revision <= revision))
     return true;
   Overlay overlay;
