@@ -93,8 +93,8 @@ void add_keyed_list(const std::string& name, const json::Value& last_list, const
   const bool changed = !change.as_array().empty();
   if (!changed && order == order_of(live, wanted, key)) return;
   if (wanted.repeat_keys() || live.repeat_keys()) {
-    // The server could not tell which of them is meant. So it gets the whole list, and what others have added
-    // to it goes.
+    // The server could not tell which of these elements is meant. So the patch has the whole list, and
+    // elements that other clients have added are lost.
     change = wanted_list;
     change.push_back(json::Value::object({{"$patch", "replace"}}));
     patch.set(name, std::move(change));
@@ -111,8 +111,8 @@ json::Value diff_member(const json::Value& last, const json::Value& wanted, cons
   return wanted == live ? json::Value() : wanted;
 }
 
-// The server fills in fields that fit only the others, such as `rollingUpdate` for the type `RollingUpdate`.
-// They go when the object changes.
+// The server adds defaults that depend on other fields, such as `rollingUpdate` for the type `RollingUpdate`.
+// They are deleted when the object changes.
 json::Value keys_of(const json::Value& wanted) {
   json::Value keys = json::Value::array();
   for (const auto& [name, value] : wanted.as_object())

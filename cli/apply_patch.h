@@ -23,11 +23,11 @@ class Shape {
   Shape() = default;
   // Of a whole object; `schema` is part of the document of `api`, and null when the kind is unknown.
   Shape(const OpenApi& api, const json::Value* schema) : api_(&api), schema_(schema) {}
-  // Of a field. That of a list is also the shape of its elements.
+  // The shape of a field. The shape of a list is also that of its elements.
   Shape field(std::string_view name) const;
 
   std::string merge_key;      // the elements of the list are merged by this member; "": they are not merged
-  bool retains_keys = false;  // fields go when the patch does not name them in `$retainKeys`
+  bool retains_keys = false;  // fields are deleted unless the patch names them in `$retainKeys`
 
  private:
   const OpenApi* api_ = nullptr;

@@ -107,7 +107,7 @@ TEST_CASE("three-way patches") {
   }
 }
 
-TEST_CASE("fields that fit only the old value go, also those that the server has filled in") {
+TEST_CASE("fields that fit only the old value are deleted, also the server's defaults") {
   struct Row {
     const char* last;
     const char* wanted;
@@ -133,7 +133,7 @@ TEST_CASE("fields that fit only the old value go, also those that the server has
   }
 }
 
-TEST_CASE("the last-applied annotation does not hold itself") {
+TEST_CASE("the last-applied annotation does not contain itself") {
   const json::Value once = cli::with_last_applied(doc(R"({"kind":"X","metadata":{"name":"a"}})"));
   const json::Value twice = cli::with_last_applied(once);
   const std::string text = twice.find_path({"metadata", "annotations", cli::kLastApplied})->as_string();

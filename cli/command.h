@@ -31,10 +31,10 @@ enum class Offer : std::uint8_t {
 struct Rules {
   bool required = false;
   bool positive = false;            // a number above 0
-  bool one_value = false;           // of a list: one for each time the flag is given
+  bool one_value = false;           // for a list: each use of the flag gives one value
   bool show_default = false;        // in the help
   std::vector<std::string> one_of;  // what is allowed; empty: everything
-  std::string without_value;        // what a flag means that is given without a value; empty: it needs one
+  std::string without_value;        // the value if the flag is given without one; empty: a value is required
   Offer offer = Offer::kNothing;
 };
 
@@ -50,7 +50,7 @@ struct Command {
   std::string summary;
   std::string examples;  // shown below the help
   std::vector<Argument> arguments;
-  // Returns the exit code. None: it only has commands below it.
+  // Runs the command and returns the exit code. Empty: the command only has subcommands.
   std::function<int(const GlobalOptions& global)> run;
   bool connects = true;         // to a server: takes --kubeconfig, --context and --namespace
   bool all_namespaces = false;  // takes -A

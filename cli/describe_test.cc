@@ -39,7 +39,7 @@ TEST_CASE("describe shows no secret") {
   CHECK_FALSE(has(cli::describe_object(kind_of("ConfigMap"), secret, now()), "last-applied"));
 }
 
-TEST_CASE("describe shows everything else, status first, and cannot be steered") {
+TEST_CASE("describe shows everything else, status first, and escapes control characters") {
   const json::Value pod =
       doc(R"({"kind":"Pod","metadata":{"name":"web","creationTimestamp":"2026-01-02T00:00:00Z"},
     "spec":{"nodeName":"n1"},"status":{"message":"a\u001b[2Jb\u009b31m"}})");

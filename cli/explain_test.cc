@@ -57,7 +57,7 @@ TEST_CASE("a field that does not exist is named, and where to look") {
         "field \"colour\" does not exist; `coxctl explain pots.lids` lists the fields there");
 }
 
-TEST_CASE("a schema that contains itself ends") {
+TEST_CASE("the explanation of a recursive schema is finite") {
   const json::Value document = json::parse(kDocument).value();
   const std::string text = explain(document, pot(), {}, true).value();
   CHECK(text.find("    inner\t<Lid>\n    material\t<string>\n") != std::string::npos);

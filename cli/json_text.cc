@@ -71,7 +71,7 @@ class Writer {
     const auto end = std::to_chars(text, text + sizeof text, number,
                                    exponent ? std::chars_format::scientific : std::chars_format::fixed);
     std::string out(text, end.ptr);
-    // "1e-07" is "1e-7" there.
+    // kubectl writes "1e-07" as "1e-7".
     if (const std::size_t zero = out.rfind("e-0"); zero != std::string::npos) out.erase(zero + 2, 1);
     out_ += out;
   }

@@ -37,7 +37,7 @@ TEST_CASE("a watch names its columns only once") {
   CHECK(event(R"({"rows":[{"cells":["a","Running"]}]})") == "a       Running\n");
 }
 
-TEST_CASE("cells of strangers stay in their cell") {
+TEST_CASE("untrusted text cannot break out of its cell") {
   const json::Value table = *json::parse(R"({"columnDefinitions":[{"name":"Reason"},{"name":"Message"}],
     "rows":[{"cells":["\u001b[31mred","one\ntwo"]},{"cells":["é","x"]}]})");
   CHECK(cli::format_table(table, {}) == "REASON      MESSAGE\n^[[31mred   one...\né           x\n");

@@ -4,7 +4,7 @@
 
 using namespace coxswain;
 
-TEST_CASE("text of strangers cannot steer the terminal") {
+TEST_CASE("untrusted text cannot control the terminal") {
   struct Row {
     const char* why;
     std::string text;

@@ -45,7 +45,7 @@ struct Patch {
 };
 
 // The server says how it merges objects of this kind. A kind that it does not describe gets a JSON merge
-// patch, as from kubectl, and so do those that take no other one.
+// patch, as from kubectl, and so does a kind that supports no strategic merge.
 api::ApiResult<Patch> make_patch(ApplySession& session, const ServedKind& kind, const json::Value& object,
                                  const json::Value& live) {
   const api::ApiResult<json::Value>& document = session.documents.get(kind);

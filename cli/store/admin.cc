@@ -66,7 +66,7 @@ void say_added(Session& connection, const json::Value& answer) {
   say_flags(connection, answer);
   sayf("\nWhen `coxctl store status` shows no lag for it, let it vote: coxctl store member promote %s\n",
        id.c_str());
-  // The flags above are copied, also by scripts: nothing else may look like one.
+  // Users and scripts copy the flags above, so no other output may look like a flag.
   sayf(
       "Then add it to the flag `--initial-cluster` of the other api-servers, too: a member that loses its "
       "disk asks the members that are named there\n");

@@ -80,7 +80,7 @@ Health health_of(const MemberReport& report) {
   return {"ok", ""};
 }
 
-// The level of the group, and who keeps it from rising (docs/store.md).
+// Shows the level of the group, and the members that keep it from rising (docs/store.md).
 std::string level_text(const json::Value& status) {
   const json::Value* members = status.find("members");
   const std::int64_t level = status.get_int("level");

@@ -57,7 +57,7 @@ HashVerdict judge_hashes(const std::vector<HashAnswer>& answers, std::int64_t re
 std::string human_bytes(std::int64_t bytes);  // "12.3 MiB"
 // The value of --initial-cluster: 1=HOST:PORT,2=HOST:PORT of all members that have not been removed.
 std::string initial_cluster(const json::Value& members);
-// Which removed members had the address that member `id` has.
+// Returns the removed members that had the address of member `id`.
 std::vector<std::uint64_t> had_place_before(const json::Value& members, std::uint64_t id);
 
 }  // namespace coxswain::cli

@@ -45,7 +45,7 @@ std::shared_ptr<client::ApiClient> client_of(const client::FakeTransport::Handle
 }
 
 cli::StoreMembers ask(const std::string& second) {
-  // Members are asked by threads, which must not check anything by Catch.
+  // This runs in other threads, which must not use Catch's assertions.
   const auto answer = [](const std::string& body) {
     return [body](const http::ClientRequest& request) -> Result<http::ClientResponse> {
       return request.target == "/store/v1/status" ? client::answer_of(200, body)
@@ -84,7 +84,7 @@ TEST_CASE("another member at an address is not taken for the one that should be 
   CHECK(group.members[1].error == "member 7 answers there");
 }
 
-TEST_CASE("what is wrong with a member is told, for people and for programs") {
+TEST_CASE("the problems of a member are reported as text and as JSON") {
   cli::StoreMembers group = ask(status(2, "learner", 94));
   json::Value& ill = group.members[1].status;
   const auto health = [&] {
@@ -110,7 +110,7 @@ TEST_CASE("what is wrong with a member is told, for people and for programs") {
   CHECK_FALSE(document.find("members")->as_array()[2].get_bool("reachable", true));
 }
 
-TEST_CASE("the level of the group is shown, and who holds it back") {
+TEST_CASE("the level of the group is shown, with the members that hold it back") {
   const auto said = [](const std::string& level, std::vector<std::string> known) {
     std::string members;
     for (std::size_t i = 0; i < known.size(); ++i)
@@ -138,7 +138,7 @@ TEST_CASE("an error of the member that is asked first is the answer") {
   CHECK(group.error().reason == "Forbidden");
 }
 
-TEST_CASE("sizes and lists of members are as people and flags have them") {
+TEST_CASE("sizes are formatted for people, and lists of members for flags") {
   CHECK(cli::human_bytes(0) == "0 B");
   CHECK(cli::human_bytes(1023) == "1023 B");
   CHECK(cli::human_bytes(1024) == "1.0 KiB");

@@ -21,7 +21,7 @@ struct StoreOptions {
   std::string initial_cluster;
   std::string cluster_id;
   std::int64_t bump_revision = 1'000'000'000;
-  bool yes = false;  // the price is known
+  bool yes = false;  // the user has confirmed the loss of data
 };
 
 int run_store_status(const GlobalOptions& global, const StoreOptions& options);

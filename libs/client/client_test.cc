@@ -202,7 +202,7 @@ TEST_CASE("election: two candidates run, one leads; when it falls silent the oth
   Candidate a(server, "a", leaders);
   REQUIRE(eventually([&] { return a.leads.load(); }));
   Candidate b(server, "b", leaders);
-  sleep_for_ms(3500, {});  // longer than the lease: what keeps b out is that a renews
+  sleep_for_ms(3500, {});  // longer than the lease: only a's renewals keep b out
   CHECK(a.leads);
   CHECK_FALSE(b.leads);
   CHECK(spec().get_int("leaseTransitions") == 0);

@@ -56,7 +56,7 @@ ApiResult<ServedKinds> discover(ApiClient& client) {
   for (const char* path : {"/api", "/apis"}) {
     COX_ASSIGN_OR_RETURN(const json::Value document,
                          client.raw("GET", path, {}, "application/json", kAggregated));
-    // An older server ignores what it is asked for. That is no server without kinds.
+    // An older server ignores the requested format. Its answer must not be taken for an empty list of kinds.
     if (const json::Value* items = document.find("items"); items == nullptr || !items->is_array())
       return api::service_unavailable("the server cannot list its kinds (APIGroupDiscoveryList) at " +
                                       std::string(path));

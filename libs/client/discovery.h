@@ -30,7 +30,7 @@ struct ServedKind {
 
 struct ServedKinds {
   std::vector<ServedKind> kinds;  // in all their versions; the preferred version of a group comes first
-  // Versions of groups whose kinds the server cannot tell now, because another server has them:
+  // The group versions whose kinds the server cannot list now, because another server serves them:
   // "metrics.k8s.io/v1beta1".
   std::vector<std::string> unknown;
 

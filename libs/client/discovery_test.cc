@@ -38,7 +38,7 @@ TEST_CASE("half a list of kinds is an error for those that delete objects") {
   CHECK(kinds.error().message.find("metrics.k8s.io/v1beta1") != std::string::npos);
 }
 
-TEST_CASE("a server that cannot list its kinds is no server without kinds") {
+TEST_CASE("a server that cannot list its kinds gives an error, not an empty list") {
   CHECK_FALSE(ask(R"({"kind":"APIGroupList","groups":[{"name":"apps"}]})").ok());
   CHECK(ask(R"({"items":[]})").ok());
 }

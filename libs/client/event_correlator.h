@@ -1,4 +1,4 @@
-// Which events become an Event object of their own, and which raise the count of one that exists.
+// Decides which events become a new Event object, and which raise the count of an existing one.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +28,8 @@ class EventCorrelator {
     std::int64_t first_unix_ms = 0;
     std::string message;  // with the "(combined from similar events)" prefix when so
   };
-  // `source` names the component that speaks. An Event to bump that has vanished (events expire) is to be
-  // created again with the same name and count.
+  // `source` names the reporting component. If the Event to update has expired, the caller must create it
+  // again with the same name and count.
   Decision decide(const EventRecord& event, std::int64_t now_unix_ms, std::string_view source = {});
 
  private:

@@ -98,8 +98,8 @@ std::string why_of(const Result<http::ClientResponse>& outcome) {
   return "it answered " + std::to_string(outcome->status);
 }
 
-// An attempt to use a stream of the server in use. It ends when the caller wants, and when the server is
-// left.
+// One attempt to stream from the server in use. It ends when the caller stops it, or when the client leaves
+// that server.
 class StreamAttempt {
  public:
   StreamAttempt(ActiveServer& active, const std::stop_token& by_caller)
@@ -297,9 +297,10 @@ Judgement judge(const http::ClientRequest& request, const Result<http::ClientRes
     case 503:
       return {Server::kNotReady,
               reads(request) || !http::find_header(outcome->headers, "Retry-After").empty()};
-    case 502:  // of something in between
+    case 502:  // from a proxy in between
     case 504:
-      // A read: it does not know yet what another server knows. A write: its outcome is unknown everywhere.
+      // For a read, this server is behind, and another one may answer. For a write, the outcome is unknown on
+      // all servers.
       return reads(request) ? Judgement{Server::kNotReady, true} : Judgement{};
     default:
       return {};

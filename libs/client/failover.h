@@ -1,13 +1,13 @@
-// One http::AsyncClient over several api-servers of one cluster. It keeps to the server that works, and goes
-// on to the next one in the list when that cannot be reached, does not answer, or says that it is not ready.
+// One http::AsyncClient for several api-servers of one cluster. It keeps using a server that works, and moves
+// to the next one in the list when that server is unreachable, silent or not ready.
 //
-// A request is tried at each server at most once, within its own time-out. What may have been done already is
-// never sent again: a write goes to another server only when nothing of it was sent, or when the answer says
-// that nothing happened (503 with Retry-After). Everything else comes back as it is.
+// A request is tried at each server at most once, within its own time-out. A write that may have been
+// executed is never sent again: it goes to another server only if nothing of it was sent, or if the answer
+// says that nothing happened (503 with Retry-After). All other results are returned unchanged.
 //
-// A thread asks the server in use, and those that still feed a watch, for /readyz. So a server that hangs, or
-// has lost its quorum, is left by its watches, too: they end with kUnavailable, and continue by
-// resourceVersion at the next one.
+// A thread probes /readyz of the server in use, and of servers that still feed a watch. So watches also leave
+// a server that hangs or has lost its quorum: they end with kUnavailable, and resume from their
+// resourceVersion at the next server.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ struct FailoverOptions {
 std::shared_ptr<http::AsyncClient> make_failover_client(std::vector<ApiServer> servers,
                                                         FailoverOptions options = {});
 
-// What one attempt says of the server, and of the request. Pure.
+// What the result of one attempt means for the server and for the request. Pure.
 struct Judgement {
   enum class Server { kGood, kNotReady, kGone };
   Server server = Server::kGood;

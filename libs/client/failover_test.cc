@@ -1,4 +1,4 @@
-// Several api-servers, some of which are not well.
+// Tests failover between several api-servers, some of which are unhealthy.
 #include "libs/client/failover.h"
 
 #include <atomic>
@@ -34,7 +34,7 @@ http::ClientRequest request_of(const std::string& method, std::int64_t timeout_m
   return request;
 }
 
-// One server: how it is, and what it was asked.
+// A fake server with a mode of failure. It records its requests.
 class Fake : public WaitingClient {
  public:
   enum class Mode { kWell, kRefuses, kBreaks, kHangs, kNotReady, kBusy };
@@ -105,7 +105,7 @@ struct Fleet {
     client = make_failover_client(list, options);
   }
   Fake& operator[](std::size_t i) { return *servers[i]; }
-  // Who answered ("a"), or "error CODE", "status CODE".
+  // Returns the server that answered ("a"), or "error CODE", or "status CODE".
   std::string ask(const std::string& method, std::int64_t timeout_ms = 30'000) {
     const Answer answer = client->send(request_of(method, timeout_ms));
     if (!answer.ok()) return std::string("error ") + to_string(answer.error().code);
@@ -342,7 +342,7 @@ TEST_CASE("a stop ends a watch as cancelled, whichever server it is at") {
   CHECK(watching.outcome.error().code == ErrorCode::kCancelled);
 }
 
-TEST_CASE("who only watches leaves a server that hangs or is not ready as well") {
+TEST_CASE("a client that only watches also leaves a server that hangs or is not ready") {
   const Way way = GENERATE(Way::kWaits, Way::kLoop);
   for (const Mode mode : {Mode::kHangs, Mode::kNotReady, Mode::kRefuses}) {
     Fleet fleet(3, {.probe_period_ms = 10, .probe_timeout_ms = 20});

@@ -10,7 +10,7 @@ struct ObjectVersion {
   std::string_view resource_version = {};  // if given, it is a conflict when the object has changed since
 };
 
-// Returns the object. When another one has its name by now, the result is NotFound.
+// Returns the object. If it was replaced by another object with the same name, the result is NotFound.
 ApiResult<json::Value> remove_finalizer(ApiClient& client, const ResourceInfo& resource,
                                         const ObjectVersion& object, std::string_view finalizer);
 

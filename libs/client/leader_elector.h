@@ -1,9 +1,9 @@
 // Leader election on a coordination.k8s.io/v1 Lease, with the record that upstream components use, so that
-// ours and theirs can stand in one election.
+// Coxswain's and upstream's components can take part in the same election.
 //
-// The times by default: a leader that dies is followed within 15 s. A candidate sees its last renewal at
-// the latest a retry period later, waits for the lease's duration from there, and then needs two calls of a
-// retry period at most: 1.5 + 10 + 2 * 1.5. Upstream's 15 s, 10 s and 2 s can be asked for.
+// With the default times, a dead leader is replaced within 15 s. A candidate sees the last renewal at most
+// one retry period late, waits for the lease duration, and then needs two calls of at most one retry period
+// each: 1.5 + 10 + 2 * 1.5. Flags can set upstream's 15 s, 10 s and 2 s.
 //
 // Clocks of candidates are never compared: a candidate measures, on its own monotonic clock, how long
 // the record has not changed.
@@ -45,8 +45,8 @@ struct LeaderElectionFlags {
 // Adds upstream's flags.
 void add_leader_election_flags(CommandLine& line, LeaderElectionFlags& flags);
 
-// kInvalidArgument with the flag's name when a time is none, or when two could lead at once: the renew
-// deadline and two calls of a retry period must be shorter than the lease's duration, which is in whole
+// Returns kInvalidArgument, with the flag's name, if a duration is invalid or two candidates could lead at
+// once. The renew deadline plus two retry periods must be shorter than the lease duration, which is in whole
 // seconds.
 Result<LeaderElectionOptions> leader_election_options(std::string lease, const LeaderElectionFlags& flags);
 
@@ -75,14 +75,14 @@ class LeaderElector {
     std::int64_t transitions = 0;
     bool operator==(const Record&) const = default;
   };
-  // Of the holder's, as observed here; <= 0: it may be taken.
+  // The time left on the holder's lease, as observed here. <= 0: the lease may be taken.
   std::int64_t lease_left_ms() const;
   // How long a candidate waits before its next attempt: no longer than the lease still lasts.
   std::int64_t retry_after_ms() const;
   static Record read(const json::Value& lease);
   json::Value write(const Record& record, const json::Value& lease) const;
 
-  ApiClient client_;  // own: its calls are as short as the retry period, see run()
+  ApiClient client_;  // a separate client, whose calls time out after the retry period; see run()
   LeaderElectionOptions options_;
   Clock& clock_;
   std::atomic<bool> leads_{false};

@@ -1,4 +1,4 @@
-// Evicts pods: the one way for all components that take a pod from its node against the will of its owner.
+// Evicts pods. Every component that removes a pod from its node without its owner's request uses this.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +18,8 @@ struct Eviction {
   std::string_view message = {};
   std::string_view phase = {};  // of the pod, if it will never report its end
   std::optional<std::int64_t> grace_period_seconds = std::nullopt;
-  // A pod whose status cannot be written stays, and the result is the error. Otherwise it is deleted without
-  // the condition.
+  // True: if the pod's status cannot be written, the pod stays and the error is returned. False: the pod is
+  // then deleted without the condition.
   bool needs_condition = false;
 };
 

@@ -15,8 +15,8 @@ namespace coxswain::client {
 
 const ReflectorOptions kAllObjects;
 
-// Each function below that begins a call or a wait is the last that its caller does; the end of the call or
-// the wait goes on from there.
+// Each function below that starts a call or a wait must be its caller's last action. The work continues when
+// that call or wait ends.
 class Reflector::Impl {
  public:
   Impl(ApiClient& client, ResourceInfo resource, ReflectorOptions options, ReflectorSink& sink)

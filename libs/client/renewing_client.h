@@ -1,4 +1,4 @@
-// A client that goes on with a renewed certificate. Thread-safe.
+// A client that picks up a renewed certificate. Thread-safe.
 #pragma once
 
 #include <functional>

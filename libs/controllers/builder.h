@@ -1,4 +1,4 @@
-// Says what a controller looks at. The file of a controller ends with it:
+// Declares which objects a controller watches. The file of a controller ends with such a declaration:
 //
 //   std::unique_ptr<Loop> make_replicaset(Context& context) {
 //     return build_controller<ReplicaSets>(context, {.name = "replicaset", .workers = 2})
@@ -106,7 +106,7 @@ class ControllerBuilder {
     return *this;
   }
 
-  // For a controller that looks at everything at once: its first round.
+  // Enqueues `key` at the start, for a controller that reconciles everything under one key.
   ControllerBuilder& begins_with(const std::string& key) {
     loop_->controller().enqueue(key);
     return *this;

@@ -41,7 +41,7 @@ bool Controller::process_one(std::stop_token stop) {
     queue_.forget(*key);
     if (result->after_ms >= 0) queue_.add_after(*key, result->after_ms);
   } else {
-    // A conflict only says that the copy was behind: normal, and cured by the next event.
+    // A conflict only means that the cache was behind. That is normal, and the next event resolves it.
     if (!client::is_conflict(result.error())) {
       log_warning("reconcile failed",
                   {{"controller", options_.name}, {"key", *key}, {"error", result.error().message}});

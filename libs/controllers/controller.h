@@ -1,4 +1,4 @@
-// The one idiom of every control loop: watches map objects to keys, workers reconcile keys.
+// The common form of all control loops: watches map objects to keys, and workers reconcile keys.
 //
 //   Controller controller({.name = "replicaset"}, [&](const std::string& key) -> ReconcileResult {
 //     ...

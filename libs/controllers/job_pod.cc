@@ -19,7 +19,7 @@ std::optional<std::int64_t> time_at(const json::Value& value, std::string_view k
   return parse_rfc3339(value.get_string(key), &ms) ? std::optional(ms) : std::nullopt;
 }
 
-// Users can write these annotations: what is no number from 0 on counts as `missing`.
+// Users can write these annotations: anything but a non-negative number counts as `missing`.
 std::int32_t number_in(const json::Value& pod, std::string_view annotation, std::int32_t missing) {
   const auto number = parse_int64(pod.get_string_path({"metadata", "annotations", annotation}));
   const bool good = number && *number >= 0 && *number <= std::numeric_limits<std::int32_t>::max();

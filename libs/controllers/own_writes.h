@@ -18,7 +18,7 @@ class OwnWrites {
   enum class Shown {
     kYes,
     kNotYet,
-    kNever,  // it takes too long: the store was restored from a snapshot, and what is remembered is forgotten
+    kNever,  // it took too long, so the store was probably restored; the remembered write is dropped
   };
   Shown shown(const std::string& key, const std::string& resource_version, std::int64_t now_ms);
   void forget(const std::string& key);

@@ -10,7 +10,7 @@ namespace {
 using client::PatchType;
 
 // A strategic merge patch of metadata.ownerReferences, and of the finalizer if there is one. It contains the
-// uid, so the server refuses it when another object has the name by now.
+// uid, so the server refuses it if the object was replaced by another one with its name.
 json::Value owners_patch(std::string_view object_uid, json::Value owner, std::string_view finalizer) {
   const bool deletes = owner.find("$patch") != nullptr;
   json::Value metadata =
@@ -133,7 +133,7 @@ api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owne
     return client.patch_json(type.resource, objects[i].ns, objects[i].name, PatchType::kStrategicMerge,
                              owners_patch(objects[i].uid, std::move(reference), type.finalizer));
   };
-  bool changed = false;  // objects that refuse come again in each turn, and the owner goes on without them
+  bool changed = false;  // objects that cannot be changed are retried in each turn, and skipped meanwhile
   for (const std::size_t i : plan.release) {
     if (turn.over() && changed) return AllClaimed();
     if (turn.over()) break;

@@ -69,7 +69,7 @@ template <typename T>
 bool inactive(const T& object) {
   return object.metadata.deletionTimestamp.has_value();
 }
-// Of a T. It also names the index by controller of the Ts in an ObjectCache.
+// Converts a T to a Claimable. Its address also identifies the ObjectCache index of Ts by controller.
 using ToClaimable = Claimable (*)(const void* object);
 template <typename T>
 Claimable claimable(const void* object) {
@@ -87,14 +87,14 @@ std::vector<std::shared_ptr<const T>> controlled_by(const client::Lister<T>& obj
   return client::Lister<T>::typed(controlled_by(objects.untyped(), claimable<T>, ns, uid));
 }
 
-// Adopts and releases on the server. The result holds what the owner has now. None: there are so many that
-// the rest has to wait for the next turn (turn.h). The error is NotFound when the owner is gone or another
-// object has its name: the informer will soon tell.
+// Adopts and releases objects on the server, and returns those that the owner has now. nullopt: there are so
+// many that the rest must wait for the next turn (turn.h). The error is NotFound if the owner was deleted or
+// replaced by another object with its name; the informer will soon show that.
 struct ChildType {
   client::ResourceInfo resource;
   ToClaimable view;
   client::ObjectCache::Pointer (*decode)(const json::Value& object);
-  std::string_view finalizer = {};       // which its objects have as long as they belong to the owner
+  std::string_view finalizer = {};       // the finalizer that children have while they belong to the owner
   ToClaimable view_for_claim = nullptr;  // when `view`, by which the cache finds objects, does not fit
 };
 using AllClaimed = std::optional<std::vector<client::ObjectCache::Pointer>>;

@@ -13,8 +13,8 @@
 
 namespace coxswain::controllers {
 
-// Removes a finalizer from a pod. When another pod has its name by now, the result is NotFound. With kSeen,
-// it is a conflict when the pod has changed since `pod` was read.
+// Removes a finalizer from a pod. If the pod was replaced by another one with its name, the result is
+// NotFound. With kSeen, it is a conflict when the pod has changed since `pod` was read.
 enum class OnlyVersion { kAny, kSeen };
 api::ApiResult<json::Value> remove_finalizer(client::ApiClient& client, const PodView& pod,
                                              std::string_view finalizer,
@@ -52,7 +52,7 @@ class PodControl {
     int count = 0;  // pods that were created or deleted
     ReconcileResult result = Requeue::none();
   };
-  // The same for pods that differ. `pod` makes one, and gets its number, from 0 on.
+  // The same for pods that differ. `pod` makes each one from its number, which starts at 0.
   using MakePod = std::function<json::Value(int number)>;
   Changes create(const client::ObjectRef& owner, int count, const MakePod& pod);
   // The pods lose this finalizer first, unless it is empty.

@@ -49,7 +49,7 @@ struct PodView : client::PodKind {
   bool disrupted = false;           // evicted by the cluster: condition DisruptionTarget
   std::int64_t overdue_ms = 0;      // from when on quotas no longer count it (api/rules/quota_usage.h)
   bool has_finalizers = false;
-  bool waits_for_finalizers = false;  // nothing else keeps it: no further deletion changes anything
+  bool waits_for_finalizers = false;  // only finalizers keep it, so deleting it again changes nothing
   std::shared_ptr<const JobPod> job;  // job_pod.h; null: it belongs to no Job
 
   bool finished() const { return phase == "Succeeded" || phase == "Failed"; }

@@ -50,22 +50,22 @@ std::vector<std::string> owner_of_changed(const client::ResourceInfo& owner,
 // Go compare it with what they would write themselves, byte by byte, so it has their order and their zero
 // values.
 json::Value template_patch(const api::core::v1::PodTemplateSpec& pod_template);
-// Templates with the same number are equal: users cannot find two others with one number (hash_text).
+// Equal digests mean equal templates, because users cannot find a collision (hash_text).
 std::size_t revision_digest(const json::Value& patch);
 
 // The decision; pure.
 struct RevisionPlan {
   RevisionPointer current;  // has the template; null: there is none yet
-  std::int64_t number = 1;  // that the current one should have: more than all others
+  std::int64_t number = 1;  // the revision number that `current` should have: above all others
 };
 RevisionPlan plan_revisions(const std::vector<RevisionPointer>& revisions, std::size_t digest);
-// Those of `old` to delete so that `limit` of them remain, the oldest first. `used` says which ones pods
-// have.
+// Returns the revisions in `old` to delete, oldest first, so that `limit` remain. `used` tells which are in
+// use.
 std::vector<RevisionPointer> surplus_revisions(std::vector<RevisionPointer> old, std::int32_t limit,
                                                const std::function<bool(const RevisionView&)>& used);
 
-// The most old revisions that an owner keeps, whatever its revisionHistoryLimit is. A small patch makes one
-// that is as large as the whole template.
+// The most old revisions that an owner keeps, whatever its revisionHistoryLimit is. Even a small patch
+// creates a revision with the whole template.
 inline constexpr std::int32_t kMaxRevisions = 100;
 
 struct RevisionOwner {

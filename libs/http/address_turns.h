@@ -1,5 +1,5 @@
-// Things that wait, by the address of the client that they are for. Addresses take turns, so one that has
-// many delays no other one. Not thread-safe.
+// A queue that is fair among client addresses. Addresses take turns, so an address with many items does not
+// delay the others. Not thread-safe.
 #pragma once
 
 #include <deque>
@@ -20,7 +20,7 @@ class AddressTurns {
     same.push_back(std::move(thing));
   }
 
-  // Whether something waits for another address. Then it is the next one.
+  // Returns whether an item of another address waits, and if so, makes it the next one.
   bool prefer_others(const std::string& address) {
     if (order_.size() > 1 && order_.front() == address) {
       order_.push_back(std::move(order_.front()));

@@ -4,7 +4,7 @@
 
 using coxswain::http::AddressTurns;
 
-TEST_CASE("addresses take turns, and each has its things in order") {
+TEST_CASE("addresses take turns, and the items of each address keep their order") {
   AddressTurns<int> turns;
   CHECK(turns.empty());
   for (int i = 0; i < 1000; ++i) turns.add("greedy", i);

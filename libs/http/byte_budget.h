@@ -12,8 +12,8 @@ namespace coxswain::http {
 class ByteBudget {
  public:
   ByteBudget(std::size_t total, std::size_t share) : total_(total), share_(share) {}
-  // False: there is no room for so much, and nothing was taken. `before`: what the same request or answer
-  // holds already. A holder that has nothing else may exceed its share when there is room, because large
+  // Returns false, and takes nothing, if there is no room. `before` is what the same request or answer
+  // already holds. A holder that has nothing else may exceed its share when there is room, because large
   // answers would be impossible otherwise.
   bool take(const std::string& holder, std::size_t bytes, std::size_t before = 0);
   void give(const std::string& holder, std::size_t bytes) noexcept;

@@ -22,7 +22,7 @@ TEST_CASE("one holder cannot take more than its share, nor all together more tha
   CHECK_FALSE(budget.take("e", static_cast<std::size_t>(-1)));
 }
 
-TEST_CASE("one large thing fits, if there is room for it") {
+TEST_CASE("one large request may exceed its share if there is room") {
   ByteBudget budget(100, 40);
   CHECK(budget.take("a", 500));
   CHECK_FALSE(budget.take("b", 1));
@@ -32,7 +32,7 @@ TEST_CASE("one large thing fits, if there is room for it") {
   CHECK(budget.take("a", 90));
 }
 
-TEST_CASE("the only thing of its holder may grow beyond a share, but not beyond what there is") {
+TEST_CASE("a holder's only request may grow beyond its share, but not beyond the budget") {
   ByteBudget budget(8 * kStep, 2 * kStep);
   HeldBytes first, second;
   CHECK(first.resize(budget, "a", 2 * kStep));

@@ -47,7 +47,8 @@ class CallLoop::Impl {
   }
 
   void post_at(std::int64_t due_ms, Task task) {
-    // The task may be what the owner waits for before it destroys this: so nothing happens after the lock.
+    // The owner may destroy this object as soon as the task has run. So no member is used after the lock is
+    // released.
     const std::lock_guard lock(mutex_);
     tasks_.emplace(due_ms, std::move(task));
     wake();

@@ -143,7 +143,7 @@ class ClientImpl final : public AsyncClient {
       Result<ClientResponse> outcome = conclude(handle, static_cast<CURLcode>(code), begun->call);
       begun->on_done(std::move(outcome));
     });
-    // Another call may have the handle when the task runs: this one has ended then, and is gone.
+    // By the time the task runs, this call may have ended, and another call may be using the handle.
     begun->on_stop.emplace(begun->call.stop, [&loop, handle = *handle, weak = std::weak_ptr(begun)] {
       loop.post([&loop, handle, weak] {
         if (!weak.expired()) loop.abort(handle);

@@ -57,7 +57,7 @@ class Client {
   // kUnavailable: there was no connection, and nothing was sent. kIo: the connection broke after that.
   // kDeadlineExceeded. kCancelled: `stop` was requested. kUnauthenticated: a certificate was refused, and
   // nothing was sent. kResourceExhausted: the answer is too large, or there is no memory. kInvalidArgument: a
-  // header, the method or the target has characters that would make another request of it.
+  // header, the method or the target has characters that could inject another request.
   virtual Result<ClientResponse> send(const ClientRequest& request, std::stop_token stop = {}) = 0;
   // Hands the body over as it arrives; `on_data` returns false to end. The body of an answer with
   // status >= 300 is collected into the result instead. Returns when the stream ends.

@@ -11,7 +11,7 @@
 namespace coxswain::http {
 namespace {
 
-// The kernel remembers nothing of the connection afterwards (TIME_WAIT): there may be one each second.
+// Leaves no TIME_WAIT entry in the kernel, because a probe may connect every second.
 int on_socket(void*, curl_socket_t socket, curlsocktype) {
   const linger none{1, 0};
   ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &none, sizeof none);

@@ -36,7 +36,7 @@ std::string http_date() {
   return cached;
 }
 
-// Of a client from which nothing is read at the moment.
+// Whether the client has closed a connection that the server is not reading at the moment.
 bool has_left(int socket) {
   pollfd seen{socket, POLLRDHUP, 0};
   return ::poll(&seen, 1, 0) > 0;
@@ -196,7 +196,7 @@ void Connection::drive() {
     read_some();
   }
   driving_ = false;
-  // The wait is for a level, not an edge: armed with nothing to be taken it would spin.
+  // The wait is level-triggered. It would spin if it were armed while the connection reads nothing.
   if (!closed_ && !peer_ended_ && !holds_enough() && phase_ != Phase::kFlushClose && phase_ != Phase::kLinger)
     wait_read();
 }
@@ -211,13 +211,13 @@ void Connection::drive_later() {
   });
 }
 
-// A request is under way or its predecessor's answer is, or others have their turn: what arrives now is for
-// later.
+// True while a request or an answer is in progress, or while other connections have their turn. Bytes that
+// arrive now are parsed later.
 bool Connection::must_not_parse() const {
   return phase_ != Phase::kReading || has_request_ || will_drive_ || write_blocked_;
 }
 
-// A pipelining client waits in the kernel.
+// When this is true, further requests of a pipelining client stay in the kernel's buffer.
 bool Connection::holds_enough() const {
   return is_full_ || (must_not_parse() && reader_.buffered() > kReadBytes);
 }
@@ -413,7 +413,8 @@ void Connection::dispatch() {
   set_deadline(0);
   exchange_ =
       std::make_shared<ExchangeImpl>(weak_from_this(), loop_, std::move(request), std::move(held_request_));
-  // The handler's references are counted apart from ours, so that we learn when it lets go.
+  // The handler's references are counted separately, so that the connection notices when the handler drops
+  // the exchange.
   std::shared_ptr<Exchange> handed(exchange_.get(), [impl = exchange_](Exchange*) { impl->dropped(); });
   const std::shared_ptr<ExchangeImpl> handling = exchange_;
   try {
@@ -559,7 +560,7 @@ void Connection::queue(Chunk chunk) {
   out_.push_back(std::move(chunk));
 }
 
-// For a client that was slow at the last check(), the kernel takes little again.
+// Lowers the kernel's limit again for a client that was slow at the last check().
 void Connection::update_unsent_limit() {
   const int limit = client_.tls && peer_.common_name.empty() ? kStrangersUnsentBytes
                     : was_unread_                            ? kLeastUnsentBytes
@@ -656,8 +657,8 @@ bool Connection::flush() {
 }
 
 // The socket is ready, but sometimes not for what this connection needs. For example, TLS reads nothing while
-// it has an answer to new keys that the client does not take. Such a connection would wake its thread again
-// and again. After a few times it rests until the next check().
+// the client does not take its reply to a key update. Such a connection would wake its thread again and
+// again. After a few times it rests until the next check().
 void Connection::count_wake_up() {
   const std::uint64_t before = std::exchange(moved_bytes_, transport_->moved_bytes());
   idle_wake_ups_ = moved_bytes_ == before ? idle_wake_ups_ + 1 : 0;

@@ -35,7 +35,7 @@ struct Shared {
   ByteBudget requests;               // bytes that were received and are not answered, by user
   ByteBudget strangers_requests;     // the same of clients without a certificate, by address
   ByteBudget answers;                // bytes that are not sent, by user or address
-  ByteBudget unread;                 // what clients are slow to read, with what the store had anyway
+  ByteBudget unread;                 // answers that clients read slowly, including the stored objects in them
 };
 
 struct Timer;  // see exchange.cc
@@ -66,9 +66,9 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
              Client client);
   ~Connection() override;
 
-  // Whatever these and the answers below throw, or cause libraries to throw, ends this connection only.
+  // An exception in these functions or in the answer functions below ends only this connection.
   void start();
-  // Called about twice a second: closes what is over its time.
+  // Called about twice a second. Closes the connection if a deadline has passed.
   void check(std::int64_t now_ms);
   // Shutting down: ends streams and idle connections; answers in flight go out.
   void drain();
@@ -158,7 +158,7 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   bool has_request_ = false;                 // a request was read and waits for dispatch
   bool has_asked_ = false;                   // at least one request has come
   bool peer_ended_ = false;                  // it will send no more, but may wait for answers
-  ReadStage read_stage_ = ReadStage::kNone;  // what deadline_ms_ is for; kNone: for something else
+  ReadStage read_stage_ = ReadStage::kNone;  // the stage that deadline_ms_ limits; kNone: not a read
   std::int64_t deadline_ms_ = 0;             // 0: none
   std::int64_t longest_pause_ms_ = 0;        // of the client of a stream; see allow_pauses()
 
@@ -170,7 +170,7 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   Upgradable::OnBytes on_bytes_;                    // set: the connection has left HTTP
   bool is_full_ = false;                            // on_bytes_ takes no more at the moment
   std::shared_ptr<ExchangeImpl> exchange_;          // the one being answered
-  std::shared_ptr<Connection> self_;  // from start() to close(): no wait need be armed meanwhile
+  std::shared_ptr<Connection> self_;                // keeps the object alive from start() to close()
 };
 
 class ExchangeImpl final : public Exchange,
@@ -207,7 +207,7 @@ class ExchangeImpl final : public Exchange,
   // Framing that goes out with what the handler writes counts as queued too, since sent() sees it.
   void count_framing(std::size_t bytes) { queued_.fetch_add(bytes, std::memory_order_relaxed); }
   void mark_closed() noexcept;
-  // The handler let go of it. Unanswered: the client gets a 500. In mid-stream: the connection ends.
+  // The handler dropped the exchange. Unanswered: the client gets a 500. In mid-stream: the connection ends.
   void dropped() noexcept;
   // The handler threw. Unanswered: the client gets `status`. In the middle of an answer: the connection ends.
   void fail(int status, const std::string& message) noexcept;
@@ -249,8 +249,8 @@ class ExchangeImpl final : public Exchange,
   std::vector<std::weak_ptr<Timer>> timers_;
 };
 
-// What only these chunks keep in memory: what the store holds anyway costs no more than its place in the
-// list.
+// The memory that only these chunks keep alive. A chunk that points into the store counts only with its entry
+// in the list.
 std::size_t memory_of(const std::vector<Chunk>& chunks);
 const char* reason_phrase(int status);
 std::string status_body(int status, const std::string& message);  // a Kubernetes Status object

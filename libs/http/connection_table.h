@@ -1,11 +1,11 @@
 // Decides which connection is closed when there are more clients than places. Pure: connections are numbers,
 // and the caller closes them. Not thread-safe.
 //
-// A client that has shown a certificate is known; all others are strangers, silent ones too. When there is no
-// place left, a new client takes the place of a stranger: of the address with the most strangers, the one
-// that has been silent for the longest time. So a flood of silent connections displaces itself, and an honest
-// client is a stranger only for the few milliseconds of its handshake. A known client loses its place only to
-// a known client whose user has fewer connections.
+// A client that has shown a certificate is *known*. All others, including silent ones, are *strangers*. When
+// no place is left, a new client displaces a stranger: the longest idle one of the address that has the most
+// strangers. So a flood of silent connections displaces itself, and an honest client is a stranger only for
+// the few milliseconds of its handshake. A known client loses its place only to a known client whose user has
+// fewer connections.
 #pragma once
 
 #include <cstddef>
@@ -29,8 +29,8 @@ class ConnectionGroups {
   void refresh(ConnectionId id);  // the client has just sent something
   std::size_t size() const { return members_.size(); }
   std::size_t count(const std::string& owner) const;
-  // Of the owner with the most connections, the connection that has been silent for the longest time; 0:
-  // there are no connections.
+  // Returns the longest idle connection of the owner that has the most connections, or 0 if there are no
+  // connections.
   ConnectionId first_to_go() const;
   std::size_t largest() const;  // how many that owner has
 
@@ -48,7 +48,7 @@ class ConnectionGroups {
   std::uint64_t now_ = 0;  // counts events
   std::unordered_map<ConnectionId, Member> members_;
   std::map<std::string, Line> lines_;
-  // (connections, how long ago the first of them was heard of, owner): the last one is the first to go.
+  // Sorted by (number of connections, longest idle time, owner). The last owner loses a connection first.
   std::set<std::tuple<std::size_t, std::uint64_t, std::string>> ranks_;
 };
 

@@ -19,7 +19,7 @@ TEST_CASE("a flood of silent connections displaces itself") {
   CHECK(table.size() == 8);
 }
 
-TEST_CASE("between addresses that hold the same number the one that was silent for longest goes") {
+TEST_CASE("among addresses with equally many connections, the longest idle one is closed") {
   ConnectionTable table(3);
   CHECK(table.arrive(1, "b") == 0);
   CHECK(table.arrive(2, "c") == 0);
@@ -29,7 +29,7 @@ TEST_CASE("between addresses that hold the same number the one that was silent f
   CHECK(table.arrive(5, "e") == 3);
 }
 
-TEST_CASE("known clients leave a door open, and share among users") {
+TEST_CASE("known clients leave a place for newcomers, and users share the rest") {
   ConnectionTable table(5);
   for (ConnectionId id = 1; id <= 4; ++id) {
     CHECK(table.arrive(id, "a") == 0);

@@ -35,7 +35,7 @@ class CurlServer {
 // The handle ends what it does soon after `stop` was requested. `stop` must live until then.
 void end_when_stopped(CURL* handle, std::stop_token& stop);
 
-// kInvalidArgument: a part of the request would make another request of it.
+// kInvalidArgument: a part of the request has characters that could inject another request.
 Result<void> check_text(const ClientRequest& request, const std::string& token);
 
 }  // namespace coxswain::http

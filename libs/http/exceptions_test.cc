@@ -87,7 +87,8 @@ TEST_CASE("what a handler or its tasks throw costs one request") {
     const std::string answer = peer.receive_until("\r\n\r\n");
     const bool memory = how == &throw_memory && each.answer == "HTTP/1.1 500";
     const std::string wanted = memory ? "HTTP/1.1 503" : each.answer;
-    // A posted task does not hold the exchange: whether its end or the task comes first is open.
+    // A posted task does not keep the exchange alive, so either the task or the end of the exchange may come
+    // first.
     if (!wanted.empty()) CHECK(answer.substr(0, wanted.size()) == wanted);
     CHECK(answers((*server)->port()));
   }

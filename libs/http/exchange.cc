@@ -72,7 +72,8 @@ void ExchangeImpl::contained(F& task) noexcept {
   }
 }
 
-// From any thread: the store's, too, which must not end because there is no memory for one answer.
+// Called from any thread. That includes the store's thread, which must survive a lack of memory for one
+// answer.
 template <typename F>
 void ExchangeImpl::post_to_io(F task) noexcept {
   try {
@@ -95,7 +96,8 @@ void ExchangeImpl::on_io(F task) {
 }
 
 void ExchangeImpl::dropped() noexcept {
-  // Always posted: what other threads wrote before they let go stands in the queue before this.
+  // Always posted, so that it runs after everything that other threads wrote before they dropped the
+  // exchange.
   post_to_io([this] { fail(500, "the server gave no answer to this request"); });
 }
 
@@ -139,8 +141,8 @@ void ExchangeImpl::respond(Response response) {
   if (answered_.exchange(true)) return;
   pack_if_wanted(response);
   if (!hold_answer(memory_of(response.body))) {
-    // A write is done, so it cannot be refused any more. Its client learns what it learns from a broken
-    // connection: that it must look whether the write was done.
+    // A write has already been executed, so it cannot be refused. Its client gets the same information as
+    // from a broken connection: it must check whether the write was done.
     if (request_.method != "GET" && request_.method != "HEAD") {
       return on_io([self = shared_from_this()] {
         if (auto c = self->connection_.lock()) c->abort(*self);
@@ -258,7 +260,7 @@ void ExchangeImpl::mark_done() {
   done_ = true;
   drained_ = nullptr;
   cancel_timers();
-  // What it holds often holds this exchange, and is on the stack now.
+  // The callback often owns this exchange, which is still on the stack. So it is destroyed later.
   if (when_closed_ && !closed()) post_to_io([forgotten = std::exchange(when_closed_, nullptr)] {});
 }
 

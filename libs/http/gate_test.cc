@@ -1,4 +1,4 @@
-// What is decided when the headers are here, and what clients may make a server keep.
+// Tests the gate, which decides when the headers have arrived, and the limits on the memory of clients.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -95,7 +95,7 @@ TEST_CASE("a request that the gate refuses is answered before its body is sent")
   CHECK(f.handled == 0);
 }
 
-TEST_CASE("a refused request that is here as a whole does not cost its connection") {
+TEST_CASE("a refused request that has arrived completely does not close its connection") {
   Fixture f;
   RawPeer peer(f.port());
   REQUIRE(peer.send(post("/no", 3, "abc") + post("/yes", 2, "ab")));
@@ -125,7 +125,7 @@ TEST_CASE("the gate lowers the limit of one request, and may throw") {
   CHECK(throws.receive_until("\r\n\r\n").starts_with("HTTP/1.1 500"));
 }
 
-TEST_CASE("bodies that are on their way have a bound, and those that are done give it back") {
+TEST_CASE("bodies in transit have a memory limit, and finished bodies free their share") {
   ServerOptions options;
   options.max_request_bytes_held = 32 * 1024 * 1024;  // an address without a certificate: a 32nd, 1 MiB
   Fixture f(options);

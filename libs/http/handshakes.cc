@@ -28,7 +28,7 @@ class Handshakes::Newcomer : public Guest {
   Connection::Client client;
   std::unique_ptr<Transport> transport;             // from the first step on
   std::int64_t since_ms = system_clock().now_ms();  // when it arrived, or later its handshake began
-  bool has_sent = false;                            // it waits for its turn, not the server for it
+  bool has_sent = false;                            // it has sent bytes, and waits for its turn
   bool closed = false;                              // or passed on
 
  private:
@@ -69,7 +69,7 @@ void Handshakes::wait(const NewcomerPtr& newcomer, Socket::wait_type what) {
   });
 }
 
-// Behind all sockets that are ready now, so that their addresses can take turns.
+// Runs after all sockets that are ready now, so that their addresses can take turns.
 void Handshakes::serve_soon() {
   if (serving_) return;
   boost::asio::post(io_, [this] { serve(); });

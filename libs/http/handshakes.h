@@ -1,10 +1,10 @@
 // The TLS handshakes of new clients, on a thread of their own. They are the most expensive work that a client
 // can ask for before it is known, so the threads that serve all others do none of it.
 //
-// Addresses take turns. A client that has sent nothing yet has no TLS object, which takes up to 60 KiB, and
-// only kMostBegun clients have one: the next one takes the place of one whose handshake takes long, of the
-// address with the most of them, or waits. Clients of one address wait longer for each other: a machine that
-// begins a thousand handshakes at once needs seconds for its part of them.
+// Addresses take turns. A TLS object takes up to 60 KiB, so a client gets one only when it has sent
+// something, and at most kMostBegun clients have one. A further client waits, or displaces a slow handshake
+// of the address that has the most handshakes. Clients of the same address wait longer for each other,
+// because a machine that begins a thousand handshakes at once needs seconds for them.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,7 @@ class Handshakes {
   // Takes a client that has done its handshake; on the thread of the handshakes.
   using Welcome = std::function<void(Socket, std::unique_ptr<Transport>, Connection::Client)>;
   static constexpr std::size_t kMostBegun = 500;
-  static constexpr std::int64_t kPatienceMs = 500;  // for a handshake whose place another client needs
+  static constexpr std::int64_t kPatienceMs = 500;  // a slower handshake may be displaced by another client
   static constexpr std::int64_t kPatienceAmongOwnMs = 5'000;  // the same, if only clients of its address do
 
   Handshakes(Shared& shared, TlsContext& tls, Welcome welcome);

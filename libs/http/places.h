@@ -12,7 +12,7 @@
 
 namespace coxswain::http {
 
-// What has a place: a connection, or before that a client that does its handshake.
+// The holder of a place: a connection, or a client that is still in its handshake.
 class Guest {
  public:
   virtual ~Guest() = default;
@@ -24,7 +24,7 @@ class Places {
   explicit Places(std::size_t places) : table_(places) {}
   // For a client that was just accepted; another one may be closed for it. 0: there is no place.
   ConnectionId arrive(const std::string& address);
-  // The connection has an object now, or another one. False: it has lost its place meanwhile.
+  // Attaches or replaces the object of a connection. False: the connection has lost its place meanwhile.
   bool settle(ConnectionId id, std::weak_ptr<Guest> guest, boost::asio::io_context& io);
   // The client has shown a certificate. False: its connection must be closed.
   bool identify(ConnectionId id, const std::string& user);

@@ -13,8 +13,8 @@ namespace coxswain::http {
 
 namespace beast = boost::beast;
 
-// Beast reads the header, and nothing of what follows: its reader of chunks asserts what a client may break,
-// and looks at the same bytes again each time that one more arrives.
+// Beast parses only the header. Its parser of chunks has assertions that a client can trigger, and scans the
+// same bytes again whenever one more arrives.
 struct RequestReader::Parser {
   beast::http::request_parser<beast::http::string_body> header;
   std::size_t max_body_bytes = 0;
@@ -28,8 +28,8 @@ namespace {
 constexpr std::size_t kMaxHeaders = 1000;     // each costs a hundred bytes beside its text
 constexpr std::size_t kMaxParameters = 1000;  // of the query; the same
 
-// How much memory a header takes until the request is answered. A watch keeps it for a day, and the selector
-// that is made of its query, whose short words take many times their length.
+// Estimates the memory of a header until the request is answered. A watch keeps it for a day, along with the
+// selector from its query, whose short words take many times their length.
 std::size_t cost_of_head(const Request& head, std::size_t header_bytes) {
   constexpr std::size_t kField = 150, kQueryFactor = 15;
   std::size_t query_bytes = 0;
@@ -79,8 +79,8 @@ RequestReader::State RequestReader::step() {
   return State::kNeedMore;
 }
 
-// Beast gets a header when all of it is here: what half a header costs is its own size, and its limit is
-// exact. kNeedMore also when it has been found: header_end_ is not 0 then.
+// Beast gets a header only when it is complete. So a partial header costs only its own size, and the limit is
+// exact. This also returns kNeedMore when it has found the end: then header_end_ is not 0.
 RequestReader::State RequestReader::find_header_end() {
   if (buffer_.empty()) return State::kNeedMore;
   if (looked_at_ == 0) {
@@ -92,8 +92,7 @@ RequestReader::State RequestReader::find_header_end() {
       buffer_.erase(0, 2);
       return find_header_end();
     }
-    // A TLS client on a port without TLS waits for an answer, so it is not let wait for a line that never
-    // ends.
+    // A TLS client on a plain port waits for an answer and never ends the line, so it is refused at once.
     if (!is_token_character(buffer_[0])) return fail(400, "malformed HTTP request: no method");
   }
   while (header_end_ == 0) {
@@ -166,8 +165,8 @@ RequestReader::State RequestReader::read_body() {
   return State::kNeedMore;
 }
 
-// What Beast lets pass and RFC 9112 does not (3.2, 6.1, 6.3): read differently by a proxy in front of
-// us, such a message would smuggle a second request past it.
+// Refuses messages that Beast accepts and RFC 9112 (3.2, 6.1, 6.3) forbids. If a proxy in front of the server
+// read such a message differently, it could smuggle a second request past the proxy.
 RequestReader::State RequestReader::check_framing() {
   const auto& message = parser_->header.get();
   const bool old = message.version() < 11;
@@ -186,7 +185,7 @@ RequestReader::State RequestReader::check_framing() {
   return State::kNeedMore;
 }
 
-// Now and not at the end: what a chunked body's trailer adds must not look like a header.
+// Reads the headers before the body, so that the trailer of a chunked body cannot add any.
 RequestReader::State RequestReader::read_head() {
   const auto& message = parser_->header.get();
   keep_alive_ = message.keep_alive();

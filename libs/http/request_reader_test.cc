@@ -211,7 +211,7 @@ TEST_CASE("gzip bodies are inflated within the limit") {
   CHECK(unpacked("br", "a") == to_string(ErrorCode::kUnimplemented));
 }
 
-TEST_CASE("an answer is packed piece by piece, as long as there is room for what it becomes") {
+TEST_CASE("an answer is compressed piece by piece, as long as there is room for the output") {
   std::vector<Chunk> body;
   std::string text;
   std::uint32_t random = 1;
@@ -282,7 +282,7 @@ TEST_CASE("bytes behind a complete request wait for next()") {
   CHECK(reader.take_request().path == "/2");
 }
 
-TEST_CASE("what is made of a header counts until the request is answered") {
+TEST_CASE("the memory of a parsed header counts until the request is answered") {
   constexpr std::size_t kFields = 900;
   std::string target = "/?a", headers = "Host: h\r\n";
   for (std::size_t i = 1; i < kFields; ++i) {

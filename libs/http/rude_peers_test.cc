@@ -306,8 +306,8 @@ TEST_CASE("header that drips is given up") {
   CHECK(peer.receive().find("408") != std::string::npos);
 }
 
-// Were framing not counted, "drained" would come while a third of the bytes is still here, a producer
-// that trusts it would run ahead of a slow reader without end, and closing now would lose them.
+// If framing were not counted, "drained" would be signalled while a third of the bytes is still queued. A
+// producer would then outrun a slow reader without limit, and a close would lose those bytes.
 TEST_CASE("drained means that the socket has taken every byte, framing too") {
   constexpr int kWrites = 1'200'000;
   constexpr std::size_t kWireBytes = kWrites * 15;  // "a", CR LF, ten bytes, CR LF

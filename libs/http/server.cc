@@ -188,7 +188,7 @@ class ServerImpl final : public Server {
     const std::string where = options_.address + ":" + std::to_string(port);
     auto listener = std::make_unique<Listener>(accepting_io());
     tcp::acceptor* acceptor = &listener->acceptor;
-    // Opened by the program that started us, and kept by it: that port is never free for others.
+    // The parent process opened this socket and keeps it open, so no other program can take the port.
     COX_ASSIGN_OR_RETURN(const int passed,
                          PassedSockets::of_process().take(endpoint.address().to_string(), port));
     if (passed >= 0) {

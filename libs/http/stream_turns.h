@@ -21,8 +21,8 @@ namespace coxswain::http {
 class StreamTurns {
  public:
   using Task = std::function<void()>;  // must not throw
-  // Has serve() called on the I/O thread: behind all that waits there now, or, with a delay, look() after it.
-  // A new delay replaces the one before. May throw when there is no memory.
+  // Schedules a call on the I/O thread: serve() after the work that is queued there, or look() after a delay.
+  // A new delay replaces the previous one. May throw when there is no memory.
   using Schedule = std::function<void(std::int64_t delay_ms)>;
   static constexpr std::size_t kAtATime = 8;
 

@@ -1,4 +1,4 @@
-// For tests: a peer on a raw socket, which does what no polite client does.
+// A peer on a raw socket, with which tests can violate the protocol.
 #pragma once
 
 #include <arpa/inet.h>
@@ -14,7 +14,7 @@ namespace coxswain::http::testing {
 
 class RawPeer {
  public:
-  // `receive_buffer` > 0: a small window, so that a peer that does not read is felt at once.
+  // With `receive_buffer` > 0 the window is small, so that the server soon notices a peer that does not read.
   explicit RawPeer(std::uint16_t port, int receive_buffer = 0)
       : fd_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     if (receive_buffer > 0) setsockopt(fd_, SOL_SOCKET, SO_RCVBUF, &receive_buffer, sizeof(receive_buffer));

@@ -49,7 +49,7 @@ struct Authority {
   pki::KeyPair ca;
 };
 
-// Answers with who asked.
+// Answers with the client's identity.
 void whoami(std::shared_ptr<Exchange> exchange) {
   const PeerIdentity& peer = exchange->request().peer;
   std::string text =
@@ -246,7 +246,7 @@ TEST_CASE("no certificate: anonymous, or refused where one is required") {
   CHECK_FALSE(closed.ask(closed.cluster.ca.certificate_path, {}).ok());
 }
 
-TEST_CASE("certificates that must not be believed") {
+TEST_CASE("invalid client certificates are refused") {
   Fixture f;
   const std::string& ca = f.cluster.ca.certificate_path;
   SECTION("of another authority with the same name") {
@@ -265,7 +265,7 @@ TEST_CASE("certificates that must not be believed") {
   CHECK(good->body == "bob:group-a,group-b");
 }
 
-TEST_CASE("servers that a client must not believe") {
+TEST_CASE("a client refuses servers that it cannot trust") {
   Fixture f;
   const Authority other;
   const auto wrong_ca = f.ask(other.ca.certificate_path, {});

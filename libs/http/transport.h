@@ -23,7 +23,7 @@ class Transport {
   virtual bool pending() const = 0;       // bytes are ready that the socket will not announce
   virtual void close_notify() = 0;        // best effort
   virtual PeerIdentity peer() const = 0;  // after the handshake
-  virtual bool has_answered() const = 0;  // the peer's whole first message
+  virtual bool has_answered() const = 0;  // the server has answered the peer's whole first message
   // How many bytes the socket has taken and given so far, with what TLS adds to them.
   virtual std::uint64_t moved_bytes() const = 0;
 };

@@ -14,8 +14,8 @@ constexpr std::int64_t kEveryMs = 3600 * 1000;
 constexpr std::int64_t kDayMs = 24LL * 3600 * 1000;
 constexpr std::int64_t kWarnDays = 14;
 
-// The certificates of this machine have been renewed by now. Those that end soon are other nodes' and the
-// CA's.
+// This machine's certificates have been renewed by now. So any that expire soon belong to other nodes or to
+// the CA.
 void tell_end(const std::filesystem::path& certificate) {
   const Result<std::int64_t> end_unix_ms = pki::certificate_end_unix_ms(certificate.string());
   if (!end_unix_ms.ok()) return;
@@ -41,7 +41,8 @@ void renew_certificates(const CertificateOptions& server, const CertificateOptio
                         const std::stop_token& stop) {
   tell_ends(server.data_dir);  // run() has just renewed what it could
   std::int64_t renewed_ms = system_clock().unix_ms();
-  // Certificates end by the wall clock, which goes on while a machine sleeps. So it is looked at often.
+  // Certificates expire by the wall clock, which keeps running while a machine sleeps. So the clock is
+  // checked often.
   while (sleep_for_ms(60'000, stop)) {
     const std::int64_t now_ms = system_clock().unix_ms();
     // After a clock was set back, certificates that an earlier release made before may not be valid yet.

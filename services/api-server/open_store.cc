@@ -85,7 +85,8 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
     log_error(why);
     kill(getpid(), SIGTERM);  // an orderly end: it has nothing to serve any more
   };
-  // One that joins a group cannot begin an empty cluster, and its directory may be that of a removed member.
+  // An api-server that joins a group cannot begin an empty cluster, and its directory may be that of a
+  // removed member.
   if (!group.join) COX_RETURN_IF_ERROR(check_store_is_there(options));
   auto store = store::open_group_store(std::move(group));
   if (store.ok()) note_store(options);

@@ -13,7 +13,7 @@ namespace coxswain::apiserver {
 // Whether other api-servers may have the same store.
 bool may_share_store(const ServerOptions& options);
 
-// Which member of a group the data directory is: as --member-id says, or one that took its place. 0: of none.
+// The member id of the data directory: --member-id, or the id of its replacement. 0: there is no group.
 Result<std::uint64_t> store_member_id(const ServerOptions& options);
 
 Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,

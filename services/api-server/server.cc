@@ -101,7 +101,8 @@ Result<void> start(const ServerOptions& options, registry::Registry& registry, c
   return {};
 }
 
-// Starts beside the wait for a stop: a store without a quorum may take any time.
+// Starts the server while another thread waits for a stop, because a store without a quorum may block
+// forever.
 Result<void> start_and_wait(const ServerOptions& options, registry::Registry& registry,
                             const std::string& advertise, http::Server& server,
                             const std::function<void()>& wait_for_stop) {
@@ -161,7 +162,7 @@ Result<void> issue_node(const ServerOptions& options, const std::string& name, s
 
 Result<void> run(const ServerOptions& options, const std::function<void()>& wait_for_stop) {
   raise_descriptor_limit();
-  // Few arenas: threads here are few and short of memory, not of locks.
+  // Use few arenas: this process has few threads, and memory matters more than lock contention.
   mallopt(M_ARENA_MAX, 2);
   mallopt(M_TRIM_THRESHOLD, 1 << 20);
   // With the default of 128 KiB, memory for a group of writes would be mapped and unmapped each time.

@@ -48,13 +48,13 @@ struct ServerOptions {
   std::uint64_t store_checkpoint_log_bytes = 0;
   std::uint64_t store_keep_entries = 0;
 
-  // From where on the store refuses new data; 0: by the machine's memory and the file system
-  // (libs/store/open.h).
+  // The limits above which the store refuses new data. 0: they follow from the size of the machine's memory
+  // and disk (libs/store/open.h).
   std::uint64_t store_memory_quota_bytes = 0;
   std::uint64_t store_disk_quota_bytes = 0;
 };
 
-// What of it bounds the store.
+// Returns the store's limits from these options.
 inline store::StoreLimits store_limits(const ServerOptions& options) {
   store::StoreLimits limits;
   limits.retention_ms = options.compaction_interval_s * 1000;

@@ -50,7 +50,8 @@ void Names::set_service(const Service& service, bool is_deleted) {
   const std::lock_guard lock(mutex_);
   Known& known = known_[key];
   if (known.service) {
-    // After a lost connection, new Services come before deleted ones, and one may have the address already.
+    // After a relist, added Services arrive before deleted ones, so another Service may already have the
+    // address.
     const auto address = by_address_.find(known.service->spec.clusterIP);
     if (address != by_address_.end() && address->second == key) by_address_.erase(address);
   }

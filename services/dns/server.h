@@ -24,8 +24,8 @@ std::vector<std::uint32_t> name_servers(const std::string& resolv_conf);
 
 class Server {
  public:
-  // `clients`: who gets answers, besides this machine; empty: all. Strangers could ask with the address of a
-  // victim, which would get the answers. kUnavailable: another program has the port.
+  // `clients`: the networks that get answers, besides this machine; empty: all. The limit stops attackers who
+  // forge a victim's address to flood it with answers. kUnavailable: another program has the port.
   static Result<std::unique_ptr<Server>> listen(const std::string& address, std::uint16_t port,
                                                 const Names& names, std::vector<std::uint32_t> others,
                                                 std::vector<Ipv4Range> clients);
@@ -41,7 +41,7 @@ class Server {
     std::vector<Record> records;  // known already
     std::size_t server = 0;
     std::int64_t until_ms = 0;
-    Descriptor socket;  // of this query alone: a program that forges an answer has to guess its port, too
+    Descriptor socket;  // one per query, so that a forged answer must also guess the port
   };
 
   Server(Descriptor udp, Descriptor tcp, const Names& names, std::vector<std::uint32_t> others,

@@ -18,7 +18,7 @@ using api::service_of;
 
 namespace {
 
-// An IPv4 address by which this machine itself is called, and where.
+// An IPv4 address of this machine, and its interface.
 struct OwnAddress {
   std::string interface;
   Address address = 0, mask = 0;

@@ -12,7 +12,7 @@
 
 namespace coxswain::proxy {
 
-// A client of a Service with session affinity, and where it is led.
+// A client of a Service with session affinity, and its endpoint.
 struct Client {
   std::uint8_t protocol = 0;
   std::uint16_t port = 0;  // of the Service
@@ -23,8 +23,8 @@ struct Client {
 // Calls a function for each element of a map. An error can come after some of them.
 using ReadElements =
     std::function<Result<void>(const std::function<void(const netfilter::Table::Element&)>&)>;
-// The clients in a map of client_maps() for which `stale` does not hold, as they are added to a new map of
-// that name. Reads again when other programs change nftables meanwhile.
+// Returns the clients in a map of client_maps() that are not `stale`, as commands that add them to a new map
+// of that name. Reads again when other programs change nftables meanwhile.
 std::vector<netfilter::AddElement> read_clients(const std::string& map, const ReadElements& read,
                                                 const std::function<bool(const Client&)>& stale);
 
@@ -41,7 +41,7 @@ class Dataplane {
   // Forgets the clients in a map of client_maps() for which `stale` holds.
   virtual Result<void> forget_clients(const std::string& map,
                                       const std::function<bool(const Client&)>& stale) = 0;
-  // The others; see read_clients().
+  // Returns the clients that are not stale; see read_clients().
   virtual std::vector<netfilter::AddElement> remembered(const std::string& map,
                                                         const std::function<bool(const Client&)>& stale) = 0;
 };

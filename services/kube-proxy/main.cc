@@ -59,7 +59,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
   COX_ASSIGN_OR_RETURN(auto api, client::ApiClient::from_kubeconfig(options.server.kubeconfig, "kube-proxy",
                                                                     {.servers = options.server.api_servers}));
   COX_ASSIGN_OR_RETURN(auto dataplane, proxy::make_nft_dataplane());
-  // Without the right to change rules there is nothing to do here: better said now than in every retry.
+  // Fail at the start, and not in every retry, if this process may not change nftables.
   COX_RETURN_IF_ERROR(dataplane->commit({netfilter::AddTable{}}));
   proxy::Proxy proxy(*dataplane);
   client::EventRecorder events(*api, "kube-proxy", options.cluster.node_name);
@@ -84,7 +84,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
 
   enable_forwarding();
   informers.start();
-  // Rules that stand from an earlier run stay until everything is known: no gap in service.
+  // The rules of an earlier run stay until the informers have synced, so that Services keep working.
   if (!informers.wait_for_sync(daemon.stop_token())) return {};
   controller.enqueue(kSyncKey);
   controller.start();

@@ -47,7 +47,7 @@ class NftDataplane final : public Dataplane {
   Result<void> forget_clients(const std::string& map,
                               const std::function<bool(const Client&)>& stale) override {
     Error last;
-    // A client that is forgotten by time between the two steps spoils the second one.
+    // The second step fails if a client expires between the two steps, so both are retried.
     for (int attempt = 0; attempt < kReadAttempts; ++attempt) {
       Transaction deletions;
       COX_RETURN_IF_ERROR(table_.elements(map, [&](const Table::Element& element) {

@@ -24,7 +24,7 @@ constexpr std::uint32_t kMaxAffinityS = 86400;
 
 bool is_loopback(Address a) { return a >> 24 == 127; }
 
-// Addresses that no packet can be led to, or that mean another machine on each node.
+// Addresses that cannot be a destination, or that mean a different machine on each node.
 bool is_special(Address a) {
   return a >> 24 == 0 || is_loopback(a) || a >> 16 == 0xa9fe /* 169.254: link-local */ || a >> 28 >= 0xe;
 }
@@ -142,8 +142,8 @@ class Planner {
         std::clamp<std::int64_t>(*config->clientIP->timeoutSeconds, 1, kMaxAffinityS));
   }
 
-  // An external address must not lead away what belongs to others: ClusterIPs, also those of later Services,
-  // and pods.
+  // An external address must not capture the traffic of pods or of ClusterIPs, including those of later
+  // Services.
   void add_external_ip(const std::string& text) {
     const auto address = parse_ipv4(text);
     if (!address) return leave_out("externalIPs " + text, "not an IPv4 address");
@@ -155,8 +155,8 @@ class Planner {
     out_.external_ips.push_back(*address);
   }
 
-  // The cluster's daemons call each other by the machines' own addresses. A Service that could
-  // lead such calls away would separate the api-servers, and then it could not even be deleted.
+  // The cluster's daemons reach each other at the machines' own addresses. A Service that captured this
+  // traffic would separate the api-servers, and then it could not even be deleted.
   void spare_the_cluster() {
     const auto has_port = [this](std::uint16_t port) { return seen_ports_.contains({IPPROTO_TCP, port}); };
     const auto& reserved = surroundings_.reserved_ports;
@@ -211,7 +211,7 @@ class Planner {
           "endpoint " + text,
           "in a Docker network outside of the cluster: publish the port of the container, and use the "
           "address of its machine");
-    // Absent means ready: publishers that do not care about readiness.
+    // A missing condition means ready, for publishers that do not track readiness.
     const bool ready = endpoint.conditions.ready.value_or(true);
     const bool draining =
         endpoint.conditions.serving.value_or(false) && endpoint.conditions.terminating.value_or(false);

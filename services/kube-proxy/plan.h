@@ -5,8 +5,8 @@
 // still serve.
 //
 // Users write Services, Endpoints and EndpointSlices, so nothing in them is trusted: every address, port and
-// protocol is parsed by its type, and what cannot be used is left out and said so. A plan is as large as what
-// it is made from.
+// protocol is parsed by its type, and unusable values are left out and reported. The size of a plan is linear
+// in the size of its input.
 #pragma once
 
 #include <cstdint>
@@ -30,9 +30,9 @@ using EndpointSlicePtr = std::shared_ptr<const api::discovery::v1::EndpointSlice
 using netfilter::Address;
 using netfilter::Range;
 
-// No external address of a Service may have them, be it a node's or not: an api-server that is down is in no
-// list of the cluster, and it must find the way back to the others. Other ports are free, also on the nodes'
-// own addresses: many clusters without a load balancer serve 80 and 443 there.
+// No Service may use the daemons' ports on an external address, whether or not that address is a node's. An
+// api-server that is down is in no list of the cluster, and must still be able to reach the others. Other
+// ports are allowed, also on nodes' addresses: many clusters without a load balancer serve 80 and 443 there.
 using api::kDaemonPorts;
 
 inline constexpr std::uint16_t kSshPort = 22;  // administrators must get in to repair things
@@ -58,8 +58,8 @@ struct Surroundings {
 // "docker0", or "br-" with the first characters of the network's id.
 bool is_docker_bridge(std::string_view interface);
 
-// Adds where the api-servers are. Takes the slices of the Service `kubernetes`, and believes those whose
-// names the api-servers keep for themselves: any other slice could claim the address of another Service.
+// Adds the addresses of the api-servers, from the slices of the Service `kubernetes`. It trusts only slices
+// whose names are reserved for api-servers: any other slice could claim the address of another Service.
 void add_api_servers(const std::vector<EndpointSlicePtr>& slices, Surroundings& out);
 
 struct Choice {
@@ -79,14 +79,14 @@ struct PortPlan {
 
 struct ServicePlan {
   std::string name;             // "namespace/name"
-  std::int64_t created_ms = 0;  // of two Services that want one external address the older one gets it
+  std::int64_t created_ms = 0;  // if two Services want the same external address, the older one gets it
   Address cluster_ip = 0;
   std::vector<Address> external_ips;
   bool internal_local = false;  // internalTrafficPolicy: Local
   bool external_local = false;
   std::uint32_t affinity_s = 0;  // 0: no session affinity
-  // Endpoints whose slices have the same ports stand in one list, which all ports share. So a Service of 400
-  // ports and 1,000 endpoints costs 1,400, not 400,000.
+  // Endpoints whose slices have the same ports are in one list, which all ports share. So a Service with 400
+  // ports and 1,000 endpoints needs 1,400 entries, not 400,000.
   std::vector<std::vector<Address>> lists;
   std::vector<Address> neighbours;  // endpoints on this node: they may reach themselves through the Service
   std::vector<PortPlan> ports;

@@ -1,5 +1,5 @@
-// What a Service becomes, seen from outside: its rules stand in a model of the kernel, and packets are sent
-// through.
+// Tests the rules of a Service by their effect: they are loaded into a model of the kernel, and packets are
+// sent through it.
 #include "services/kube-proxy/plan.h"
 
 #include <catch2/catch.hpp>
@@ -169,7 +169,7 @@ TEST_CASE("ports of other numbers in other slices: all endpoints, each by its ow
         Endpoints{{"1.1.1.1", 8080}, {"1.1.1.2", 8080}, {"1.1.1.3", 9090}});
 }
 
-TEST_CASE("where nothing is behind a ClusterIP") {
+TEST_CASE("packets to a ClusterIP without endpoints are rejected or dropped") {
   Node node({web(kPort, {}),
              {"ns/headless", make_service("ns/headless", R"("clusterIP":"None",)" + std::string(kPort)), {}},
              {"ns/named", make_service("ns/named", R"("type":"ExternalName","externalName":"x")"), {}}});
@@ -263,7 +263,7 @@ TEST_CASE("no Service can take or cut off what belongs to another one") {
   }
 }
 
-// The api-servers give no Service such an address. Led away, it would take the whole cluster with it.
+// The api-servers give no Service such an address. A Service that captured it would break the whole cluster.
 TEST_CASE("the ClusterIP of a Service is not the address of a machine or a pod") {
   Surroundings surroundings = around();
   surroundings.nodes = {*parse_ipv4("192.0.2.11")};
@@ -291,7 +291,7 @@ TEST_CASE("a Node that claims the ClusterIP of a Service does not cut it off") {
   CHECK(Node({web(kPort)}, surroundings).ask(kPod, "10.96.0.5", 80) == kBoth);
 }
 
-TEST_CASE("no external address leads away what the cluster's machines say to each other") {
+TEST_CASE("no external address captures the traffic between the cluster's machines") {
   Surroundings surroundings = around();
   surroundings.machines.emplace(*parse_ipv4(kNode), 22);
   // This node, an api-server or node that is down and so in no list, and an address of no machine.
@@ -353,7 +353,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("no node port leads the cluster's own ports away, whatever range an api-server hands out") {
+TEST_CASE("no node port captures the cluster's own ports, whatever range an api-server uses") {
   for (const int port : {2380, 6443, 10250, 22}) {
     INFO(port);
     Node node({web(R"("type":"NodePort","ports":[{"name":"http","port":80,"nodePort":)" +
@@ -398,7 +398,7 @@ TEST_CASE("nodes that come and go cost one element each") {
   CHECK(node.kernel.transactions.back().size() == 3);
 }
 
-TEST_CASE("what cannot be used is left out and said so") {
+TEST_CASE("unusable values are left out and reported") {
   struct Row {
     const char* spec;
     const char* complaint;

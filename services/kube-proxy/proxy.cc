@@ -74,7 +74,7 @@ std::size_t size_of(const ServicePlan& plan) {
 Result<void> Proxy::sync(const Surroundings& surroundings, const std::vector<ServiceInput>& changed,
                          std::int64_t now_ms) {
   const bool plan_all = surroundings != surroundings_;
-  // Too many rules name these: the table is made again.
+  // Too many rules depend on these values, so a change rebuilds the table.
   if (surroundings.pods != surroundings_.pods || surroundings.services != surroundings_.services)
     standing_ = false;
   surroundings_ = surroundings;
@@ -158,7 +158,8 @@ Result<void, netfilter::Failure> Proxy::set_all(std::vector<PlanPtr> plans, Chan
   return commit(changes);
 }
 
-// What the table knows that is about to be replaced, also one of an earlier kube-proxy.
+// Reads the affinity clients from the table that is about to be replaced, which may be an earlier
+// kube-proxy's.
 Ruleset::Clients Proxy::remembered_clients() {
   Ruleset::Clients out;
   std::size_t sum = 0;

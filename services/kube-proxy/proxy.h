@@ -17,8 +17,8 @@ struct ServiceInput {
   std::vector<EndpointSlicePtr> slices;
 };
 
-// Something in a Service that has no effect here. Its owner should hear of it; the other Services do not
-// notice.
+// A part of a Service that kube-proxy cannot apply. It is reported to the Service's owner, and does not
+// affect other Services.
 struct Complaint {
   ServicePtr service;
   std::string message;
@@ -62,8 +62,8 @@ class Proxy {
   Surroundings surroundings_;
   std::map<std::string, Known> services_;
   Ruleset ruleset_;
-  bool standing_ = false;                  // the table is what ruleset_ says
-  std::map<std::string, PlanPtr> before_;  // of Services whose new plan is not applied yet: the old one
+  bool standing_ = false;                  // the kernel's table matches ruleset_
+  std::map<std::string, PlanPtr> before_;  // the old plans of Services whose new plan is not applied yet
   std::map<std::string, std::string> clients_to_forget_;  // map -> Service
   bool udp_to_forget_ = false;
   std::set<std::pair<Address, std::uint16_t>>

@@ -159,7 +159,7 @@ TEST_CASE("a Service that the kernel refuses is left out until it changes, and t
   }
 }
 
-TEST_CASE("a failure that is no Service's fault is an error, and the next call makes it good") {
+TEST_CASE("a failure that no Service caused is an error, and the next call repairs it") {
   FakeKernel kernel;
   Proxy proxy(kernel);
   kernel.poison = "chain nat_output";

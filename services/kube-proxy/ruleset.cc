@@ -75,8 +75,8 @@ Rule to_other_node() {
                                  LoadField{PacketField::kDestinationPort, 1}, InSet{"taken_node_ports", 0}};
 }
 
-// The node forwards packets, so any machine beside it could have a route to the pods through it, and most
-// programs in pods do not expect strangers. Those have node ports, host ports and external addresses.
+// The node forwards packets, so any neighbouring machine could route to the pods through it. Most programs in
+// pods do not expect outside clients, which should use node ports, host ports and external addresses.
 void add_clients(const Surroundings& around, Transaction& out) {
   const auto rule = [&out](const char* chain, Rule text) { out.push_back(AddRule{chain, std::move(text)}); };
   if (around.pods.length == 0) return rule("cluster_ip_services", follow(kServices));
@@ -99,8 +99,8 @@ void add_clients(const Surroundings& around, Transaction& out) {
   rule("strangers", address_in(PacketField::kDestinationAddress, around.pods) + go_to("reject_service"));
 }
 
-// Destinations are translated first; what still has a Service's address when it is filtered has no endpoint
-// to go to. A ClusterIP is looked at before any external address, so no externalIPs can stand in its way.
+// Destinations are translated first. A packet that still has a Service's address at the filter has no
+// endpoint. ClusterIPs are matched before external addresses, so that no externalIPs can capture them.
 void add_routing(const Surroundings& around, Transaction& out) {
   const auto rule = [&out](const char* chain, Rule text) { out.push_back(AddRule{chain, std::move(text)}); };
   const Rule to_cluster_ip = kLoadDestination + Rule{InSet{"cluster_ips", 0}};

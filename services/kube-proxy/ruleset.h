@@ -1,9 +1,9 @@
-// The proxy's nftables table as a value: gives the changes that lead from what is there to what a new plan
-// wants. Pure.
+// The proxy's nftables table as a value. It computes the commands that change the current table to match a
+// new plan. Pure.
 //
-// How a packet finds its way is in ruleset.cc. What Services bring is rows of a few shared maps, and chains
-// that are named "all/NAMESPACE/NAME/tcp/80": a slash cannot be part of a name, so no two Services ever have
-// the same chain.
+// ruleset.cc describes the path of a packet. Each Service adds rows to a few shared maps, and chains with
+// names like "all/NAMESPACE/NAME/tcp/80". A name cannot contain a slash, so no two Services ever have the
+// same chain.
 #pragma once
 
 #include <cstdint>
@@ -45,15 +45,15 @@ class Ruleset {
   // Says which addresses belong to nodes; there are none after a reset().
   void set_nodes(const std::set<Address>& nodes, Changes& out);
   void set_containers(const std::vector<Range>& containers, Changes& out);  // Surroundings::containers
-  // What is not used any more is deleted here, by the second call after it fell out of use: packets that are
-  // on their way still need it, and kernels before 6.2 count references late. Call it once a second or less
-  // often.
+  // Deletes unused objects, in the second call after their last use. The delay is needed because packets
+  // in flight still use them, and kernels before 6.2 release references late. Call it at most once a
+  // second.
   void collect(Changes& out);
 
   const std::map<std::string, PlanPtr>& plans() const { return plans_; }
 
  private:
-  // Older Services come first; the first one gets what several want.
+  // Sorts older Services first. When several Services want the same key, the first one gets it.
   struct ByAge {
     bool operator()(const ServicePlan* a, const ServicePlan* b) const {
       return std::tie(a->created_ms, a->name) < std::tie(b->created_ms, b->name);
@@ -61,9 +61,9 @@ class Ruleset {
   };
   using Claimants =
       std::map<const ServicePlan*, std::string, ByAge>;  // and the chain that each wants to lead to
-  // Where the endpoints of a Service stand: in which of the maps `endpoints/N`, from which key on. When the
-  // kernel adds a rule that uses a map it looks at all elements, and at all such rules when it adds an
-  // element. So one map for all endpoints would cost the square of their number.
+  // The position of a Service's endpoints: one of the maps `endpoints/N`, and the first key in it. When the
+  // kernel adds a rule that uses a map, it checks all elements, and when it adds an element, it checks all
+  // such rules. So a single map for all endpoints would take quadratic time.
   struct Place {
     std::uint32_t map = 0, first = 0;
     std::size_t count = 0;

@@ -47,7 +47,7 @@ struct Change {
 
 using PlacedPods = std::unordered_map<const PodInfo*, const NodeInfo*>;
 
-// A pod has come to a node (sign 1) or has left it (-1), as a Trial supposes.
+// In a Trial, a pod has been added to a node (sign 1) or removed from it (-1).
 struct Move {
   const PodInfo* pod = nullptr;
   const NodeInfo* node = nullptr;
@@ -64,8 +64,8 @@ class Cluster {
   Change assume(PodPointer pod, const std::string& node);
   Change remove_pod(const std::string& key);
 
-  // Room is being made on the node for a pod that has no node yet. "": on none. What was kept for it on
-  // another node is free then.
+  // Nominates `node` for a pod that has no node yet, so that room is kept there; "" nominates none. The room
+  // that was kept for the pod on another node is freed.
   Change nominate(PodPointer pod, const std::string& node);
   // Ends the nomination of this pod, if there is one. The pod gets `node`; "": none.
   Change withdraw(const std::string& key, const std::string& node = "");
@@ -146,8 +146,8 @@ class Cluster {
   TextMap<std::vector<PodPointer>> nominated_;  // the same, by node
 };
 
-// What would be if some pods left their nodes, or came to one. The cluster is like that until the trial is
-// destroyed, and then it is as before. Of two trials, the later one is destroyed first.
+// Simulates the removal of pods from their nodes, or their addition. The cluster shows the simulated state
+// until the trial is destroyed. Of two trials, the later one must be destroyed first.
 class Trial {
  public:
   explicit Trial(const Cluster& cluster) : cluster_(cluster), first_(cluster.moves_.size()) {}

@@ -36,7 +36,7 @@ void tell(std::vector<Step>& filters, const Move& move, int sign) {
 // Tells the filters what trials have changed since the last time.
 void follow_trials(Search& search, const std::vector<Move>& now) {
   std::vector<Move>& known = search.moves;
-  // Moves end in the opposite order, so those before a common one are the same.
+  // Moves are undone in reverse order, so all moves before a common one are the same.
   std::size_t same = std::min(known.size(), now.size());
   while (same > 0 && known[same - 1].number != now[same - 1].number) --same;
   for (; known.size() > same; known.pop_back()) tell(search.filters, known.back(), -known.back().sign);
@@ -109,7 +109,7 @@ void count(Refusal& refusal, const NodeInfo& node, Decision& decision, Refusals&
   if (refusal.preemption_may_help) refusals.helped_by_preemption.push_back(&node);
 }
 
-// Why the nodes do not fit that were not looked at.
+// Adds the reason for the nodes that were not checked.
 void refuse_others(const Search& search, std::size_t others, Decision& decision) {
   if (others == 0) return;
   const std::string name = search.chosen_by->name;

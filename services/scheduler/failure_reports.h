@@ -1,6 +1,6 @@
-// What users have to be told about pods without a node. A pod can be tried thousands of times, so a message
-// is told once, and again when it changes, or when users no longer see it. Reports wait here for as long as
-// the api-server needs for them, one for each pod, and namespaces take turns. Pure: time is passed in. Not
+// Queues the reports about unschedulable pods. A pod can be tried thousands of times, so a message is
+// reported once, and again only when it changes or its Event expires. Each pod has at most one waiting
+// report, and namespaces take turns while the api-server works through them. Pure: time is passed in. Not
 // thread-safe.
 #pragma once
 
@@ -21,12 +21,12 @@ class FailureReports {
     PodPointer pod;
     std::string message;
     std::string nominated_node = {};  // where room is being made for the pod, or ""
-    bool first = true;                // the pod does not say yet that it has no node
+    bool first = true;                // the pod's status does not show yet that it is unschedulable
     bool changed = true;  // false: its Event has to be renewed, because Events are deleted after an hour
   };
   static constexpr std::int64_t kRenewMs = 30 * 60'000;
 
-  // The pod says already why it has no node. `message` is the hash_text of that. Needed after a restart.
+  // Records, after a restart, that the pod's status already has a message with the hash_text `message`.
   void shown(const PodInfo& pod, std::size_t message, std::int64_t now_ms);
   // After each attempt that has failed. False: there is nothing new to tell.
   bool add(PodPointer pod, std::string message, std::int64_t now_ms, std::string nominated_node = {});

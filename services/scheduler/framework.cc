@@ -71,9 +71,8 @@ void Framework::set_pod(PodPointer pod, std::int64_t now_ms) {
     drop(key);
   }
   changed(cluster_.remove_pod(key), now_ms);
-  // Room that is kept for a pod is missing for others. So a pod that is not to be scheduled yet gets none,
-  // and the status of a pod only counts when the scheduler sees it for the first time, and tries the pod at
-  // once.
+  // Room that is kept for a pod is not available to others. So a gated pod gets none. A nomination in a pod's
+  // status counts only when the scheduler first sees the pod, and tries it at once.
   const std::string nominated = queue_.contains(key) ? cluster_.nominated_node(key) : pod->nominated_node;
   queue_.set(pod, now_ms);
   const std::string node = queue_.holds_back(key) ? "" : nominated;

@@ -4,8 +4,8 @@
 //     ▲                    │           │          │
 //     └────────────────────┴───────────┴──────────┘  refused, timed out, or a request has failed
 //
-// Behind `decide`, the pod is assumed to be on its node (Cluster::assume). On the way back, it no longer is.
-// The calls may come in any order: the state depends only on the newest version of each object. Pure: time is
+// After `decide`, the pod is assumed to be on its node (Cluster::assume), until it returns to the queue. The
+// calls may come in any order: the state depends only on the newest version of each object. Pure: time is
 // passed in, and requests are values that the caller sends. Not thread-safe.
 #pragma once
 
@@ -81,11 +81,11 @@ class Framework {
     PodPointer pod;  // the same version, with what is reserved
     std::string node;
     std::uint64_t attempt = 0;  // tells a late answer from the one that is awaited
-    std::size_t step = 0;       // in steps_; behind the last one, the pod is bound
+    std::size_t step = 0;       // in steps_; after the last one, the pod is bound
     std::int64_t since_ms = 0;  // when the step began
     std::int64_t wait_ms = 0;   // for how long it may take, by the plugin's last answer
     bool sending = false;       // a request is under way
-    bool ask_again = false;     // when the request has its answer, because something has changed meanwhile
+    bool ask_again = false;     // something changed during the request, so the step runs again afterwards
     bool bound = false;         // the API has not shown it yet
   };
 

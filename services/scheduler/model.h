@@ -87,7 +87,7 @@ struct PodInfo {
   api::Box<api::core::v1::NodeAffinity> node_affinity;
   std::vector<std::string> images;
   Details details;              // for single plugins
-  std::size_t selectors = 0;    // how long they are together that other pods are compared with; by plugins
+  std::size_t selectors = 0;    // the total size of the pod's selectors for other pods; set by plugins
   bool never_preempts = false;  // preemptionPolicy: Never
   bool deleting = false;
   bool preempted = false;  // the scheduler deletes it, to make room

@@ -106,10 +106,10 @@ struct Write {
 struct Answer {
   // Why the pod cannot have this node.
   std::string refused = {};
-  // The request that comes first. When it fails, the pod is tried again later, perhaps on another node.
+  // A request to send first. When it fails, the pod is tried again later, perhaps on another node.
   std::optional<Write> write = {};
-  // The pod goes on only when the same function says so. It is called again after changes of the pod, and
-  // after those that `retry_on` names. The pod is refused when it has waited for so long.
+  // The pod waits until the same function lets it continue. The function is called again after changes of the
+  // pod, and after those that `retry_on` names. The pod is refused when it has waited for this long.
   std::int64_t wait_ms = 0;
 };
 
@@ -184,7 +184,7 @@ struct Plugin {
   // Called with the state of the filter, and only if the plugin has filtered the nodes.
   void (*reserve)(const Attempt&, const NodeInfo&, Details& reserved) = nullptr;
   Answer (*permit)(const AssumedPod&) = nullptr;
-  // What it has written stays when the pod is not bound after all. The next attempt has to cope with it.
+  // The writes of pre_bind are not undone if binding fails. The next attempt must handle them.
   Answer (*pre_bind)(const AssumedPod&) = nullptr;
   // The first plugin that has this function binds all pods.
   Write (*bind)(const AssumedPod&) = nullptr;

@@ -125,7 +125,7 @@ void Queue::add_backoff(Entry entry, std::int64_t now_ms) {
   place({std::move(entry), Place::kActive, 0}, Place::kBackoff, due_ms);
 }
 
-// At once when its back-off is over, else when it is.
+// Retries the pod at once if its back-off is over, and otherwise when it ends.
 void Queue::retry(const std::string& key, std::int64_t now_ms) {
   Slot slot = entries_.at(key);
   const std::int64_t due_ms = slot.entry.failed_ms + backoff_ms(slot.entry.attempts);

@@ -240,7 +240,7 @@ void Scheduler::report(std::stop_token stop) {
   }
 }
 
-// No pod may get the condition that it has no node after it got one.
+// A pod that has been bound must not get the condition that it is unschedulable afterwards.
 void Scheduler::withdraw_report(const std::string& key) {
   std::unique_lock lock(reports_mutex_);
   reports_.forget(key);

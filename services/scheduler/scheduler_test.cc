@@ -38,7 +38,7 @@ std::string asking_for(const char* cpu, const char* memory) {
 
 }  // namespace
 
-TEST_CASE("one node, one pod: does it fit, and what is said") {
+TEST_CASE("one node, one pod: whether it fits, and the message if it does not") {
   struct Row {
     const char* why;
     const char* pod;

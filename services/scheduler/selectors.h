@@ -15,8 +15,8 @@ struct NodeInfo;
 // Null: the node has no such label.
 const std::string* label(const NodeInfo& node, const std::string& key);
 
-// To match the pods of a cluster costs their number times the size of the selectors. So one pod may have this
-// much.
+// Matching takes time proportional to the number of pods times the size of the selectors. So this limits the
+// size of one pod's selectors.
 constexpr std::size_t kMaxSelectorsSize = 100;
 
 // Keys and values.

@@ -28,14 +28,14 @@ std::vector<std::int64_t> pauses(std::int64_t ran_ms, int times) {
 
 }  // namespace
 
-TEST_CASE("what stops by itself is started again, soon at first") {
+TEST_CASE("a daemon that stops by itself is restarted, at first after a short pause") {
   CHECK(pauses(10, 10) ==
         std::vector<std::int64_t>{200, 400, 800, 1600, 3200, 6400, 12800, 25600, 30000, 30000});
   CHECK(pauses(kGoodTimeMs, 3) == std::vector<std::int64_t>{200, 200, 200});
   CHECK(pauses(1, 100).back() == kLongestDelayMs);
 }
 
-TEST_CASE("what is not wanted any more is stopped, kindly first") {
+TEST_CASE("a daemon that is no longer wanted is stopped, first with SIGTERM") {
   Life life;
   on_started(life, 1000);
   CHECK(next_step(life, false, false, 1001) == Step::kTerminate);
@@ -65,7 +65,7 @@ TEST_CASE("other settings are used at once") {
   CHECK(next_step(life, true, true, 2002) == Step::kStart);  // they may be what helps
 }
 
-TEST_CASE("what does not answer any more is started again; what never did may be reading its data") {
+TEST_CASE("a daemon that stops answering is restarted; one that never answered is left to start") {
   Life life;
   on_started(life, 1000);
   on_checked(life, false, 6000);
@@ -85,7 +85,7 @@ TEST_CASE("what does not answer any more is started again; what never did may be
   CHECK(next_time_ms(life, true) == 90'100 + kFirstDelayMs);
 }
 
-TEST_CASE("files that say what shall run") {
+TEST_CASE("the files that describe the wanted daemons are parsed") {
   const auto good = parse_wanted(
       "command=/bin/a\ncommand=--flag=x y\ncommand=\nlog=/l\ncheck=curl\nstamp=1\nstamp=2\n"
       "listen=0.0.0.0:6443\nlisten=0.0.0.0:6444\n");

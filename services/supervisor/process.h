@@ -13,8 +13,8 @@
 
 namespace coxswain::supervisor {
 
-// Names one process for ever. Its number alone does not: when it has ended, another process may get that
-// number.
+// Identifies one process permanently. The process id alone is not enough, because the kernel reuses it after
+// the process has ended.
 struct Identity {
   pid_t pid = 0;
   std::uint64_t started = 0;  // clock ticks since the machine's start

@@ -15,12 +15,12 @@ namespace coxswain::supervisor {
 // Addresses are "0.0.0.0:6443". Several daemons may have one in common.
 class Sockets {
  public:
-  // What a daemon is started with. An address that cannot be had is left out: the daemon tries it, too, and
-  // says what is wrong.
+  // Returns the sockets to pass to a daemon. An address that cannot be opened is left out: the daemon then
+  // tries it itself, and reports the error.
   std::vector<int> open(const std::vector<std::string>& addresses);
-  // Those that an earlier supervisor passed to a daemon which still runs.
+  // Takes back the sockets that an earlier supervisor passed to a daemon that is still running.
   void take_back(const Process& daemon, const std::vector<std::string>& addresses);
-  // Gives up all others.
+  // Closes the sockets of all other addresses.
   void keep(const std::set<std::string>& addresses);
 
  private:

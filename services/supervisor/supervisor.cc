@@ -151,7 +151,7 @@ void Supervisor::read_wanted() {
   }
   std::error_code error;
   const std::filesystem::directory_iterator files(dir_ + "/wanted", error);
-  if (error) return;  // what runs goes on
+  if (error) return;  // running daemons continue
   std::map<std::string, Wanted> found;
   for (const auto& file : files) {
     const std::string name = file.path().filename();

@@ -20,7 +20,7 @@ struct AddressTraits {
 };
 // Nothing when it is no IP address. An IPv4 address in IPv6 form, ::ffff:127.0.0.1, is that IPv4 address.
 std::optional<AddressTraits> address_traits(std::string_view ip);
-// The same address always as the same text, ::ffff:10.0.0.1 as 10.0.0.1; what is no address stays as it is.
+// Returns the canonical form of an address (10.0.0.1 for ::ffff:10.0.0.1). Other text is returned unchanged.
 std::string canonical_ip(std::string_view ip);
 
 // The text that canonical_ip() makes of an address, and nothing else.

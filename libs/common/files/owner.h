@@ -1,4 +1,4 @@
-// Who owns what a command of root has made for a daemon that runs as another user.
+// Gives files that root has created to the user of the daemon.
 #pragma once
 
 #include <string>

@@ -103,7 +103,7 @@ struct Strategy {
   // Objects that every cluster has from its first moment. The api-servers create those that are missing, also
   // later. Each has metadata.name and what a client would send; kind and apiVersion are those of the kind.
   std::vector<json::Value> (*system_objects)() = nullptr;
-  // What an api-server that starts makes of a system object that exists: an earlier release may have made it.
+  // Updates an existing system object when an api-server starts, because an earlier release may have made it.
   // `wanted` is what system_objects() says. nullopt: it stays. A result without a uid replaces the object
   // (delete and create). null: objects of this kind stay as they are.
   std::optional<json::Value> (*update_system_object)(const json::Value& known,

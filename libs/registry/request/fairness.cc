@@ -83,7 +83,7 @@ bool reads_past(const http::Request& request) {
 }
 
 Lane lane_of(const Call& call, const http::Request& head, std::size_t body_bytes) {
-  // A packed body may have a thousand times its size: it must not hold up what the cluster lives on.
+  // A packed body may have a thousand times its size: it must not delay Leases and node status.
   if (!http::find_header(head.headers, "Content-Encoding").empty()) return Lane::kOrdinary;
   const RequestInfo& info = call.info;
   const bool lives_on = (info.resource == "leases" && info.group == "coordination.k8s.io") ||

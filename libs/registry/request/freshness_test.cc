@@ -269,7 +269,7 @@ TEST_CASE("a watch from now begins with what was acknowledged before, and repeat
   }
 }
 
-TEST_CASE("who goes away while waiting is forgotten, and its write is not done") {
+TEST_CASE("the request of a client that disconnects while it waits is dropped") {
   TwoServers servers;
   prepare(servers.ahead);
   const store::Revision before = servers.ahead.store->revision();

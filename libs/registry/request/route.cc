@@ -70,7 +70,7 @@ api::ApiResult<void> find_route(Call& call, const http::Request&) {
   call.subresource = find_subresource(call.info.resource, call.info.subresource);
   call.handler = call.subresource != nullptr ? find_handler(*call.subresource, call.info.verb)
                                              : find_object_handler(call);
-  // kubectl lists them before it says that a kind does not exist, and prints the warning above that.
+  // kubectl lists CRDs before it reports an unknown kind, so users see this warning above that error.
   const bool custom = call.resource->kind == "CustomResourceDefinition";
   if (custom && call.info.verb == "list")
     call.warnings.emplace_back(

@@ -43,7 +43,7 @@ api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& 
 }
 
 bool is_unbuilt_subresource(std::string_view resource, std::string_view name) {
-  // One that is built may stay here: only those without a file are looked up.
+  // An entry may stay after its subresource is built: the list is read only for unserved ones.
   constexpr std::string_view kOfKubernetes[] = {
       "pods/proxy",
       "pods/resize",

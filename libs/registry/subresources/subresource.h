@@ -23,7 +23,7 @@ struct Subresource {
     std::string_view kind;
   };
   std::string_view resource;  // "": every resource that has it
-  std::string_view name;      // "": the resource itself, whose objects are answers and are not stored
+  std::string_view name;      // "": a virtual resource such as TokenReview, which is never stored
   std::vector<Verb> verbs;
   // The kind of object that clients send and get; without a kind: that of the resource.
   Body body;

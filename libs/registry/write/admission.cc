@@ -125,7 +125,8 @@ class View : public Surroundings {
 
 }  // namespace
 
-// A new object whose name the server makes is called by what its client knows.
+// For an object with generateName, the error shows that prefix, because the client does not know the
+// generated name.
 api::Status refused(const Attempt& attempt, const std::string& why) {
   std::string shown = attempt.operation.name;
   if (!attempt.remembered.name_suffix.empty())

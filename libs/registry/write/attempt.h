@@ -48,7 +48,7 @@ struct Attempt {
 // Reads the object that is written: `current`, `old` and `operation.old`. 404, or the store's error.
 api::ApiResult<void> read_old(Attempt& attempt);
 
-// 400: `body` names another object than the URL. What it leaves out fits.
+// 400: `body` names another object than the URL. A missing name or namespace is accepted.
 api::ApiResult<void> check_target(const Attempt& attempt, const json::Value& body);
 
 // 409: `body` has the uid of another object, which had the same name before. Without a uid it fits.

@@ -34,8 +34,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
   std::size_t next = 0;
   ListWriter deleted;                          // the answer
   api::ApiResult<Written> result = Written();  // of the last deletion
-  // Set by the first of two that are ready: this loop, or the result of the deletion. The second one
-  // continues.
+  // Both the loop and the deletion's callback set this flag. The one that finds it already set continues.
   std::atomic<bool> met{false};
 
   void run() {
@@ -65,7 +64,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
     return write;
   }
 
-  // False: it has answered. What is deleted stays so, and the client comes again for the others.
+  // False: it has answered. Deleted objects stay deleted, and the client repeats the request for the rest.
   bool take_result() {
     ++next;
     if (!result.ok()) {

@@ -19,7 +19,7 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr int kAttempts = 32;        // while other writers are first
+constexpr int kAttempts = 32;        // retries after a conflict with another writer
 constexpr int kQuestionRounds = 64;  // of admission plugins
 
 // What follows from a change: a new generation, and the end of an object that only waited for this change.
@@ -40,7 +40,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
       : call(std::move(c)), write(std::move(w)), warnings(call->warnings.size()) {}
   const CallPtr call;
   const Write write;
-  const std::size_t warnings;  // from before: each attempt adds its own
+  const std::size_t warnings;  // the number of warnings before the first attempt; each attempt starts from it
   Remembered remembered;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;

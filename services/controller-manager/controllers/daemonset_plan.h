@@ -23,10 +23,10 @@ struct DaemonNode {
   bool fits = false;   // a pod should run there
   bool keeps = false;  // a pod that runs there already may stay
 };
-// What a DaemonSet wants of nodes.
+// Decides on which nodes a DaemonSet wants a pod.
 class DaemonPlacement {
  public:
-  explicit DaemonPlacement(const DaemonSet& set);  // which must live as long
+  explicit DaemonPlacement(const DaemonSet& set);  // `set` must outlive this object
   DaemonNode on(const api::core::v1::Node& node) const;
   // Those of the template, and the ones that all pods of DaemonSets have.
   const std::vector<api::core::v1::Toleration>& tolerations() const { return tolerations_; }
@@ -48,7 +48,7 @@ struct DaemonSetPlan {
   std::vector<PodPointer> remove;
   std::vector<PodPointer> finished;  // those of `remove` that have failed or succeeded
   api::apps::v1::DaemonSetStatus status;
-  std::int64_t recheck_ms = -1;  // when waiting alone changes the plan
+  std::int64_t recheck_ms = -1;  // when to plan again without an event; -1: never
 };
 // `nodes` in the order of their names. `failed`: by the names of nodes.
 DaemonSetPlan plan_daemonset(const DaemonSet& set, const std::vector<DaemonNode>& nodes,

@@ -39,8 +39,8 @@ struct DeploymentPlan {
   std::int64_t recheck_ms = -1;  // when the progress deadline is reached; -1: never
 };
 
-// The most old ReplicaSets that a Deployment keeps, whatever its revisionHistoryLimit is. A small patch makes
-// one that is as large as the whole template.
+// The most old ReplicaSets that a Deployment keeps, whatever its revisionHistoryLimit is. Even a small patch
+// creates a ReplicaSet with the whole template.
 inline constexpr std::int32_t kMaxHistory = 100;
 
 // A ReplicaSet that the deployment controls.

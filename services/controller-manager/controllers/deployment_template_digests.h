@@ -1,5 +1,5 @@
-// Remembers a number for the pod template of each ReplicaSet, so that templates are compared without reading
-// them again and again: a Deployment can have many ReplicaSets with large templates. Thread-safe.
+// Caches a digest of the pod template of each ReplicaSet, so that templates are compared without reading them
+// again and again: a Deployment can have many ReplicaSets with large templates. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -11,12 +11,12 @@
 
 namespace coxswain::controllers {
 
-// Templates with the same number are equal: users cannot find two others with one number (hash_text).
+// Equal digests mean equal templates, because users cannot find a collision (hash_text).
 std::size_t template_digest(const api::core::v1::PodTemplateSpec& pod_template);
 
 class TemplateDigests {
  public:
-  // `known` is the number of all ReplicaSets: when more than twice as many are remembered, most are gone.
+  // `known` is the number of all ReplicaSets. A cache of more than twice that size is mostly stale.
   std::size_t of(const std::shared_ptr<const ReplicaSet>& set, std::size_t known);
   std::size_t size() const;
 

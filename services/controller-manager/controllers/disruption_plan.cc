@@ -9,8 +9,8 @@ namespace {
 
 using Status = api::policy::v1::PodDisruptionBudgetStatus;
 
-// The api-server writes down each eviction that it allows. If the pod has not been deleted after this time,
-// it will not be.
+// The api-server records each eviction that it allows. A pod that has not been deleted after this time is
+// assumed to stay.
 constexpr std::int64_t kDeletionMs = 2 * 60 * 1000;
 
 std::int32_t clamped(std::int64_t number) {
@@ -75,7 +75,7 @@ DisruptionPlan plan_disruption(const PodDisruptionBudget& budget, const std::vec
   status.expectedPods = clamped(expected);
   status.currentHealthy = clamped(healthy);
   status.desiredHealthy = clamped(healthy_wanted(budget, expected));
-  // Without pods nothing is allowed: the first ones may come before they are counted.
+  // A budget without pods allows nothing, because the first pods may appear before they are counted.
   status.disruptionsAllowed = expected <= 0 ? 0 : clamped(healthy - status.desiredHealthy);
   const bool allowed = status.disruptionsAllowed > 0;
   set_allowed(status, allowed, allowed ? "SufficientPods" : "InsufficientPods", "", now_unix_ms);

@@ -211,8 +211,8 @@ ReconcileResult retry_of(ReconcileResult result) {
 }
 
 ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
-  // The api-servers keep the endpoints of this Service, whatever selector it is given. What an earlier
-  // release made goes.
+  // The api-servers manage the endpoints of this Service, whatever its selector is. Slices that an earlier
+  // release made for it are deleted.
   if (key == kApiService) return slices_.remove_all(key);
   const auto service = services_.get(key);
   if (!service) {

@@ -24,7 +24,7 @@ class ChangedPods {
   ReconcileResult reconcile(const std::string& key);
 
  private:
-  // What the pod was since the last look at it. A Service may have been published with any of these versions.
+  // The versions of a pod since it was last processed. A Service may have been published with any of them.
   struct Earlier {
     std::vector<PodPointer> versions;  // with other labels, or deleted
     bool too_many = false;             // then all Services of the namespace are looked at

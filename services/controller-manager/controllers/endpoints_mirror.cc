@@ -18,7 +18,7 @@ using api::discovery::v1::EndpointPort;
 
 constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by";
 
-// Several subsets may have a port in common. What they say of it is put together, as in Kubernetes: an
+// Several subsets may have a port in common. Their addresses for that port are merged, as in Kubernetes: an
 // address that two of them name is one endpoint, and it is not ready if one says so. Addresses have numbers
 // here, so that subsets which repeat each other cost little.
 class Subsets {

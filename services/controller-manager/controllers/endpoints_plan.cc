@@ -21,7 +21,7 @@ using api::discovery::v1::EndpointPort;
 // become a hundred slices.
 constexpr std::size_t kMaxCopiedLabels = 16 * 1024;
 
-// The ports of a Service. Those that it names have a number of their own in each pod.
+// The ports of a Service. A named target port can have a different number in each pod.
 class ServicePorts {
  public:
   using Target = std::pair<std::string, std::string>;  // name and protocol
@@ -36,7 +36,7 @@ class ServicePorts {
     }
   }
 
-  // What the pod says of the ports that the Service names.
+  // Returns the pod's numbers for the named target ports.
   Numbers numbers_of(const PodView& pod) const {
     Numbers out;
     for (const auto& port : pod.named_ports) {
@@ -184,7 +184,8 @@ void place(const Service& service, const EndpointGroup& group, std::vector<Draft
     if (wanted.count(identity(endpoint))) rest.push_back(&endpoint);
   }
   std::size_t next = 0;
-  // Slices that change anyway first, then the fullest: few slices change and few stay half empty.
+  // Fill the slices that change anyway first, then the fullest ones, so that few slices change and few stay
+  // half empty.
   std::stable_sort(drafts.begin(), drafts.end(), [](const Draft* a, const Draft* b) {
     if (a->changed != b->changed) return a->changed;
     return a->slice.endpoints.size() > b->slice.endpoints.size();

@@ -21,8 +21,8 @@ struct EndpointGroup {
   std::vector<api::discovery::v1::EndpointPort> ports;
   std::vector<api::discovery::v1::Endpoint> endpoints;  // sorted by address
 };
-// Each group has all ports of the Service, and each pod can make a group of its own. So the lists of ports of
-// all groups together may have this length. The first one may have any.
+// Each group has all ports of the Service, and each pod can make its own group. So this limits the total
+// length of the port lists of all groups. The first group is exempt.
 inline constexpr std::size_t kMaxListedPorts = 10'000;
 // `zones`: node name -> zone. `pods` match the selector. Adds to `left_out` how many of them have no endpoint
 // because of kMaxListedPorts.

@@ -1,7 +1,7 @@
-// How soon an object may be written again after it was written. A small change of one pod can be a reason to
-// write thousands of large objects of its namespace. The first change of an object is written at once. After
-// that, the object waits for as long as the writes in its namespace count, so a namespace gets a limited
-// number of writes a second, however often its pods change. Pure: time is passed in. Not thread-safe.
+// Limits how soon an object is written again. A small change of one pod can cause writes of thousands of
+// large objects in its namespace. The first change of an object is written at once. Each write is charged
+// some time, and the next change waits until the time charged to the namespace has passed. So a namespace
+// gets a limited rate of writes. Pure: time is passed in. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,7 @@ struct Written {
 
 class WritePace {
  public:
-  // An EndpointSlice has up to 100 endpoints, and then it counts 11 ms. One with a few endpoints counts 1 ms.
+  // A full EndpointSlice of 100 endpoints is charged 11 ms. One with a few endpoints is charged 1 ms.
   static constexpr std::int64_t kObjectUs = 1'000;
   static constexpr std::int64_t kEndpointUs = 100;
 

@@ -20,17 +20,17 @@ namespace coxswain::controllers {
 inline constexpr std::int64_t kFirstFailureWaitMs = 2'000;  // times in objects are whole seconds
 inline constexpr std::int64_t kLongestFailureWaitMs = 300'000;
 
-// When pods were made that have failed since, in Unix time.
+// The creation times of pods that have failed, in Unix time.
 using FailedRounds = std::vector<std::int64_t>;
 
-// Adds the rounds of `pods` to those from before, because pods that have failed may be deleted soon. The
-// result has one time for each round, the last one first, and no more than matter.
+// Adds the rounds of `pods` to the earlier rounds, because failed pods may be deleted soon. The result has
+// one time per round, the latest first, and only as many rounds as affect the wait.
 FailedRounds remember_failures(FailedRounds before, const std::vector<PodPointer>& pods);
 // When pods may be made again, in Unix time; 0: now.
 std::int64_t no_pods_before(const FailedRounds& rounds);
 
-// The rounds of each place that an owner has for a pod: a node, or a number. Pods of one place may fail while
-// those of the others run.
+// The rounds for each place of an owner's pods: a node, or an ordinal. The pods of one place may fail while
+// those of the other places run.
 using FailedPlaces = std::map<std::string, FailedRounds>;
 
 // Remembers the rounds of all owners. Thread-safe.

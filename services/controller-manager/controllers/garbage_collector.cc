@@ -145,8 +145,8 @@ class Collector : public Loop {
       if (object != nullptr) controller_.enqueue(client::object_key(object->ns, uid));
     }
   }
-  // What the server has said about the object at a path. Objects with other uids did not exist there then,
-  // and never will. So one request is enough for all dependents that were in the graph before it.
+  // The server's answer about the object at a path. No object with another uid existed there at that time,
+  // and none ever will. So one request is enough for all dependents that were in the graph before it.
   struct Known {
     std::uint64_t asked = 0;  // seen_ before the request
     std::string uid;          // empty: there was no such object
@@ -178,7 +178,7 @@ void Feed::upsert(const json::Value& value) {
   GraphObject object = to_graph(value, index_);
   if (object.uid.empty()) return;
   if (replacing_) seen_.insert(object.uid);
-  // Another object may take the place of one without a deletion that a watch shows.
+  // An object may be replaced by another one with its name, without a deletion event in the watch.
   std::string& uid = known_[client::object_key(object.ns, object.name)];
   if (!uid.empty() && uid != object.uid) collector_.erase(uid);
   uid = object.uid;

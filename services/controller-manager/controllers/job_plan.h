@@ -62,7 +62,7 @@ struct JobPlan {
   std::optional<JobEnd> end;
   JobFailures failures;  // to remember as soon as the status is written
   std::vector<PlannedEvent> events;
-  std::int64_t recheck_ms = -1;  // when waiting alone changes the plan
+  std::int64_t recheck_ms = -1;  // when to plan again without an event; -1: never
 };
 
 JobPlan plan_job(const JobInput& input);

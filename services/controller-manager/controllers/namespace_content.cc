@@ -47,7 +47,8 @@ struct Left {
 
 constexpr std::int64_t kMostRemovingMs = 2'000;
 
-// One round of a namespace: its turn begins with the first removal, since to list what stays may take longer.
+// One round of deletions in a namespace. Its turn begins with the first deletion, because listing the
+// remaining objects may take longer than a turn.
 struct Round {
   client::ApiClient& client;
   const std::string& ns;
@@ -62,7 +63,8 @@ struct Round {
       turn.emplace(clock);
       removing_since_ms = clock.now_ms();
     }
-    // The next round lists again what stays, so this one removes for as long as it has listed.
+    // The next round must list the remaining objects again, so this round deletes for as long as its listing
+    // took.
     content.unfinished =
         turn->over() && clock.now_ms() - removing_since_ms >= std::min(content.listed_ms, kMostRemovingMs);
     if (content.unfinished) return false;

@@ -52,12 +52,12 @@ class NodeLifecycle {
   const client::Lister<Node>& nodes_;
   const client::Lister<Lease>& leases_;
   const client::Lister<PodView>& pods_;
-  // The only worker's:
+  // Used only by the single worker:
   std::map<std::string, NodeHeartbeat> heartbeats_;
   NodeZones zones_;
   std::int64_t zones_read_ms_ = 0;
   bool all_disrupted_ = false;
-  bool was_ready_ = false;  // some node was, since we lead
+  bool was_ready_ = false;  // some node has been ready since this process became the leader
 };
 
 std::string NodeLifecycle::sign_of_life(const Node& node) const {
@@ -81,7 +81,7 @@ void NodeLifecycle::refresh_zones(std::int64_t now_ms) {
     zones_.set(node->metadata.name, zone_key(*node), is_ready(*node, nullptr));
 }
 
-// NoExecute comes when it is the node's turn, and goes when every node is lost.
+// Adds the NoExecute taint only when it is the node's turn, and removes it when all nodes are lost.
 void NodeLifecycle::limit_eviction(const Node& node, NodePlan& plan) {
   const std::int64_t now_ms = context_.clock.now_ms();
   refresh_zones(now_ms);
@@ -139,7 +139,7 @@ ReconcileResult NodeLifecycle::write(const Node& node, const NodePlan& plan) {
 // Services must not route to pods whose state is unknown. A pod that cannot be changed does not hold up the
 // others.
 ReconcileResult NodeLifecycle::mark_not_ready(std::vector<PodPointer> pods) {
-  // Those that cannot be changed come again in each turn, so each turn begins at another pod.
+  // Pods that cannot be changed are retried in each turn, so each turn begins at a different pod.
   if (!pods.empty()) {
     const std::int64_t first = context_.clock.now_ms() % static_cast<std::int64_t>(pods.size());
     std::rotate(pods.begin(), pods.begin() + first, pods.end());
@@ -164,7 +164,7 @@ ReconcileResult NodeLifecycle::mark_not_ready(std::vector<PodPointer> pods) {
   return result;
 }
 
-// Pods that still run come first: those that are over need no other node.
+// Running pods are evicted first, because finished pods need no replacement on another node.
 ReconcileResult NodeLifecycle::evict(const std::vector<Taint>& taints, std::vector<PodPointer> pods,
                                      std::int64_t* next_ms) {
   std::stable_partition(pods.begin(), pods.end(), [](const PodPointer& pod) { return !pod->finished(); });
@@ -225,7 +225,7 @@ ReconcileResult NodeLifecycle::reconcile(const std::string& name) {
   return Requeue::after(std::max<std::int64_t>(next_ms, 20));
 }
 
-// A pod that lands on a tainted node starts its count at once.
+// A pod that is bound to a tainted node starts its toleration time at once.
 std::vector<std::string> NodeLifecycle::tainted_node_of(const PodView& pod) const {
   const auto node = pod.node.empty() ? nullptr : nodes_.get("", pod.node);
   if (!node || node->spec.taints.empty()) return {};

@@ -30,13 +30,13 @@ NodePlan plan_node(const Node& node, const std::string& sign, NodeHeartbeat& hea
 
 // Does the step from `now` to `wanted` taints start the eviction of a lost node's pods?
 bool wants_eviction_turn(const std::vector<Taint>& now, const std::vector<Taint>& wanted);
-// The wanted taints (none: those of `now`) without what evicts the pods of a lost node; nullopt when that is
-// `now`.
+// Returns the wanted taints (default: `now`) without the taints that evict the pods of a lost node, or
+// nullopt if the result equals `now`.
 std::optional<std::vector<Taint>> without_eviction(const std::vector<Taint>& now,
                                                    const std::optional<std::vector<Taint>>& wanted);
 
-// When the pod must leave because of NoExecute taints: nullopt is never, a time in the past is now. The time
-// that it tolerates a taint begins when both are on the node; `bound_unix_ms`: when the pod came there.
+// Returns when NoExecute taints evict the pod: nullopt means never, and a past time means now. A toleration's
+// time starts when both the taint and the pod are on the node. `bound_unix_ms`: when the pod was bound.
 std::optional<std::int64_t> eviction_unix_ms(const std::vector<Taint>& taints,
                                              const std::vector<api::core::v1::Toleration>& tolerations,
                                              std::int64_t bound_unix_ms, std::int64_t now_unix_ms);

@@ -27,8 +27,8 @@ class NodeZones {
   void remove(const std::string& node);
   // True when there are nodes and none of them is ready.
   bool all_disrupted() const;
-  // Asks to let the pods of one more node of the zone go. Zero: now, and it counts. Else the milliseconds
-  // until it is worth to ask again.
+  // Asks for permission to evict the pods of one more node in the zone. Returns 0 if it is granted (and
+  // counted), otherwise the milliseconds to wait before asking again.
   std::int64_t take_turn_ms(const std::string& zone, std::int64_t now_ms);
 
  private:

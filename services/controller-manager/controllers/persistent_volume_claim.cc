@@ -83,7 +83,8 @@ class Claims {
       case ClaimStep::Kind::kMakeVolume:
         break;
     }
-    // Users can write any name into the annotation, and only its node can end a volume.
+    // Users can write any node name into the annotation, but only an existing node can delete its volume
+    // later.
     const auto node =
         context_.client.get_json(client::resource_of<api::core::v1::Node>(), "", claim->selected_node);
     if (!node.ok() && client::is_not_found(node.error())) return Requeue::after(kLookAgainMs);

@@ -6,7 +6,8 @@ namespace coxswain::controllers {
 namespace {
 constexpr std::int64_t kQuarantineMs = 40'000;  // a node may only be late in the cache
 
-// Only finalizers keep the pod, and it has ended. Without its end, its Job would wait for it.
+// The pod has ended, and only finalizers keep it. A pod that has not ended is not done, because its Job would
+// wait for it.
 bool is_done(const PodView& pod) { return pod.waits_for_finalizers && pod.finished(); }
 
 }  // namespace

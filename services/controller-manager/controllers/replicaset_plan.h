@@ -16,7 +16,7 @@ struct ReplicaSetPlan {
   int create = 0;                          // at most kBurst per round
   std::vector<PodPointer> remove;          // the most expendable first
   api::apps::v1::ReplicaSetStatus status;  // conditions are carried over
-  std::int64_t recheck_ms = -1;            // when waiting alone changes the plan
+  std::int64_t recheck_ms = -1;            // when to plan again without an event; -1: never
 };
 
 // `pods`: those the set controls. `related_per_node`: active pods per node of all sets with the same

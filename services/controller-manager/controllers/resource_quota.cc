@@ -22,7 +22,7 @@ struct QuotaView {
   static constexpr bool kNamespaced = true;
 
   MetaView metadata;
-  std::size_t limits = 0;  // a hash of all that writes of other objects do not change
+  std::size_t limits = 0;  // a hash of the parts that writes of other objects do not change
 };
 
 void from_json(const json::Value& value, QuotaView& quota) {
@@ -74,8 +74,8 @@ class ResourceQuotas {
     return Requeue::after(std::max(kRecountMs, 100 * (context_.clock.now_ms() - began_ms)));
   }
 
-  // Quotas do not count a pod that should have been gone for long. So the api-server subtracts nothing when
-  // it deletes such a pod, and a quota that was counted earlier still contains it.
+  // Quotas do not count a pod whose deletion is long overdue. So the api-server subtracts nothing when it
+  // deletes such a pod, and a quota that was counted earlier still contains it.
   std::vector<std::string> after_late_end(const client::Change<PodView>& change) const {
     std::vector<std::string> keys;
     const PodView& pod = *change.object;

@@ -11,18 +11,18 @@ namespace coxswain::controllers {
 
 class QuotaSum {
  public:
-  // `quota` must live as long.
+  // `quota` must outlive this object.
   QuotaSum(const json::Value& quota, std::int64_t now_unix_ms);
 
-  // Whether only the amounts in spec.hard have changed. What is used is known then, and they hold at once.
+  // Whether only the amounts in spec.hard have changed. Then the usage is known, and they apply at once.
   bool knows_all() const;
 
   enum class Needs : std::uint8_t { kNothing, kNumber, kObjects };
-  // What must be known of the objects of a kind. Their count begins at 0.
+  // Starts counting a kind at 0. Returns what the caller must find out about its objects.
   Needs begin(const api::QuotaKind& kind);
   void add(const api::QuotaKind& kind, const json::Value& object);
   void add_number(const api::QuotaKind& kind, std::int64_t objects);
-  // Whether the quota limits the number of objects of kinds that have not been begun.
+  // Whether the quota limits the number of objects of a kind for which begin() was not called.
   bool has_others() const;
 
   // The new status of the quota. What is not counted now stays as it was.

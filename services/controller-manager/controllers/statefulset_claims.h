@@ -21,8 +21,8 @@ using OwnerReferences = std::vector<api::meta::v1::OwnerReference>;
 std::string claim_name(const std::string& claim_template, const StatefulSet& set, std::int64_t ordinal);
 json::Array claim_volumes(const StatefulSet& set, std::int64_t ordinal);  // of a pod
 // The owners that a claim should have, so that the garbage collector deletes it as
-// spec.persistentVolumeClaimRetentionPolicy says. `leaving`: the set is too small for the pod now. None: they
-// are right already, or another controller manages the claim.
+// spec.persistentVolumeClaimRetentionPolicy says. `leaving`: a scale-down removes the pod. nullopt: the
+// owners are right already, or another controller manages the claim.
 std::optional<OwnerReferences> new_claim_owners(const StatefulSet& set, const PodView& pod, bool leaving,
                                                 const OwnerReferences& owners);
 

@@ -34,9 +34,9 @@ struct StatefulSetPlan {
   std::vector<PodPointer> remove;
   std::vector<PodPointer> unlabelled;  // without the labels that say which pod of the set they are
   std::vector<PodPointer> members;     // pods to keep, whose volume claims have to be checked
-  std::vector<PodPointer> leaving;     // pods that the set is now too small for; the same holds for them
+  std::vector<PodPointer> leaving;     // pods that a scale-down removes; their claims are checked, too
   api::apps::v1::StatefulSetStatus status;
-  std::int64_t recheck_ms = -1;  // when waiting alone changes the plan
+  std::int64_t recheck_ms = -1;  // when to plan again without an event; -1: never
 };
 // `pods`: those the set controls. `failed`: by the names of pods.
 StatefulSetPlan plan_statefulset(const StatefulSet& set, const std::vector<PodPointer>& pods,

@@ -36,7 +36,7 @@ class TokenCleaner {
   ReconcileResult reconcile(const std::string& key) {
     const auto token = tokens_.get(key);
     if (!token || token->expiration.empty()) return Requeue::none();
-    // Kubernetes, too, takes a time that it cannot read for one that is over.
+    // As in Kubernetes, a token with an unreadable time counts as expired.
     std::int64_t expires_ms = 0;
     const std::int64_t now_ms = context_.clock.unix_ms();
     if (parse_rfc3339(token->expiration, &expires_ms) && expires_ms > now_ms) {

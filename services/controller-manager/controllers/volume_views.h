@@ -48,7 +48,7 @@ struct StorageClassView {
   static constexpr bool kNamespaced = false;
   MetaView metadata;
   std::string provisioner, reclaim_policy;
-  bool waits = false;  // for the first pod
+  bool waits = false;  // volumeBindingMode: WaitForFirstConsumer
 };
 void from_json(const json::Value& value, StorageClassView& storage_class);
 

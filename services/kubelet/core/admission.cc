@@ -23,7 +23,8 @@ Rejection predicate_failed(const std::string& name, const std::string& why) {
   return {name, "Predicate " + name + " failed: " + why};
 }
 
-// A full node takes no pods, but critical ones. Without memory it takes those that say how much they need.
+// A node under pressure admits only critical pods. If only memory is short, it also admits pods that are not
+// BestEffort or that tolerate the taint.
 std::optional<Rejection> under_pressure(const v1::Pod& pod, const v1::Node& node) {
   std::vector<std::string> conditions;
   for (const auto& condition : node.status.conditions) {
@@ -44,7 +45,7 @@ std::optional<Rejection> under_pressure(const v1::Pod& pod, const v1::Node& node
   return Rejection{"Evicted", "The node had condition: [" + join(conditions, " ") + "]. "};
 }
 
-// What neither other pods nor the node's labels can change.
+// Checks the requirements that neither other pods nor the node's labels can affect.
 std::optional<Rejection> wrong_system(const v1::Pod& pod, const v1::Node& node) {
   const auto label = pod.metadata.labels.find("kubernetes.io/os");
   if (label != pod.metadata.labels.end() && label->second != "linux") {
@@ -199,7 +200,8 @@ std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
   return std::nullopt;
 }
 
-// A pod with the network of the node takes no port by naming it, and nothing keeps it from others.
+// A pod with hostNetwork does not get a port by listing it, and cannot be kept from ports that it does not
+// list.
 std::optional<Rejection> takes_daemon_port(const v1::Pod& pod, const std::set<std::uint16_t>& daemon_ports) {
   if (pod.spec.hostNetwork) return std::nullopt;
   for (const api::HostPort& port : api::host_ports(pod.spec)) {

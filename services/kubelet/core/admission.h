@@ -17,7 +17,7 @@
 
 namespace coxswain::kubelet {
 
-// Of the priority classes that the cluster itself needs: never evicted.
+// Whether the pod has one of the system-critical priority classes. Such pods are never evicted.
 bool is_critical(const v1::Pod& pod);
 
 struct Rejection {
@@ -29,8 +29,8 @@ struct Rejection {
 inline constexpr std::size_t kMostHostPorts = 64;  // of one pod
 inline constexpr std::size_t kMostHostPortsOfNode = 256;
 
-// The runtime has processes of its own for each container that runs. They take 3 MiB and 11 threads, which
-// count for no pod. So the pods of a node share a number of containers. Those with few have them in any case.
+// The runtime needs 3 MiB and 11 threads for each running container, which are charged to no pod. So a node
+// has a limit on containers. A pod with at most this many containers is exempt from the limit.
 inline constexpr std::size_t kFewContainers = 4;
 std::size_t most_containers(std::int64_t memory_bytes);
 
@@ -49,19 +49,19 @@ std::optional<Rejection> too_many_containers(const PodRoom& room, std::int64_t m
 std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
                                       const std::map<std::string, PodRoom>& others);
 
-// A pod whose host port is a TCP port of the node's own daemons: it could take the port while a daemon
-// restarts.
+// Rejects a pod whose host port is a TCP port of the node's own daemons. The pod could take that port while a
+// daemon restarts.
 std::optional<Rejection> takes_daemon_port(const v1::Pod& pod, const std::set<std::uint16_t>& daemon_ports);
 
-// A pod that changes a setting of the kernel which can harm other pods. `allowed`: names like "kernel.msgmax"
-// or "net.*" that are allowed as well.
+// Rejects a pod that sets a sysctl which can harm other pods. `allowed`: further names like "kernel.msgmax"
+// or "net.*" that are allowed.
 std::optional<Rejection> sets_forbidden_sysctl(const v1::Pod& pod, const std::vector<std::string>& allowed);
 
-// A pod with AppArmor profiles on a node that cannot apply them.
+// Rejects a pod with AppArmor profiles on a node that cannot apply them.
 std::optional<Rejection> lacks_app_armor(const v1::Pod& pod, bool node_has_it);
 
-// What the owner of a pod should know: a Service gets the traffic of this host port, because it is its node
-// port. Empty: no host port of the pod is one.
+// Returns a warning if a host port of the pod is also a Service's node port, so that the Service gets its
+// traffic. Empty: there is no such port.
 std::string lost_host_port(const v1::Pod& pod,
                            const std::vector<std::shared_ptr<const v1::Service>>& services);
 

@@ -43,7 +43,7 @@ std::vector<PortBinding> host_ports(const v1::Pod& pod) {
   return out;
 }
 
-// Only a number says which user it is: the image decides what its names mean.
+// Only a numeric user can be checked, because the image decides what its user names mean.
 Result<void> check_image_user(const std::string& image_user) {
   const std::string user = split(image_user, ':').front();
   const std::optional<std::int64_t> number = user.empty() ? 0 : parse_int64(user);
@@ -54,7 +54,7 @@ Result<void> check_image_user(const std::string& image_user) {
                                  "), cannot verify user is non-root: set runAsUser to its number");
 }
 
-// Who runs: the container's settings win over the pod's, those over the image's.
+// Sets the user. The container's settings override the pod's, which override the image's.
 Result<void> set_user(const ContainerRequest& in, ContainerSpec& out) {
   const auto& pod = in.pod.spec.securityContext;
   const auto& own = in.container.securityContext;

@@ -43,7 +43,7 @@ struct ContainerRequest {
 };
 
 bool may_have_packet_rules(const v1::Pod& pod);  // as service meshes do
-// What the pod asks for and no node has yet, so that it does not start; null: nothing.
+// Names a feature that the pod needs and that is not implemented, so that it cannot start. Null: none.
 const char* missing_feature(const v1::Pod& pod);
 SandboxSpec sandbox_spec(const v1::Pod& pod, int attempt, const NodeCapacity& node);
 // The error is a CreateContainerConfigError message.

@@ -14,16 +14,16 @@ namespace coxswain::kubelet {
 struct VolumeLimit {
   std::string volume;
   std::int64_t bytes = 0;
-  std::string exceeded;  // what upstream's kubelet says then
+  std::string exceeded;  // upstream's message when the limit is exceeded
 };
 
-// Of the emptyDir volumes that have a sizeLimit. One in memory is not among them: its tmpfs cannot get
-// larger.
+// Returns the limits of the emptyDir volumes that have a sizeLimit. Volumes in memory are left out, because
+// their tmpfs enforces the limit.
 std::vector<VolumeLimit> volume_limits(const v1::Pod& pod);
 
 // The size of the tmpfs of an emptyDir in memory: its sizeLimit, and never more than the memory limits of the
-// pod, or than half of the node's memory. All of a pod's together have twice as much at most, because files
-// that an ended container has written no longer count for any container's limit.
+// pod, or than half of the node's memory. All such volumes of a pod together get at most twice that, because
+// files that an ended container has written no longer count for any container's limit.
 std::int64_t memory_volume_bytes(const v1::Pod& pod, const v1::EmptyDirVolumeSource& source,
                                  std::int64_t node_memory_bytes);
 

@@ -92,7 +92,7 @@ class Builder {
   }
 
  private:
-  // A few variables that repeat each other are enough for more than all memory.
+  // A few variables that expand each other could fill all memory.
   Result<void> check_size() const {
     if (env_.written_bytes() > kMostWrittenBytes) {
       return make_error(ErrorCode::kInvalidArgument,

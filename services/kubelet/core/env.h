@@ -44,9 +44,9 @@ struct PodFacts {
   NodeCapacity node;
 };
 
-// What Linux takes at most for one argument or variable of a program, and for all of them together at the
-// usual stack limit of 8 MiB. All containers of a pod share the second one, because the runtime keeps what
-// they have.
+// Linux's limits for one argument or variable of a program, and for all of them together at the usual stack
+// limit of 8 MiB. All containers of a pod share the second limit, because the runtime keeps their arguments
+// and variables in its memory.
 inline constexpr std::size_t kMostArgumentBytes = 128 << 10;
 inline constexpr std::size_t kMostProgramBytes = 2 << 20;
 // What the kubelet copies at most to make an environment: a pod may name one object many times.

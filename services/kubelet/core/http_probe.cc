@@ -18,7 +18,7 @@ bool is_ipv6(const std::string& host) {
   return ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
 }
 
-// An IPv4 address is a name by its letters.
+// An IPv4 address passes this check, because it has only characters that a host name may have.
 bool is_host(const std::string& host) {
   if (is_ipv6(host)) return true;
   return !host.empty() && host.size() <= 253 && std::all_of(host.begin(), host.end(), [](char c) {

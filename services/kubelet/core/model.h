@@ -84,8 +84,8 @@ struct PodMemory {
   std::optional<std::int64_t> ending_since_ms;  // when the first container was asked to end with the pod
   bool volumes_ready = false;
   bool empty_dirs_removed = false;  // the pod is over
-  bool remains_go = false;          // the pod is over, and its containers take room that others need
-  StartNote volumes;                // why they are not
+  bool remains_go = false;          // the pod has ended, and its containers are removed to make room
+  StartNote volumes;                // why the volumes are not ready
   StartNote sandbox;                // why it could not be made
   std::int64_t first_seen_ms = 0;   // unix time: startTime when the API has none yet
   bool removed = false;             // the object is gone from the API

@@ -136,8 +136,8 @@ class Planner {
     return !waiting;
   }
 
-  // `forget`: the object is on its way out, so nothing may stay behind. Otherwise the dead containers
-  // are kept: their logs and exit codes still have readers.
+  // `forget`: the pod is being deleted, so everything is removed. Otherwise the dead containers are kept,
+  // because users still read their logs and exit codes.
   void tear_down(bool forget) {
     if (!stop_containers()) return;
     if (!forget) {
@@ -145,7 +145,8 @@ class Planner {
         if (s.state == RunState::kRunning) add({.kind = ActionKind::kStopSandbox, .id = s.id});
       }
       if (plan_.actions.empty() && !memory_.empty_dirs_removed) add({.kind = ActionKind::kRemoveEmptyDirs});
-      // Not before the API has the status: it is all that is left then.
+      // Wait until the API has the final status, because it is the only record once the containers are
+      // removed.
       if (plan_.actions.empty() && memory_.remains_go && is_over(pod_.status)) remove_containers();
       return;
     }

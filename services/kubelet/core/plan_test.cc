@@ -345,7 +345,7 @@ TEST_CASE("crashes: at once, then after 10 s doubling to 5 min, forgiven after 1
   CHECK(w.observed.containers.size() == 2);  // the one that runs and the one before it
 }
 
-TEST_CASE("whose logs people get") {
+TEST_CASE("logs come from the current or the previous run of a container") {
   World w(pod_from(R"({"containers":[{"name":"a","image":"i"}]})"));
   const auto runs = [&] {
     const auto all = logged_runs(w.observed, w.status());

@@ -164,8 +164,8 @@ bool is_started(const v1::Container& container, const ObservedContainer* observe
   return it != memory.probes.end() && it->second.started;
 }
 
-// Init containers belong to a sandbox: a new one runs them again. Once an application container
-// exists in it they are done, whatever became of their remains.
+// Init containers belong to a sandbox: a new one runs them again. Once an application container exists in it
+// they are done, even if their dead containers were removed.
 bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory) {
   if (pod.spec.initContainers.empty()) return true;
   const ObservedContainer* sandbox = observed.sandbox();

@@ -13,34 +13,34 @@ namespace coxswain::kubelet {
 
 inline constexpr std::int64_t kBackoffFirstMs = 10'000;
 inline constexpr std::int64_t kBackoffMaxMs = 300'000;
-inline constexpr std::int64_t kBackoffResetMs = 600'000;  // a run of this length forgives earlier crashes
+inline constexpr std::int64_t kBackoffResetMs = 600'000;  // a run of this length resets the back-off
 
-// Of one pod. A node that tries more harms its other pods. The runtime has processes for each container.
+// Limits for one pod. A larger pod would harm the others, because the runtime has processes per container.
 inline constexpr std::size_t kMostContainers = 100;
 inline constexpr std::size_t kMostVolumes = 500;
 inline constexpr std::size_t kMostVolumeMounts = 1'000;
 inline constexpr std::size_t kMostSubPaths = 500;  // each is a mount on the host, too
 
-// Milliseconds of what a pod says in seconds: never negative, and a thousand years at most, so that sums stay
-// numbers.
+// Converts seconds from a pod's spec to milliseconds. The result is between 0 and a thousand years, so that
+// sums cannot overflow.
 inline std::int64_t to_ms(std::int64_t seconds) {
   return std::clamp<std::int64_t>(seconds, 0, 31'536'000'000) * 1000;
 }
 
 const v1::Container* find_container(const v1::Pod& pod, const std::string& name, bool* init = nullptr);
 const v1::EphemeralContainer* find_ephemeral(const v1::Pod& pod, const std::string& name);
-// As a container: what it has, but for its target.
+// Converts an ephemeral container to a container. Only its target is lost.
 v1::Container as_container(const v1::EphemeralContainer& container);
 // How many of the pod's ephemeral containers this kubelet starts. The pod goes on without the others.
 std::size_t most_ephemeral(const v1::Pod& pod);
 using api::is_sidecar;
 std::string container_hash(const v1::Container& container);
 bool restarts(const v1::Pod& pod, const v1::Container& container, bool init, int exit_code);  // by its policy
-// Also when the kubelet has stopped it in order to start it again. Such a program may end well.
+// Also true when the kubelet has stopped the container for a restart, even if it exited with code 0.
 bool starts_again(const v1::Pod& pod, const v1::Container& container, bool init,
                   const ObservedContainer& dead, const PodMemory& memory);
-// What the API says of a container; null: nothing yet. It is all that is left when the runtime has lost it,
-// as after `./dev down`.
+// The container's status in the API; null: there is none yet. It is the only record when the runtime has lost
+// the container, as after `./dev down`.
 const v1::ContainerStatus* reported(const v1::Pod& pod, const std::string& name);
 // How the last run of a lost container ended; nullopt: it never ran.
 api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& status);

@@ -31,9 +31,9 @@ std::optional<std::int64_t> resource_milli(const std::map<std::string, std::stri
 std::int64_t most_processes(const NodeCapacity& node);
 std::int64_t most_processes(const v1::Pod& pod, const NodeCapacity& node);
 
-// How many processes, and how many timers and queued signals, a user may have when a container wants one
-// more. The kernel counts those with the same number on the node and in all containers together. People and
-// daemons of the node have the usual limit, half of what the kernel allows, so a part of it is left to them.
+// The limit on processes, timers and queued signals of a user id, as set in containers. The kernel counts
+// them per user id, on the node and in all containers together. Users and daemons of the node have the usual
+// limit, half of the kernel's maximum. This one is lower, so that some are left for them.
 std::int64_t most_of_user(const NodeCapacity& node);
 
 struct ResourceSettings {

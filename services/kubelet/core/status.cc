@@ -140,7 +140,7 @@ class StatusBuilder {
     const auto* previous = in_.observed.previous(c.name);
     const auto* before = reported(in_.pod, c.name);
     if (!latest) {
-      // The remains may be gone while the API still knows how it ended.
+      // The dead container may have been removed while the API still knows how it ended.
       if (before && before->state.terminated) return *before;
       if (before) status.lastState.terminated = lost_end(*before);
       status.restartCount = next_attempt(in_.pod, c.name, nullptr);
@@ -199,8 +199,8 @@ class StatusBuilder {
                                   in_.pod.metadata.uid + ")"};
     } else if (again && (in_.memory.to_restart.contains(latest.id) ||
                          (note != in_.memory.notes.end() && !note->second.reason.empty()))) {
-      // The API takes a container that the policy does not restart as ended for good when it is shown as
-      // such.
+      // Once the status shows a container as terminated and its policy does not restart it, the API treats it
+      // as ended permanently.
       status.lastState.terminated = terminated(latest);
       status.state.waiting = waiting(c.name, init);
     } else {

@@ -18,7 +18,7 @@ struct StatusInput {
 
 v1::PodStatus compute_status(const StatusInput& input);
 
-// What a container that has not run yet waits for, for people who ask for its logs.
+// The error for a log request: why a container that has not run yet is waiting.
 std::string why_no_logs(const v1::PodStatus& status, const std::string& container);
 
 // Its last run has ended, and none follows.

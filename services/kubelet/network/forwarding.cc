@@ -87,8 +87,9 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
                                                Compare{Compare::kNotEqual, 0, itself}} +
                                           drop});
   if (options.open_connections == 0) return out;
-  // For each new connection, the kernel walks through those that it has counted with it. So those of a pod
-  // are counted in groups. The hash puts also those into all groups that have one port or one peer in common.
+  // For each new connection, the kernel scans all connections that are counted with it. So a pod's
+  // connections are counted in groups. The hash spreads them over all groups, even if they share a port or a
+  // peer.
   constexpr std::uint32_t kGroups = 16;
   const std::uint32_t share = std::max(options.open_connections / kGroups, 1u);
   const Rule peer = source + Rule{LoadField{PacketField::kDestinationAddress, 1}};

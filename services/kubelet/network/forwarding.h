@@ -35,8 +35,8 @@ using HostPorts = std::map<HostPort, PodPort>;
 struct ForwardingOptions {
   netfilter::Range pods, cluster;        // addresses of this node's pods, and of all pods
   std::set<std::uint16_t> daemon_ports;  // TCP; of the cluster's own daemons
-  // Of each pod, to anywhere: how many it may open in a second (ten times as many at once), and how many may
-  // be open. 0: no limits, for kernels that have none.
+  // Limits per pod: new connections per second (with a burst of ten times as many), and open connections. 0:
+  // no limit, for kernels that do not support it.
   std::uint32_t new_connections = 0, open_connections = 0;
   // For the pods of this node. A container runtime may forward their connections by a process of its own,
   // which takes memory and a port of the node for each client.
@@ -44,8 +44,8 @@ struct ForwardingOptions {
 };
 netfilter::Transaction forwarding_rules(const ForwardingOptions& options);  // pure
 
-// Pods reach the world as the node, and each other and nodes as themselves. No pod can take all places for
-// connections, and daemons on this machine need none to reach each other. Not thread-safe.
+// Masquerades traffic from pods to the outside, but not to other pods and nodes. No pod can fill the
+// conntrack table, and local daemons need no entry in it to reach each other. Not thread-safe.
 class Forwarding {
  public:
   static Result<Forwarding> set_up(const std::string& pod_cidr, const std::string& cluster_cidr,

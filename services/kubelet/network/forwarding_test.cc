@@ -79,7 +79,7 @@ int remembered_from_one_port(const Pod& pod, const char* address, std::uint16_t 
 
 }  // namespace
 
-TEST_CASE("no pod takes all places for connections, and daemons of this machine need none") {
+TEST_CASE("no pod fills the conntrack table, and local daemons need no entries in it") {
   if (!own_network()) return;
   auto table = netfilter::Table::open("coxswain-kubelet");
   REQUIRE(table.ok());

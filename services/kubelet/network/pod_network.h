@@ -39,7 +39,7 @@ struct PodNetworkOptions {
   std::string cluster_cidr;              // addresses of all pods: no masquerade towards them
   std::set<std::uint16_t> daemon_ports;  // TCP; of the cluster's own daemons
   std::string resolv_conf;               // the text of the node's file
-  // The ways to the pods of other nodes; nullopt: not known yet.
+  // The routes to the pods of other nodes; nullopt: not known yet.
   std::function<std::optional<std::set<Route>>()> routes = {};
 };
 
@@ -48,7 +48,7 @@ HostPorts host_ports_of(const ObservedContainer& sandbox);
 
 class PodNetwork {
  public:
-  // Protects pods that run already at once, if the kernel can do it.
+  // Protects the pods that are already running at once, if the kernel supports it.
   PodNetwork(Bridge& bridge, PodNetworkOptions options);
 
   // Makes the network for the node's podCIDR. Repeat it until it succeeds.

@@ -103,8 +103,8 @@ Transaction remove_pod_port(std::uint32_t interface, const Neighbour& pod) {
 }
 
 // Without the first rule, any program can send as if every address were in its own network. The kernel then
-// looks for each, and keeps it in a table that the whole machine shares. Above 224.0.0.0 are groups and
-// broadcasts.
+// resolves each address, and keeps it in a neighbour table that the whole machine shares. Addresses from
+// 224.0.0.0 on are multicast and broadcast.
 //
 // At 127.0.0.11, dockerd itself listens in the network of each pod. Its memory and descriptors are those of
 // the node, and it limits no connections.

@@ -29,9 +29,9 @@ using PodAddresses = std::map<std::uint32_t, netfilter::Neighbour>;
 netfilter::Transaction pod_port_rules(const PodAddresses& pods);
 netfilter::Transaction add_pod_port(std::uint32_t interface, const netfilter::Neighbour& pod);
 netfilter::Transaction remove_pod_port(std::uint32_t interface, const netfilter::Neighbour& pod);
-// Pure. In the network of the pod itself: it may only look for neighbours that can be there, and does not
-// reach Docker's own DNS server. `uses_docker_dns`: as the node has no other one, pods may ask it over UDP.
-// `own_rules`: the pod may have packet rules of its own, for which the kernel must know its connections.
+// Pure. The rules inside a pod's network namespace: the pod may look up only possible neighbours, and cannot
+// reach Docker's DNS server. `uses_docker_dns`: the node has no other DNS server, so pods may query Docker's
+// over UDP. `own_rules`: the pod may have its own packet rules, which need connection tracking.
 netfilter::Transaction rules_inside(const netfilter::Range& pods, bool uses_docker_dns, bool own_rules);
 
 class PodPorts {

@@ -1,5 +1,5 @@
-// The ways to the pods of other nodes. Packets between pods keep the addresses of both, so each machine must
-// know behind which other machine a pod is.
+// The routes to the pods of other nodes. Packets between pods keep both addresses, so each machine needs a
+// route to the machine of every pod.
 #pragma once
 
 #include <set>
@@ -20,7 +20,7 @@ struct Route {
   }
 };
 
-// Those that a kubelet has made. `table` is the text of /proc/net/route.
+// Returns the routes that a kubelet has made. `table` is the text of /proc/net/route.
 std::set<Route> own_routes(const std::string& table);
 
 class Routes {
@@ -30,7 +30,7 @@ class Routes {
   void keep(const std::set<Route>& wanted);
 
  private:
-  std::set<Route> refused_;  // by the kernel, and said in the log
+  std::set<Route> refused_;  // routes that the kernel refused; they are logged once
 };
 
 }  // namespace coxswain::kubelet

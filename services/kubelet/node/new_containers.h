@@ -14,8 +14,8 @@ namespace coxswain::kubelet {
 Result<void> prepare_sandbox(const ObservedContainer& sandbox, Runtime& runtime, const NodeCapacity& node,
                              PodNetwork& network);
 
-// Limits the files that a container or sandbox keeps in memory. A program that was faster than its limit is
-// ended. Its container starts again later, as after other failures.
+// Limits the files that a container or sandbox keeps in memory. A program that exceeded the limit before it
+// was set is killed. Its container starts again later, as after other failures.
 void limit_memory(const ObservedContainer& running, Runtime& runtime);
 
 }  // namespace coxswain::kubelet

@@ -190,7 +190,8 @@ void NodeAgent::report() {
   reported_ms_ = now;
 }
 
-// The list has all labels of all images, and the packet rules wait for it.
+// Listing is slow, because the list has all labels of all images, and it delays the check of the packet
+// rules.
 const std::vector<ImageInfo>& NodeAgent::list_images() {
   const std::int64_t began = system_clock().now_ms();
   if (began < images_rest_until_ms_) return images_;
@@ -201,8 +202,8 @@ const std::vector<ImageInfo>& NodeAgent::list_images() {
   return images_;
 }
 
-// Asked once, when there are images: some runtimes never tell. One that does not answer must not delay the
-// report of that.
+// Asks the runtime once, when there are images, because some runtimes never name the folder. A runtime that
+// does not answer must not delay the report that it is down.
 std::string NodeAgent::image_folder(bool has_images) {
   if (!image_folder_ && has_images) {
     if (auto found = runtime_.image_folder(); found.ok()) image_folder_ = *std::move(found);

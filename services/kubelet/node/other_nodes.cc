@@ -42,7 +42,8 @@ std::set<Route> routes_from(const std::string& node_name, const std::string& clu
         pods.length > cluster.length && cluster.contains(pods.network) && !overlap(pods, own))
       out.insert({pods, *machine});
   }
-  // Two nodes cannot have the same range: the first one keeps it. A range is behind those that contain it.
+  // Two nodes cannot have the same range: the first one keeps it. A range is sorted after those that contain
+  // it.
   Range last{};
   std::erase_if(out, [&](const Route& route) {
     if (overlap(last, route.pods)) return true;

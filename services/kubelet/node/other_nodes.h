@@ -12,7 +12,7 @@
 
 namespace coxswain::kubelet {
 
-// What a Node says about it; for an informer.
+// The pod CIDR and the address of a Node, for an informer.
 struct NodePlace : client::NodeKind {
   struct Metadata {
     std::string namespace_, name, resourceVersion;
@@ -21,8 +21,8 @@ struct NodePlace : client::NodeKind {
 };
 void from_json(const json::Value& value, NodePlace& node);
 
-// The ways from this node to the pods of all others. Any node can write any range into its Node object: only
-// those of `cluster_cidr` count, and never that of this node's own pods.
+// The routes from this node to the pods of all other nodes. A node can write any range into its Node object,
+// so only ranges inside `cluster_cidr` are used, and never that of this node's own pods.
 std::set<Route> routes_from(const std::string& node_name, const std::string& cluster_cidr,
                             const std::vector<std::shared_ptr<const NodePlace>>& nodes);
 

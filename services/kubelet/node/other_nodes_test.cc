@@ -29,7 +29,7 @@ Route route(const char* pods, const char* machine) {
 
 }  // namespace
 
-TEST_CASE("a node leads to the pods of the others, and to nothing else") {
+TEST_CASE("a node has routes to the pods of other nodes, and to nothing else") {
   const auto own = node("own", "10.244.0.0/24", "192.0.2.10");
   const auto routes = [&](const std::shared_ptr<const NodePlace>& other) {
     return routes_from("own", "10.244.0.0/16", {other, own});

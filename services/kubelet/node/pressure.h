@@ -18,7 +18,7 @@ struct Threshold {
   }
 };
 
-// The defaults are Kubernetes'. Signals that a text does not name have no limit, as there.
+// The defaults are those of Kubernetes. As in Kubernetes, a signal that the flag omits has no limit.
 struct EvictionHard {
   Threshold memory, disk, disk_files, image_disk, image_disk_files;
 };

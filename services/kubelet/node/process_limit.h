@@ -19,8 +19,8 @@ std::string pods_group(const std::string& groups);
 // Sets the limit if it is not set. `process`: of a container of any pod.
 Result<void> limit_processes(pid_t process, std::int64_t most);
 
-// Pure. The file of the second version of control groups that says whether all processes of a container end
-// when one of them needs more memory than there is. `groups` as for pods_group(); "": there is none.
+// Pure. Returns the cgroup v2 file that makes the OOM killer end all processes of a container together, or ""
+// if there is none. `groups` is the same as for pods_group().
 std::string end_together_file(const std::string& groups);
 
 // Makes all processes of a container end together. Otherwise the kernel ends only one, the container goes on

@@ -29,9 +29,9 @@ class ReferencedObjects {
   using Pointer = std::shared_ptr<const T>;
   // A copy is read again when it is older than this.
   static constexpr std::int64_t kRefreshMs = 10'000;
-  // A container that starts gets no older one.
+  // A container that starts never gets a copy that is older than this.
   static constexpr std::int64_t kFreshMs = 1'000;
-  // All copies together. Pods can name as much as the API has, which may be more than the memory of a node.
+  // The limit for all copies together. Pods can name more objects than fit into the memory of a node.
   static constexpr std::size_t kMostBytes = 64 << 20;
 
   // `changed` is called after the copy of an object in namespace `ns` has changed.
@@ -95,8 +95,8 @@ class ReferencedObjects {
     return object ? object : item->object;
   }
 
-  // Reads one old copy of each pod: a pod that names many objects waits longer for its own, and the others do
-  // not. For the thread, and for tests.
+  // Refreshes one old copy for each pod, so a pod that names many objects delays only its own updates. Called
+  // by the thread, and by tests.
   void refresh(const std::stop_token& stop = {}) {
     std::set<ItemPtr> old;
     {
@@ -120,7 +120,7 @@ class ReferencedObjects {
 
  private:
   static constexpr std::int64_t kTurnMs = 1'000;
-  static constexpr std::int64_t kRestFactor = 9;     // times as long as the last turn took
+  static constexpr std::int64_t kRestFactor = 9;     // the pause is this many times as long as the last turn
   static constexpr std::int64_t kSilenceMs = 5'000;  // for so long the API is not asked for what is known
   static constexpr int kFirstTries = 4;
   static constexpr std::int64_t kFirstRetryMs = 500;

@@ -1,4 +1,4 @@
-// Tokens of ServiceAccounts for the volumes of pods. Each is kept until four fifths of its time are over.
+// Tokens of ServiceAccounts for the volumes of pods. Each is cached for four fifths of its lifetime.
 // Thread-safe.
 #pragma once
 

@@ -47,8 +47,8 @@ Result<std::string> target_of(const v1::Pod& pod, const ObservedPod& observed, c
                                               ephemeral->targetContainerName + ": it does not run now");
 }
 
-// When to try again what has failed. A pod may name thousands of objects, which are read at each attempt. A
-// change of one of them is a reason to try at once.
+// The pause before a failed action is retried. It grows with the time of the attempt, because a pod may name
+// thousands of objects. A change of one of them causes a retry at once.
 std::int64_t pause_ms(std::int64_t took_ms) { return std::max(kRetryMs, rest_ms(took_ms, kMostRetryMs)); }
 
 }  // namespace
@@ -136,9 +136,8 @@ void PodActions::look_at_tokens_later(PodEntry& entry, std::int64_t now) {
   if (pause_ms != 0) entries_.queue().add_after(entry.pod->metadata.uid, pause_ms);
 }
 
-// A small change of a label or a ConfigMap can be the reason to read and compare all files of a pod. So those
-// of a pod that runs take a small part of one processor. Meanwhile the pod goes on with the files that it
-// has.
+// A small change of a label or a ConfigMap can make the kubelet read and compare all files of a pod. So for a
+// running pod, this work is limited to a small part of one processor. Meanwhile the pod keeps its old files.
 bool PodActions::prepare_volumes(PodEntry& entry) {
   const std::int64_t began = system_clock().now_ms();
   if (entry.observed.any_running() && began < entry.volumes_rest_until_ms) {
@@ -169,7 +168,7 @@ bool PodActions::prepare_volumes(PodEntry& entry) {
   return true;
 }
 
-// Asked once for each sandbox: its containers have what it began with.
+// The handler is looked up once per sandbox, and all of its containers use that one.
 Result<std::string> PodActions::runtime_handler(const v1::Pod& pod) {
   const std::string name = pod.spec.runtimeClassName.value_or("");
   if (name.empty()) return std::string();

@@ -54,7 +54,7 @@ class HookListener {
     const std::lock_guard lock(mutex_);
     return requests_;
   }
-  // HTTP: 200 for those that wait and all that follow.
+  // HTTP: answers all waiting and all later requests with 200.
   void answer() {
     const std::lock_guard lock(mutex_);
     answering_ = true;

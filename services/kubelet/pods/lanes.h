@@ -1,6 +1,6 @@
-// Threads for tasks that wait for others: probes, hooks, image pulls. Each pod has a lane of its own with
-// room for a few tasks at a time; what is more waits in that lane. So no pod waits for another one's tasks,
-// however long they take, and the threads are bounded by the pods.
+// Threads for tasks that block: probes, hooks and image pulls. Each pod has its own lane, which runs a few
+// tasks at a time and queues the rest. So no pod waits for the tasks of another pod, however long they take,
+// and the number of pods bounds the number of threads.
 #pragma once
 
 #include <condition_variable>

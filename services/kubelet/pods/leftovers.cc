@@ -40,8 +40,9 @@ void Leftovers::report_others() const {
               {{"first", volumes_.pod_dir(others.front())}, {"count", std::to_string(others.size())}});
 }
 
-// Pods that were deleted from the API while this kubelet did not watch. Only what was there before the look
-// at `entries_` counts: a pod that appears now has its entry before its containers.
+// Removes the pods that were deleted from the API while this kubelet did not watch. It considers only
+// containers that were listed before it reads `entries_`, because a new pod gets its entry before its
+// containers.
 void Leftovers::remove_orphans(const std::vector<ObservedContainer>& all) {
   std::map<std::string, std::vector<ObservedContainer>> gone;  // containers by pod
   for (const auto& c : all) gone[c.pod_uid].push_back(c);
@@ -52,7 +53,7 @@ void Leftovers::remove_orphans(const std::vector<ObservedContainer>& all) {
       return entries_.find(pod.first) || !cleared_now_.insert(pod.first).second;
     });
   }
-  // Each pod for itself: the runtime may take minutes for a container, or never remove it.
+  // Each pod is removed separately, because the runtime may take minutes for a container, or never remove it.
   for (auto& [uid, containers] : gone) {
     clearing_.run(uid, [this, uid = uid, containers = std::move(containers)](const std::stop_token&) {
       remove_orphan(uid, containers);

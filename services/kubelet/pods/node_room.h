@@ -28,7 +28,7 @@ class NodeRoom {
   void release(const std::string& uid);
 
  private:
-  // It runs already, and so it stays, also when the node has become smaller.
+  // Admits a pod that is already running, even if the node has become too small for it.
   void adopt(const v1::Pod& pod);
   // Gives the pod its room, or says why not.
   std::optional<Rejection> take(const v1::Pod& pod, const v1::Node& node);

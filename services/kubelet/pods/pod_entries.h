@@ -34,7 +34,7 @@ struct PodEntry {
   std::set<std::string> dirty;                        // container ids to look at; guarded by inbox_mutex
   // By container name; nullopt: before the first status. Guarded by inbox_mutex.
   std::optional<std::map<std::string, LoggedRuns>> logged;
-  // Below: only the worker that has the pod.
+  // Only the worker that has the pod uses the fields below.
   std::shared_ptr<const v1::Pod> pod;
   ObservedPod observed;
   PodMemory memory;

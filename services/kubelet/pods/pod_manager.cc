@@ -18,7 +18,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr int kMaxTurns = 64;  // of plan and act in one go; more is a bug, not a pod
+constexpr int kMaxTurns = 64;  // rounds of plan and act in one turn; needing more is a bug
 constexpr std::int64_t kWatchRetryMs = 1000;
 constexpr int kProbesAtOnce = 8;         // of one pod
 constexpr std::int64_t kUnreadMs = 250;  // until a container that could not be read is looked at again
@@ -111,8 +111,8 @@ void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
       cluster_.unwatch_references(pod->metadata.uid);
       e.watching = false;
     }
-    // What is known of an image does not hold for another one. The pulls of a pod share a few places: one
-    // that is of no use any more would hold up the next one.
+    // The notes about an image do not apply to a new image. A pod has only a few pulls at a time, so an
+    // obsolete pull would delay the next one.
     const auto changed = [&](const auto& note) {
       const v1::Container* old = e.pod ? find_container(*e.pod, note.first) : nullptr;
       const v1::Container* now = find_container(*pod, note.first);
@@ -202,7 +202,7 @@ void PodManager::add_worker() {
 }
 
 // A pod can hold up its worker for minutes: a host path on a server that is gone, a container that the
-// runtime cannot start. As many workers as there should be are left for the other pods.
+// runtime cannot start. This starts new workers, so that the other pods still have the configured number.
 void PodManager::replace_stuck_workers(std::stop_token stop) {
   while (sleep_for_ms(kStuckMs / 4, stop)) {
     const std::int64_t now = system_clock().now_ms();
@@ -366,7 +366,7 @@ void PodManager::evict(const std::string& uid, const std::string& message) {
   });
 }
 
-// The safety net below the event stream, and how a new kubelet learns what runs.
+// Lists all containers. This catches missed events, and tells a new kubelet what is running.
 Result<void> PodManager::relist(bool first) {
   const std::map<std::string, PodEntries::EntryPtr> entries = entries_.all();
   COX_ASSIGN_OR_RETURN(const auto all, runtime_.list());

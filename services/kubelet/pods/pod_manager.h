@@ -49,7 +49,7 @@ class PodManager {
 
  private:
   struct Worker {
-    std::atomic<std::int64_t> since_ms{0};  // when it took the pod that it has; 0: none
+    std::atomic<std::int64_t> since_ms{0};  // when the worker took its current pod; 0: it has none
     std::jthread thread;
   };
   void add_worker();

@@ -365,7 +365,7 @@ TEST_CASE("changed labels and annotations reach the downward API's volumes of a 
   CHECK(node.eventually([&] { return text("notes") == "n=\"x\""; }));
 }
 
-TEST_CASE("who asks for the logs of a container that cannot start hears why") {
+TEST_CASE("a log request for a container that cannot start returns the reason") {
   const auto why = [](Node& node, const std::string& reason) {
     REQUIRE(node.eventually([&] { return node.waiting() == reason; }));
     return node.manager->log_container("default", "web", "c", false).error().message;
@@ -589,7 +589,7 @@ TEST_CASE("a runtime that takes long to list its containers is asked less often"
   CHECK(more <= 2 + seconds);
 }
 
-TEST_CASE("all that runs is limited, also by a kubelet that finds it") {
+TEST_CASE("all running containers get their limits, also after a restart of the kubelet") {
   Node node;
   std::mutex mutex;
   std::set<std::string> limited;
@@ -742,7 +742,7 @@ TEST_CASE("a container that the runtime does not remove is tried again after a g
   CHECK_FALSE(node.cluster.is_deleted("uid-1"));
 }
 
-TEST_CASE("a runtime that is away for a while: nothing is restarted, then what died is") {
+TEST_CASE("while the runtime is down nothing is restarted; afterwards dead containers are") {
   Node node;
   node.run(pod_from(simple()));
   REQUIRE(node.eventually([&] { return node.ready(); }));

@@ -39,8 +39,8 @@ ProbeOutcome grpc_check(const v1::GRPCAction& action, const std::string& ip, std
 
 class Prober {
  public:
-  // Called from a prober thread when the verdict of a container changed; and OnFailure for every failed try
-  // that users should see as an Unhealthy event.
+  // OnVerdict is called from a prober thread when the verdict of a container changes. OnFailure is called for
+  // every failed probe that users should see as an Unhealthy event.
   using OnVerdict =
       std::function<void(const std::string& pod_uid, const std::string& container_id, ProbeVerdict)>;
   using OnFailure = std::function<void(const std::string& pod_uid, const std::string& container,
@@ -51,8 +51,8 @@ class Prober {
   ~Prober() { stop(); }
   void start(int at_once_per_pod);
   void stop();
-  // Idempotent: a container that is probed already goes on. `adopted`: it ran before this kubelet, so it
-  // counts as ready until a probe says otherwise when `was_ready`.
+  // Idempotent. `adopted`: the container was running before this kubelet started. With `was_ready`, it then
+  // counts as ready until a probe says otherwise.
   void add(const std::string& pod_uid, const std::string& container_id, std::shared_ptr<const v1::Pod> pod,
            const std::string& container, const std::string& ip, std::int64_t started_unix_ms, bool was_ready,
            bool was_started);

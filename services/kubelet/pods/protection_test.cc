@@ -28,7 +28,7 @@ TEST_CASE("a container has the seccomp profile of the node that its pod names, o
   }
 }
 
-TEST_CASE("a pod that asks for what no node has does not start") {
+TEST_CASE("a pod that asks for an unsupported feature does not start") {
   Node node;
   auto pod = pod_from(simple());
   std::string why = "can't set `spec.hostUsers: false`";

@@ -77,8 +77,8 @@ class Runtime {
                              std::stop_token stop) = 0;
 
   // --- Sandboxes ----------------------------------------------------------------------------------------
-  // Gets what sandboxes need, such as an image. run_sandbox() would do it, too; so the first pod starts
-  // sooner.
+  // Fetches what sandboxes need, such as an image, so that the first pod starts sooner. Otherwise
+  // run_sandbox() does it.
   virtual Result<void> prepare_sandboxes() = 0;
   // Makes the sandbox and starts it. If it is there already, perhaps because an earlier call failed half-way,
   // it is started if necessary. The result is its id.

@@ -310,7 +310,7 @@ class RuntimeContract {
             },
             stop);
       });
-      // The stream has no "I am here": what happened before it began is tried again.
+      // The stream does not signal its start, so the test repeats the actions until it sees their events.
       for (int i = 0; i < 50 && !(saw(Change::kStarted) && saw(Change::kEnded) && saw(Change::kRemoved));
            ++i) {
         const std::string id = run("events", "sleep 1000");

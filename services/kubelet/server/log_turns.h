@@ -1,5 +1,5 @@
-// Requests for the logs since some time cost the container runtime much: it reads all that is older, and the
-// client gets none of that. A few of them do so at a time, and pods take turns.
+// Limits concurrent log requests with a start time. They are expensive, because the container runtime reads
+// and skips all older lines. A few of them run at a time, and pods take turns.
 #pragma once
 
 #include <condition_variable>

@@ -189,8 +189,8 @@ class ServerImpl : public KubeletServer {
     return !exchange.closed();
   }
 
-  // With the first bytes, the runtime has found where to begin. A client that follows may wait for them for
-  // ever.
+  // The first bytes show that the runtime has found the start time in the log. With `follow`, they may never
+  // come.
   Result<void> read_logs(const std::string& pod, const std::string& id, const LogOptions& options,
                          const std::function<bool(std::string_view)>& sink, const std::stop_token& stop) {
     if (options.since_unix_s <= 0) return runtime_.logs(id, options, sink, stop);

@@ -1,4 +1,4 @@
-// Who gets an answer from the kubelet's HTTPS server.
+// Tests which clients the kubelet's HTTPS server answers.
 #include "services/kubelet/server/server.h"
 
 #include <catch2/catch.hpp>

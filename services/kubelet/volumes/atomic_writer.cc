@@ -47,7 +47,8 @@ bool same_as_published(const std::string& folder, const VolumeFiles& files) {
     if (::stat((data / path).c_str(), &st) != 0 || (st.st_mode & 07777) != static_cast<mode_t>(file.mode) ||
         static_cast<std::size_t>(st.st_size) != file.content->size())
       return false;
-    // A program of the pod may have a lease of the file. Then new files take the place of all.
+    // A program of the pod may hold a lease on the file. Then it counts as changed, and all files are
+    // replaced.
     const auto text = read_file_at_once(data / path, file.content->size() + 1);
     if (!text.ok() || *text != *file.content) return false;
   }

@@ -32,13 +32,13 @@ class VolumeManager {
   Result<void> prepare(const v1::Pod& pod, const PodFacts& facts, const ObjectSource& objects);
   Result<std::vector<Mount>> mounts(const v1::Pod& pod, const v1::Container& container,
                                     const Environment& environment);
-  // The volumes of a pod that is over, except what is the host's. Its other files stay until tear_down().
+  // Removes the volumes of a finished pod, except host paths. Its other files stay until tear_down().
   Result<void> remove_volumes(const v1::Pod& pod);
   // Ok when there is nothing. What is mounted there is unmounted and never deleted.
   Result<void> tear_down(const std::string& pod_uid);
   std::vector<std::string> pods_on_disk() const;  // uids of those that this kubelet made
-  // What else is in the folder of all pods: a user's, another program's, or an earlier release's, which kept
-  // no records.
+  // The other entries in the folder of all pods. They belong to a user, to another program, or to an earlier
+  // release that kept no records.
   std::vector<std::string> others_on_disk() const;
 
   // Volumes of PersistentVolumeClaims on the disk of this node, by name. They outlive the pods.

@@ -112,7 +112,7 @@ TEST_CASE("volumes: the end of a pod leaves the host's data alone, whatever the 
   CHECK(volumes.tear_down("uid-1").ok());
 }
 
-TEST_CASE("volumes: of a pod that is over the volumes are deleted, except what is the host's") {
+TEST_CASE("volumes: the volumes of a finished pod are deleted, except host paths") {
   NEEDS_MOUNTS();
   const Disk disk;
   VolumeManager volumes(disk.root());
@@ -283,7 +283,7 @@ TEST_CASE("volumes: a pod with many files waits until the node has memory for th
 }
 
 // The kubelet deletes what pods_on_disk() says and the API does not know.
-TEST_CASE("volumes: a folder that this kubelet did not make is none of a pod that is gone") {
+TEST_CASE("volumes: a folder that this kubelet did not make is not taken for that of a deleted pod") {
   const Disk disk;
   const std::string pods = disk.root() + "/pods", others = pods + "/4f0c/volumes/db";
   fs::create_directories(others);

@@ -14,8 +14,9 @@ namespace {
 
 // How many nodes with victims are compared, at least. With more than 1,000 nodes it is a tenth of them.
 constexpr std::size_t kCandidates = 100;
-// No other pod is scheduled meanwhile, so an attempt ends after some milliseconds: after so many questions,
-// and comparisons of pods that leave or come back. The node that is being looked at is finished in any case.
+// No other pod is scheduled meanwhile, so an attempt ends after some milliseconds: after this many filter
+// calls and comparisons of pods that leave or come back. The node that is being looked at is finished in any
+// case.
 constexpr std::size_t kSteps = 20'000;
 constexpr const char* kNoVictims = "No preemption victims found for incoming pod";
 
@@ -98,8 +99,9 @@ class Search {
     return nullptr;
   }
 
-  // All pods of lower priority leave the node. Then each of them stays after all, unless the pod would not
-  // fit any more: first those whose budgets would be violated, and of those the most important one.
+  // Removes all pods of lower priority from the node, and then puts each one back unless the new pod would no
+  // longer fit. Pods whose budgets would be violated are put back first, and the more important ones first
+  // among them.
   Candidate victims_on(const NodeInfo& node) {
     std::vector<const PodInfo*> lower;
     std::copy_if(node.pods.begin(), node.pods.end(), std::back_inserter(lower),

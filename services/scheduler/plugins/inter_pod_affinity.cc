@@ -142,7 +142,7 @@ void add(Reasons& places, const Term& term, const NodeInfo& node, std::int64_t c
 }
 bool has_place(const Term& term, const NodeInfo& node) { return label(node, term.key) != nullptr; }
 
-// What a pod on a node means for the one that is tried (`sign` 1), or no longer does (-1).
+// Adds (`sign` 1) or removes (-1) the effect of a placed pod on the pod that is being scheduled.
 void count_near(const Affinity& own, const Cluster& cluster, const PodInfo& other, const NodeInfo& node,
                 int sign, Places& places) {
   if (!matches_all(own.near, other, cluster)) return;

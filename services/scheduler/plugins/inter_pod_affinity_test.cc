@@ -43,7 +43,7 @@ Cluster zones() {
 
 }  // namespace
 
-TEST_CASE("InterPodAffinity: nodes that the required rules leave") {
+TEST_CASE("InterPodAffinity: the required rules filter nodes") {
   struct Row {
     const char* why;
     std::string spec;
@@ -82,7 +82,7 @@ TEST_CASE("InterPodAffinity: placed pods keep others away") {
   CHECK(accepted_by(pod("p", "{}", R"({"app":"web"})"), cluster) == "aAbx");
 }
 
-TEST_CASE("InterPodAffinity: what is said") {
+TEST_CASE("InterPodAffinity: the reasons for refusing a node") {
   const auto said = [](const PodInfo& wanted, const Cluster& cluster) {
     const std::string message = decide(wanted, cluster, 0, 0).message();
     return message.substr(0, message.find(" preemption: "));

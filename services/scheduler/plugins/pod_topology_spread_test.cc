@@ -40,7 +40,7 @@ Cluster zones() {
 
 }  // namespace
 
-TEST_CASE("PodTopologySpread: nodes that DoNotSchedule leaves") {
+TEST_CASE("PodTopologySpread: DoNotSchedule filters nodes") {
   struct Row {
     const char* why;
     const char* constraint;  // besides key, maxSkew and whenUnsatisfiable
@@ -76,7 +76,7 @@ TEST_CASE("PodTopologySpread: nodes that DoNotSchedule leaves") {
   }
 }
 
-TEST_CASE("PodTopologySpread: what is said") {
+TEST_CASE("PodTopologySpread: the reasons for refusing a node") {
   Cluster cluster = zones();
   cluster.remove_node("c");
   place(cluster, pod("b2", "{}", kWeb), "b");

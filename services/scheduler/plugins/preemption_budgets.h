@@ -36,7 +36,7 @@ void from_json(const json::Value& value, Budget& budget);
 class Budgets {
  public:
   explicit Budgets(const Cluster& cluster);
-  // Those of `pods` that are too many for a budget if all of them leave. The first ones are allowed first.
+  // Returns the pods that would violate a budget if all `pods` left. Earlier pods use the budget first.
   std::set<const PodInfo*> violated_by(const std::vector<const PodInfo*>& pods) const;
   // How many budgets violated_by() compares with a pod of this namespace.
   std::size_t in_namespace(const std::string& ns) const;

@@ -109,7 +109,7 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
   }
 }
 
-// Says which node it is, and waits until all volumes are there.
+// Writes the selected node into the claims, and waits until all volumes exist.
 Answer pre_bind(const AssumedPod& assumed) {
   const auto* claims = assumed.pod.details.find<ClaimNames>();
   if (claims == nullptr) return {};

@@ -47,7 +47,7 @@ TEST_CASE("the list of containers is read in pieces, without what the kubelet do
   }
 }
 
-TEST_CASE("a list of containers that is none, or that ends too early, is not taken for a short one") {
+TEST_CASE("an invalid or truncated list of containers is not taken for a short one") {
   CHECK(read("[]", 1).good);
   for (const char* text : {"", "[", "null", R"({"message":"no"})", R"([{"Id":"a"})", R"([{"Id":"a"}],)",
                            "[[]]", R"([{"Id":a}])"}) {

@@ -36,8 +36,8 @@ std::vector<WrittenFolder> written_folders(const json::Value& body);
 RuntimeEvent from_docker_event(const json::Value& body);
 std::string registry_auth_header(const Credentials& credentials);  // X-Registry-Auth
 ImageInfo from_docker_image(const json::Value& body);              // inspect or an item of /images/json
-// Reads how the Engine says a pull goes: a line of JSON for each step. Its answer is a success also when the
-// pull has failed.
+// Parses the Engine's progress report of a pull, which has a line of JSON for each step. The HTTP status is a
+// success even when the pull has failed.
 class PullReport {
  public:
   void feed(std::string_view bytes);

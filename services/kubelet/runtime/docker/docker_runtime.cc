@@ -149,8 +149,8 @@ class DockerRuntime : public Runtime {
     return client_.order("POST", "/containers/" + id + "/start");
   }
 
-  // Not the Engine's own "stop", which waits until the container has ended. The Engine does not answer the
-  // question while a program holds it up, see earlier_command_has_begun(): then SIGKILL has its turn soon.
+  // The Engine's own "stop" is not used, because it waits until the container has ended. A program can block
+  // the Engine (see earlier_command_has_begun()). Then this request gets no answer, and SIGKILL follows soon.
   Result<void> stop(const std::string& id) override {
     const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
     if (!body.ok() && body.error().code == ErrorCode::kNotFound) return {};
@@ -202,7 +202,7 @@ class DockerRuntime : public Runtime {
     auto ran = client_.stream(
         request, [&](std::string_view bytes) { return demux.feed(bytes, take); }, stop);
     if (!ran.ok()) {
-      const ErrorCode code = ran.error().code;  // the Engine's own answers are others: then it has not begun
+      const ErrorCode code = ran.error().code;  // other errors come from the Engine, before the start
       if (code == ErrorCode::kDeadlineExceeded || code == ErrorCode::kCancelled ||
           code == ErrorCode::kUnavailable)
         end_exec(id, exec_id);
@@ -284,7 +284,7 @@ class DockerRuntime : public Runtime {
     COX_RETURN_IF_ERROR(report.result());
     const auto pulled = inspect_image(name);
     if (!is_too_large(pulled)) return {};
-    // Not one that a user has brought.
+    // The image is too large. Delete it, unless it was too large before the pull: then a user has loaded it.
     if (before.ok() || before.error().code == ErrorCode::kNotFound) delete_image(name);
     return pulled.error();
   }
@@ -298,7 +298,7 @@ class DockerRuntime : public Runtime {
     return out;
   }
 
-  // Any image tells on which disk all are.
+  // The path of any image shows on which disk all images are.
   Result<std::string> image_folder() override {
     COX_ASSIGN_OR_RETURN(const std::vector<ImageInfo> all, images());
     if (all.empty()) return std::string();
@@ -398,9 +398,9 @@ class DockerRuntime : public Runtime {
     return made;
   }
 
-  // Deletes what the container has written before the Engine does. That one keeps a descriptor open for each
-  // level of nested folders: a program that has made very many of them would take all its descriptors, and
-  // the container could never be removed. What is not deleted here is left to the Engine.
+  // Deletes what the container has written before the Engine does. The Engine keeps a descriptor open for
+  // each level of nested folders: a program that has made very many of them would take all its descriptors,
+  // and the container could never be removed. What is not deleted here is left to the Engine.
   void clear_written(const std::string& id) {
     const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
     if (!body.ok()) return;
@@ -428,7 +428,7 @@ class DockerRuntime : public Runtime {
     auto sent =
         client_.order("POST", "/containers/" + id + "/kill?signal=" + url_encode(sig), kSignalTimeoutMs);
     if (is_late(sent) && sig == "SIGKILL" && end_container(id)) return {};
-    // 409: not running, 404: gone. Both are what a signal is for.
+    // 409: not running, 404: gone. In both cases the signal is no longer needed.
     if (!sent.ok() &&
         (sent.error().code == ErrorCode::kConflict || sent.error().code == ErrorCode::kNotFound)) {
       return {};

@@ -240,7 +240,7 @@ TEST_CASE("a pod runs, survives the kubelet, restarts a killed container, and go
 }
 
 // `docker commit` copies the labels of a pod's container into the image.
-TEST_CASE("a user's container is none of a pod, whatever its labels say", "[docker]") {
+TEST_CASE("a user's container does not belong to a pod, whatever its labels say", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
   REQUIRE(import_image(socket));

@@ -48,7 +48,7 @@ bool end_process(pid_t pid, const std::function<bool(pid_t)>& is_ours) {
   std::vector<Descriptor> held;
   for (std::size_t i = 0; i < numbers.size() && held.size() < kMostProcesses; ++i) {
     Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, numbers[i], 0)));
-    // Stopped, it makes no more children.
+    // A stopped process cannot create more children.
     if (process && is_ours(numbers[i]) && send(process, SIGSTOP)) {
       const std::vector<pid_t> children = children_of(numbers[i]);
       numbers.insert(numbers.end(), children.begin(), children.end());

@@ -9,9 +9,9 @@
 
 namespace coxswain::kubelet {
 
-// Kills a process and its descendants. `is_ours` is asked about each of them when it cannot be mistaken for
-// another one any more: the kernel gives the number of a process that has ended to new ones. Processes whose
-// parent has ended belong to the container, and go on. False: `pid` was not ours, or could not be killed.
+// Kills a process and its descendants. The kernel reuses process ids, so `is_ours` is called for each process
+// only when its id can no longer be reused. Processes whose parent has ended belong to the container, and
+// keep running. False: `pid` was not ours, or could not be killed.
 bool end_process(pid_t pid, const std::function<bool(pid_t)>& is_ours);
 
 // Kills all processes in a container of a Docker Engine. False: there was none.

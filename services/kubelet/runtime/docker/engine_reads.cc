@@ -63,7 +63,7 @@ EngineReads::~EngineReads() {
 
 Result<EngineReads::Limit> EngineReads::limit(const std::string& mount) {
   const std::lock_guard lock(mutex_);
-  // The kernel takes any path and means the mount around it, which could be that of the whole machine.
+  // The kernel accepts any path and uses the mount that contains it, which could be the machine's root.
   if (!is_mount_point(mount)) return make_error(ErrorCode::kNotFound, "nothing is mounted at " + mount);
   if (!answers_.joinable()) COX_RETURN_IF_ERROR(begin());
   if (!follow_links(mount, false)) return failed("cannot keep links from being followed at " + mount);

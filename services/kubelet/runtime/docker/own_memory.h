@@ -21,8 +21,8 @@ struct OwnMemory {
   std::string device;  // "0:52"
 };
 
-// Those without a limit, or with a higher one. Both texts are tables of mounts, as in /proc/PID/mountinfo.
-// What the node has mounted, too, has other limits: volumes, /dev/shm, and folders of the host.
+// Returns the container's own memory file systems that have no limit, or a higher one. Both texts are in the
+// format of /proc/PID/mountinfo. Mounts shared with the node (volumes, /dev/shm, host folders) are skipped.
 Result<std::vector<OwnMemory>> own_memory(std::string_view container_mounts, std::string_view node_mounts);
 
 // Limits the number of files in them. `process` is the first one of the container. kResourceExhausted: there
