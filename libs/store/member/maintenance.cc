@@ -60,8 +60,8 @@ std::optional<raft::Payload> Member::raise_of_revisions() {
   return std::make_shared<const std::string>(encode_raise(to));
 }
 
-// log_commands() puts the raise before the first command. This one does nothing else, so that old watches
-// learn of the restore without waiting for the first write.
+// log_commands() puts the `raise` command before the first write. This function logs it without a write, so
+// that old watches learn of the restore at once.
 void Member::raise_revisions() {
   if (restored_ == 0 || !is_leader() || raised_term_ == raft_->term()) return;
   propose_own(encode_compact(0));
@@ -88,7 +88,7 @@ void Member::care_for_level() {
 // Opens the engine at its last flush, and applies the later entries of the log again. Meanwhile the state in
 // memory serves reads.
 Result<void> Member::rebuild_engine() {
-  // The end of a flush would be taken for that of entries that are being written again.
+  // The completion of a running flush would be mistaken for a flush of the replayed entries.
   if (writer_.flushing()) return make_error(ErrorCode::kUnavailable, "a checkpoint is running");
   if (!raft::planted(raft::Mutant::kHistoryWhileRebuilt)) history_->set_whole(false);
   COX_RETURN_IF_ERROR(options_.engine->reopen());
