@@ -24,20 +24,26 @@ test_all() {
 
 # Unit tests of everything that has threads or parses input, in a build of their own.
 test_sanitized() {
-  local kind=${1:-} dir build_only=
+  local kind=${1:-} dir
   case "$kind" in
     address | thread) ;;
-    *) fail "usage: ./dev sanitize address|thread [--build | CTEST ARGS]" ;;
+    *) fail "usage: ./dev sanitize address|thread [--list | --build [TEST...] | [--no-build] CTEST ARGS]" ;;
   esac
   shift
-  [ "${1:-}" != --build ] || build_only=yes
   dir=$COXSWAIN_ROOT/build-sanitize-$kind
   mkdir -p "$dir"
-  # Without precompiled headers, a missing #include is found.
-  build_configure "$dir" -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG="-O1 -g1" \
-    -DCOXSWAIN_SANITIZE="$kind" -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
-  build_run "$dir" coxswain_unit_tests
-  [ -z "$build_only" ] || return 0
+  if [ "${1:-}" = --no-build ]; then
+    shift
+  else
+    # Without precompiled headers, a missing #include is found.
+    [ -f "$dir/build.ninja" ] || build_configure "$dir" -DCMAKE_BUILD_TYPE=Debug -DCMAKE_CXX_FLAGS_DEBUG="-O1 -g1" \
+      -DCOXSWAIN_SANITIZE="$kind" -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
+    case "${1:-}" in
+      --list) ninja -C "$dir" -t query coxswain_unit_tests | sed -n 's,^ *|* *tests/\([a-z0-9_]*\)$,\1,p' && return ;;
+      --build) if [ $# -gt 1 ]; then build_run "$dir" "${@:2}"; else build_run "$dir" coxswain_unit_tests; fi && return ;;
+    esac
+    build_run "$dir" coxswain_unit_tests
+  fi
   TSAN_OPTIONS="halt_on_error=1 second_deadlock_stack=1 suppressions='$COXSWAIN_ROOT/tools/dev/tsan-suppressions.txt'" \
   ASAN_OPTIONS="detect_stack_use_after_return=1" \
     tests_run "$dir" -L unit --timeout 600 "$@"
