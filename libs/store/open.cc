@@ -249,20 +249,6 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   return transport;
 }
 
-// A store that has lost its log has forgotten what it acknowledged. It would begin a new log otherwise: with
-// an empty state, or under the name of a member that the others count on.
-Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife& life) {
-  if (!life.has_log) return {};
-  const auto names = env.list(log_dir(dir));
-  if (!names.ok() && names.error().code != ErrorCode::kNotFound) return names.error();
-  const auto is_segment = [](const std::string& name) { return name.ends_with(".wal"); };
-  if (names.ok() && std::any_of(names->begin(), names->end(), is_segment)) return {};
-  return make_error(ErrorCode::kCorruption,
-                    log_dir(dir) +
-                        " has no log, but this store had one, perhaps with the only copy of acknowledged "
-                        "writes: mount the volume or bring the files back, if you can");
-}
-
 // Adds the advice to restore a backup, for a store that has no other members to copy the data from.
 Error with_backup(Error error, const std::string& dir) {
   if (error.code != ErrorCode::kCorruption) return error;

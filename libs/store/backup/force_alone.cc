@@ -72,6 +72,9 @@ Result<void> ForceAlone::read() {
   COX_ASSIGN_OR_RETURN(lock_, env.lock(dir_ + "/LOCK"));
   COX_ASSIGN_OR_RETURN(const std::int64_t format, check_format(env, dir_));
   const auto ballast = std::make_shared<BallastEnv>(env, dir_ + "/reserve");
+  OwnLife life;
+  life.has_log = true;  // a member without a log has nothing to continue with
+  COX_RETURN_IF_ERROR(check_log_is_there(env, dir_, life));
   COX_ASSIGN_OR_RETURN(
       std::shared_ptr<Engine> engine,
       open_rocksdb_engine(dir_ + "/state", [ballast](std::uint64_t bytes) { return ballast->lend(bytes); }));

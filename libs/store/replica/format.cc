@@ -1,5 +1,6 @@
 #include "libs/store/replica/format.h"
 
+#include <algorithm>
 #include "libs/common/base/strings.h"
 #include "libs/store/log/raft_log.h"
 #include "libs/store/mvcc/history.h"
@@ -109,6 +110,18 @@ Result<std::int64_t> check_format(Env& env, const std::string& dir) {
                                                        std::to_string(kFormat) + "); run that release");
   }
   return *number;
+}
+
+Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife& life) {
+  if (!life.has_log) return {};
+  const auto names = env.list(log_dir(dir));
+  if (!names.ok() && names.error().code != ErrorCode::kNotFound) return names.error();
+  const auto is_segment = [](const std::string& name) { return name.ends_with(".wal"); };
+  if (names.ok() && std::any_of(names->begin(), names->end(), is_segment)) return {};
+  return make_error(ErrorCode::kCorruption,
+                    log_dir(dir) +
+                        " has no log, but this store had one, perhaps with the only copy of acknowledged "
+                        "writes: mount the volume or bring the files back, if you can");
 }
 
 Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, std::size_t log_segment_bytes,

@@ -412,6 +412,19 @@ TEST_CASE("an old copy from when the member was alone serves nothing", "[open-gr
   CHECK(cluster.says(1, "is an old copy"));
 }
 
+TEST_CASE("force-alone gives a member without its log no empty one", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  cluster.close(1);
+  std::filesystem::remove_all(cluster.dir(1) + "/state");  // as if it had never been flushed
+  std::filesystem::rename(cluster.dir(1) + "/raft", cluster.dir(1) + ".unmounted");
+  const auto forced = ForceAlone::open(cluster.dir(1));
+  REQUIRE_FALSE(forced.ok());
+  CHECK(forced.error().message.find("has no log") != std::string::npos);
+  CHECK_FALSE(open_group_store(cluster.of_three(1)).ok());
+}
+
 TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
