@@ -6,6 +6,7 @@
 #include <rocksdb/table.h>
 #include <rocksdb/write_batch.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstdarg>
@@ -223,8 +224,21 @@ class RocksEngine : public Engine {
     const std::shared_lock lock(mutex_);
     if (db_ != nullptr) rocksdb::CancelAllBackgroundWork(db_.get(), /*wait=*/false);
   }
+  // Without the file CURRENT, RocksDB would create an empty database, and later delete the tables of this
+  // one.
+  Result<void> check_current_file() const {
+    std::vector<std::string> names;
+    if (!env_->FileExists(dir_ + "/CURRENT").IsNotFound() || !env_->GetChildren(dir_, &names).ok()) return {};
+    if (std::none_of(names.begin(), names.end(),
+                     [](const std::string& name) { return name.ends_with(".sst"); }))
+      return {};
+    return make_error(
+        ErrorCode::kCorruption,
+        dir_ + "/CURRENT is missing, but the tables beside it are there: bring that file back, if you can");
+  }
   // Needs `mutex_`. Creates an empty database only the first time, never in place of one that existed.
   Result<void> open() {
+    COX_RETURN_IF_ERROR(check_current_file());
     const auto cache = rocksdb::NewLRUCache(8u << 20, 2);
     std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
     for (int i = 0; i < kFamilies; ++i) {

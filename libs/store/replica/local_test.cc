@@ -87,6 +87,21 @@ TEST_CASE("a store whose log is not mounted does not start with an empty one") {
   CHECK(open_local_store(options).value()->get("key").value()->value == "value");
 }
 
+TEST_CASE("a store that lacks RocksDB's file CURRENT keeps its tables") {
+  const TempDir dir;
+  const auto options = options_in(dir.path());
+  const std::string current = options.dir + "/state/CURRENT", elsewhere = dir.path() + "/CURRENT";
+  REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());
+  std::filesystem::rename(current, elsewhere);
+  for (int start = 0; start < 2; ++start) {
+    const auto opened = open_local_store(options);
+    REQUIRE_FALSE(opened.ok());
+    CHECK(opened.error().message.find("CURRENT is missing") != std::string::npos);
+  }
+  std::filesystem::rename(elsewhere, current);
+  CHECK(open_local_store(options).value()->get("key").value()->value == "value");
+}
+
 TEST_CASE("a store whose disk hangs says so, and refuses what it has not begun") {
   const std::unique_ptr<Store> store = std::move(open_memory_store().value());
   std::promise<void> begun, disk;
