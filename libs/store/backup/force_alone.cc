@@ -83,7 +83,8 @@ Result<void> ForceAlone::read() {
   COX_RETURN_IF_ERROR(prepare_log(env, dir_, format, options.segment_bytes, engine));
   const History history(engine);
   COX_ASSIGN_OR_RETURN(const std::string refusal, history.refusal());
-  if (!refusal.empty()) return make_error(ErrorCode::kCorruption, refusal);
+  // An old copy is not damaged, and may be all that is left.
+  if (!refusal.empty() && refusal != kOldCopyRefusal) return make_error(ErrorCode::kCorruption, refusal);
   COX_ASSIGN_OR_RETURN(applied_, history.load(&state_));
   COX_ASSIGN_OR_RETURN(const bool copied, history.copied());
   COX_ASSIGN_OR_RETURN(const auto log, RaftLog::open(options, {applied_.index, applied_.term, {}, copied}));

@@ -13,9 +13,12 @@ void Member::compare_states() {
   const std::optional<raft::Index> check = check_.difference(applied_.checks, options_.raft.id);
   if (!check.has_value()) return;
   set_damage(difference_text(options_.raft.id, *check));
-  // A restart would not help, so the refusal is recorded for the next start.
+  refuse_next_start(damage_);  // a restart would not help
+}
+
+void Member::refuse_next_start(const std::string& reason) {
   EngineBatch batch;
-  History::record_refusal(damage_, &batch);
+  History::record_refusal(reason, &batch);
   if (options_.engine->write(batch).ok()) (void)options_.engine->flush();
 }
 

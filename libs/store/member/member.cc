@@ -260,10 +260,10 @@ Result<void> Member::try_process_ready() {
   if (health_ == Health::kStopped) return make_error(ErrorCode::kUnavailable, reason_);
   host_.moved();
   if (raft_->forgot()) {
-    return make_error(ErrorCode::kDeadlineExceeded,
-                      stop(make_error(ErrorCode::kCorruption,
-                                      "this data directory lacks entries that it once had (an old copy?); "
-                                      "replace this member (coxctl store member replace)")));
+    // Only this leader can notice it. After a restart, the member would otherwise vote with its old log.
+    const std::string reason(kOldCopyRefusal);
+    refuse_next_start(reason);
+    return make_error(ErrorCode::kDeadlineExceeded, stop(make_error(ErrorCode::kCorruption, reason)));
   }
   if (raft_->group_forgot()) return make_error(ErrorCode::kDeadlineExceeded, stop(forgetful_group_error()));
   while (raft_->has_ready()) {

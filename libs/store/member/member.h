@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -35,6 +36,11 @@
 namespace coxswain::store {
 
 enum class Health { kServing, kReadOnly, kStopped };
+
+// Why a member stops, and does not start again, when the leader knows more of its log than it does itself.
+inline constexpr std::string_view kOldCopyRefusal =
+    "this data directory lacks entries that it once had (an old copy?); replace this member (coxctl store "
+    "member replace)";
 
 struct MemberOptions {
   raft::Options raft;
@@ -233,6 +239,7 @@ class Member : private raft::LogReader {
   // damage.cc
   bool damaged() const { return !damage_.empty(); }
   void compare_states();
+  void refuse_next_start(const std::string& reason);
   void begin_check();
   void report_checks();
   void scrub();

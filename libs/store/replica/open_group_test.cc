@@ -412,6 +412,42 @@ TEST_CASE("an old copy from when the member was alone serves nothing", "[open-gr
   CHECK(cluster.says(1, "is an old copy"));
 }
 
+TEST_CASE("a copy of a running member that the leader has recognised does not start again", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "old").ok(); }));
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  const std::uint64_t leader = cluster.leader(), copied = leader % 3 + 1;
+  const std::string copy = cluster.dir(copied) + ".old";
+  REQUIRE(eventually([&] {  // a file may go while it is copied
+    std::error_code failed;
+    std::filesystem::remove_all(copy);
+    std::filesystem::copy(cluster.dir(copied), copy, std::filesystem::copy_options::recursive, failed);
+    return !failed;
+  }));
+  cluster.close(copied % 3 + 1);  // from now on, the leader needs the answers of the copied member
+  REQUIRE(eventually([&] { return cluster.put(leader, "key", "new").ok(); }));
+  const std::uint64_t term = cluster.admin(leader).status().term;
+  cluster.open(copied % 3 + 1, cluster.of_three(copied % 3 + 1));
+  REQUIRE(eventually([&] { return cluster.get(copied % 3 + 1, "key") == "new"; }));
+  cluster.close(copied);
+  cluster.wipe(copied);
+  std::filesystem::rename(copy, cluster.dir(copied));
+  cluster.open(copied, cluster.of_three(copied));
+  const auto stopped = [&] {
+    return cluster[copied].stats().not_serving_reason.find("old copy") != std::string::npos;
+  };
+  // A new leader knows nothing of the earlier log. That happens on a busy machine only.
+  const auto new_term = [&] { return cluster.admin(leader).status().term != term; };
+  REQUIRE(eventually([&] { return stopped() || new_term() || cluster.leader() != leader; }));
+  if (!stopped()) return;
+  cluster.close(copied);
+  const auto again = open_group_store(cluster.of_three(copied));
+  REQUIRE_FALSE(again.ok());
+  CHECK(again.error().message.find("an old copy?") != std::string::npos);
+  CHECK(ForceAlone::open(cluster.dir(copied)).ok());
+}
+
 TEST_CASE("force-alone gives a member without its log no empty one", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
