@@ -235,8 +235,8 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   };
   peer.objects = [roster] { return roster->objects(); };
   peer.yields = [roster](std::uint64_t objects) { return roster->yields(objects); };
-  peer.on_claim = [roster, clock = peer.clock](raft::MemberId id, std::uint64_t objects) {
-    roster->claimed(id, objects, clock->now_ms());
+  peer.on_claim = [roster, clock = peer.clock](raft::MemberId id, std::uint64_t objects, bool same_id) {
+    roster->claimed(id, objects, clock->now_ms(), same_id);
   };
   peer.on_refusal = [roster, tell = options.local.on_event,
                      throttle = std::make_shared<LogThrottle>(kLogPauseMs)](const std::string& why) {

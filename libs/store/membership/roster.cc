@@ -165,7 +165,7 @@ void Roster::answered(std::uint64_t id, const Result<void>& outcome) {
   standing_.answered(id, outcome);
 }
 
-void Roster::claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_ms) {
+void Roster::claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_ms, bool same_id) {
   const std::lock_guard lock(mutex_);
   caller_ = by;
   called_ms_ = now_ms;
@@ -174,6 +174,9 @@ void Roster::claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_m
   if (first || standing_.claimed_by == by || !has_less(objects, standing_.claimed_objects)) {
     standing_.claimed_by = by;
     standing_.claimed_objects = objects;
+    standing_.claimed_by_earlier_group =
+        same_id &&
+        std::none_of(records_.begin(), records_.end(), [by](const MemberRecord& r) { return r.id == by; });
     claimed_ms_ = now_ms;
   }
 }
@@ -185,6 +188,7 @@ void Roster::forget_old_claims(std::int64_t now_ms, std::int64_t started_ms) {
   if (standing_.claimed_by == raft::kNoMember || !had_served || now_ms - claimed_ms_ <= kRecentMs) return;
   standing_.claimed_by = raft::kNoMember;
   standing_.claimed_objects = 0;
+  standing_.claimed_by_earlier_group = false;
 }
 
 std::string Roster::alarm(std::int64_t now_ms) const {

@@ -53,8 +53,8 @@ class Roster {
   // Records the answer of member `id` to this member's handshake.
   void answered(std::uint64_t id, const Result<void>& outcome);
   // Records a claim: member `by` belongs to another cluster, which has `objects` objects, and counts this
-  // member as a member of that cluster.
-  void claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_ms);
+  // member as a member of that cluster. `same_id`: both clusters have the same id.
+  void claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_ms, bool same_id = false);
   // When claims stop, a member that had served for a long time before them continues, because probably an old
   // machine was switched on for a while. A member that was claimed soon after its start (`started_ms`) may
   // have lost its disk, and does not continue.

@@ -152,6 +152,9 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
       has_less(beginner.objects, standing.claimed_objects))
     return why_claimed(self, "member " + std::to_string(standing.claimed_by), beginner,
                        standing.claimed_objects);
+  if (standing.claimed_by_earlier_group && beginner.began_empty &&
+      has_less(beginner.objects, standing.claimed_objects))
+    return why_other_history(self, "member " + std::to_string(standing.claimed_by));
   if (!beginner.empty) return "";
   if (std::string undecided = why_undecided(standing, beginner); !undecided.empty()) return undecided;
   std::string silent;

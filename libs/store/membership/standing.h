@@ -29,7 +29,10 @@ struct Standing {
   std::map<raft::MemberId, HistoryMark> histories;  // of the data of the other members
   raft::MemberId claimed_by = raft::kNoMember;      // a member of another cluster that claims this one
   std::uint64_t claimed_objects = 0;                // the number of objects in that cluster; 0: not reported
-  std::string silence;                              // why this member refuses connections with other members
+  // That cluster began with the same flags, and this one does not know the member. So it was added to an
+  // earlier group whose first members have lost their disks.
+  bool claimed_by_earlier_group = false;
+  std::string silence;  // why this member refuses connections with other members
 
   void answered(raft::MemberId by, const Result<void>& outcome);
 };

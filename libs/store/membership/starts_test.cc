@@ -16,6 +16,25 @@ std::shared_ptr<Env> files() {
   return {&posix_env(), [](Env*) {}};
 }
 
+TEST_CASE("a new group stops for a member of an earlier one that has more data") {
+  struct Row {
+    raft::MemberId by;
+    bool same_id;
+    std::uint64_t objects;
+    bool began_empty, stops;
+  };
+  for (const Row& row :
+       {Row{4, true, 50, true, true}, Row{4, true, 5, true, false}, Row{4, false, 50, true, false},
+        Row{2, true, 50, true, false}, Row{4, true, 50, false, false}}) {
+    CAPTURE(row.by, row.same_id, row.objects, row.began_empty);
+    Roster roster({});
+    roster.update({{1, MemberRole::kVoter, "a", "a:1", "", 1}, {2, MemberRole::kVoter, "b", "b:1", "", 2}});
+    roster.claimed(row.by, row.objects, 0, row.same_id);
+    const Beginner beginner{.self = 1, .began_empty = row.began_empty, .objects = 10};
+    CHECK(why_not_to_vote(roster.standing(), beginner).empty() != row.stops);
+  }
+}
+
 TEST_CASE("each start of a directory is counted, and an old copy of it is told apart") {
   const testing::TempDir two, other;
   const std::uint64_t data = 77;

@@ -377,8 +377,11 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   if (stream.common_name() != member_name(hello.from) || !is_of_members(stream))
     return refuse("its certificate is not that of member " + std::to_string(hello.from) +
                   ": give every member its own");
-  if (hello.cluster != options_.cluster) {
-    if (hello.to == options_.id && is_settled(hello.history)) options_.on_claim(hello.from, hello.objects);
+  // The caller may look for another member: one that has replaced this one has another id.
+  const bool same_id = hello.cluster == options_.cluster;
+  if (is_settled(hello.history) && (!same_id || histories_differ(options_.history(), hello.history)))
+    options_.on_claim(hello.from, hello.objects, same_id);
+  if (!same_id) {
     // If this member has data, the other one may have begun an empty cluster because it did not know of it.
     const HistoryMark own = options_.history();
     if (is_settled(own) && own == hello.history) {

@@ -63,9 +63,11 @@ struct PeerOptions {
   // Whether this member lets a member of another cluster, whose data has `objects` objects, keep running:
   // true if this member has data only because it began a cluster alone, and has no more objects than that.
   std::function<bool(std::uint64_t objects)> yields = [](std::uint64_t) { return false; };
-  // Called when a member of another cluster, whose data has `objects` objects, takes this member for one of
-  // its own cluster. Any thread.
-  std::function<void(raft::MemberId, std::uint64_t objects)> on_claim = [](raft::MemberId, std::uint64_t) {};
+  // Called when a member of another cluster, whose data has `objects` objects, expects one of its own
+  // members at this address. `same_id`: both clusters have the same id, because they began with the same
+  // flags. Any thread.
+  std::function<void(raft::MemberId, std::uint64_t objects, bool same_id)> on_claim =
+      [](raft::MemberId, std::uint64_t, bool) {};
   std::string listen_address = "127.0.0.1";
   std::uint16_t port = 0;  // 0: any free one
   PeerTls tls;

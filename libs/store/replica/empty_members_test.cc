@@ -19,6 +19,24 @@ TEST_CASE("a first member that has lost its disk starts no cluster beside the me
   CHECK(cluster.get(2, "key") == "value");
 }
 
+TEST_CASE("a first member that has lost its disk is claimed, whatever its ids are", "[open-group]") {
+  Cluster cluster;
+  GroupStoreOptions flags = cluster.grow_to_three()[1];
+  for (int i = 0; i < 20; ++i)
+    REQUIRE(eventually([&] { return cluster.put(2, "key-" + std::to_string(i), "value").ok(); }));
+  cluster.close(1);
+  cluster.wipe(1);
+  SECTION("its flags have the id of the cluster") { flags.cluster_id = cluster.admin(2).status().cluster_id; }
+  SECTION("the others look for the member that has replaced it") {
+    cluster.replace(2, 1);
+    cluster.wipe(1);
+  }
+  cluster.open(1, flags);
+  CHECK(cluster.says(1, "has data of another cluster"));
+  CHECK_FALSE(cluster.put(1, "key-0", "other").ok());
+  CHECK(cluster.get(2, "key-0") == "value");
+}
+
 TEST_CASE("two clusters that began with the same members do not become one", "[open-group]") {
   Cluster cluster;
   for (std::uint64_t id = 1; id <= 2; ++id) cluster.open(id, cluster.of_three(id));  // 3 was never started
