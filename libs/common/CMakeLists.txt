@@ -16,3 +16,4 @@ coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/passed_
 add_subdirectory(pki)
 add_subdirectory(tls)
 add_subdirectory(kubeconfig)
+add_subdirectory(regex)

@@ -38,6 +38,7 @@ HEAVY = {
     r"rocksdb/": r"libs/store/.*\.cc",
     r"nghttp2/": r"libs/grpc/(session|test_server)\.cc",
     r"rapidjson/": r"libs/common/json/json\.cc",
+    r"re2/": r"libs/common/regex/regex\.cc",
     r"yaml\.h$": r"libs/api/yaml/yaml_parse\.cc",
     r"yaml-cpp/": r"(libs/common/kubeconfig/.*\.cc|tools/apigen/.*)",
     r"curl/": r"libs/http/.*\.cc",

@@ -1,0 +1,1 @@
+coxswain_folder(regex TEST regex_test DEPS cox_base PRIVATE_DEPS PkgConfig::RE2)

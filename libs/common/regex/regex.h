@@ -1,0 +1,32 @@
+// Regular expressions that clients write, in the syntax of Go. A search takes time in proportion to the size
+// of the text times the size of the pattern, at worst. RE2 stays behind regex.cc.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string_view>
+
+#include "libs/common/base/result.h"
+
+namespace coxswain {
+
+// Copies are cheap, and all functions are thread-safe.
+class Regex {
+ public:
+  // The error has the words of Go: "error parsing regexp: missing closing ): `(a`". A pattern that needs more
+  // than 1 MiB is refused.
+  static Result<Regex> compile(std::string_view pattern);
+
+  // Whether the pattern matches any part of the text.
+  bool search(std::string_view text) const;
+  // The first match that starts at `from` or later; its data() is null when there is none.
+  std::string_view find(std::string_view text, std::size_t from = 0) const;
+  // How many steps a search needs for each byte of the text, at worst. `a{1000}` is short, but large.
+  std::size_t size() const;
+
+ private:
+  struct Compiled;
+  std::shared_ptr<const Compiled> compiled_;
+};
+
+}  // namespace coxswain
