@@ -1,0 +1,115 @@
+// The Common Expression Language, with the functions that Kubernetes adds to it. Pure.
+//
+//   Environment environment;
+//   environment.declare("self", types.of(schema));                     // schema_types.h
+//   Result<Program> rule = Program::compile("self.min <= self.max", environment);
+//   const Input inputs[] = {{.document = &object}};                    // in the order of the declarations
+//   Result<json::Value> answer = Evaluation(inputs, kObjectBudget).run(*rule);
+//
+// Source: github.com/google/cel-spec, doc/langdef.md, and "Common Expression Language in Kubernetes".
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/api/cel/type.h"
+#include "libs/common/base/result.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::api::cel {
+
+// The limits of Kubernetes, in its unit of cost: reading a field costs 1, and so do ten bytes of text.
+inline constexpr std::uint64_t kExpressionBudget = 1'000'000;
+inline constexpr std::uint64_t kObjectBudget = 10'000'000;
+inline constexpr std::uint64_t kMatchConditionsBudget = 2'500'000;
+
+// The variables that expressions may use.
+class Environment {
+ public:
+  // Returns the place of the variable among the inputs. The name may have a dot, as in "variables.replicas".
+  std::size_t declare(std::string name, TypePtr type);
+  std::optional<std::size_t> find(std::string_view name) const;
+  const TypePtr& type_at(std::size_t place) const { return types_[place]; }
+
+  // Whether expressions may write `Object{...}`, `Object.spec{...}` and `JSONPatch{...}`.
+  bool builds_patches = false;
+
+ private:
+  TextMap<std::size_t> places_;
+  std::vector<TypePtr> types_;
+};
+
+struct Compiled;
+
+// A checked expression. Copies are cheap, and many threads may run it. It does not need its Environment.
+class Program {
+ public:
+  // The error has one "ERROR: <input>:1:5: undefined field 'x'" for each mistake, with its line below it.
+  static Result<Program> compile(std::string_view source, const Environment& environment);
+
+  const TypePtr& result_type() const;
+  bool uses(std::size_t place) const;
+  // The most that it can cost, by the sizes that the types of the variables allow. Saturates at kUnbounded.
+  std::uint64_t max_cost() const;
+  // About how much memory it keeps; compiling takes time in proportion. A short regular expression can need a
+  // megabyte, so a caller that compiles many expressions of a client limits the sum.
+  std::size_t bytes() const;
+
+ private:
+  friend class Evaluator;
+  std::shared_ptr<const Compiled> compiled_;
+};
+
+// What `authorizer.group('').resource('pods').check('get')` asks.
+struct AccessQuestion {
+  std::string_view account_namespace, account_name;  // of a ServiceAccount; empty: the user of the request
+  std::string_view path;                             // empty: the question is about a resource
+  std::string_view group, resource, subresource, namespace_name, name, field_selector, label_selector;
+  std::string_view verb;
+};
+struct AccessAnswer {
+  bool allowed = false;
+  std::string reason;
+  std::string error;
+};
+using Authorizer = std::function<AccessAnswer(const AccessQuestion&)>;
+
+// The value of a variable. Nothing is copied: all of it must live as long as the Evaluation.
+struct Input {
+  // It is read as the declared type says. Without one the variable is null, or none if its type is optional.
+  const json::Value* document = nullptr;
+  // Computes the variable when it is first used, from the inputs before it.
+  const Program* program = nullptr;
+  // For variables of authorizer_type() and resource_check_type(). The latter start with `question`.
+  const Authorizer* authorizer = nullptr;
+  const AccessQuestion* question = nullptr;
+};
+
+class Evaluator;
+
+// Runs programs of one Environment with the same inputs. For one thread.
+class Evaluation {
+ public:
+  // All programs together may cost `budget`, and each of them kExpressionBudget.
+  Evaluation(std::span<const Input> inputs, std::uint64_t budget);
+  ~Evaluation();
+
+  // The result as JSON. Errors have the words of Kubernetes, such as "no such key: x". When a limit ends the
+  // program, the code is kResourceExhausted.
+  Result<json::Value> run(const Program& program);
+  std::uint64_t cost() const;  // of all programs so far; may be more than the budget
+  bool out_of_budget() const;
+
+ private:
+  std::unique_ptr<Evaluator> evaluator_;
+};
+
+}  // namespace coxswain::api::cel

@@ -1,0 +1,613 @@
+// Finds the type of every part of an expression, and what it can cost. The types carry the largest sizes of
+// their values, so one pass does both.
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <optional>
+
+#include "libs/api/cel/functions.h"
+#include "libs/api/cel/syntax.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
+
+namespace coxswain::api::cel {
+namespace {
+
+constexpr std::size_t kMaxMistakes = 20;
+constexpr std::size_t kMaxPatternSize = 200'000;
+// `.map(x, {x: x})` doubles a type. One with more parts than this becomes dyn.
+constexpr int kMaxTypeParts = 64;
+
+struct Checked {
+  TypePtr type;
+  std::uint64_t cost = 0;
+};
+
+const TypePtr& dyn() { return simple_type(Kind::kDyn); }
+const TypePtr& unknown() { return simple_type(Kind::kUnknown); }
+const TypePtr& boolean() { return simple_type(Kind::kBool); }
+bool is_vague(const Type& type) {
+  return type.kind == Kind::kDyn || type.kind == Kind::kUnknown || type.kind == Kind::kError;
+}
+std::string quoted(const Type& type) { return "'" + to_string(type) + "'"; }
+
+bool is_small(const Type& type, int& parts) {
+  return ++parts <= kMaxTypeParts && (!type.key || is_small(*type.key, parts)) &&
+         (!type.element || is_small(*type.element, parts));
+}
+
+bool may_be_null(const Type& type) {
+  return type.kind == Kind::kObject || type.kind == Kind::kOpaque || type.kind == Kind::kOptional ||
+         type.kind == Kind::kDuration || type.kind == Kind::kTimestamp;
+}
+
+// The type that has the values of both; null when they do not fit together.
+TypePtr common_type(const TypePtr& a, const TypePtr& b) {
+  if (a == b || b->kind == Kind::kUnknown || a->kind == Kind::kError) return a;
+  if (a->kind == Kind::kUnknown || b->kind == Kind::kError) return b;
+  const std::uint64_t size = std::max(a->max_size, b->max_size);
+  if (a->kind == Kind::kDyn || b->kind == Kind::kDyn) return with_max_size(dyn(), size);
+  if (b->kind == Kind::kNull && may_be_null(*a)) return a;
+  if (a->kind == Kind::kNull && may_be_null(*b)) return b;
+  if (a->kind != b->kind || a->kind == Kind::kOpaque) return nullptr;
+  if (a->kind == Kind::kObject) return a->open && b->open && a->name == b->name ? a : nullptr;
+  if (!a->element) return a->max_size == size ? a : b;
+  const TypePtr element = common_type(a->element, b->element);
+  const TypePtr key = a->key ? common_type(a->key, b->key) : nullptr;
+  if (!element || (a->key && !key)) return nullptr;
+  return std::make_shared<const Type>(
+      Type{.kind = a->kind, .key = key, .element = element, .max_size = size});
+}
+
+// What A and B of a signature stand for in one call.
+class Parameters {
+ public:
+  bool bind(const TypePtr& parameter, const TypePtr& argument) {
+    if (parameter->kind == Kind::kParameter) {
+      TypePtr& bound = bound_[parameter->name == "A" ? 0 : 1];
+      bound = common_type(bound, argument);
+      return bound != nullptr;
+    }
+    if (!parameter->element) return common_type(parameter, argument) != nullptr;
+    if (is_vague(*argument)) return bind(parameter->element, argument->kind == Kind::kDyn ? dyn() : argument);
+    return parameter->kind == argument->kind && bind(parameter->element, argument->element) &&
+           (!parameter->key || bind(parameter->key, argument->key));
+  }
+  TypePtr resolve(const TypePtr& type) const {
+    if (type->kind == Kind::kParameter) return bound_[type->name == "A" ? 0 : 1];
+    if (type->kind == Kind::kList) return list_type(resolve(type->element));
+    if (type->kind == Kind::kOptional) return optional_type(resolve(type->element));
+    return type->kind == Kind::kMap ? map_type(resolve(type->key), resolve(type->element)) : type;
+  }
+
+ private:
+  std::array<TypePtr, 2> bound_ = {unknown(), unknown()};
+};
+
+std::uint64_t size_at(const std::vector<TypePtr>& types, std::size_t index) {
+  return index < types.size() ? types[index]->max_size : 0;
+}
+
+std::uint64_t result_size(Size rule, const Node& call, const std::vector<TypePtr>& arguments) {
+  const std::uint64_t first = size_at(arguments, 0), second = size_at(arguments, 1);
+  switch (rule) {
+    case Size::kSmall:
+      return 64;
+    case Size::kFirst:
+      return first;
+    case Size::kFirstTwice:
+      return plus(times(first, 2), 2);
+    case Size::kBoth:
+      return plus(first, second);
+    case Size::kReplaced: {
+      const std::uint64_t old = call.children[1].op == Op::kLiteral ? call.children[1].value.size : 0;
+      const std::uint64_t fresh = size_at(arguments, 2);
+      if (old == 0) return plus(first, times(plus(first, 1), fresh));
+      return fresh <= old ? first : times(first / old + 1, fresh);
+    }
+    case Size::kCounted:
+      return call.children[0].op == Op::kLiteral ? call.children[0].value.natural : kUnbounded;
+    case Size::kJoined:
+      return times(first, plus(arguments[0]->element ? arguments[0]->element->max_size : kUnbounded, second));
+    default:
+      return kUnbounded;
+  }
+}
+
+TypePtr result_of(const Overload& overload, const Parameters& parameters, const Node& call,
+                  const std::vector<TypePtr>& arguments) {
+  const Size rule = overload.definition->size;
+  const TypePtr type = parameters.resolve(overload.result);
+  if (rule == Size::kAny) return type;
+  const std::uint64_t size = result_size(rule, call, arguments);
+  // The parts of a text are no longer than the text.
+  const bool has_texts = overload.result->element && overload.result->element->kind == Kind::kString &&
+                         type->kind == Kind::kList && arguments[0]->kind != Kind::kList;
+  if (!has_texts) return with_max_size(type, size);
+  const Node& last = call.children.back();
+  const bool limited = last.op == Op::kLiteral && last.value.kind == Kind::kInt && last.value.integer >= 0;
+  return list_type(with_max_size(type->element, size),
+                   limited ? static_cast<std::uint64_t>(last.value.integer) : size);
+}
+
+struct MacroForm {
+  std::string_view name;
+  Macro macro;
+  std::uint8_t variables;
+  std::uint8_t expressions;
+  std::uint8_t turn_cost;  // of each item, without the expressions
+};
+constexpr MacroForm kMacros[] = {{"all", Macro::kAll, 1, 1, 3},
+                                 {"all", Macro::kAll, 2, 1, 3},
+                                 {"exists", Macro::kExists, 1, 1, 4},
+                                 {"exists", Macro::kExists, 2, 1, 4},
+                                 {"exists_one", Macro::kExistsOne, 1, 1, 2},
+                                 {"exists_one", Macro::kExistsOne, 2, 1, 2},
+                                 {"existsOne", Macro::kExistsOne, 1, 1, 2},
+                                 {"existsOne", Macro::kExistsOne, 2, 1, 2},
+                                 {"filter", Macro::kFilter, 1, 1, 13},
+                                 {"map", Macro::kMap, 1, 1, 12},
+                                 {"map", Macro::kMap, 1, 2, 12},
+                                 {"transformList", Macro::kMap, 2, 1, 12},
+                                 {"transformList", Macro::kMap, 2, 2, 12},
+                                 {"transformMap", Macro::kTransformMap, 2, 1, 3},
+                                 {"transformMap", Macro::kTransformMap, 2, 2, 3},
+                                 {"transformMapEntry", Macro::kTransformMapEntry, 2, 1, 2},
+                                 {"transformMapEntry", Macro::kTransformMapEntry, 2, 2, 2},
+                                 {"sortBy", Macro::kSortBy, 1, 1, 12},
+                                 {"optMap", Macro::kOptMap, 1, 1, 3},
+                                 {"optFlatMap", Macro::kOptFlatMap, 1, 1, 2}};
+
+// The name of a type as a value, as in `type(x) == string`.
+bool names_type(std::string_view name) {
+  constexpr std::string_view kNames[] = {"bool",
+                                         "int",
+                                         "uint",
+                                         "double",
+                                         "string",
+                                         "bytes",
+                                         "list",
+                                         "map",
+                                         "type",
+                                         "null_type",
+                                         "optional_type",
+                                         "google.protobuf.Duration",
+                                         "google.protobuf.Timestamp",
+                                         "net.IP",
+                                         "net.CIDR"};
+  return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
+}
+
+class Checker {
+ public:
+  Checker(Compiled& compiled, const Environment& environment)
+      : compiled_(compiled), environment_(environment), machine_(compiled.arena) {
+    machine_.meter.limit = kExpressionBudget;
+  }
+  Checked check(Node& node);
+  std::vector<Mistake> take_mistakes() { return std::move(mistakes_); }
+
+ private:
+  Checked fail(const Node& node, std::string_view message) {
+    if (mistakes_.size() < kMaxMistakes)
+      mistakes_.push_back({node.position, std::string(utf8_start(message, 512))});
+    return {simple_type(Kind::kError)};
+  }
+  Checked undeclared(const Node& node, std::string_view name) {
+    return fail(node, "undeclared reference to '" + std::string(name) + "' (in container '')");
+  }
+  Checked mismatch(const Node& node, const Type& wanted, const Type& found) {
+    return fail(node, "expected type " + quoted(wanted) + " but found " + quoted(found));
+  }
+  Checked no_overload(const Node& node, const std::vector<TypePtr>& arguments);
+  std::vector<TypePtr> check_children(Node& node, std::uint64_t& cost);
+  std::uint64_t condition(Node& node);
+  std::optional<std::size_t> local(std::string_view name) const;
+  std::optional<std::string> dotted_name(const Node& node, int parts) const;
+  std::optional<Checked> global(Node& node);
+
+  Checked dispatch(Node& node);
+  Checked name(Node& node);
+  Checked select(Node& node);
+  Checked has(Node& node);
+  Checked index(Node& node);
+  Checked choice(Node& node);
+  Checked call(Node& node);
+  Checked function(Node& node);
+  void check_literal_argument(Node& node);
+  TypePtr entry_type(const Node& entry, const TypePtr& type);
+  TypePtr widen(const TypePtr& so_far, const Node& entry, const TypePtr& type);
+  Checked collection(Node& node);
+  Checked object(Node& node);
+  Checked macro(Node& node, const MacroForm& form);
+  std::optional<std::array<TypePtr, 2>> variable_types(const Node& node, const TypePtr& target);
+  TypePtr macro_result(const Node& node, const TypePtr& target, const TypePtr& variable, const TypePtr& body);
+
+  Compiled& compiled_;
+  const Environment& environment_;
+  Machine machine_;
+  std::vector<std::pair<std::string_view, TypePtr>> locals_;
+  int formats_ = 0;  // how many calls of format() are open: their lists may mix types
+  std::vector<Mistake> mistakes_;
+};
+
+Checked Checker::check(Node& node) {
+  Checked checked = dispatch(node);
+  int parts = 0;
+  if (!is_small(*checked.type, parts)) checked.type = dyn();
+  return checked;
+}
+
+Checked Checker::dispatch(Node& node) {
+  switch (node.op) {
+    case Op::kName:
+      return name(node);
+    case Op::kSelect:
+      return select(node);
+    case Op::kIndex:
+      return index(node);
+    case Op::kCall:
+      return call(node);
+    case Op::kChoice:
+      return choice(node);
+    case Op::kList:
+    case Op::kMap:
+      return collection(node);
+    case Op::kObject:
+      return object(node);
+    case Op::kAnd:
+    case Op::kOr: {
+      std::uint64_t cost = 0;
+      for (Node& child : node.children) cost = plus(cost, condition(child));
+      return {boolean(), cost};
+    }
+    default: {
+      const TypePtr& type = simple_type(node.value.kind);
+      return {type->max_size == kUnbounded ? with_max_size(type, node.value.size) : type};
+    }
+  }
+}
+
+std::vector<TypePtr> Checker::check_children(Node& node, std::uint64_t& cost) {
+  std::vector<TypePtr> types;
+  for (Node& child : node.children) {
+    Checked checked = check(child);
+    cost = plus(cost, checked.cost);
+    types.push_back(std::move(checked.type));
+  }
+  return types;
+}
+
+std::uint64_t Checker::condition(Node& node) {
+  const Checked checked = check(node);
+  if (!common_type(boolean(), checked.type)) mismatch(node, *boolean(), *checked.type);
+  return checked.cost;
+}
+
+Checked Checker::no_overload(const Node& node, const std::vector<TypePtr>& arguments) {
+  std::vector<std::string> names;
+  for (const TypePtr& type : arguments) {
+    if (type->kind == Kind::kError) return {type};
+    if (names.size() < 2 * kMaxArguments) names.push_back(to_string(*type));
+  }
+  std::string target;
+  if (node.is_method) {
+    target = names.front() + ".";
+    names.erase(names.begin());
+  }
+  return fail(node, "found no matching overload for '" + std::string(node.name) + "' applied to '" + target +
+                        "(" + join(names, ", ") + ")'");
+}
+
+std::optional<std::size_t> Checker::local(std::string_view name) const {
+  for (std::size_t i = locals_.size(); i > 0; --i) {
+    if (locals_[i - 1].first == name) return i - 1;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> Checker::dotted_name(const Node& node, int parts) const {
+  if (node.op == Op::kName && !local(node.name)) return std::string(node.name);
+  if (node.op != Op::kSelect || node.is_optional || parts == 1) return std::nullopt;
+  std::optional<std::string> start = dotted_name(node.children[0], parts - 1);
+  if (start) start->append(".").append(node.name);
+  return start;
+}
+
+std::optional<Checked> Checker::global(Node& node) {
+  const std::optional<std::string> name = dotted_name(node, 3);
+  if (!name) return std::nullopt;
+  if (const std::optional<std::size_t> place = environment_.find(*name)) {
+    const TypePtr& type = compiled_.variables[*place] = environment_.type_at(*place);
+    node.op = Op::kVariable;
+    node.place = static_cast<std::uint32_t>(*place);
+    node.value.type = type.get();
+    return Checked{type, 1};
+  }
+  if (!names_type(*name)) return std::nullopt;
+  node.op = Op::kLiteral;
+  node.value = machine_.text(*name, Kind::kType);
+  return Checked{simple_type(Kind::kType), 1};
+}
+
+Checked Checker::name(Node& node) {
+  if (const std::optional<std::size_t> place = local(node.name)) {
+    node.op = Op::kLocal;
+    node.place = static_cast<std::uint32_t>(*place);
+    return {locals_[*place].second, 1};
+  }
+  const std::optional<Checked> found = global(node);
+  return found ? *found : undeclared(node, node.name);
+}
+
+Checked Checker::select(Node& node) {
+  if (const std::optional<Checked> found = global(node)) return *found;
+  const Checked operand = check(node.children[0]);
+  const bool in_optional = operand.type->kind == Kind::kOptional;
+  const Type& owner = in_optional ? *operand.type->element : *operand.type;
+  TypePtr type = dyn();
+  if (owner.kind == Kind::kError) return operand;
+  if (owner.kind == Kind::kMap) {
+    type = owner.element;
+  } else if (owner.kind == Kind::kObject && !owner.open) {
+    const Field* field = owner.find(node.value.text());
+    if (field == nullptr) return fail(node, "undefined field '" + std::string(node.name) + "'");
+    type = field->type;
+  } else if (owner.kind != Kind::kObject && !is_vague(owner)) {
+    return fail(node, "type " + quoted(owner) + " does not support field selection");
+  }
+  return {in_optional || node.is_optional ? optional_type(type) : type, plus(operand.cost, 1)};
+}
+
+Checked Checker::has(Node& node) {
+  Node& argument = node.children[0];
+  if (argument.op != Op::kSelect || argument.is_optional)
+    return fail(argument, "invalid argument to has() macro");
+  argument.position = node.position;
+  const Checked checked = select(argument);
+  const bool is_optional_entry = node.is_optional_entry;
+  node = argument.op == Op::kSelect ? argument : Node{.position = node.position, .value = bool_value(true)};
+  if (node.op == Op::kSelect) node.op = Op::kHas;
+  node.is_optional_entry = is_optional_entry;
+  return {boolean(), checked.cost - std::min<std::uint64_t>(checked.cost, 1)};
+}
+
+Checked Checker::index(Node& node) {
+  std::uint64_t cost = 1;
+  const std::vector<TypePtr> types = check_children(node, cost);
+  const bool in_optional = types[0]->kind == Kind::kOptional;
+  const Type& owner = in_optional ? *types[0]->element : *types[0];
+  TypePtr type = dyn();
+  if (owner.kind == Kind::kError) return {types[0]};
+  if (owner.kind == Kind::kList || owner.kind == Kind::kMap) {
+    if (!common_type(owner.key ? owner.key : simple_type(Kind::kInt), types[1]))
+      return no_overload(node, types);
+    type = owner.element;
+  } else if (!is_vague(owner)) {
+    return no_overload(node, types);
+  }
+  return {in_optional || node.is_optional ? optional_type(type) : type, cost};
+}
+
+Checked Checker::choice(Node& node) {
+  const Checked test = check(node.children[0]), first = check(node.children[1]),
+                second = check(node.children[2]);
+  const TypePtr type = common_type(first.type, second.type);
+  if (!type || !common_type(boolean(), test.type))
+    return no_overload(node, {test.type, first.type, second.type});
+  return {type, plus(test.cost, std::max(first.cost, second.cost))};
+}
+
+Checked Checker::call(Node& node) {
+  if (!node.is_method) return node.name == "has" && node.children.size() == 1 ? has(node) : function(node);
+  if (const std::optional<std::string> library = dotted_name(node.children[0], 1)) {
+    if (const std::string name = *library + "." + std::string(node.name); !overloads_of(name).empty()) {
+      node.name = compiled_.arena.copy_text(name);
+      node.is_method = false;
+      node.children = node.children.subspan(1);
+      return function(node);
+    }
+  }
+  for (const MacroForm& form : kMacros) {
+    if (form.name == node.name && node.children.size() == 1u + form.variables + form.expressions)
+      return macro(node, form);
+  }
+  const int is_format = node.name == "format" ? 1 : 0;
+  formats_ += is_format;
+  const Checked checked = function(node);
+  formats_ -= is_format;
+  if (node.name == "or" || node.name == "orValue") node.op = Op::kOrElse;
+  return checked;
+}
+
+Checked Checker::function(Node& node) {
+  std::uint64_t cost = 0;
+  const std::vector<TypePtr> arguments = check_children(node, cost);
+  const std::span<const Overload> overloads = overloads_of(node.name);
+  if (overloads.empty()) return undeclared(node, node.name);
+  std::vector<const Overload*> fitting;
+  Checked result;
+  for (const Overload& overload : overloads) {
+    if (overload.is_method != node.is_method || overload.parameters.size() != arguments.size()) continue;
+    Parameters parameters;
+    if (!std::equal(arguments.begin(), arguments.end(), overload.parameters.begin(),
+                    [&](const TypePtr& argument, const TypePtr& wanted) {
+                      return parameters.bind(wanted, argument);
+                    })) {
+      continue;
+    }
+    fitting.push_back(&overload);
+    const TypePtr type = result_of(overload, parameters, node, arguments);
+    const TypePtr both = result.type ? common_type(result.type, type) : type;
+    result.type = both ? both : with_max_size(dyn(), std::max(result.type->max_size, type->max_size));
+    const Definition& definition = *overload.definition;
+    const std::uint64_t first = definition.size == Size::kJoined ? type->max_size : size_at(arguments, 0);
+    result.cost = std::max(result.cost, cost_of(definition.cost, first, size_at(arguments, 1)));
+  }
+  if (fitting.empty()) return no_overload(node, arguments);
+  node.overloads = compiled_.arena.copy(std::span<const Overload* const>(fitting));
+  check_literal_argument(node);
+  return {result.type, plus(cost, result.cost)};
+}
+
+// A wrong literal is a mistake of the author, who should hear of it now.
+void Checker::check_literal_argument(Node& node) {
+  const bool takes_pattern = node.overloads[0]->definition->cost == Cost::kRegex;
+  if (!takes_pattern && node.name != "duration" && node.name != "timestamp") return;
+  const Node& argument = node.children[takes_pattern ? 1 : 0];
+  if (argument.op != Op::kLiteral || argument.value.kind != Kind::kString || !mistakes_.empty()) return;
+  const std::string invalid = "invalid " + std::string(node.name) + " argument";
+  if (!takes_pattern) {
+    const Value arguments[kMaxArguments] = {argument.value};
+    if (node.overloads[0]->definition->run(machine_, arguments).is_error()) fail(argument, invalid);
+    return;
+  }
+  Result<Regex> pattern = Regex::compile(argument.value.text());
+  if (pattern.ok()) compiled_.pattern_size += pattern->size();
+  if (!pattern.ok() || compiled_.pattern_size > kMaxPatternSize) {
+    fail(argument, pattern.ok() ? "the regular expressions are too large" : invalid);
+    return;
+  }
+  node.pattern = &compiled_.patterns.emplace_back(*std::move(pattern));
+}
+
+TypePtr Checker::entry_type(const Node& entry, const TypePtr& type) {
+  if (!entry.is_optional_entry || is_vague(*type)) return type;
+  return type->kind == Kind::kOptional ? type->element : mismatch(entry, *optional_type(type), *type).type;
+}
+
+TypePtr Checker::widen(const TypePtr& so_far, const Node& entry, const TypePtr& type) {
+  const TypePtr own = entry_type(entry, type);
+  if (TypePtr both = common_type(so_far, own)) return both;
+  return formats_ > 0 ? dyn() : mismatch(entry, *so_far, *own).type;
+}
+
+Checked Checker::collection(Node& node) {
+  const bool is_list = node.op == Op::kList;
+  std::uint64_t cost = is_list ? 10 : 30;
+  const std::vector<TypePtr> types = check_children(node, cost);
+  TypePtr key = unknown(), element = unknown();
+  std::vector<Value> literals;
+  for (std::size_t i = 0; i < types.size(); ++i) {
+    const Node& child = node.children[i];
+    TypePtr& so_far = is_list || i % 2 == 1 ? element : key;
+    so_far = widen(so_far, child, types[i]);
+    if (child.op == Op::kLiteral && !child.is_optional_entry) literals.push_back(child.value);
+  }
+  if (!is_list) return {map_type(key, element, types.size() / 2), cost};
+  if (literals.size() == types.size()) {
+    node.op = Op::kLiteral;
+    node.value = machine_.list(literals);
+  }
+  return {list_type(element, types.size()), cost};
+}
+
+Checked Checker::object(Node& node) {
+  const bool is_open = node.name == "Object" || node.name.starts_with("Object.");
+  if (!environment_.builds_patches || (!is_open && node.name != "JSONPatch"))
+    return undeclared(node, node.name);
+  const TypePtr type =
+      !is_open ? json_patch_type()
+               : std::make_shared<const Type>(Type{
+                     .kind = Kind::kObject, .name = std::string(node.name), .open = true, .max_size = 0});
+  node.value.type = compiled_.object_types.emplace_back(type).get();
+  std::uint64_t cost = 40;
+  const std::vector<TypePtr> types = check_children(node, cost);
+  for (std::size_t i = 0; i < types.size(); i += 2) {
+    const Node& key = node.children[i];
+    const std::string name(key.value.text());
+    const TypePtr given = entry_type(node.children[i + 1], types[i + 1]);
+    if (is_open) continue;
+    const Field* field = type->find(name);
+    if (field == nullptr) {
+      fail(key, "undefined field '" + name + "'");
+    } else if (!common_type(field->type, given)) {
+      fail(key, "expected type of field '" + name + "' is " + quoted(*field->type) +
+                    " but provided type is " + quoted(*given));
+    }
+  }
+  return {type, cost};
+}
+
+std::optional<std::array<TypePtr, 2>> Checker::variable_types(const Node& node, const TypePtr& target) {
+  if (is_vague(*target)) return std::array{dyn(), dyn()};
+  if (node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap) {
+    if (target->kind == Kind::kOptional) return std::array{target->element, dyn()};
+    no_overload(node, {target});
+    return std::nullopt;
+  }
+  if (target->kind == Kind::kMap && node.macro != Macro::kSortBy)
+    return std::array{target->key, target->element};
+  if (target->kind == Kind::kList) {
+    return std::array{node.variables == 1 ? target->element : simple_type(Kind::kInt), target->element};
+  }
+  fail(node.children[0], "expression of type " + quoted(*target) +
+                             " cannot be range of a comprehension (must be list, map, or dynamic)");
+  return std::nullopt;
+}
+
+TypePtr Checker::macro_result(const Node& node, const TypePtr& target, const TypePtr& variable,
+                              const TypePtr& body) {
+  const auto body_as = [&](const TypePtr& wanted) {
+    if (is_vague(*body)) return wanted;
+    return body->kind == wanted->kind ? body : mismatch(node.children.back(), *wanted, *body).type;
+  };
+  switch (node.macro) {
+    case Macro::kFilter:
+      body_as(boolean());
+      return list_type(variable, target->max_size);
+    case Macro::kSortBy:
+      return list_type(variable, target->max_size);
+    case Macro::kMap:
+      return list_type(body, target->max_size);
+    case Macro::kTransformMap:
+      return map_type(variable, body, target->max_size);
+    case Macro::kTransformMapEntry:
+      return with_max_size(body_as(map_type(dyn(), dyn())), target->max_size);
+    case Macro::kOptMap:
+      return optional_type(body);
+    case Macro::kOptFlatMap:
+      return body_as(optional_type(dyn()));
+    default:
+      return body_as(boolean());
+  }
+}
+
+Checked Checker::macro(Node& node, const MacroForm& form) {
+  node.op = Op::kMacro;
+  node.macro = form.macro;
+  node.variables = form.variables;
+  node.place = static_cast<std::uint32_t>(locals_.size());
+  const std::span<Node> variables = node.children.subspan(1, form.variables);
+  for (const Node& variable : variables) {
+    if (variable.op != Op::kName) return fail(variable, "argument must be a simple name");
+  }
+  if (variables.size() == 2 && variables[0].name == variables[1].name) {
+    return fail(variables[1], "duplicate variable name: " + std::string(variables[0].name));
+  }
+  const Checked target = check(node.children[0]);
+  const std::optional<std::array<TypePtr, 2>> types = variable_types(node, target.type);
+  if (!types) return {simple_type(Kind::kError)};
+  for (std::size_t i = 0; i < variables.size(); ++i) locals_.emplace_back(variables[i].name, (*types)[i]);
+  compiled_.locals = std::max(compiled_.locals, locals_.size());
+  const std::uint64_t test = form.expressions == 2 ? condition(node.children[node.children.size() - 2]) : 0;
+  const Checked body = check(node.children.back());
+  locals_.resize(node.place);
+  const std::uint64_t turns =
+      node.macro == Macro::kOptMap || node.macro == Macro::kOptFlatMap ? 1 : target.type->max_size;
+  const std::uint64_t turn = plus(form.turn_cost, plus(test, body.cost));
+  return {macro_result(node, target.type, (*types)[0], body.type),
+          plus(plus(target.cost, 1), times(turns, turn))};
+}
+
+}  // namespace
+
+std::vector<Mistake> check(Compiled& compiled, const Environment& environment) {
+  Checker checker(compiled, environment);
+  const Checked checked = checker.check(compiled.root);
+  compiled.result_type = checked.type->kind == Kind::kUnknown ? dyn() : checked.type;
+  compiled.max_cost = checked.cost;
+  return checker.take_mistakes();
+}
+
+}  // namespace coxswain::api::cel

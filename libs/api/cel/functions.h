@@ -1,0 +1,93 @@
+// The functions and operators of the language. Each file in functions/ has the table of one library.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "libs/api/cel/value.h"
+
+namespace coxswain::api::cel {
+
+// What a call costs, by the sizes `a` and `b` of its first two arguments. The same rule serves the estimate,
+// with the largest sizes, and the run, with the real ones.
+enum class Cost : std::uint8_t {
+  kUnit,
+  kScan,        // a / 10
+  kScanTwice,   // a / 5
+  kScanSecond,  // b / 10
+  kScanShorter,
+  kScanBoth,
+  kSearch,  // a / 10 times b / 10
+  kRegex,   // a / 10 times b / 4
+  kItems,   // a
+  kItemsOfSecond,
+  kPairs,  // a times b
+  kFormat,
+  kSelector,
+  kAuthorize,
+};
+std::uint64_t cost_of(Cost rule, std::uint64_t a, std::uint64_t b);
+
+// How large the result can be, when it is a text, a list or a map.
+enum class Size : std::uint8_t { kAny, kSmall, kFirst, kFirstTwice, kBoth, kReplaced, kJoined, kCounted };
+
+std::uint64_t plus(std::uint64_t a, std::uint64_t b);  // both saturate
+std::uint64_t times(std::uint64_t a, std::uint64_t b);
+
+// There are always kMaxArguments. Those of the signature have its kinds, and the others are null. The items
+// of a list can be anything.
+using Arguments = const Value*;
+using Implementation = Value (*)(Machine&, Arguments);
+
+// Makes isIP() of ip(), for example.
+template <Implementation kFunction>
+Value succeeds(Machine& machine, Arguments arguments) {
+  return bool_value(!kFunction(machine, arguments).is_error());
+}
+
+struct Definition {
+  // "size(list<A>) int", or for a method "(string).contains(string) bool". A and B stand for any type.
+  std::string_view signature;
+  Implementation run;
+  Cost cost = Cost::kUnit;
+  Size size = Size::kAny;
+  std::string_view each;  // "int uint": there is one overload for each of these types in the place of $
+};
+inline constexpr std::string_view kOrderedTypes = "int uint double bool string bytes duration timestamp";
+inline constexpr std::size_t kMaxArguments = 4;
+
+struct Overload {
+  bool is_method = false;
+  std::vector<TypePtr> parameters;
+  TypePtr result;
+  const Definition* definition = nullptr;
+};
+
+// Empty when there is no such function.
+std::span<const Overload> overloads_of(std::string_view name);
+
+std::span<const Definition> operator_functions();
+std::span<const Definition> conversion_functions();
+std::span<const Definition> string_functions();
+std::span<const Definition> printing_functions();
+std::span<const Definition> regex_functions();
+std::span<const Definition> list_functions();
+std::span<const Definition> optional_functions();
+std::span<const Definition> time_functions();
+std::span<const Definition> url_functions();
+std::span<const Definition> address_functions();
+std::span<const Definition> quantity_functions();
+std::span<const Definition> semver_functions();
+std::span<const Definition> format_functions();
+std::span<const Definition> authorizer_functions();
+
+// What several libraries, or a library and the evaluator, share.
+struct Input;
+Value access_value(Machine& machine, const Input& input, const Type& type);
+Value add(const Value& a, const Value& b);  // numbers or durations of the same kind
+Value sorted_by(Machine& machine, const std::vector<Value>& items, const std::vector<Value>& keys);
+bool is_request_uri(std::string_view text);
+
+}  // namespace coxswain::api::cel

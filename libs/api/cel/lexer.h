@@ -1,0 +1,25 @@
+// The words of an expression.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace coxswain::api::cel {
+
+struct Token {
+  enum class Kind : std::uint8_t { kEnd, kName, kSymbol, kInt, kUint, kDouble, kString, kBytes, kUnknown };
+  Kind kind = Kind::kEnd;
+  std::uint32_t position = 0;
+  std::string_view text;  // as it is written
+
+  std::size_t end() const { return position + text.size(); }
+};
+
+// The first token at `from` or later.
+Token token_at(std::string_view source, std::size_t from);
+// What a kString or kBytes stands for. Nothing when it has a wrong escape.
+std::optional<std::string> unquote(const Token& token);
+
+}  // namespace coxswain::api::cel

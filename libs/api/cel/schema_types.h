@@ -1,0 +1,33 @@
+// The types that CEL gives to the objects of a schema.
+#pragma once
+
+#include <map>
+#include <utility>
+
+#include "libs/api/cel/type.h"
+#include "libs/api/schema/schema.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::api::cel {
+
+// Remembers each part of a schema by its address, so asking for all parts costs no more than asking for the
+// whole. The schemas must not change while this object lives. The types need neither of them.
+class SchemaTypes {
+ public:
+  // For a part of the openAPIV3Schema of a CustomResourceDefinition. The root of a resource also has
+  // apiVersion, kind, metadata.name and metadata.generateName, as x-kubernetes-embedded-resource has. Null
+  // when the schema names no type: expressions cannot see such values.
+  TypePtr of(const json::Value& schema, bool is_resource_root = false);
+  // For a built-in type. Where it contains itself, it has the type dyn.
+  TypePtr of(const schema::Type& type);
+
+ private:
+  TypePtr make(const json::Value& schema, bool is_resource_root);
+  TypePtr make_list(const json::Value& schema);
+  TypePtr make_object(const json::Value& schema, bool is_resource_root);
+  TypePtr of(const schema::Field& field);
+
+  std::map<std::pair<const void*, bool>, TypePtr> known_;
+};
+
+}  // namespace coxswain::api::cel

@@ -1,0 +1,95 @@
+// The tree of an expression. The parser makes it, the checker resolves its names, and the evaluator walks it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/api/cel/cel.h"
+#include "libs/api/cel/value.h"
+#include "libs/common/regex/regex.h"
+
+namespace coxswain::api::cel {
+
+struct Overload;
+
+enum class Op : std::uint8_t {
+  kLiteral,
+  kName,
+  kSelect,  // children: the operand. `value` is the name of the field in an object
+  kIndex,   // children: the operand and the key
+  kCall,    // children: the arguments; a method has its target first. Operators are calls, too
+  kAnd,     // any number of children
+  kOr,
+  kChoice,  // children: the condition and its two branches
+  kList,
+  kMap,     // children: keys and values in turn
+  kObject,  // like kMap
+  // Only the checker makes the others.
+  kVariable,
+  kLocal,
+  kHas,     // like kSelect
+  kOrElse,  // or() and orValue() of an optional: the second child runs only when it is needed
+  kMacro,   // children: the target, the variables, perhaps a condition, and the body
+};
+
+enum class Macro : std::uint8_t {
+  kAll,
+  kExists,
+  kExistsOne,
+  kFilter,
+  kMap,  // also transformList
+  kTransformMap,
+  kTransformMapEntry,
+  kSortBy,
+  kOptMap,
+  kOptFlatMap,
+};
+
+struct Node {
+  Op op = Op::kLiteral;
+  Macro macro = Macro::kAll;
+  std::uint8_t variables = 0;  // of a macro
+  bool is_method = false;
+  bool is_optional = false;        // `a.?b`, `a[?b]`
+  bool is_optional_entry = false;  // `[?a]`, and the value in `{?a: b}`
+  std::uint16_t height = 1;
+  std::uint32_t position = 0;  // in the source, in bytes
+  std::uint32_t place = 0;     // of a variable, a local variable, or the first variable of a macro
+  std::string_view name;
+  std::span<Node> children;
+  Value value;                                 // its type is also that of a kVariable or kObject
+  std::span<const Overload* const> overloads;  // those that fit the types of the arguments
+  const Regex* pattern = nullptr;              // when it is a literal
+};
+
+struct Mistake {
+  std::uint32_t position = 0;
+  std::string message;
+};
+
+struct Compiled {
+  Arena arena;  // the nodes and their texts
+  Node root;
+  TypePtr result_type;
+  std::uint64_t max_cost = 0;
+  std::size_t locals = 0;
+  std::map<std::size_t, TypePtr> variables;  // those that it uses, by their place
+  std::vector<TypePtr> object_types;
+  std::list<Regex> patterns;
+  std::size_t pattern_size = 0;  // of all together
+};
+
+// No tree is higher, so that recursion over it is safe.
+inline constexpr int kMaxHeight = 250;
+
+Result<Node, Mistake> parse(std::string_view source, Arena& arena);
+// Completes `compiled`, whose root the parser has made.
+std::vector<Mistake> check(Compiled& compiled, const Environment& environment);
+
+}  // namespace coxswain::api::cel
