@@ -468,6 +468,22 @@ TEST_CASE("a certificate followed by twenty more is refused, even from a member"
   CHECK(one.mails() == 0);
 }
 
+TEST_CASE("an old copy is refused as such, also when its clock is wrong") {
+  Authority authority;
+  Peer one(authority, 1, [](PeerOptions& options) {
+    options.admit = [](MemberId, const DataLife&) -> Result<void> {
+      return make_error(kOldCopy, "an old copy");
+    };
+  });
+  ManualClock behind(system_clock().unix_ms() - 2 * 3'600'000);
+  Peer two(authority, 2, [&](PeerOptions& options) { options.clock = &behind; });
+  two.transport->set_peers({{1, one.address()}});
+  CHECK(eventually([&] {
+    two.transport->send(heartbeat(2, 1));
+    return two.refused("an old copy");
+  }));
+}
+
 TEST_CASE("clocks may be a little apart") {
   constexpr std::int64_t kNow = 1'700'000'000'000;
   const auto fits = [](std::int64_t theirs) {

@@ -406,8 +406,10 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   if (hello.to != options_.id)
     return refuse("it looks for member " + std::to_string(hello.to) + ", this is member " +
                   std::to_string(options_.id) + ": check the addresses");
-  COX_RETURN_IF_ERROR(check_clock(hello, options_.clock->unix_ms()));
-  return options_.admit(hello.from, hello.life());
+  // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
+  // keeps it from voting, so that comes first.
+  COX_RETURN_IF_ERROR(options_.admit(hello.from, hello.life()));
+  return check_clock(hello, options_.clock->unix_ms());
 }
 
 Result<raft::Message> TlsTransportImpl::message_of(const Hello& hello, std::string_view bytes) const {
