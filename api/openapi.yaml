@@ -150,10 +150,11 @@ components:
         matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 12}
     io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration:
       x-resource:
-        {group: admissionregistration.k8s.io, version: v1, kind: MutatingWebhookConfiguration, plural: mutatingwebhookconfigurations, singular: mutatingwebhookconfiguration, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
+        {group: admissionregistration.k8s.io, version: v1, kind: MutatingWebhookConfiguration, plural: mutatingwebhookconfigurations, singular: mutatingwebhookconfiguration, scope: Cluster, categories: [api-extensions],
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: Webhooks, type: integer},
            {name: Age, type: string}]}
       type: object
       properties:
@@ -295,10 +296,11 @@ components:
         matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 11}
     io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration:
       x-resource:
-        {group: admissionregistration.k8s.io, version: v1, kind: ValidatingWebhookConfiguration, plural: validatingwebhookconfigurations, singular: validatingwebhookconfiguration, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
+        {group: admissionregistration.k8s.io, version: v1, kind: ValidatingWebhookConfiguration, plural: validatingwebhookconfigurations, singular: validatingwebhookconfiguration, scope: Cluster, categories: [api-extensions],
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: Webhooks, type: integer},
            {name: Age, type: string}]}
       type: object
       properties:
@@ -2240,7 +2242,7 @@ components:
       description: "A machine that runs pods."
       x-resource:
         {group: "", version: v1, kind: Node, plural: nodes, singular: node, scope: Cluster, short: [no],
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [proxy, status], served: true,
          fieldSelectors: [spec.unschedulable],
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
@@ -2609,7 +2611,7 @@ components:
       description: "One or more containers that run together on a node, with one address and shared volumes."
       x-resource:
         {group: "", version: v1, kind: Pod, plural: pods, singular: pod, scope: Namespaced, short: [po], categories: [all],
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [attach, binding, ephemeralcontainers, eviction, exec, log, portforward, status], served: true,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [attach, binding, ephemeralcontainers, eviction, exec, log, portforward, proxy, status], served: true,
          fieldSelectors: [spec.nodeName, spec.restartPolicy, spec.schedulerName, spec.serviceAccountName, spec.hostNetwork, status.phase, status.podIP, status.nominatedNodeName],
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
@@ -3273,7 +3275,7 @@ components:
       description: "A stable name and address for a set of pods."
       x-resource:
         {group: "", version: v1, kind: Service, plural: services, singular: service, scope: Namespaced, short: [svc], categories: [all],
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [proxy, status], served: true,
          fieldSelectors: [spec.clusterIP, spec.type],
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},

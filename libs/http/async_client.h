@@ -25,6 +25,8 @@ class CallLoop {
 
   void post(Task task);
   void post_after(std::int64_t ms, Task task);
+  // How many connections stay open for later calls. Without it: four for each call that is running.
+  void keep_connections(int count);
 
   // For clients, on this thread only. `easy_handle` is one of libcurl, `done` gets its CURLcode.
   void add(void* easy_handle, std::function<void(int code)> done);

@@ -53,6 +53,10 @@ class CallLoop::Impl {
     wake();
   }
 
+  void keep_connections(long count) {
+    post_at(0, [this, count] { curl_multi_setopt(multi_, CURLMOPT_MAXCONNECTS, count); });
+  }
+
   void add(CURL* handle, std::function<void(int)> done) {
     calls_.emplace(handle, std::move(done));
     const CURLMcode added = curl_multi_add_handle(multi_, handle);
@@ -181,6 +185,7 @@ void CallLoop::post(Task task) { impl_->post_at(0, std::move(task)); }
 void CallLoop::post_after(std::int64_t ms, Task task) {
   impl_->post_at(system_clock().now_ms() + ms, std::move(task));
 }
+void CallLoop::keep_connections(int count) { impl_->keep_connections(count); }
 void CallLoop::add(void* easy_handle, std::function<void(int code)> done) {
   impl_->add(easy_handle, std::move(done));
 }

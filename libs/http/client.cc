@@ -138,6 +138,8 @@ class ClientImpl final : public AsyncClient {
       loop.post([begun, error = std::move(handle).error()] { begun->on_done(error); });
       return;
     }
+    // Otherwise a call that ends while its name is being resolved would hold up the loop until that is done.
+    curl_easy_setopt(*handle, CURLOPT_QUICK_EXIT, 1L);
     loop.add(*handle, [this, begun, handle = *handle](int code) {
       begun->on_stop.reset();
       Result<ClientResponse> outcome = conclude(handle, static_cast<CURLcode>(code), begun->call);

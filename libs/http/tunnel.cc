@@ -100,9 +100,10 @@ struct Deadline {
 
 std::string text_of(const ClientRequest& request, const ClientOptions& server) {
   const std::size_t scheme = server.base_url.find("://");
-  std::string text = request.method + " " + request.target + " HTTP/1.1\r\nHost: " +
-                     server.base_url.substr(scheme == std::string::npos ? 0 : scheme + 3) +
-                     "\r\nUser-Agent: " + server.user_agent + "\r\n";
+  std::string text = request.method + " " + request.target + " HTTP/1.1\r\n";
+  if (find_header(request.headers, "Host").empty())
+    text += "Host: " + server.base_url.substr(scheme == std::string::npos ? 0 : scheme + 3) + "\r\n";
+  if (find_header(request.headers, "User-Agent").empty()) text += "User-Agent: " + server.user_agent + "\r\n";
   for (const auto& [name, value] : request.headers) text += name + ": " + value + "\r\n";
   if (!server.bearer_token.empty()) text += "Authorization: Bearer " + server.bearer_token + "\r\n";
   return text + "Content-Length: " + std::to_string(request.body.size()) + "\r\n\r\n" + request.body;
@@ -170,6 +171,8 @@ Result<TunnelAnswer> open_tunnel(const ClientOptions& server, const ClientReques
     out.tunnel = std::move(tunnel);
     return out;
   }
+  // Its text is left out: the end of the connection would not be the end of the answer.
+  if (!find_header(out.response.headers, "Transfer-Encoding").empty()) return out;
   const auto length = parse_int64(find_header(out.response.headers, "Content-Length"));
   const std::size_t wanted = length && *length >= 0 ? static_cast<std::size_t>(*length) : kMostAnswerBytes;
   COX_RETURN_IF_ERROR(read_until(*tunnel, deadline, rest, [&] { return rest.size() >= wanted; }));

@@ -660,7 +660,7 @@ TEST_CASE("events expire") {
 TEST_CASE("what is not served says so") {
   Cluster cluster;
   cluster.json("POST", kPods, 201, kPod);
-  for (const char* subresource : {"proxy", "resize"}) {
+  for (const char* subresource : {"resize"}) {
     INFO(subresource);
     const json::Value status = cluster.json("POST", kPods + "/p/" + subresource, 404);
     CHECK(status.get_string("kind") == "Status");
@@ -674,7 +674,7 @@ TEST_CASE("what is not served says so") {
   for (const json::Value& resource : discovery.find("resources")->as_array()) {
     const std::string name = resource.get_string("name");
     INFO(name);
-    for (const char* absent : {"/proxy", "/resize"}) CHECK(name.find(absent) == std::string::npos);
+    CHECK(name.find("/resize") == std::string::npos);
   }
 }
 

@@ -59,6 +59,7 @@ void Registry::begin_shutdown() {
 }
 
 void Registry::end_shutdown() {
+  core_->webhooks.stop();
   core_->workers.stop();
   core_->log_threads.stop();
   core_->store_threads.stop();

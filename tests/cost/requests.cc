@@ -11,6 +11,7 @@
 #include "libs/common/base/check.h"
 #include "libs/http/gzip.h"
 #include "libs/http/request_reader.h"
+#include "libs/registry/backends/links.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
@@ -593,6 +594,23 @@ void add_newer_kinds(std::vector<Row>& rows) {
       R"("spec":{"rules":[{"resourceRules":[{"verbs":[)", numbered("\"v", "\""), "]}]}]}");
   add("ResourceSlice: devices", {"resource.k8s.io", "v1", "resourceslices"}, R"("spec":{"devices":[)",
       numbered(R"({"name":"d)", "\"}"), "]}");
+  add("ValidatingWebhookConfiguration: resources",
+      {"admissionregistration.k8s.io", "v1", "validatingwebhookconfigurations"},
+      R"("webhooks":[{"rules":[{"resources":[)", numbered("\"r", "/*\""), "]}]}]");
+}
+
+// What a pod answers through its proxy.
+void add_pages(std::vector<Row>& rows) {
+  const auto add = [&](std::string_view name, const std::string& head, const std::string& element) {
+    rows.push_back(
+        {name, [=](std::size_t bytes) {
+           const std::string page = fill(bytes, head, always(element), "");
+           return Work{page.size(), [page] { (void)registry::rewrite_page(page, {"", "", "/proxy"}); }};
+         }});
+  };
+  add("page: links", "", "<a href=/>");
+  add("page: attributes", "<a ", "b = ");
+  add("page: ends of other elements in a script", "<script>", "</");
 }
 
 }  // namespace
@@ -606,6 +624,7 @@ std::vector<Row> rows() {
   add_pods(all);
   add_other_kinds(all);
   add_newer_kinds(all);
+  add_pages(all);
   add_whole_requests(all);
   add_daemons(all);
   return all;

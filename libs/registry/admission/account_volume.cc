@@ -72,7 +72,11 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
       is_used = true;
     }
   }
-  if (is_used) spec["volumes"].push_back(volume_named(name));
+  // It is there already when this plugin runs again for a container that a webhook has added.
+  const json::Array& volumes = list_at(spec, "volumes");
+  const bool is_there = std::any_of(volumes.begin(), volumes.end(),
+                                    [&](const json::Value& one) { return one.get_string("name") == name; });
+  if (is_used && !is_there) spec["volumes"].push_back(volume_named(name));
   return {};
 }
 

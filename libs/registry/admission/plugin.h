@@ -18,6 +18,12 @@
 
 namespace coxswain::registry {
 
+struct AdmissionRequest;  // request.h
+struct WebhookCall;       // backends/webhook_caller.h
+
+// The group of the objects with which administrators configure admission: webhooks and policies.
+inline constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.io";
+
 // Something that takes time, such as the call of a webhook.
 struct Question {
   using Answer = std::function<void(json::Value)>;
@@ -54,18 +60,31 @@ class Surroundings {
   // The answer to a question. Null: it is not here yet. Return then, with any result: the plugin runs again
   // when the answer is here. No thread waits meanwhile.
   virtual const json::Value* ask(Question question) = 0;
+  // The same for the call of a webhook. `make` is not called when the answer is here.
+  struct WebhookAnswer {
+    const json::Value* review = nullptr;  // null, and no failure: it is not here yet
+    std::string failure;
+  };
+  virtual WebhookAnswer ask_webhook(const std::string& key, const std::function<WebhookCall()>& make) = 0;
 
   const Context& context;
 };
 
-// Each function returns why the write is refused (403); empty: it goes on.
 struct AdmissionPlugin {
   std::string_view name;  // the one that Kubernetes has for it, if any
   int order = 0;          // plugins run from the lowest to the highest; Kubernetes' have its order
-  // May change operation.object.
+
+  // Rules of the server. Each function returns why the write is refused (403); empty: it goes on.
+  // May change operation.object. It runs a second time when a webhook or a policy has changed the object.
   std::string (*mutate)(Surroundings&, Operation& operation) = nullptr;
   // Sees the object as it will be stored, when the rules of its kind hold.
   std::string (*validate)(Surroundings&, const Operation& operation) = nullptr;
+
+  // Rules that administrators configure with objects of kAdmissionGroup. These functions run after those
+  // above, and only when there is such an object. They do not see requests for these objects, which must
+  // always be repairable, or those that the server makes to itself. The client gets an error as it is.
+  api::ApiResult<void> (*mutate_request)(Surroundings&, AdmissionRequest& request) = nullptr;
+  api::ApiResult<void> (*validate_request)(Surroundings&, const AdmissionRequest& request) = nullptr;
 };
 
 }  // namespace coxswain::registry

@@ -46,6 +46,7 @@ class FoundObjects : public Surroundings {
   bool user_may(const Access&) override { return false; }
   std::vector<PolicyRule> rules_of_user(std::string_view) override { return {}; }
   const json::Value* ask(Question) override { return nullptr; }
+  WebhookAnswer ask_webhook(const std::string&, const std::function<WebhookCall()>&) override { return {}; }
 
  private:
   const FindObject& find_;

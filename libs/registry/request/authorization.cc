@@ -18,7 +18,10 @@ bool may(const Core& core, const UserInfo& user, const Access& access, std::stri
 }
 
 // A WebSocket begins with a GET. Roles that only allow to read must not give commands in containers.
-bool reaches_into_pod(const RequestInfo& info) {
+// Kubelets run them, too.
+bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
+  if (info.group.empty() && info.resource == "nodes" && info.subresource == "proxy")
+    return !http::find_header(head.headers, "Upgrade").empty();
   return info.group.empty() && info.resource == "pods" &&
          (info.subresource == "exec" || info.subresource == "attach" || info.subresource == "portforward");
 }
@@ -64,7 +67,7 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head) {
               .name = selected};
   }
   bool allowed = may(call.core, user, access, field_selector);
-  if (allowed && info.is_resource && reaches_into_pod(info)) {
+  if (allowed && info.is_resource && reaches_into_pod(info, head)) {
     access.verb = "create";
     allowed = may(call.core, user, access, field_selector);
   }

@@ -3,6 +3,7 @@
 #include <new>
 
 #include "libs/common/log/contain.h"
+#include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/body.h"
 #include "libs/registry/request/fairness.h"
@@ -30,7 +31,7 @@ void run_handler(const CallPtr& call) {
   if (const api::ApiResult<void> unpacked = unpack_body(*call); !unpacked.ok())
     return respond_status(call, unpacked.error());
   try {
-    call->handler(call);
+    admit_request(call, call->handler);
   } catch (const std::bad_alloc&) {
     log_contained("request");
     respond_status(call, api::service_unavailable("the server is out of memory; try again later", 1));

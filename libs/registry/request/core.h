@@ -12,6 +12,7 @@
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authentication/account_tokens.h"
 #include "libs/registry/authorization/role_bindings.h"
+#include "libs/registry/backends/webhook_caller.h"
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/registry.h"
 #include "libs/registry/request/metrics.h"
@@ -45,6 +46,8 @@ struct Core {
   SlowUsers slow_users;
   StreamThreads log_threads;
   UserPlaces log_places{256, 64};
+  UserPlaces relay_places{512, 128};  // of requests that are passed on; their threads are log_threads
+  WebhookCaller webhooks{store, parsed_objects, random};
   StreamThreads store_threads;                      // snapshots, hashes, compactions
   std::atomic<std::int64_t> store_tasks{0};         // of store_threads
   std::atomic<bool> stopping{false};                // readyz fails, watches end

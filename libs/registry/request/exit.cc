@@ -43,8 +43,12 @@ http::Response refusal_of(const Call& call, http::Response response) {
 }
 
 void begin_stream(const CallPtr& call, std::string content_type) {
-  count(*call, 200);
-  call->exchange->begin(200, {{"Content-Type", std::move(content_type)}});
+  begin_stream(call, 200, {{"Content-Type", std::move(content_type)}});
+}
+
+void begin_stream(const CallPtr& call, int code, http::Headers headers) {
+  count(*call, code);
+  call->exchange->begin(code, std::move(headers));
 }
 
 bool begin_upgrade(const CallPtr& call, http::Headers headers, http::Upgradable::OnBytes on_bytes) {

@@ -17,6 +17,7 @@ http::Response refusal_of(const Call& call, http::Response response);
 // A streamed answer. Its content is written to call->exchange. A stream that fails is dropped instead of
 // ended, so that its client notices.
 void begin_stream(const CallPtr& call, std::string content_type);
+void begin_stream(const CallPtr& call, int code, http::Headers headers);
 // The same for a client that leaves HTTP: see http::upgrade(). False: nothing is answered yet.
 bool begin_upgrade(const CallPtr& call, http::Headers headers, http::Upgradable::OnBytes on_bytes);
 void end_stream(const CallPtr& call);

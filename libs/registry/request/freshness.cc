@@ -65,7 +65,8 @@ Freshness freshness_of(const RequestInfo& info, const http::Request& request) {
 
 void when_fresh(const CallPtr& call, void (*go_on)(const CallPtr&)) {
   if (call->subresource != nullptr && call->subresource->needs_no_data) return go_on(call);
-  const Freshness wanted = freshness_of(call->info, call->request());
+  const bool is_proxy = call->subresource != nullptr && call->subresource->is_proxy;
+  const Freshness wanted = is_proxy ? kLatest : freshness_of(call->info, call->request());
   store::Store& store = call->core.store;
   if (wanted.need == Freshness::Need::kAny) return go_on(call);
   if (wanted.need == Freshness::Need::kRevision && store.revision() >= wanted.revision) return go_on(call);

@@ -12,7 +12,7 @@ bool wants_pretty(const http::Request& head) {
 }
 
 api::ApiResult<void> read_options(Call& call, const http::Request& head) {
-  if (!call.info.is_resource) return {};
+  if (!call.info.is_resource || (call.subresource != nullptr && call.subresource->is_proxy)) return {};
   const bool is_object =
       call.subresource == nullptr || !(call.subresource->streams || call.subresource->leaves_http);
   if (is_object) {

@@ -29,12 +29,20 @@ bool split_path(std::string_view path, std::vector<std::string>& out) {
   return true;
 }
 
+// What follows the first `count` parts of a path.
+std::string_view path_behind(std::string_view path, std::size_t count) {
+  std::size_t at = path.find_first_not_of('/');
+  for (std::size_t i = 0; i < count && at != std::string_view::npos; ++i) at = path.find('/', at + 1);
+  return at == std::string_view::npos ? std::string_view() : path.substr(at);
+}
+
 std::string verb_of(const http::Request& request, const RequestInfo& info, bool watch_path) {
   const std::string& method = request.method;
   if (method == "POST") return "create";
   if (method == "PUT") return "update";
   if (method == "PATCH") return "patch";
   if (method == "DELETE") return info.name.empty() ? "deletecollection" : "delete";
+  if (method == "HEAD" && info.subresource == "proxy") return "get";
   // HEAD is none of Kubernetes' verbs, and a list or watch without an answer would cost its client nothing.
   if (method != "GET") return to_lower(method);
   if (watch_path) return "watch";
@@ -88,6 +96,10 @@ RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& 
   }
   info.resource = parts[at++];
   if (at < parts.size()) info.name = parts[at++];
+  if (at < parts.size() && parts[at] == "proxy") {
+    info.proxy_path = path_behind(request.path, at + 1);
+    parts.resize(at + 1);
+  }
   for (; at < parts.size(); ++at) {
     if (!info.subresource.empty()) info.subresource += '/';
     info.subresource += parts[at];

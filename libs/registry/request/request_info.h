@@ -20,7 +20,8 @@ struct RequestInfo {
   std::string ns;  // empty: cluster-scoped or all namespaces
   std::string resource;
   std::string name;
-  std::string subresource;  // "status"; deeper paths keep their slashes: "proxy/a/b"
+  std::string subresource;  // "status"; deeper paths keep their slashes: "status/a/b"
+  std::string proxy_path;   // what follows the subresource "proxy", as it was sent: "", "/", "/a%20b/c"
 };
 
 // `is_resource` is false for anything else, malformed escapes included.

@@ -24,6 +24,7 @@ const Subresource* find_subresource(std::string_view resource, std::string_view 
 }
 
 Call::Handler find_handler(const Subresource& subresource, std::string_view verb) {
+  if (subresource.is_proxy && verb == "options") verb = "get";  // discovery has no word for it
   for (const Subresource::Verb& known : subresource.verbs) {
     if (known.name == verb) return known.handler;
   }
@@ -45,10 +46,7 @@ api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& 
 bool is_unbuilt_subresource(std::string_view resource, std::string_view name) {
   // One that is built may stay here: only those without a file are looked up.
   constexpr std::string_view kOfKubernetes[] = {
-      "pods/proxy",
       "pods/resize",
-      "nodes/proxy",
-      "services/proxy",
   };
   const std::string path = std::string(resource) + "/" + std::string(name);
   return std::find(std::begin(kOfKubernetes), std::end(kOfKubernetes), path) != std::end(kOfKubernetes);

@@ -31,10 +31,15 @@ struct Subresource {
   bool streams = false;
   // The connection leaves HTTP, and the rest of it belongs to another protocol.
   bool leaves_http = false;
+  // The request is passed on to another server, with any method. Its query and its body belong to that
+  // server.
+  bool is_proxy = false;
   // The answer is about the request itself, so it does not wait for fresh data.
   bool needs_no_data = false;
   // What the answer shows of the stored object; null: the object itself.
   json::Value (*present)(const json::Value& served) = nullptr;
+  // The other way: puts into `object` what a webhook has changed in the result of `present`.
+  void (*take_over)(const json::Value& presented, json::Value& object) = nullptr;
 };
 
 // Null: there is none.

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <iterator>
+#include <memory>
+#include <utility>
 
 #include "libs/api/meta/names.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/write/shown_write.h"
 
 namespace coxswain::registry {
 
@@ -17,7 +21,23 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostListed = 1000;
-constexpr std::size_t kMostListedBytes = 1024 * 1024;
+constexpr std::size_t kMostListedMiB = 1;
+constexpr std::size_t kMostConfiguredMiB = 4;  // of kAdmissionGroup, whose objects only administrators write
+
+// What is remembered of the call of a webhook. A failure that is not the webhook's ends the request.
+json::Value answer_of(Result<json::Value> result) {
+  json::Value answer = json::Value::object();
+  if (result.ok()) {
+    answer.set("review", *std::move(result));
+  } else if (const Error& error = result.error(); error.code == ErrorCode::kResourceExhausted) {
+    answer.set("refusal", api::too_many_requests(error.message + "; try again", 1).to_json());
+  } else if (error.code == ErrorCode::kCancelled) {
+    answer.set("refusal", api::service_unavailable(error.message, 1).to_json());
+  } else {
+    answer.set("failure", error.message);
+  }
+  return answer;
+}
 
 // What a plugin sees during one attempt. An object does not change meanwhile.
 class View : public Surroundings {
@@ -46,7 +66,7 @@ class View : public Surroundings {
     if (list.attempt != attempt_.remembered.attempt) {
       list = {attempt_.remembered.attempt, {}};
       read_list(prefix, std::string(plural) + (ns.empty() ? "" : " in the namespace " + std::string(ns)),
-                list.objects);
+                group == kAdmissionGroup ? kMostConfiguredMiB : kMostListedMiB, list.objects);
     }
     return list.objects;
   }
@@ -76,6 +96,23 @@ class View : public Surroundings {
     return nullptr;
   }
 
+  WebhookAnswer ask_webhook(const std::string& key, const std::function<WebhookCall()>& make) override {
+    const auto& answers = attempt_.remembered.answers;
+    if (const auto known = answers.find(key); known != answers.end()) {
+      const json::Value& answer = known->second;
+      if (const json::Value* refusal = answer.find("refusal")) failed_ = api::Status::from_json(*refusal);
+      return {answer.find("review"), answer.get_string("failure")};
+    }
+    Call& call = attempt_.call;
+    call.on_worker = true;  // the answer may be large, however small the request is
+    ask({key, [&call, made = std::make_shared<WebhookCall>(make())](Question::Answer answer) {
+           call.core.webhooks.call(call.payer, std::move(*made), [answer](Result<json::Value> result) {
+             answer(answer_of(std::move(result)));
+           });
+         }});
+    return {};
+  }
+
   // What went wrong when an object was read: no plugin may take it for an object that does not exist.
   const api::ApiResult<void>& failed() const { return failed_; }
 
@@ -91,7 +128,8 @@ class View : public Surroundings {
     seen.object = parse(**entry);
   }
 
-  void read_list(const std::string& prefix, const std::string& what, ObjectList& objects) {
+  void read_list(const std::string& prefix, const std::string& what, std::size_t most_mib,
+                 ObjectList& objects) {
     const Result<store::RangeResult> range =
         attempt_.call.core.store.range({.prefix = prefix, .limit = kMostListed});
     if (!range.ok()) {
@@ -100,9 +138,10 @@ class View : public Surroundings {
     }
     std::size_t bytes = 0;
     for (const store::EntryPtr& entry : range->entries) bytes += entry->value.size();
-    if (range->more || bytes > kMostListedBytes) {
-      failed_ = refused(attempt_, "there are more than 1,000 " + what +
-                                      ", or more than 1 MiB of them, and this request has to read them: "
+    if (range->more || bytes > most_mib << 20) {
+      failed_ = refused(attempt_, "there are more than 1,000 " + what + ", or more than " +
+                                      std::to_string(most_mib) +
+                                      " MiB of them, and this request has to read them: "
                                       "delete some of them first");
       return;
     }
@@ -122,6 +161,19 @@ class View : public Surroundings {
   Attempt& attempt_;
   api::ApiResult<void> failed_;
 };
+
+api::ApiResult<void> mutate_by_own_rules(Attempt& attempt) {
+  const Context context = attempt.call.context();
+  View view(attempt, context);
+  for (const AdmissionPlugin& plugin : attempt.call.core.admission) {
+    if (plugin.mutate == nullptr) continue;
+    const std::string why = plugin.mutate(view, attempt.operation);
+    if (!view.failed().ok()) return view.failed();
+    if (!attempt.questions.empty()) return {};
+    if (!why.empty()) return refused(attempt, why);
+  }
+  return {};
+}
 
 }  // namespace
 
@@ -152,17 +204,56 @@ std::vector<AdmissionPlugin> admission_plugins(std::vector<AdmissionPlugin> more
   return all;
 }
 
-api::ApiResult<void> mutate(Attempt& attempt) {
+bool has_configured_admission(const Call& call) {
+  static const std::string prefix = "/registry/" + std::string(kAdmissionGroup) + "/";
+  // The server could not start again if its own objects needed a webhook in a pod.
+  return call.core.store.count(prefix) > 0 && !call.from_inside && call.resource->group != kAdmissionGroup;
+}
+
+api::ApiResult<void> mutate_request(Attempt& attempt, AdmissionRequest& request) {
   const Context context = attempt.call.context();
   View view(attempt, context);
   for (const AdmissionPlugin& plugin : attempt.call.core.admission) {
-    if (plugin.mutate == nullptr) continue;
-    const std::string why = plugin.mutate(view, attempt.operation);
+    if (plugin.mutate_request == nullptr) continue;
+    const api::ApiResult<void> outcome = plugin.mutate_request(view, request);
     if (!view.failed().ok()) return view.failed();
     if (!attempt.questions.empty()) return {};
-    if (!why.empty()) return refused(attempt, why);
+    COX_RETURN_IF_ERROR(outcome);
   }
   return {};
+}
+
+api::ApiResult<void> validate_request(Attempt& attempt, const AdmissionRequest& request) {
+  const Context context = attempt.call.context();
+  View view(attempt, context);
+  for (const AdmissionPlugin& plugin : attempt.call.core.admission) {
+    if (plugin.validate_request == nullptr) continue;
+    const std::size_t questions = attempt.questions.size();
+    const api::ApiResult<void> outcome = plugin.validate_request(view, request);
+    if (!view.failed().ok()) return view.failed();
+    if (attempt.questions.size() == questions) COX_RETURN_IF_ERROR(outcome);
+  }
+  return {};
+}
+
+api::ApiResult<void> mutate(Attempt& attempt) {
+  COX_RETURN_IF_ERROR(mutate_by_own_rules(attempt));
+  attempt.is_shown = !is_admitted_as_request(attempt.call) && has_configured_admission(attempt.call);
+  if (!attempt.is_shown || !attempt.questions.empty()) return {};
+  ShownWrite shown(attempt, true);
+  AdmissionRequest& request = shown.request();
+  COX_RETURN_IF_ERROR(mutate_request(attempt, request));
+  if (!attempt.questions.empty() || request.changes == 0) return {};
+  // The second round: a container that a webhook has added gets its token and its limits, for example.
+  COX_RETURN_IF_ERROR(shown.take_changes());
+  COX_RETURN_IF_ERROR(mutate_by_own_rules(attempt));
+  if (!attempt.questions.empty()) return {};
+  shown.show_again();
+  request.is_second_round = true;
+  const int changes = request.changes;
+  COX_RETURN_IF_ERROR(mutate_request(attempt, request));
+  if (!attempt.questions.empty() || request.changes == changes) return {};
+  return shown.take_changes();
 }
 
 api::ApiResult<void> run_validating_plugins(Attempt& attempt) {
@@ -175,7 +266,9 @@ api::ApiResult<void> run_validating_plugins(Attempt& attempt) {
     if (!view.failed().ok()) return view.failed();
     if (!why.empty() && attempt.questions.size() == questions) return refused(attempt, why);
   }
-  return {};
+  if (!attempt.is_shown) return {};
+  ShownWrite shown(attempt, false);
+  return validate_request(attempt, shown.request());
 }
 
 }  // namespace coxswain::registry

@@ -17,6 +17,14 @@ api::ApiResult<void> mutate(Attempt& attempt);
 // The last part of validate(): plugins refuse the write. Their questions are sent at the same time.
 api::ApiResult<void> run_validating_plugins(Attempt& attempt);
 
+// Whether there are webhooks or admission policies that may want to see this request. Every write asks, so it
+// only counts keys.
+bool has_configured_admission(const Call& call);
+
+// One round of AdmissionPlugin::mutate_request and validate_request. They end early like the two above.
+api::ApiResult<void> mutate_request(Attempt& attempt, AdmissionRequest& request);
+api::ApiResult<void> validate_request(Attempt& attempt, const AdmissionRequest& request);
+
 // Surroundings::list() for a step of the write path, in the namespace of the object.
 api::ApiResult<ObjectList> list_objects(Attempt& attempt, std::string_view group, std::string_view resource);
 

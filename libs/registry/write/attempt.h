@@ -32,6 +32,7 @@ struct Attempt {
   store::EntryPtr current;          // the object as it is stored; null: it is new
   json::Value old;                  // the same, as it is served
   bool removes = false;             // the object goes with this write
+  bool is_shown = false;            // to webhooks and admission policies
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
   Causes causes;                    // what is wrong with the object so far
   std::vector<Question> questions;  // not empty: the attempt ends here, and another one follows the answers

@@ -1,6 +1,5 @@
 #include "libs/registry/write/path.h"
 
-#include <atomic>
 #include <memory>
 #include <utility>
 
@@ -13,14 +12,14 @@
 #include "libs/registry/write/defaults.h"
 #include "libs/registry/write/deletion.h"
 #include "libs/registry/write/namespace.h"
+#include "libs/registry/write/questions.h"
 #include "libs/registry/write/quota.h"
 #include "libs/registry/write/validate.h"
 
 namespace coxswain::registry {
 namespace {
 
-constexpr int kAttempts = 32;        // while other writers are first
-constexpr int kQuestionRounds = 64;  // of admission plugins
+constexpr int kAttempts = 32;  // while other writers are first
 
 // What follows from a change: a new generation, and the end of an object that only waited for this change.
 api::ApiResult<void> complete(Attempt& attempt) {
@@ -44,7 +43,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   Remembered remembered;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
-  Turns::Turn turn;  // null: the write changes no shared object, or does not know it yet
+  store::Revision asked_about = 0;  // the stored object when the last questions were sent
+  Turns::Turn turn;                 // null: the write changes no shared object, or does not know it yet
 
   void run() {
     ++remembered.attempt;
@@ -52,7 +52,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     const auto attempt = std::make_shared<Attempt>(*call, remembered);
     if (const api::ApiResult<void> passed = pass_steps(*attempt); !passed.ok())
       return write.done(passed.error());
-    if (!attempt->questions.empty()) return ask(std::move(attempt->questions));
+    if (!attempt->questions.empty()) return ask(*attempt);
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
     if (!planned.ok()) return write.done(planned.error());
     if (*planned) return write.done(std::move(**planned));
@@ -90,21 +90,19 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     return {};
   }
 
-  // Each answer has a place of its own in `remembered`, so no two threads write to the same one. The last
-  // answer starts the next attempt.
-  void ask(std::vector<Question> questions) {
+  // The last answer starts the next attempt. When another writer has changed the object meanwhile, the
+  // plugins begin their questions again.
+  void ask(const Attempt& attempt) {
     turn.reset();  // the answer may take long
-    if (--rounds_left < 0)
-      return write.done(
-          api::internal_error("the admission plugins have asked too many questions about this object"));
-    const auto left = std::make_shared<std::atomic<std::size_t>>(questions.size());
-    for (const Question& question : questions) {
-      json::Value& place = remembered.answers[question.key];
-      question.send([self = shared_from_this(), left, &place](json::Value answer) {
-        place = std::move(answer);
-        if (left->fetch_sub(1) == 1) self->run_in_turn();
-      });
+    const store::Revision revision = attempt.current == nullptr ? 0 : attempt.current->mod_revision;
+    if (const store::Revision before = std::exchange(asked_about, revision);
+        before != 0 && before != revision) {
+      if (--attempts_left <= 0) return write.done(modified(attempt));
+      rounds_left = kQuestionRounds;
     }
+    const api::ApiResult<void> sent = send_questions(call, remembered, rounds_left, attempt.questions,
+                                                     [self = shared_from_this()] { self->run(); });
+    if (!sent.ok()) write.done(sent.error());
   }
 
   void commit(const std::shared_ptr<Attempt>& attempt) {

@@ -3,7 +3,7 @@
 //   decode      makes the object of the request; each verb and subresource has its own (Write::decode)
 //   defaults    fills in what the client has left out (defaults.h)
 //   namespace   a new object needs a namespace that exists (namespace.h)
-//   mutate      admission plugins change the object (admission.h)
+//   mutate      admission plugins and webhooks change the object (admission.h)
 //   validate    checks the object, and lets admission plugins refuse it (validate.h)
 //   complete    counts the generation, and ends an object that has only waited for this change (path.cc)
 //   successor   replaces a deleted object without which the cluster does not work (deletion.h)

@@ -17,6 +17,8 @@ struct Remembered {
   std::string uid;
   std::string name_suffix;  // of a generated name
 
+  std::string request_id;  // see AdmissionRequest::id
+
   // Other objects that admission plugins have looked at, by key.
   struct Seen {
     int attempt = 0;  // in which it was last read: during one attempt it does not change

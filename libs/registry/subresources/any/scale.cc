@@ -34,6 +34,11 @@ json::Value to_scale(const json::Value& object) {
   return scale;
 }
 
+void take_replicas(const json::Value& scale, json::Value& object) {
+  const json::Value* spec = scale.find("spec");
+  object["spec"].set("replicas", spec == nullptr ? 0 : spec->get_int("replicas"));
+}
+
 api::Status invalid_scale(const Attempt& attempt, std::string message) {
   std::vector<api::StatusCause> causes;
   causes.push_back({"FieldValueInvalid", std::move(message), "spec.replicas"});
@@ -83,7 +88,8 @@ Subresource any_scale() {
   return {.name = "scale",
           .verbs = {{"get", handle_get}, {"update", handle_write}, {"patch", handle_write}},
           .body = {"autoscaling", "v1", "Scale"},
-          .present = to_scale};
+          .present = to_scale,
+          .take_over = take_replicas};
 }
 
 }  // namespace coxswain::registry

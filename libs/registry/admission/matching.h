@@ -1,0 +1,22 @@
+// Which requests a webhook or an admission policy is for: rules, namespaceSelector and objectSelector. Pure.
+#pragma once
+
+#include <string_view>
+
+#include "libs/registry/admission/plugin.h"
+#include "libs/registry/admission/request.h"
+
+namespace coxswain::registry {
+
+// The version of the resource in which one of the rules matches; null: none does. That of the request comes
+// first, and with the matchPolicy Equivalent the others count, too. A rule is a RuleWithOperations or a
+// NamedRuleWithOperations.
+const CatalogueEntry* match_rules(const json::Array& rules, std::string_view match_policy,
+                                  const AdmissionRequest& request);
+
+// Whether the members namespaceSelector and objectSelector of `holder` both match. One that is missing does.
+// 404: the namespace does not exist.
+api::ApiResult<bool> match_selectors(Surroundings& surroundings, const json::Value& holder,
+                                     const AdmissionRequest& request);
+
+}  // namespace coxswain::registry

@@ -1,0 +1,53 @@
+// MutatingWebhookConfigurations: their webhooks change the object one after the other, in the order of the
+// names of the configurations.
+#include <utility>
+
+#include "libs/api/patch/patch.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/admission/webhook.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::string_view kConfigurations = "mutatingwebhookconfigurations";
+
+// As in Kubernetes, no failure policy ignores a patch that does not fit.
+api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionRequest& request,
+                           const CatalogueEntry& version) {
+  if (patch.empty()) return {};
+  const std::string who = "admission webhook " + json::write(webhook.name());
+  if (request.object == nullptr)
+    return api::internal_error(who +
+                               " attempted to modify the object, which is not supported for this operation");
+  const api::ApiResult<json::Value> patched =
+      api::apply_json_patch(json::Value(std::move(patch)), object_as(request, version));
+  if (!patched.ok())
+    return api::internal_error("the patch of " + who + " does not apply: " + patched.error().message);
+  return change_object(request, version, *patched);
+}
+
+api::ApiResult<void> mutate(Surroundings& surroundings, AdmissionRequest& request) {
+  for (const auto& configuration : surroundings.list(kAdmissionGroup, kConfigurations, "")) {
+    for (const json::Value& settings : json::list_at(*configuration, "webhooks")) {
+      const Webhook webhook{*configuration, settings, true};
+      COX_ASSIGN_OR_RETURN(const CatalogueEntry* const version,
+                           match_webhook(surroundings, webhook, request));
+      if (version == nullptr || !has_turn(request, webhook.key(), settings.get_string("reinvocationPolicy")))
+        continue;
+      std::optional<WebhookVerdict> verdict = consult_webhook(surroundings, webhook, request, *version);
+      if (!verdict) return {};
+      if (verdict->denial) return *verdict->denial;
+      COX_RETURN_IF_ERROR(apply(webhook, std::move(verdict->patch), request, *version));
+      end_turn(request, webhook.key());
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+AdmissionPlugin mutating_webhooks() {
+  return {.name = "MutatingAdmissionWebhook", .order = 210, .mutate_request = mutate};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,132 @@
+#include "libs/registry/admission/request.h"
+
+#include <utility>
+#include <vector>
+
+#include "libs/common/json/string_list.h"
+#include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/documents/schema_walk.h"
+#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/documents/zero_structs.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::size_t kMostObjectBytes = 3 * 1024 * 1024;  // as for the body of a request
+
+json::Value convert(const AdmissionRequest& request, json::Value object, const CatalogueEntry& from,
+                    const CatalogueEntry& to) {
+  if (&from == &to || !request.body.kind.empty()) return object;
+  if (from.strategy->to_storage != nullptr) object = from.strategy->to_storage(std::move(object));
+  object = served_form(*to.strategy, std::move(object));
+  object.set("apiVersion", api_version(*to.resource));
+  return object;
+}
+
+json::Value kind_of(const AdmissionRequest& request, const api::schema::Resource& resource) {
+  const AdmissionRequest::Body& body = request.body;
+  if (!body.kind.empty())
+    return json::Value::object({{"group", body.group}, {"version", body.version}, {"kind", body.kind}});
+  return json::Value::object(
+      {{"group", resource.group}, {"version", resource.version}, {"kind", resource.kind}});
+}
+
+json::Value name_of(const api::schema::Resource& resource) {
+  return json::Value::object(
+      {{"group", resource.group}, {"version", resource.version}, {"resource", resource.plural}});
+}
+
+api::ApiResult<json::Value> checked_body(const AdmissionRequest::Body& body, json::Value wanted) {
+  const api::schema::Type* type = type_of_body(body);
+  if (type == nullptr || wanted.get_string("kind") != body.kind)
+    return api::bad_request("the object must stay a " + std::string(body.kind));
+  std::vector<std::string> unknown;
+  prune_unknown(*type, wanted, unknown);
+  Causes wrong;
+  check_schema(*type, wanted, wrong);
+  if (!wrong.empty()) return api::bad_request(wrong.front().message);
+  return wanted;
+}
+
+// What comes from a webhook passes the same checks as what comes from a client.
+api::ApiResult<json::Value> checked(const AdmissionRequest& request, const CatalogueEntry& version,
+                                    const json::Value& wanted) {
+  const std::string text = json::write(wanted);
+  if (text.size() > kMostObjectBytes) return api::request_too_large("the object has more than 3 MiB");
+  if (!request.body.kind.empty()) return checked_body(request.body, wanted);
+  const api::schema::Resource& resource = *version.resource;
+  COX_ASSIGN_OR_RETURN(json::Value object,
+                       decode_object(resource, text, BodyType::kJson, FieldValidation::kIgnore, nullptr,
+                                     kMaxDefaultBytesWithStatus));
+  if (json::Value& metadata = object["metadata"]; !metadata.is_object()) metadata = json::Value::object();
+  apply_defaults(resource, *version.strategy, object);
+  add_zero_structs(*resource.type, object);
+  return object;
+}
+
+}  // namespace
+
+json::Value object_as(const AdmissionRequest& request, const CatalogueEntry& version) {
+  if (request.object == nullptr) return nullptr;
+  json::Value object = convert(request, *request.object, *request.entry, version);
+  json::Value* metadata = object.find("metadata");
+  if (!request.is_new || metadata == nullptr) return object;
+  for (const char* member : {"uid", "creationTimestamp", "generation"}) metadata->erase(member);
+  if (metadata->get_string("name") == request.generated_name) metadata->erase("name");
+  return object;
+}
+
+json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry& version) {
+  if (request.old == nullptr) return nullptr;
+  return convert(request, *request.old, *request.entry, version);
+}
+
+json::Value describe_request(const AdmissionRequest& request, const CatalogueEntry& version) {
+  json::Value out = json::Value::object();
+  out.set("kind", kind_of(request, *version.resource));
+  out.set("resource", name_of(*version.resource));
+  out.set("requestKind", kind_of(request, *request.entry->resource));
+  out.set("requestResource", name_of(*request.entry->resource));
+  if (!request.subresource.empty()) {
+    out.set("subResource", request.subresource);
+    out.set("requestSubResource", request.subresource);
+  }
+  if (!request.name.empty()) out.set("name", request.name);
+  if (!request.ns.empty()) out.set("namespace", request.ns);
+  out.set("operation", request.operation);
+  out.set("userInfo", json::Value::object({{"username", request.user->name},
+                                           {"groups", json::list_of_strings(request.user->groups)}}));
+  out.set("dryRun", request.dry_run);
+  out.set("options", request.options ? request.options() : json::Value());
+  return out;
+}
+
+api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
+                                   const json::Value& wanted) {
+  api::ApiResult<json::Value> object = checked(request, version, wanted);
+  if (!object.ok()) return api::internal_error(object.error().message);
+  if (*object == object_as(request, version)) return {};
+  request.changed = convert(request, *std::move(object), version, *request.entry);
+  request.object = &request.changed;
+  ++request.changes;
+  return {};
+}
+
+bool has_turn(const AdmissionRequest& request, const std::string& key, std::string_view reinvocation_policy) {
+  if (!request.is_second_round) return true;
+  const auto seen = request.seen.find(key);
+  return reinvocation_policy == "IfNeeded" && seen != request.seen.end() && seen->second < request.changes;
+}
+
+void end_turn(AdmissionRequest& request, const std::string& key) { request.seen[key] = request.changes; }
+
+const api::schema::Type* type_of_body(const AdmissionRequest::Body& body) {
+  // Those of Services and nodes have the same fields.
+  if (body.kind.ends_with("ProxyOptions"))
+    return api::schema::find_type("io.k8s.api.core.v1.PodProxyOptions");
+  const std::string_view group = body.group.empty() ? "core" : body.group.substr(0, body.group.find('.'));
+  return api::schema::find_type("io.k8s.api." + std::string(group) + "." + std::string(body.version) + "." +
+                                std::string(body.kind));
+}
+
+}  // namespace coxswain::registry

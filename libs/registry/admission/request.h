@@ -1,0 +1,73 @@
+// A request as webhooks and admission policies see it: as its client has made it, and not as the write that
+// follows from it. An eviction is the creation of an Eviction here, and `kubectl exec` is a CONNECT. Pure.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "libs/registry/catalogue/catalogue.h"
+
+namespace coxswain::registry {
+
+struct AdmissionRequest {
+  AdmissionRequest() = default;
+  AdmissionRequest(const AdmissionRequest&) = delete;  // `object` may refer to `changed`
+  AdmissionRequest& operator=(const AdmissionRequest&) = delete;
+
+  std::string_view id;         // random, and the same each time that the plugins run for this request
+  std::string_view operation;  // CREATE, UPDATE, DELETE or CONNECT
+  const Catalogue* catalogue = nullptr;
+  const CatalogueEntry* entry = nullptr;  // the resource, in the version that the client uses
+  std::string_view subresource;
+  // The kind of `object` and `old` for subresources that have one of their own, such as Scale.
+  struct Body {
+    std::string_view group;
+    std::string_view version;
+    std::string_view kind;  // "": they are objects of the resource
+  } body;
+  std::string ns;  // of a Namespace: its name
+  std::string name;
+  const UserInfo* user = nullptr;
+  bool dry_run = false;
+  // Enough for labels. Give webhooks and expressions object_as() and old_object_as().
+  const json::Value* object = nullptr;  // null for DELETE
+  const json::Value* old = nullptr;     // null for CREATE and CONNECT
+  // CreateOptions, UpdateOptions or DeleteOptions; null for CONNECT.
+  std::function<json::Value()> options;
+
+  // --- only while plugins change the object ----------------------------------------------------
+  // They see a new object without what the server gives it: uid, creationTimestamp, and a generated name.
+  bool is_new = false;
+  std::string generated_name;
+  // When one of them has changed the object, all plugins run a second time.
+  bool is_second_round = false;
+  int changes = 0;                  // of the object so far
+  std::map<std::string, int> seen;  // `changes` when each webhook or policy had its turn
+  json::Value changed;
+};
+
+// `version`, here and below: `request.entry`, or another version of it that a rule names (matching.h).
+// A null value: the request has no such object.
+json::Value object_as(const AdmissionRequest& request, const CatalogueEntry& version);
+json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry& version);
+
+// The AdmissionRequest of admission.k8s.io/v1, without `uid`, `object` and `oldObject`.
+json::Value describe_request(const AdmissionRequest& request, const CatalogueEntry& version);
+
+// Replaces the object by `wanted`, which was made from object_as(). Drops unknown fields and fills in
+// defaults. 500: it is no object of the kind.
+api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
+                                   const json::Value& wanted);
+
+// Whether a webhook or policy that changes objects has a turn in this round. In the second round it has one
+// only with the reinvocationPolicy IfNeeded, and when others have changed the object after its first turn.
+// `key` tells it from all others.
+bool has_turn(const AdmissionRequest& request, const std::string& key, std::string_view reinvocation_policy);
+void end_turn(AdmissionRequest& request, const std::string& key);  // after its changes
+
+// The schema of a subresource's own kind; null: there is none.
+const api::schema::Type* type_of_body(const AdmissionRequest::Body& body);
+
+}  // namespace coxswain::registry

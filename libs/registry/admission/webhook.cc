@@ -1,0 +1,159 @@
+#include "libs/registry/admission/webhook.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/base/utf8.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/admission/matching.h"
+#include "libs/registry/backends/webhook_caller.h"
+#include "libs/registry/documents/incoming_object.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::size_t kMostWarnings = 100;
+constexpr std::size_t kMostWarningBytes = 4096;
+
+// The first of the versions of AdmissionReview that both sides know. The rules of the kind demand one.
+std::string review_version_of(const Webhook& webhook) {
+  for (const json::Value& version : json::list_at(webhook.settings, "admissionReviewVersions")) {
+    if (version == json::Value("v1") || version == json::Value("v1beta1")) return version.as_string();
+  }
+  return "v1";
+}
+
+api::Status denial_of(const Webhook& webhook, const json::Value* given) {
+  api::Status status = given == nullptr ? api::Status(400, "", "") : api::Status::from_json(*given);
+  const std::int64_t code = given == nullptr ? 0 : given->get_int("code");
+  status.code = code >= 400 && code <= 599 ? static_cast<int>(code) : 400;
+  if (status.causes.size() > api::StatusCauses::kMax) status.causes.resize(api::StatusCauses::kMax);
+  const std::string why = status.message.empty() ? status.reason : status.message;
+  status.message = "admission webhook " + json::write(webhook.name()) + " denied the request" +
+                   (why.empty() ? " without explanation" : ": " + why);
+  return status;
+}
+
+Error invalid_answer(const std::string& why) {
+  return make_error(ErrorCode::kInvalidArgument, "received invalid webhook response: " + why);
+}
+
+// The rules that v1 has more than v1beta1.
+Result<void> check_v1(const Webhook& webhook, const std::string& uid, const json::Value& review,
+                      const json::Value& response) {
+  if (const std::string got = response.get_string("uid"); got != uid)
+    return invalid_answer("expected response.uid=\"" + uid + "\", got " + json::write_start(got, 256));
+  if (review.get_string("apiVersion") != "admission.k8s.io/v1" ||
+      review.get_string("kind") != "AdmissionReview") {
+    return invalid_answer("expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got " +
+                          std::string(utf8_start(review.get_string("apiVersion"), 256)) +
+                          ", Kind=" + std::string(utf8_start(review.get_string("kind"), 256)));
+  }
+  const bool has_patch = !response.get_string("patch").empty();
+  const std::string type = response.get_string("patchType");
+  if (!webhook.is_mutating && (has_patch || !type.empty()))
+    return invalid_answer("validating webhook may not return response." +
+                          std::string(has_patch ? "patch" : "patchType"));
+  if (has_patch && type.empty())
+    return invalid_answer("webhook returned response.patch but not response.patchType");
+  if (!has_patch && !type.empty())
+    return invalid_answer("webhook returned response.patchType but not response.patch");
+  if (has_patch && type != "JSONPatch")
+    return invalid_answer("unsupported patch type " + json::write_start(type, 256));
+  return {};
+}
+
+Result<json::Array> read_patch(const std::string& encoded) {
+  const auto undecodable = [](const std::string& why) {
+    return make_error(ErrorCode::kInvalidArgument, "received undecodable patch in webhook response: " + why);
+  };
+  if (encoded.empty()) return json::Array();
+  const std::optional<std::string> text = base64_decode(encoded);
+  if (!text) return undecodable("it is not base64");
+  Result<json::Value> patch = parse_json(*text);
+  if (!patch.ok()) return undecodable(patch.error().message);
+  if (patch->is_null()) return json::Array();  // what Go makes of a list without elements
+  if (!patch->is_array()) return undecodable("it is not a list");
+  return std::move(patch->as_array());
+}
+
+}  // namespace
+
+std::string Webhook::key() const {
+  return (is_mutating ? "mutating/" : "validating/") + configuration.get_string_path({"metadata", "name"}) +
+         "/" + name();
+}
+
+api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, const Webhook& webhook,
+                                                    const AdmissionRequest& request) {
+  const json::Value& settings = webhook.settings;
+  const CatalogueEntry* version =
+      match_rules(json::list_at(settings, "rules"), settings.get_string("matchPolicy"), request);
+  if (version == nullptr) return version;
+  COX_ASSIGN_OR_RETURN(const bool is_selected, match_selectors(surroundings, settings, request));
+  return is_selected ? version : nullptr;
+}
+
+std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const Webhook& webhook,
+                                              const AdmissionRequest& request,
+                                              const CatalogueEntry& version) {
+  json::Value document = describe_request(request, version);
+  document.set("object", object_as(request, version));
+  document.set("oldObject", old_object_as(request, version));
+  const std::string text = json::write(document);
+  // The uid follows from the question, so it also finds the answer when the plugin runs again. The hash has
+  // a secret key: a client cannot make two objects that share an answer.
+  const std::string question = std::string(request.id) + " " + webhook.key() + " " +
+                               (request.is_second_round ? "again " : "") + std::to_string(hash_text(text));
+  const std::string uid = make_uuid(*seeded_random(hash_text(question)));
+  const std::string review_version = review_version_of(webhook);
+  const Surroundings::WebhookAnswer answer = surroundings.ask_webhook(uid, [&] {
+    const json::Value* client_config = webhook.settings.find("clientConfig");
+    return WebhookCall{.client_config = client_config == nullptr ? json::Value() : *client_config,
+                       .body = R"({"kind":"AdmissionReview","apiVersion":"admission.k8s.io/)" +
+                               review_version + R"(","request":{"uid":")" + uid + "\"," + text.substr(1) +
+                               "}",
+                       .timeout_seconds = static_cast<int>(
+                           std::clamp<std::int64_t>(webhook.settings.get_int("timeoutSeconds", 10), 1, 30))};
+  });
+  if (answer.review == nullptr && answer.failure.empty()) return std::nullopt;
+  Result<WebhookVerdict> verdict =
+      answer.review != nullptr
+          ? read_verdict(webhook, review_version, uid, *answer.review)
+          : make_error(ErrorCode::kUnavailable, "failed to call webhook: " + answer.failure);
+  if (verdict.ok()) {
+    if (std::vector<std::string>* warnings = surroundings.context.warnings)
+      warnings->insert(warnings->end(), verdict->warnings.begin(), verdict->warnings.end());
+    return *std::move(verdict);
+  }
+  WebhookVerdict failed;
+  if (webhook.settings.get_string("failurePolicy") != "Ignore") {
+    failed.denial = api::internal_error("failed calling webhook " + json::write(webhook.name()) + ": " +
+                                        verdict.error().message);
+  }
+  return failed;
+}
+
+Result<WebhookVerdict> read_verdict(const Webhook& webhook, const std::string& review_version,
+                                    const std::string& uid, const json::Value& review) {
+  const json::Value* response = json::object_at(review, "response");
+  if (response == nullptr) return invalid_answer("webhook response was absent");
+  if (review_version == "v1") COX_RETURN_IF_ERROR(check_v1(webhook, uid, review, *response));
+  WebhookVerdict verdict;
+  for (const json::Value& warning : json::list_at(*response, "warnings")) {
+    if (verdict.warnings.size() == kMostWarnings) break;
+    if (warning.is_string() && !warning.as_string().empty())
+      verdict.warnings.emplace_back(utf8_start(warning.as_string(), kMostWarningBytes));
+  }
+  if (!response->get_bool("allowed")) {
+    verdict.denial = denial_of(webhook, json::object_at(*response, "status"));
+  } else if (webhook.is_mutating) {
+    COX_ASSIGN_OR_RETURN(verdict.patch, read_patch(response->get_string("patch")));
+  }
+  return verdict;
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,44 @@
+// What mutating and validating webhooks have in common: whether one is called, what it is sent, and what its
+// answer means. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libs/registry/admission/plugin.h"
+#include "libs/registry/admission/request.h"
+
+namespace coxswain::registry {
+
+// An element of `webhooks` in a MutatingWebhookConfiguration or ValidatingWebhookConfiguration.
+struct Webhook {
+  const json::Value& configuration;
+  const json::Value& settings;
+  bool is_mutating = false;
+
+  std::string name() const { return settings.get_string("name"); }
+  std::string key() const;  // tells it from all other webhooks
+};
+
+// The version of the resource in which the webhook gets this request; null: the request is not for it.
+api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, const Webhook& webhook,
+                                                    const AdmissionRequest& request);
+
+struct WebhookVerdict {
+  std::optional<api::Status> denial;
+  json::Array patch;  // the operations of a JSON patch
+  std::vector<std::string> warnings;
+};
+
+// Asks the webhook, and passes its warnings on to the client. nullopt: its answer is not here yet. A call
+// that fails is a denial, or with the failurePolicy Ignore an empty verdict.
+std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const Webhook& webhook,
+                                              const AdmissionRequest& request, const CatalogueEntry& version);
+
+// Reads the AdmissionReview that a webhook has answered. `review_version` and `uid`: those of the request.
+// An error: it is no valid answer.
+Result<WebhookVerdict> read_verdict(const Webhook& webhook, const std::string& review_version,
+                                    const std::string& uid, const json::Value& review);
+
+}  // namespace coxswain::registry

@@ -1,0 +1,124 @@
+#include "libs/registry/backends/links.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "libs/common/base/strings.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::string_view kSpace = " \t\r\n\f";
+
+// Elements and their attributes, as Kubernetes rewrites them.
+constexpr std::pair<std::string_view, std::string_view> kLinks[] = {
+    {"a", "href"},          {"applet", "codebase"},  {"area", "href"},       {"audio", "src"},
+    {"base", "href"},       {"blockquote", "cite"},  {"body", "background"}, {"button", "formaction"},
+    {"command", "icon"},    {"del", "cite"},         {"embed", "src"},       {"form", "action"},
+    {"frame", "longdesc"},  {"frame", "src"},        {"head", "profile"},    {"html", "manifest"},
+    {"iframe", "longdesc"}, {"iframe", "src"},       {"img", "longdesc"},    {"img", "src"},
+    {"img", "usemap"},      {"input", "formaction"}, {"input", "src"},       {"input", "usemap"},
+    {"ins", "cite"},        {"link", "href"},        {"object", "classid"},  {"object", "codebase"},
+    {"object", "data"},     {"object", "usemap"},    {"q", "cite"},          {"script", "src"},
+    {"source", "src"},      {"video", "poster"},     {"video", "src"},
+};
+// What is inside of these is text, even if it looks like elements.
+constexpr std::string_view kTextElements[] = {"script", "style", "textarea", "title"};
+
+bool is_link(std::string_view element, std::string_view attribute) {
+  return std::any_of(std::begin(kLinks), std::end(kLinks), [&](const auto& link) {
+    return iequals(link.first, element) && iequals(link.second, attribute);
+  });
+}
+
+// Reads a page once from front to back.
+class PageRewriter {
+ public:
+  PageRewriter(std::string_view html, const LinkPlaces& places)
+      : html_(html), places_(places), most_bytes_(4 * html.size() + 64 * 1024) {}
+
+  std::optional<std::string> run() {
+    while (go_to(html_.find('<', at_))) {
+      const char next = ++at_ < html_.size() ? html_[at_] : ' ';
+      if (html_.substr(at_, 3) == "!--")
+        go_to(html_.find("-->", at_));
+      else if ((next >= 'a' && next <= 'z') || (next >= 'A' && next <= 'Z'))
+        read_element();
+    }
+    out_ += html_.substr(copied_);
+    if (out_.size() > most_bytes_) return std::nullopt;
+    return std::move(out_);
+  }
+
+ private:
+  // False: this is the end of the page.
+  bool go_to(std::size_t place) {
+    at_ = std::min(place, html_.size());
+    return at_ < html_.size() && out_.size() <= most_bytes_;
+  }
+
+  std::string_view read_until(std::string_view ends) {
+    const std::size_t from = at_;
+    go_to(html_.find_first_of(ends, at_));
+    return html_.substr(from, at_ - from);
+  }
+
+  void read_element() {
+    const std::string_view element = read_until(" \t\r\n\f/>");
+    while (go_to(html_.find_first_not_of(" \t\r\n\f/", at_)) && html_[at_] != '>') {
+      const std::string_view attribute = read_until(" \t\r\n\f/>=");
+      if (!go_to(html_.find_first_not_of(kSpace, at_)) || html_[at_] != '=') continue;
+      if (go_to(html_.find_first_not_of(kSpace, at_ + 1))) read_value(is_link(element, attribute));
+    }
+    const auto is_it = [&](std::string_view name) { return iequals(name, element); };
+    if (std::none_of(std::begin(kTextElements), std::end(kTextElements), is_it)) return;
+    while (go_to(html_.find("</", at_)) && !is_it(html_.substr(at_ + 2, element.size()))) at_ += 2;
+  }
+
+  void read_value(bool is_a_link) {
+    const std::string_view quote = html_.substr(at_, 1);
+    const bool is_quoted = quote == "\"" || quote == "'";
+    if (is_quoted) ++at_;
+    const std::size_t from = at_;
+    const std::string_view value = read_until(is_quoted ? quote : " \t\r\n\f>");
+    if (is_a_link) {
+      out_ += html_.substr(copied_, from - copied_);
+      out_ += rewrite_link(value, places_);
+      copied_ = at_;
+    }
+    if (is_quoted) go_to(at_ + 1);
+  }
+
+  const std::string_view html_;
+  const LinkPlaces& places_;
+  const std::size_t most_bytes_;
+  std::size_t at_ = 0;
+  std::size_t copied_ = 0;  // all before it is in out_
+  std::string out_;
+};
+
+}  // namespace
+
+std::string rewrite_link(std::string_view link, const LinkPlaces& places) {
+  std::size_t host_at = 0;
+  for (const std::string_view start : {"//", "http://", "https://"}) {
+    if (iequals(link.substr(0, start.size()), start)) host_at = start.size();
+  }
+  const std::size_t path_at = host_at == 0 ? 0 : std::min(link.find_first_of("/?#", host_at), link.size());
+  const std::string_view host = link.substr(host_at, path_at - host_at);
+  const std::string_view rest = link.substr(path_at);
+  const bool is_api = !host.empty() && host == places.client_host;
+  if (!rest.starts_with('/') || (host_at != 0 && !is_api && host != places.backend_host))
+    return std::string(link);
+  std::string out(is_api ? link.substr(0, path_at) : std::string_view());
+  if (!rest.starts_with(places.prefix)) out += places.prefix;
+  out += rest;
+  return out;
+}
+
+std::optional<std::string> rewrite_page(std::string_view html, const LinkPlaces& places) {
+  return PageRewriter(html, places).run();
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,23 @@
+// Rewrites the links and redirects of a server that clients reach through a path of the API. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace coxswain::registry {
+
+struct LinkPlaces {
+  std::string backend_host;  // HOST or HOST:PORT
+  std::string client_host;   // the same for the api-server, as its client calls it
+  std::string prefix;        // "/api/v1/namespaces/a/pods/b/proxy"
+};
+
+// A path from the root gets the prefix. Relative links and links to other servers stay as they are.
+std::string rewrite_link(std::string_view link, const LinkPlaces& places);
+
+// The same for the attributes of HTML that are links. Nothing else changes. nullopt: the page would grow to
+// more than four times its size and 64 KiB.
+std::optional<std::string> rewrite_page(std::string_view html, const LinkPlaces& places);
+
+}  // namespace coxswain::registry

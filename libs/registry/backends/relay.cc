@@ -1,0 +1,159 @@
+#include "libs/registry/backends/relay.h"
+
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "libs/common/base/strings.h"
+#include "libs/http/pauses.h"
+#include "libs/http/websocket.h"
+#include "libs/registry/backends/backend_stream.h"
+#include "libs/registry/backends/links.h"
+#include "libs/registry/backends/relayed_headers.h"
+#include "libs/registry/request/respond.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::int64_t kUpgradeMs = 30'000;
+constexpr std::size_t kMostPageBytes = 1024 * 1024;  // a larger page keeps its links
+
+std::string query_of(const http::Request& request) {
+  std::string out;
+  for (const auto& [key, value] : request.query)
+    out += (out.empty() ? "?" : "&") + url_encode(key) + "=" + url_encode(value);
+  return out;
+}
+
+api::Status unreachable(const std::string& why) {
+  return api::service_unavailable("error trying to reach service: " + why);
+}
+
+// The answer of the backend on its way to the client.
+class RelayedAnswer {
+ public:
+  RelayedAnswer(BackendStream& stream, const Backend& backend) : stream_(stream), call_(stream.call) {
+    const std::string& url = backend.server.base_url;
+    places_ = {.backend_host = url.substr(url.find("://") + 3),
+               .client_host = std::string(http::find_header(call_->request().headers, "Host")),
+               .prefix = backend.prefix};
+  }
+
+  void take_head(int status, const http::Headers& headers) {
+    status_ = status;
+    headers_ = headers_for_client(headers, false);
+    for (auto& [name, value] : headers_) {
+      if (iequals(name, "Location")) value = rewrite_link(value, places_);
+    }
+    const std::string_view type = http::find_header(headers, "Content-Type");
+    is_page_ = iequals(trim(type.substr(0, type.find(';'))), "text/html") &&
+               http::find_header(headers, "Content-Encoding").empty();
+    // The client of a stream that is quiet wants to know that it has begun.
+    if (status >= 200 && status < 300 && status != 204 && !is_page_) begin();
+  }
+
+  bool take_bytes(std::string_view bytes) {
+    if (has_begun_) return stream_.push(std::string(bytes));
+    held_ += bytes;
+    if (held_.size() <= kMostPageBytes) return true;
+    begin();
+    return stream_.push(std::exchange(held_, {}));
+  }
+
+  void finish(Result<http::ClientResponse> response) {
+    if (has_begun_) {
+      if (response.ok()) end_stream(call_);  // without its end, the client sees that the answer breaks off
+      return;
+    }
+    if (!response.ok()) return respond_status(call_, unreachable(response.error().message));
+    if (status_ < 200 || status_ > 599)
+      return respond_status(call_, unreachable("its answer has no valid status"));
+    held_ += response->body;
+    if (call_->request().method == "HEAD" && status_ != 204 && status_ != 304) {
+      begin();  // a whole answer would say that the length is 0
+      return end_stream(call_);
+    }
+    std::optional<std::string> rewritten = is_page_ ? rewrite_page(held_, places_) : std::nullopt;
+    http::Response whole{status_, std::move(headers_), {}, false};
+    whole.body.push_back(http::Chunk::of(rewritten ? *std::move(rewritten) : std::move(held_)));
+    respond_raw(call_, std::move(whole));
+  }
+
+ private:
+  void begin() {
+    has_begun_ = true;
+    http::allow_pauses(*call_->exchange, http::kLongestPauseMs);
+    begin_stream(call_, status_, std::move(headers_));
+  }
+
+  BackendStream& stream_;
+  const CallPtr& call_;
+  LinkPlaces places_;
+  int status_ = 0;
+  http::Headers headers_;
+  bool is_page_ = false;
+  bool has_begun_ = false;
+  std::string held_;
+};
+
+void pass_upgrade(BackendStream& stream, const Backend& backend, http::ClientRequest request) {
+  request.timeout_ms = kUpgradeMs;
+  std::erase_if(request.headers, [](const http::Header& header) { return header.second.empty(); });
+  Result<http::TunnelAnswer> opened = http::open_tunnel(backend.server, request, stream.token());
+  if (!opened.ok()) return respond_status(stream.call, unreachable(opened.error().message));
+  if (opened->tunnel != nullptr)
+    return stream.join(*opened->tunnel, headers_for_client(opened->response.headers, true));
+  RelayedAnswer answer(stream, backend);
+  answer.take_head(opened->response.status, opened->response.headers);
+  if (answer.take_bytes(opened->response.body)) answer.finish(http::ClientResponse());
+}
+
+void pass_request(BackendStream& stream, const Backend& backend) {
+  const CallPtr& call = stream.call;
+  const http::Request& from = call->request();
+  const bool upgrades = stream.sent != nullptr;
+  // Relative links of the first page only work behind a slash.
+  if (backend.path.empty() && !upgrades && (from.method == "GET" || from.method == "HEAD"))
+    return respond_raw(call, {301, {{"Location", backend.prefix + "/" + query_of(from)}}, {}});
+  const std::string path = backend.path.empty() ? "/" : backend.path;
+  http::ClientRequest request;
+  request.method = from.method;
+  request.target = path + query_of(from);
+  request.headers = headers_for_backend(from, upgrades);
+  request.headers.emplace_back("X-Forwarded-Uri", backend.prefix + path);
+  request.body = std::move(call->exchange->mutable_request().body);
+  request.timeout_ms = 0;  // it ends with its client
+  if (upgrades) return pass_upgrade(stream, backend, std::move(request));
+  const Result<std::unique_ptr<http::Client>> client = http::make_client(backend.server);
+  if (!client.ok()) return respond_status(call, unreachable(client.error().message));
+  RelayedAnswer answer(stream, backend);
+  answer.finish((*client)->stream(
+      request, [&](int status, const http::Headers& headers) { answer.take_head(status, headers); },
+      [&](std::string_view bytes) { return answer.take_bytes(bytes); }, stream.token()));
+}
+
+}  // namespace
+
+void relay(const CallPtr& call, std::function<api::ApiResult<Backend>(const Call&)> find) {
+  const http::Request& request = call->request();
+  // Browsers let each page open a WebSocket to any site.
+  if (!http::find_header(request.headers, "Upgrade").empty() && http::websocket::is_foreign_page(request)) {
+    return respond_status(
+        call,
+        api::forbidden(call->group_resource(), call->info.name,
+                       "a web page of another site may not open a connection with a client certificate"));
+  }
+  UserPlaces::Place place = call->core.relay_places.take(call->payer);
+  if (place == nullptr) {
+    return respond_status(
+        call,
+        api::too_many_requests("too many open requests to other servers; try again when one has ended", 1));
+  }
+  run_backend_stream(call, std::move(place), [find = std::move(find)](BackendStream& stream) {
+    const api::ApiResult<Backend> backend = find(*stream.call);
+    if (!backend.ok()) return respond_status(stream.call, backend.error());
+    pass_request(stream, *backend);
+  });
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,24 @@
+// Passes a request on to another server, and its answer back as it arrives. Also WebSockets and other
+// upgrades.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "libs/http/client.h"
+#include "libs/registry/request/call.h"
+
+namespace coxswain::registry {
+
+struct Backend {
+  http::ClientOptions server;
+  std::string path;  // on that server, as it is sent
+  // The path of the API at which clients see the root of that server. Links and redirects are rewritten for
+  // it.
+  std::string prefix;
+};
+
+// `find` runs on the thread of the request, so it may take its time.
+void relay(const CallPtr& call, std::function<api::ApiResult<Backend>(const Call&)> find);
+
+}  // namespace coxswain::registry

@@ -1,0 +1,44 @@
+// Where the api-server reaches a Service. It connects to one of its endpoints, so it needs no kube-proxy on
+// its own machine.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/common/base/result.h"
+#include "libs/common/json/json.h"
+#include "libs/http/client.h"
+#include "libs/registry/write/parsed_objects.h"
+
+namespace coxswain::registry {
+
+// The name of the Service's TCP port with this number, which may be empty. nullopt: it has no such port.
+// Pure.
+std::optional<std::string> name_of_service_port(const json::Value& service, std::int64_t number);
+
+struct ReadyEndpoint {
+  const json::Value* address = nullptr;  // an EndpointAddress
+  std::int64_t port = 0;
+};
+// The ready addresses of an Endpoints object that have the port with this name. Pure.
+std::vector<ReadyEndpoint> ready_endpoints(const json::Value& endpoints, std::string_view port_name);
+
+// "HOST:PORT" for a port of a Service. `endpoints`: null when it has no Endpoints object. `choice`: a random
+// number, which decides among them. kUnavailable. Pure.
+Result<std::string> address_of_service(const json::Value& service, const json::Value* endpoints,
+                                       std::int64_t port, std::uint64_t choice);
+
+// An object of the core group. Null: it does not exist. `ns` is empty for cluster-wide kinds.
+Result<ParsedObjects::Pointer> find_core_object(const store::Store& store, ParsedObjects& objects,
+                                                std::string_view resource, const std::string& ns,
+                                                const std::string& name);
+
+// A TLS client for a ServiceReference (namespace, name, port). The server must have a certificate for
+// NAME.NAMESPACE.svc. kUnavailable: the message says what the Service lacks.
+Result<http::ClientOptions> client_of_service(const store::Store& store, ParsedObjects& objects,
+                                              const json::Value& reference, std::uint64_t choice);
+
+}  // namespace coxswain::registry

@@ -1,0 +1,179 @@
+#include "libs/registry/backends/webhook_caller.h"
+
+#include <condition_variable>
+#include <mutex>
+#include <stop_token>
+#include <utility>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
+#include "libs/common/log/contain.h"
+#include "libs/common/log/log.h"
+#include "libs/common/log/throttle.h"
+#include "libs/http/async_client.h"
+#include "libs/registry/backends/service_address.h"
+#include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/request/user_places.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr int kMostCalls = 1024, kMostCallsOfUser = 256;
+constexpr int kKeptConnections = 64;
+constexpr std::size_t kShownBytes = 512;  // of an answer that is an error
+
+struct OpenCall {
+  http::ClientOptions server;
+  http::ClientRequest request;
+  std::string url;  // for messages
+  std::unique_ptr<http::AsyncClient> client;
+  UserPlaces::Place place;
+  WebhookCaller::Done done;
+};
+
+Error stopped() { return make_error(ErrorCode::kCancelled, "the server is shutting down"); }
+
+Result<json::Value> read_answer(const std::string& url, const Result<http::ClientResponse>& response) {
+  const auto failed = [&](const std::string& why) {
+    return make_error(ErrorCode::kUnavailable, "Post \"" + url + "\": " + why);
+  };
+  if (!response.ok()) {
+    const Error& error = response.error();
+    if (error.code == ErrorCode::kCancelled) return stopped();
+    return failed(error.code == ErrorCode::kDeadlineExceeded ? "context deadline exceeded" : error.message);
+  }
+  if (response->status < 200 || response->status > 299) {
+    const std::string_view shown = trim(utf8_start(response->body, kShownBytes));
+    return failed("the answer has the status " + std::to_string(response->status) +
+                  (!shown.empty() && json::is_utf8(shown) ? ": " + std::string(shown) : ""));
+  }
+  Result<json::Value> answer = parse_json(response->body);
+  if (!answer.ok()) return failed("the answer is not valid JSON: " + answer.error().message);
+  return answer;
+}
+
+}  // namespace
+
+class WebhookCaller::Impl {
+ public:
+  Impl(store::Store& store, ParsedObjects& objects, Random& random)
+      : store_(store), objects_(objects), random_(random) {}
+
+  void call(const std::string& payer, WebhookCall call, Done done) {
+    const auto open = std::make_shared<OpenCall>();
+    open->place = places_.take(payer);
+    if (open->place == nullptr)
+      return done(make_error(ErrorCode::kResourceExhausted, "too many requests are waiting for webhooks"));
+    if (const Result<void> prepared = prepare(std::move(call), *open); !prepared.ok()) {
+      log_failure(prepared.error());
+      return done(prepared.error());
+    }
+    open->done = std::move(done);
+    std::unique_lock lock(mutex_);
+    if (stop_.stop_requested()) {
+      lock.unlock();
+      return open->done(stopped());
+    }
+    if (loop_ == nullptr) {
+      loop_ = std::make_unique<http::CallLoop>();
+      loop_->keep_connections(kKeptConnections);
+    }
+    loop_->post([this, loop = loop_.get(), open] { begin(*loop, open); });
+    ++open_calls_;
+  }
+
+  void stop() {
+    std::unique_lock lock(mutex_);
+    stop_.request_stop();
+    ended_.wait(lock, [this] { return open_calls_ == 0; });
+    const std::unique_ptr<http::CallLoop> loop = std::move(loop_);
+    lock.unlock();
+  }
+
+ private:
+  // The webhook gets no credentials, and no request before its certificate has been checked.
+  Result<void> prepare(WebhookCall call, OpenCall& open) const {
+    const json::Value& config = call.client_config;
+    std::string path;
+    if (const json::Value* service = config.find("service"); service != nullptr && service->is_object()) {
+      COX_ASSIGN_OR_RETURN(open.server, client_of_service(store_, objects_, *service, random_.next()));
+      path = service->get_string("path");
+    } else {
+      const std::string url = config.get_string("url");
+      constexpr std::string_view kScheme = "https://";
+      if (!url.starts_with(kScheme))
+        return make_error(ErrorCode::kInvalidArgument, "the URL of the webhook must begin with https://");
+      open.server.base_url = url.substr(0, url.find_first_of("/?#", kScheme.size()));
+      const std::size_t end = url.find_first_of("?#");
+      path = url.substr(0, end).substr(open.server.base_url.size());
+    }
+    const std::optional<std::string> bundle = base64_decode(config.get_string("caBundle"));
+    if (!bundle) return make_error(ErrorCode::kInvalidArgument, "the caBundle of the webhook is not base64");
+    open.server.ca_pem = *bundle;
+    open.server.user_agent = "kube-apiserver-admission";
+    open.server.connect_timeout_ms = std::int64_t{call.timeout_seconds} * 1000;
+    http::ClientRequest& request = open.request;
+    request.method = "POST";
+    request.target = (path.empty() ? "/" : path) + "?timeout=" + std::to_string(call.timeout_seconds) + "s";
+    request.headers = {{"Content-Type", "application/json"}, {"Accept", "application/json"}};
+    request.body = std::move(call.body);
+    request.timeout_ms = open.server.connect_timeout_ms;
+    request.max_body_bytes = call.max_answer_bytes;
+    open.url = open.server.base_url + request.target;
+    // Connections belong to the loop, so the next call finds them although it has another client.
+    COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));
+    return {};
+  }
+
+  // With the failurePolicy Ignore, clients do not notice that a webhook fails.
+  void log_failure(const Error& error) {
+    if (error.code != ErrorCode::kCancelled && throttle_.due())
+      log_warning("the call of a webhook has failed", {{"error", error.message}});
+  }
+
+  void begin(http::CallLoop& loop, const std::shared_ptr<OpenCall>& open) {
+    const auto finish = [this, open](const Result<http::ClientResponse>& response) {
+      open->place = nullptr;
+      contain("answer of a webhook", [&] {
+        if (!response.ok()) log_failure(response.error());
+        if (response.ok() && response->status > 299)
+          log_failure(
+              make_error(ErrorCode::kIo, open->url + " has answered " + std::to_string(response->status)));
+        const Done done = std::exchange(open->done, nullptr);
+        done(read_answer(open->url, response));
+      });
+      const std::lock_guard lock(mutex_);
+      if (--open_calls_ == 0) ended_.notify_all();
+    };
+    const bool begun = contain("call of a webhook", [&] {
+      open->client->begin(loop, std::move(open->request), nullptr, finish, stop_.get_token());
+    });
+    if (!begun) finish(make_error(ErrorCode::kCancelled, "out of memory"));
+  }
+
+  store::Store& store_;
+  ParsedObjects& objects_;
+  Random& random_;
+  UserPlaces places_{kMostCalls, kMostCallsOfUser};
+  LogThrottle throttle_{10'000};
+  std::stop_source stop_;
+  std::mutex mutex_;
+  // Guarded by mutex_.
+  std::condition_variable ended_;
+  int open_calls_ = 0;
+  std::unique_ptr<http::CallLoop> loop_;
+};
+
+WebhookCaller::WebhookCaller(store::Store& store, ParsedObjects& objects, Random& random)
+    : impl_(std::make_unique<Impl>(store, objects, random)) {}
+
+WebhookCaller::~WebhookCaller() { stop(); }
+
+void WebhookCaller::call(const std::string& payer, WebhookCall call, Done done) {
+  impl_->call(payer, std::move(call), std::move(done));
+}
+
+void WebhookCaller::stop() { impl_->stop(); }
+
+}  // namespace coxswain::registry

@@ -1,0 +1,53 @@
+// Calls webhooks, for admission and for the conversion of custom resources. One thread makes all calls, and
+// it starts with the first one. Thread-safe.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "libs/common/base/result.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain {
+class Random;
+namespace store {
+class Store;
+}
+}  // namespace coxswain
+
+namespace coxswain::registry {
+
+class ParsedObjects;
+
+struct WebhookCall {
+  json::Value client_config;  // a WebhookClientConfig: `url` or `service`, and `caBundle`
+  std::string body;           // JSON
+  int timeout_seconds = 30;
+  std::size_t max_answer_bytes = 5 * 1024 * 1024;  // a patch that replaces the largest body, in base64
+};
+
+class WebhookCaller {
+ public:
+  // All three outlive it.
+  WebhookCaller(store::Store& store, ParsedObjects& objects, Random& random);
+  ~WebhookCaller();
+
+  // Gets the JSON of an answer with a status of 2xx. Two errors are not the fault of the webhook, so no
+  // failure policy may ignore them: kResourceExhausted (too many calls are open, try again) and kCancelled
+  // (the server stops). The messages of the others are for users: `Post "URL": context deadline exceeded`.
+  using Done = std::function<void(Result<json::Value>)>;
+  // Does not wait. `payer`: the user whose share of the open calls this one takes (Call::payer). `done` runs
+  // exactly once, perhaps before this function returns. It must not take long: all calls share its thread.
+  void call(const std::string& payer, WebhookCall call, Done done);
+
+  // Cancels the open calls and all later ones, and returns when each `done` has run.
+  void stop();
+
+ private:
+  class Impl;
+  const std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace coxswain::registry

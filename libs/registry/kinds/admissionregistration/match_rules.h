@@ -1,0 +1,14 @@
+// The rules for a RuleWithOperations, with which webhooks and admission policies say what they are for.
+#pragma once
+
+#include <string>
+
+#include "libs/registry/kinds/kind.h"
+
+namespace coxswain::registry {
+
+// Gives each rule in the list `member` of `holder` its scope.
+void default_match_rules(json::Value& holder, std::string_view member);
+void validate_match_rule(const json::Value& rule, const std::string& path, FieldErrors& errors);
+
+}  // namespace coxswain::registry

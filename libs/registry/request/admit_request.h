@@ -1,0 +1,16 @@
+// A step of a request: webhooks and admission policies see requests to subresources that are no plain writes
+// of an object. These are connections, such as pods/exec, and the creation of a Binding, an Eviction or a
+// TokenRequest. What they change is put into the request, so its handler need not know of them.
+#pragma once
+
+#include "libs/registry/request/call.h"
+
+namespace coxswain::registry {
+
+// Whether this step is for the request. If so, the write path does not show it to the webhooks again.
+bool is_admitted_as_request(const Call& call);
+
+// Runs `go_on`, at once or in a later turn of the request, or answers with the refusal.
+void admit_request(const CallPtr& call, Call::Handler go_on);
+
+}  // namespace coxswain::registry

@@ -1,0 +1,33 @@
+// pods/proxy: passes a request on to a port of a pod.
+#include "libs/common/json/members.h"
+#include "libs/registry/subresources/proxy_target.h"
+
+namespace coxswain::registry {
+namespace {
+
+// "": no container names a port.
+std::string first_port(const json::Value& pod) {
+  for (const json::Value& container : json::list_at_path(pod, {"spec", "containers"})) {
+    const json::Array& ports = json::list_at(container, "ports");
+    if (!ports.empty()) return std::to_string(ports.front().get_int("containerPort"));
+  }
+  return {};
+}
+
+api::ApiResult<http::ClientOptions> find_server(const Call& call, const ProxyName& named) {
+  COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer pod, read_core_object(call, "pods", named.name));
+  const std::string ip = pod->get_string_path({"status", "podIP"});
+  const std::string phase = pod->get_string_path({"status", "phase"});
+  // The address of a pod that has ended may belong to the pod of another user by now.
+  if (ip.empty() || phase == "Succeeded" || phase == "Failed")
+    return api::bad_request("address not allowed: pod " + named.name + " is not running");
+  return client_of_address(call, named.scheme, ip, named.port.empty() ? first_port(*pod) : named.port);
+}
+
+void handle(const CallPtr& call) { relay_to(call, find_server); }
+
+}  // namespace
+
+Subresource pods_proxy() { return proxy_of("pods", "PodProxyOptions", handle); }
+
+}  // namespace coxswain::registry

@@ -1,0 +1,129 @@
+#include "libs/registry/subresources/proxy_target.h"
+
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <netinet/in.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "libs/api/rules/addresses.h"
+#include "libs/common/base/host_port.h"
+#include "libs/common/base/strings.h"
+#include "libs/registry/backends/service_address.h"
+#include "libs/registry/request/respond.h"
+#include "libs/registry/system/service_addresses.h"
+
+namespace coxswain::registry {
+namespace {
+
+// Empty: it may be called.
+std::string why_not_called(const std::string& address, const OwnAddresses& own) {
+  const std::optional<api::AddressTraits> traits = api::address_traits(address);
+  if (!traits) return "is not an IP address";
+  if (traits->unspecified || traits->reserved || traits->multicast) return "is not the address of a host";
+  if (traits->link_local) return "is a link-local address";
+  if (traits->loopback) return "is a loopback address";
+  const std::string ip = api::canonical_ip(address);
+  if (std::find(own.of_machine.begin(), own.of_machine.end(), ip) != own.of_machine.end())
+    return "belongs to the machine of the api-server";
+  const std::optional<Ipv4Range> services = parse_service_range(own.service_cluster_ip_range);
+  const std::optional<std::uint32_t> v4 = parse_ipv4(ip);
+  return services && v4 && services->contains(*v4) ? "is in the range of Services" : "";
+}
+
+api::ApiResult<std::vector<std::string>> addresses_of_machine() {
+  ifaddrs* first = nullptr;
+  if (::getifaddrs(&first) != 0) return api::service_unavailable("cannot read the addresses of this machine");
+  const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> all(first, ::freeifaddrs);
+  std::vector<std::string> out;
+  for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next) {
+    const int family = one->ifa_addr == nullptr ? AF_UNSPEC : one->ifa_addr->sa_family;
+    const void* bytes = nullptr;
+    if (family == AF_INET) bytes = &reinterpret_cast<const sockaddr_in*>(one->ifa_addr)->sin_addr;
+    if (family == AF_INET6) bytes = &reinterpret_cast<const sockaddr_in6*>(one->ifa_addr)->sin6_addr;
+    char text[INET6_ADDRSTRLEN];
+    if (bytes != nullptr && ::inet_ntop(family, bytes, text, sizeof text) != nullptr)
+      out.push_back(api::canonical_ip(text));
+  }
+  return out;
+}
+
+}  // namespace
+
+std::optional<ProxyName> split_proxy_name(std::string_view text) {
+  std::vector<std::string> parts = split(text, ':');
+  if (parts.size() == 1) parts.emplace_back();
+  if (parts.size() == 2) parts.insert(parts.begin(), std::string());
+  if (parts.size() != 3 || parts[1].empty()) return std::nullopt;
+  if (parts[0].empty()) parts[0] = "http";
+  if (parts[0] != "http" && parts[0] != "https") return std::nullopt;
+  return ProxyName{parts[0], parts[1], parts[2]};
+}
+
+api::ApiResult<http::ClientOptions> client_of_address(const std::string& scheme, const std::string& ip,
+                                                      const std::string& port, const OwnAddresses& own) {
+  if (const std::string why = why_not_called(ip, own); !why.empty())
+    return api::bad_request("address not allowed: " + json::write(ip) + " " + why);
+  const std::optional<std::uint64_t> number =
+      port.empty() ? (scheme == "https" ? 443 : 80) : parse_uint64(port);
+  if (!number || *number < 1 || *number > 65535)
+    return api::bad_request("the port must be a number between 1 and 65535, not " + json::write(port));
+  std::string host = join_host_port(api::canonical_ip(ip), static_cast<std::int64_t>(*number));
+  if (port.empty()) host.erase(host.rfind(':'));
+  http::ClientOptions client;
+  client.base_url = scheme + "://" + host;
+  client.insecure_skip_verify = true;
+  return client;
+}
+
+api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const std::string& scheme,
+                                                      const std::string& ip, const std::string& port) {
+  const Options& options = call.core.options;
+  OwnAddresses own{{}, options.settings.service_cluster_ip_range};
+  COX_ASSIGN_OR_RETURN(own.of_machine, addresses_of_machine());
+  own.of_machine.push_back(api::canonical_ip(options.advertise_address));
+  return client_of_address(scheme, ip, port, own);
+}
+
+api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const std::string& resource,
+                                                        const std::string& name) {
+  const Result<ParsedObjects::Pointer> object =
+      find_core_object(call.core.store, call.core.parsed_objects, resource, call.info.ns, name);
+  if (!object.ok()) return status_of_store_error(object.error());
+  if (*object == nullptr) return api::not_found({"", resource}, name);
+  return *object;
+}
+
+void relay_to(const CallPtr& call, FindServer find) {
+  relay(call, [find](const Call& asked) -> api::ApiResult<Backend> {
+    const RequestInfo& info = asked.info;
+    const std::optional<ProxyName> named = split_proxy_name(info.name);
+    if (!named) {
+      return api::bad_request("invalid " + std::string(asked.resource->singular) + " request " +
+                              json::write(info.name));
+    }
+    Backend backend;
+    COX_ASSIGN_OR_RETURN(backend.server, find(asked, *named));
+    backend.path = info.proxy_path;
+    // Not the text of the request: the names have been found, so they are safe in a header and in HTML.
+    backend.prefix = "/api/v1/" + (info.ns.empty() ? "" : "namespaces/" + info.ns + "/") + info.resource +
+                     "/" + info.name + "/proxy";
+    return backend;
+  });
+}
+
+Subresource proxy_of(std::string_view resource, std::string_view options_kind, Call::Handler handler) {
+  return {.resource = resource,
+          .name = "proxy",
+          .verbs = {{"create", handler},
+                    {"delete", handler},
+                    {"get", handler},
+                    {"patch", handler},
+                    {"update", handler}},
+          .body = {"", "v1", options_kind},
+          .is_proxy = true};
+}
+
+}  // namespace coxswain::registry

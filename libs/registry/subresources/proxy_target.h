@@ -1,0 +1,50 @@
+// Where pods/proxy, services/proxy and nodes/proxy may lead.
+//
+// Kubelets write the addresses of pods and nodes, and users write Endpoints. None of them must make the
+// api-server call what only it can reach: its own machine, or the metadata service of a cloud.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/registry/backends/relay.h"
+#include "libs/registry/subresources/subresource.h"
+
+namespace coxswain::registry {
+
+// The name in the URL: NAME, NAME:PORT or SCHEME:NAME:PORT.
+struct ProxyName {
+  std::string scheme;  // "http" or "https"
+  std::string name;
+  std::string port;  // "": the default
+};
+std::optional<ProxyName> split_proxy_name(std::string_view text);
+
+struct OwnAddresses {
+  std::vector<std::string> of_machine;  // canonical
+  std::string service_cluster_ip_range;
+};
+
+// A client without credentials for an IP address. `port`: a number; "": that of the scheme. As in Kubernetes,
+// the certificate of the server is not checked. 400: the api-server does not call this address. Pure.
+api::ApiResult<http::ClientOptions> client_of_address(const std::string& scheme, const std::string& ip,
+                                                      const std::string& port, const OwnAddresses& own);
+// The same with the addresses that this machine has now.
+api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const std::string& scheme,
+                                                      const std::string& ip, const std::string& port);
+
+// An object of the core group in the namespace of the request; 404.
+api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const std::string& resource,
+                                                        const std::string& name);
+
+// Answers the request with the server that `find` chooses.
+using FindServer = api::ApiResult<http::ClientOptions> (*)(const Call& call, const ProxyName& named);
+void relay_to(const CallPtr& call, FindServer find);
+
+Subresource proxy_of(std::string_view resource, std::string_view options_kind, Call::Handler handler);
+
+}  // namespace coxswain::registry

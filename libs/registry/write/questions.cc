@@ -1,0 +1,28 @@
+#include "libs/registry/write/questions.h"
+
+#include <atomic>
+#include <memory>
+#include <utility>
+
+#include "libs/registry/request/fairness.h"
+
+namespace coxswain::registry {
+
+api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered, int& rounds_left,
+                                    const std::vector<Question>& questions, std::function<void()> go_on) {
+  if (--rounds_left < 0)
+    return api::internal_error("the admission plugins have asked too many questions about this object");
+  if (call->exchange->closed()) return api::timeout("the client has gone");
+  // Each answer has a place of its own in `remembered`, so no two threads write to the same one.
+  const auto left = std::make_shared<std::atomic<std::size_t>>(questions.size());
+  for (const Question& question : questions) {
+    json::Value& place = remembered.answers[question.key];
+    question.send([call, go_on, left, &place](json::Value answer) {
+      place = std::move(answer);
+      if (left->fetch_sub(1) == 1) go_on_in_turn(call, go_on);
+    });
+  }
+  return {};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,15 @@
+// Pages come from the pods of any user. Without a prefix and known hosts, rewriting must change nothing.
+#include <cstdint>
+#include <string>
+
+#include "libs/common/base/check.h"
+#include "libs/registry/backends/links.h"
+#include "tests/fuzz/grow.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace coxswain::registry;
+  const std::string page = grow({reinterpret_cast<const char*>(data), size});
+  (void)rewrite_page(page, {"pod:80", "api", "/prefix"});
+  COX_CHECK(rewrite_page(page, {"/", "/", ""}) == page);
+  return 0;
+}

@@ -1,0 +1,124 @@
+"""pods/proxy, services/proxy and nodes/proxy."""
+from backends import *
+
+DEFAULT = "/api/v1/namespaces/default"
+GO_ON = threading.Event()
+
+
+def serve(request):
+    if request.path == "/page":
+        request.reply(b'<a href="/next">x</a>', headers={"Content-Type": "text/html; charset=utf-8"})
+    elif request.path == "/moved":
+        request.reply(b"", 302, {"Location": "/there", "Access-Control-Allow-Origin": "*", "Set-Cookie": "a=b"})
+    elif request.path in ("/stream", "/broken"):
+        request.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n6\r\nfirst\n\r\n")
+        request.close_connection = True
+        if request.path == "/stream" and GO_ON.wait(60):
+            request.wfile.write(b"7\r\nsecond\n\r\n0\r\n\r\n")
+    elif request.path == "/echo" and request.headers["Upgrade"]:
+        request.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n")
+        request.wfile.write(request.rfile.readline().upper())
+        request.close_connection = True
+    else:
+        request.reply({"method": request.command, "path": request.path, "body": request.body.decode(),
+                       "headers": {name.lower(): value for name, value in request.headers.items()},
+                       "client": request.client_name()}, 404 if request.path == "/missing" else 200)
+
+
+def add_pod(s, name, ip, port, namespace=DEFAULT):
+    created(s, f"{namespace}/pods", {"metadata": {"name": name},
+                                     "spec": {"containers": [{"name": "c", "image": "i", "ports": [{"containerPort": port}]}]}})
+    equal(patch(s, f"{namespace}/pods/{name}/status", {"status": {"podIP": ip, "podIPs": [{"ip": ip}]}}).status, 200, "its address")
+
+
+def add_node(s, name, ip, port):
+    created(s, "/api/v1/nodes", {"metadata": {"name": name}, "status": {
+        "addresses": [{"type": "InternalIP", "address": ip}], "daemonEndpoints": {"kubeletEndpoint": {"Port": port}}}})
+
+
+def start_kubelet(s):
+    kubelet = Backend(serve, certificate=issue(s, "/O=system:nodes/CN=system:node:n", "DNS:n,DNS:other"),
+                      client_ca=(s.data / "pki/ca.crt").read_text())
+    add_node(s, "n", "127.0.0.1", kubelet.port)
+    return kubelet, "/api/v1/nodes/n/proxy"
+
+
+def test_requests_and_answers_pass(s):
+    _, proxy = start_kubelet(s)
+    for method in ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"):
+        got = s.call(method, f"{proxy}/a%2Fb//c/?dryRun=x&q=1%262", "text").json()
+        equal((got["method"], got["path"], got["body"]), (method, "/a%2Fb//c/?dryRun=x&q=1%262", "text"), "the request")
+        equal({"content-type", "accept"} & got["headers"].keys(), set(), "headers that the client has not sent")
+    equal(s.call("HEAD", f"{proxy}/").status, 200, "HEAD")
+    equal(s.call("POST", proxy).json()["path"], "/", "POST without a path")
+    missing = s.call("GET", f"{proxy}/missing")
+    equal((missing.status, missing.json()["path"]), (404, "/missing"), "an error of the backend")
+    for method in ("GET", "HEAD"):
+        root = s.call(method, f"{proxy}?a=b")
+        equal((root.status, root.headers["Location"]), (301, f"{proxy}/?a=b"), f"{method} without a path")
+    equal(s.call("GET", f"{proxy}/page").body, f'<a href="{proxy}/next">x</a>'.encode(), "a page")
+    moved = s.call("GET", f"{proxy}/moved")
+    equal((moved.status, *map(moved.headers.get, ("Location", "Set-Cookie", "Access-Control-Allow-Origin"))),
+          (302, f"{proxy}/there", "a=b", None), "a redirect")
+
+
+def test_streams_and_upgrades_pass(s):
+    _, proxy = start_kubelet(s)
+    stream = Watch(s, f"{proxy}/stream")
+    equal(stream.response.readline(), b"first\n", "the beginning, before the backend goes on")
+    GO_ON.set()
+    equal(stream.response.read(), b"second\n", "the rest")
+    try:
+        s.call("GET", f"{proxy}/broken")
+        check(False, "an answer that breaks off looks complete")
+    except (http.client.IncompleteRead, OSError):
+        pass
+    upgrade = "HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n"
+    answer = s.exchange(f"GET {proxy}/echo {upgrade}hello\n".encode())
+    check(answer.startswith(b"HTTP/1.1 101") and answer.endswith(b"\r\n\r\nHELLO\n"), f"the upgrade: {answer}")
+    equal(s.call("GET", f"{proxy}/missing", None, {"Connection": "Upgrade", "Upgrade": "echo"}).status, 404, "a refused upgrade")
+
+
+def test_only_the_kubelet_of_the_node_is_called_with_credentials(s):
+    kubelet, proxy = start_kubelet(s)
+    equal(s.call("GET", f"{proxy}/").json()["client"], "kube-apiserver-kubelet-client", "the client")
+    add_node(s, "other", "127.0.0.1", kubelet.port)
+    equal(s.call("GET", "/api/v1/nodes/other/proxy/").status, 503, "the kubelet of another node")
+    equal(s.call("GET", f"/api/v1/nodes/https:n:{s.port}/proxy/version").status, 400, "another port on loopback")
+    reader = user(s, "reader", {"apiGroups": [""], "resources": ["nodes/proxy"], "verbs": ["get"]})
+    equal(s.call("GET", f"{proxy}/a/b", context=reader).status, 200, "reading")
+    equal(s.call("POST", f"{proxy}/a/b", context=reader).status, 403, "writing")
+    equal(s.call("GET", f"{proxy}/echo", None, {"Connection": "Upgrade", "Upgrade": "echo"}, reader).status, 403,
+          "a connection, which could run a command")
+
+
+@starts_itself
+def test_pods_and_services(s):
+    start_in_own_network(s)
+    plain = Backend(serve, POD_IP)
+    secure = Backend(serve, POD_IP, issue(s, "/CN=pod"), (s.data / "pki/ca.crt").read_text())
+    add_pod(s, "p", POD_IP, plain.port)
+    secrets = {"Authorization": "Bearer secret", "Impersonate-User": "secret", "Impersonate-Group": "system:masters",
+               "X-Remote-User": "secret", "Sec-WebSocket-Protocol": "a, base64url.bearer.authorization.k8s.io.secret"}
+    for name in ("p", f"p:{plain.port}", f"https:p:{secure.port}"):
+        answer = s.call("GET", f"{DEFAULT}/pods/{name}/proxy/x", None, {**secrets, "X-Own": "1"})
+        equal((answer.json()["headers"]["x-own"], answer.json()["client"]), ("1", None), name)
+        check(b"secret" not in answer.body, f"credentials have reached the pod: {answer.body}")
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "s"}, "spec": {"ports": [{"name": "web", "port": 80}]}})
+    add_pod(s, "foreign", POD_IP, plain.port, "/api/v1/namespaces/kube-system")
+    for pod, ip, code in (({"namespace": "default", "name": "p"}, POD_IP, 200), (None, POD_IP, 503),
+                          ({"namespace": "default", "name": "p"}, "10.244.0.6", 503),
+                          ({"namespace": "kube-system", "name": "foreign"}, POD_IP, 503)):
+        s.call("DELETE", f"{DEFAULT}/endpoints/s")
+        created(s, f"{DEFAULT}/endpoints", {"metadata": {"name": "s"}, "subsets": [{
+            "addresses": [{"ip": ip, "targetRef": pod}], "ports": [{"name": "web", "port": plain.port}]}]})
+        for name in ("s:web", "http:s:80"):
+            answer = s.call("GET", f"{DEFAULT}/services/{name}/proxy/")
+            equal((answer.status, b"no endpoints available" in answer.body), (code, code == 503), f"{name} to {ip} of {pod}")
+    equal(s.call("GET", f"{DEFAULT}/services/s:81/proxy/").status, 503, "a port that the Service does not have")
+    equal(s.call("GET", f"{DEFAULT}/pods/none/proxy/").status, 404, "a pod that does not exist")
+    subprocess.run(["ip", "address", "add", f"{POD_IP}/32", "dev", "lo"], check=True)
+    equal(s.call("GET", f"{DEFAULT}/pods/p/proxy/").status, 400, "an address of the api-server's machine")
+
+
+main(globals())

@@ -1,0 +1,226 @@
+"""Admission webhooks: what they see of requests, and what their answers do."""
+from backends import *
+
+CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/%swebhookconfigurations"
+DEFAULT = "/api/v1/namespaces/default"
+PODS = f"{DEFAULT}/pods"
+POD = {"metadata": {"name": "p"}, "spec": {"containers": [{"name": "c", "image": "i"}]}}
+
+
+def rule(resource, operation="*", group="", version="*"):
+    return {"apiGroups": [group], "apiVersions": [version], "resources": [resource], "operations": [operation]}
+
+
+def changes(*operations):
+    text = json.dumps([{"op": "add", "path": path, "value": value} for path, value in operations])
+    return {"patchType": "JSONPatch", "patch": base64.b64encode(text.encode()).decode()}
+
+
+def denies(message, **status):
+    return {"allowed": False, "status": {"message": message, **status}}
+
+
+class Webhooks(Backend):
+    def __init__(self, s, address="127.0.0.1", names="IP:127.0.0.1"):
+        super().__init__(self.review, address, issue(s, "/CN=webhook", names), (s.data / "pki/ca.crt").read_text())
+        self.s, self.functions, self.seen = s, {}, []
+
+    def add(self, kind, name, function, *rules, **more):
+        """function(request) returns what its response has besides `allowed: true`."""
+        self.functions[name] = function
+        webhook = {"name": f"{name}.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": list(rules),
+                   "clientConfig": {"url": f"https://127.0.0.1:{self.port}/{name}", "caBundle": ca_bundle(self.s)}, **more}
+        created(self.s, CONFIGURATIONS % kind, {"metadata": {"name": name}, "webhooks": [webhook]})
+
+    def review(self, call):
+        name, review = call.path[1:].partition("?")[0], json.loads(call.body)
+        request = review.pop("request")
+        self.seen.append({**request, "webhook": name, "credentials": call.client_name() or call.headers["Authorization"]})
+        call.reply({**review, "response": {"uid": request["uid"], "allowed": True, **(self.functions[name](request) or {})}})
+
+    def take(self):
+        seen, self.seen = self.seen, []
+        return seen
+
+
+def refused(answer, code, *parts):
+    equal(answer.status, code, answer.body)
+    for part in parts:
+        check(part in answer.json()["message"], f"{part!r} is not in {answer.body}")
+
+
+def test_a_webhook_sees_each_write_and_can_deny_it(s):
+    hooks = Webhooks(s)
+    hooks.add("validating", "v", lambda r: denies("it is bad", code=403) if r["name"] == "bad" else {"warnings": ["careful"]},
+              rule("configmaps"))
+    refused(s.put_map("bad", {}), 403, 'admission webhook "v.example.com" denied the request: it is bad')
+    equal(s.call("GET", f"{MAPS}/bad").status, 404, "a denied object")
+    equal(s.put_map("m", {"a": "1"}).headers["Warning"], '299 - "careful"', "the warning")
+    equal(patch(s, f"{MAPS}/m?dryRun=All", {"data": {"a": "2"}}).status, 200, "a dry run")
+    created(s, f"{DEFAULT}/secrets", {"metadata": {"name": "other"}})
+    equal(s.call("DELETE", f"{MAPS}/m", {"propagationPolicy": "Background"}).status, 200, "the deletion")
+    _, create, update, delete = hooks.take()
+    equal((create["operation"], create["oldObject"], create["object"]["data"], create["namespace"], create["dryRun"]),
+          ("CREATE", None, {"a": "1"}, "default", False), "the creation")
+    equal((create["kind"], create["resource"]), ({"group": "", "version": "v1", "kind": "ConfigMap"},
+                                                 {"group": "", "version": "v1", "resource": "configmaps"}), "its kind")
+    equal((create["userInfo"]["username"], create["credentials"]), ("kubernetes-admin", None), "its user")
+    equal((update["oldObject"]["data"], update["object"]["data"], update["dryRun"], update["options"]["kind"]),
+          ({"a": "1"}, {"a": "2"}, True, "UpdateOptions"), "the update")
+    equal((delete["object"], delete["oldObject"]["data"], delete["options"]["propagationPolicy"]),
+          (None, {"a": "1"}, "Background"), "the deletion")
+    equal(hooks.connections, 1, "connections")
+
+
+def test_an_added_container_is_treated_like_the_others(s):
+    hooks = Webhooks(s)
+    sidecar = {"name": "sidecar", "image": "i", "unknown": 1, "resources": {"requests": {"cpu": "1"}}}
+    hooks.add("mutating", "m", lambda r: changes(("/spec/containers/-", sidecar)), rule("pods", "CREATE"))
+    hooks.add("validating", "v", lambda r: None, rule("pods", "CREATE"))
+    pod = created(s, PODS, {**POD, "metadata": {"generateName": "p-"}})
+    first, added = pod["spec"]["containers"]
+    equal((added["terminationMessagePolicy"], added.get("unknown")), ("File", None), "defaults and unknown fields")
+    equal((added["volumeMounts"], len(pod["spec"]["volumes"])), (first["volumeMounts"], 1), "the token")
+    equal(pod["status"]["qosClass"], "Burstable", "the QoS class")
+    mutating, validating = hooks.take()
+    equal(({"name", "uid", "creationTimestamp"} & mutating["object"]["metadata"].keys(), mutating.get("name")), (set(), None),
+          "what the server adds later")
+    equal((validating["name"], validating["object"]["spec"]), (pod["metadata"]["name"], pod["spec"]), "what is validated")
+
+
+def test_mutating_webhooks_run_in_order_and_again_if_needed(s):
+    hooks = Webhooks(s)
+    for name, policy in (("c", "IfNeeded"), ("a", "IfNeeded"), ("b", "Never")):
+        hooks.add("mutating", name, lambda r, name=name: changes((f"/data/{name}", "x")), rule("configmaps"),
+                  reinvocationPolicy=policy)
+    equal(sorted(s.put_map("m", {"0": ""}).json()["data"]), ["0", "a", "b", "c"], "the changes")
+    equal([(r["webhook"], len(r["object"]["data"])) for r in hooks.take()], [("a", 1), ("b", 2), ("c", 3), ("a", 4)], "the calls")
+
+
+def test_what_a_webhook_makes_is_checked(s):
+    hooks = Webhooks(s)
+    hooks.add("mutating", "m", lambda r: changes(json.loads((r["object"] or r["oldObject"])["data"]["change"])),
+              rule("configmaps"), failurePolicy="Ignore")
+    for change, code in ((["/data/a", 1], 500), (["/kind", "Secret"], 500), (["/no/such", 1], 500), (["", []], 500),
+                         (["/data/a b", ""], 422), (["/metadata", None], 422), (["/metadata/namespace", "kube-system"], 400)):
+        equal(s.put_map("m", {"change": json.dumps(change)}).status, code, change)
+    renames = {"change": '["/metadata/name", "other"]'}
+    equal(s.put_map("m", renames).json()["metadata"]["name"], "other", "a new name")
+    refused(patch(s, f"{MAPS}/other", {"data": {"change": '["/metadata/name", "third"]'}}), 400, "does not match")
+    refused(s.call("DELETE", f"{MAPS}/other"), 500, "attempted to modify the object")
+
+
+def test_a_write_asks_again_when_the_object_has_changed(s):
+    hooks = Webhooks(s)
+    s.put_map("m", {})
+
+    def interfere(request):
+        if request["object"]["data"] == {"slow": "1"}:
+            patch(s, f"{MAPS}/m", {"data": {"fast": "1"}})
+        return denies("not both") if len(request["object"]["data"]) == 2 else None
+
+    hooks.add("validating", "v", interfere, rule("configmaps"))
+    refused(patch(s, f"{MAPS}/m", {"data": {"slow": "1"}}), 400, "not both")
+
+
+def test_failures_follow_the_failure_policy(s):
+    hooks, end = Webhooks(s), threading.Event()
+    wrong_name = Webhooks(s, names="DNS:other")
+    url = f"https://127.0.0.1:{hooks.port}/f"
+    for function, more, part in (
+            (lambda r: end.wait(60) and None, {"timeoutSeconds": 1}, f'Post "{url}?timeout=1s": context deadline exceeded'),
+            (lambda r: {"uid": "other"}, {}, "received invalid webhook response"),
+            (lambda r: None, {"clientConfig": {"url": url}}, "certificate"),
+            (lambda r: None, {"clientConfig": {"url": f"https://127.0.0.1:{wrong_name.port}", "caBundle": ca_bundle(s)}},
+             "certificate"),
+            (lambda r: None, {"clientConfig": {"service": {"namespace": "default", "name": "no"}}}, 'service "no" not found')):
+        for policy in ("Fail", "Ignore"):
+            hooks.add("validating", "f", function, rule("*/*", group="*"), failurePolicy=policy, **more)
+            answer = s.call("POST", MAPS, {"metadata": {"generateName": "m"}})
+            if policy == "Fail":
+                refused(answer, 500, 'failed calling webhook "f.example.com"', part)
+            else:
+                equal(answer.status, 201, part)
+            equal(s.call("DELETE", CONFIGURATIONS % "validating" + "/f").status, 200, "no webhook protects its configuration")
+    end.set()
+
+
+def test_the_server_starts_while_a_webhook_for_everything_is_gone(s):
+    created(s, CONFIGURATIONS % "mutating", {"metadata": {"name": "x"}, "webhooks": [{
+        "name": "x.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": [rule("*/*", group="*")],
+        "clientConfig": {"service": {"namespace": "default", "name": "gone"}}}]})
+    s.stop()
+    s.port = 0  # so the server has to write its Endpoints
+    s.start()
+    wait_until("the server is ready", 30, s.ready)
+    equal(s.call("GET", f"{DEFAULT}/endpoints/kubernetes").json()["subsets"][0]["ports"][0]["port"], s.port, "its port")
+    refused(s.put_map("m", {}), 500, "failed calling webhook")
+
+
+def test_subresources_are_shown_as_their_clients_send_them(s):
+    hooks = Webhooks(s)
+    created(s, PODS, POD)
+    controllers = f"{DEFAULT}/replicationcontrollers"
+    created(s, controllers, {"metadata": {"name": "r"}, "spec": {"template": {**POD, "metadata": {"labels": {"a": "b"}}}}})
+    hooks.add("mutating", "scale", lambda r: changes(("/spec/replicas", 3)), rule("*/scale"))
+    hooks.add("mutating", "bind", lambda r: changes(("/target/name", "chosen")), rule("pods/binding", "CREATE"))
+    hooks.add("mutating", "container", lambda r: changes(("/container", "other")), rule("pods/attach", "CONNECT"))
+    hooks.add("validating", "v", lambda r: denies("no"), rule("pods/exec", "CONNECT"), rule("pods/proxy", "CONNECT"),
+              rule("pods/eviction", "CREATE"), rule("serviceaccounts/token"), rule("pods"))
+    equal(patch(s, f"{controllers}/r/scale", {"spec": {"replicas": 9}}).json()["spec"]["replicas"], 3, "the replicas")
+    created(s, f"{PODS}/p/binding", {"metadata": {"name": "p"}, "target": {"name": "asked"}})
+    equal(s.call("GET", f"{PODS}/p").json()["spec"]["nodeName"], "chosen", "the node")
+    equal(patch(s, f"{PODS}/p/status", {"status": {"message": "x"}}).status, 200, "a subresource without a rule")
+    upgrade = {"Connection": "Upgrade", "Upgrade": "SPDY/3.1"}
+    refused(s.call("POST", f"{PODS}/p/attach?container=c", None, upgrade), 400, "container other is not valid")
+    refused(s.call("POST", f"{PODS}/p/exec?command=ls&command=-l&stdin=true&tty=false", None, upgrade), 400, "denied")
+    refused(s.call("GET", f"{PODS}/p/proxy/a%20b"), 400, "denied")
+    refused(s.call("POST", f"{PODS}/p/eviction", {"metadata": {"name": "p"}}), 400, "denied")
+    refused(s.call("POST", f"{DEFAULT}/serviceaccounts/default/token", {}), 400, "denied")
+    seen = hooks.take()
+    equal([(r["operation"], r["subResource"], r["kind"]["kind"], r["object"]["kind"]) for r in seen],
+          [(operation, subresource, kind, kind) for operation, subresource, kind in (
+              ("UPDATE", "scale", "Scale"), ("CREATE", "binding", "Binding"), ("CONNECT", "attach", "PodAttachOptions"),
+              ("CONNECT", "exec", "PodExecOptions"), ("CONNECT", "proxy", "PodProxyOptions"), ("CREATE", "eviction", "Eviction"),
+              ("CREATE", "token", "TokenRequest"))], "the requests")
+    equal(seen[3]["object"], {"kind": "PodExecOptions", "apiVersion": "v1", "command": ["ls", "-l"], "stdin": True}, "exec")
+    equal(seen[4]["object"]["path"], "/a b", "the path of the proxy")
+
+
+def test_a_webhook_gets_the_version_that_it_names(s):
+    hooks = Webhooks(s)
+    hooks.add("mutating", "m", lambda r: changes(("/spec/targetCPUUtilizationPercentage", 42)),
+              rule("horizontalpodautoscalers", group="autoscaling", version="v1"))
+    scaler = created(s, "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers", {"metadata": {"name": "h"}, "spec": {
+        "maxReplicas": 2, "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "d"}}})
+    equal((scaler["apiVersion"], scaler["spec"]["metrics"][0]["resource"]["target"]["averageUtilization"]), ("autoscaling/v2", 42),
+          "the change")
+    [request] = hooks.take()
+    equal((request["object"]["apiVersion"], request["resource"]["version"], request["requestResource"]["version"]),
+          ("autoscaling/v1", "v1", "v2"), "the versions")
+
+
+def test_selectors_choose_namespaces_and_objects(s):
+    hooks = Webhooks(s)
+    hooks.add("validating", "v", lambda r: denies("no"), rule("configmaps"), objectSelector={"matchLabels": {"a": "b"}},
+              namespaceSelector={"matchLabels": {"kubernetes.io/metadata.name": "default"}})
+    labelled = {"metadata": {"name": "m", "labels": {"a": "b"}}}
+    refused(s.call("POST", MAPS, labelled), 400, "denied")
+    created(s, "/api/v1/namespaces/kube-public/configmaps", labelled)
+    equal(s.put_map("m", {}).status, 201, "without the label")
+
+
+@starts_itself
+def test_a_webhook_behind_a_service(s):
+    start_in_own_network(s)
+    hooks = Webhooks(s, POD_IP, "DNS:hook.default.svc")
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "hook"}, "spec": {"selector": {"a": "b"}, "ports": [{"port": 443}]}})
+    hooks.add("validating", "v", lambda r: denies("reached"), rule("configmaps"),
+              clientConfig={"service": {"namespace": "default", "name": "hook", "path": "/v"}, "caBundle": ca_bundle(s)})
+    refused(s.put_map("m", {}), 500, 'no endpoints available for service "hook"')
+    created(s, f"{DEFAULT}/endpoints", {"metadata": {"name": "hook"},
+                                        "subsets": [{"addresses": [{"ip": POD_IP}], "ports": [{"port": hooks.port}]}]})
+    refused(s.put_map("m", {}), 400, "reached")
+
+
+main(globals())
