@@ -9,6 +9,9 @@ namespace {
 struct ApplyOptions {
   std::vector<std::string> files;  // paths, folders, "-"
   std::string dry_run;             // "", none, client, server
+  std::string field_manager;       // "": coxctl
+  bool server_side = false;
+  bool force_conflicts = false;
 };
 
 enum class DryRun { kNone, kClient, kServer };
@@ -21,19 +24,21 @@ Result<DryRun> parse_dry_run(const std::string& text) {
                     "--dry-run must be client, server or none, not '" + text + "'");
 }
 
-std::string with_dry_run(std::string path, DryRun dry_run) {
-  path += "?fieldManager=coxctl&fieldValidation=Strict";
-  return dry_run == DryRun::kServer ? path + "&dryRun=All" : path;
-}
-
 struct ApplySession : ObjectSession {
+  std::string field_manager;
   OpenApiDocuments documents{*api};
 };
 
-api::ApiResult<const char*> create(Session& session, const ObjectReference& reference,
+std::string query_of(const ApplySession& session, DryRun dry_run) {
+  return client::make_query({{"fieldManager", session.field_manager},
+                             {"fieldValidation", "Strict"},
+                             {"dryRun", dry_run == DryRun::kServer ? "All" : ""}});
+}
+
+api::ApiResult<const char*> create(ApplySession& session, const ObjectReference& reference,
                                    const json::Value& object, DryRun dry_run) {
   if (dry_run == DryRun::kClient) return "created";
-  const std::string path = with_dry_run(reference.kind->info().path(reference.ns), dry_run);
+  const std::string path = reference.kind->info().path(reference.ns) + query_of(session, dry_run);
   auto created = session.api->raw("POST", path, json::write(with_last_applied(object)));
   if (!created.ok()) return std::move(created).error();
   return "created";
@@ -80,8 +85,8 @@ api::ApiResult<const char*> apply_one(ApplySession& session, const ObjectReferen
     if (!patch.ok()) return patch.error();
     if (patch->body.is_null()) return "unchanged";
     if (dry_run == DryRun::kClient) return "configured";
-    auto patched =
-        session.api->raw("PATCH", with_dry_run(path, dry_run), json::write(patch->body), patch->content_type);
+    auto patched = session.api->raw("PATCH", path + query_of(session, dry_run), json::write(patch->body),
+                                    patch->content_type);
     if (patched.ok()) return "configured";
     last_error = patched.error();
     if (!client::is_conflict(last_error) || names_version) break;
@@ -89,14 +94,34 @@ api::ApiResult<const char*> apply_one(ApplySession& session, const ObjectReferen
   return last_error;
 }
 
+api::ApiResult<const char*> apply_on_server(ApplySession& session, const ObjectReference& reference,
+                                            const json::Value& object, DryRun dry_run, bool force) {
+  const std::string target = reference.kind->info().path(reference.ns, reference.name) +
+                             query_of(session, dry_run) + (force ? "&force=true" : "");
+  auto applied = session.api->raw("PATCH", target, json::write(object), "application/apply-patch+yaml");
+  if (applied.ok()) return "serverside-applied";
+  api::Status error = std::move(applied).error();
+  if (!error.causes.empty() && error.causes.front().reason == "FieldManagerConflict") {
+    error.message +=
+        "\nOther managers own these fields. Remove them from the file, or take them over with "
+        "--force-conflicts.";
+  }
+  return error;
+}
+
 int run_apply(const GlobalOptions& global, const ApplyOptions& options) {
   const auto dry_run = parse_dry_run(options.dry_run);
   if (!dry_run.ok()) return fail_usage(dry_run.error().message);
+  if (options.force_conflicts && !options.server_side)
+    return fail_usage("--force-conflicts only works with --server-side");
+  if (options.server_side && *dry_run == DryRun::kClient)
+    return fail_usage("--dry-run=client does not work with --server-side; use --dry-run=server");
   auto objects = read_objects(options.files);
   if (!objects.ok()) return fail(objects.error());
   auto connected = connect_and_discover(global);
   if (!connected) return 1;
-  ApplySession session{*std::move(connected)};
+  ApplySession session{*std::move(connected),
+                       options.field_manager.empty() ? "coxctl" : options.field_manager};
   const char* how = *dry_run == DryRun::kServer   ? " (server dry run)"
                     : *dry_run == DryRun::kClient ? " (dry run)"
                                                   : "";
@@ -108,7 +133,9 @@ int run_apply(const GlobalOptions& global, const ApplyOptions& options) {
       continue;
     }
     if (reference->kind->namespaced) object["metadata"].set("namespace", reference->ns);
-    auto done = apply_one(session, *reference, object, *dry_run);
+    auto done = options.server_side
+                    ? apply_on_server(session, *reference, object, *dry_run, options.force_conflicts)
+                    : apply_one(session, *reference, object, *dry_run);
     if (!done.ok()) {
       complain(reference->label() + ": ");
       code |= fail(done.error());
@@ -135,12 +162,17 @@ Command apply_command() {
            {"--dry-run",
             &o->dry_run,
             "Change nothing. server (default): the server checks the objects; client: they are not sent",
-            {.without_value = "server"}}},
+            {.without_value = "server"}},
+           {"--server-side", &o->server_side,
+            "Let the server merge the objects and check who owns their fields"},
+           {"--force-conflicts", &o->force_conflicts,
+            "With --server-side: take over the fields of other managers"},
+           {"--field-manager", &o->field_manager, "The name of the owner of the fields (default: coxctl)"}},
       .run = [o](const GlobalOptions& global) { return run_apply(global, *o); },
       .kubectl_flags =
-          "--all --allow-missing-template-keys --cascade --field-manager --force --force-conflicts "
+          "--all --allow-missing-template-keys --cascade --force "
           "--grace-period --kustomize -k --openapi-patch --output -o --overwrite --prune "
-          "--prune-allowlist --recursive -R --selector -l --server-side --show-managed-fields "
+          "--prune-allowlist --recursive -R --selector -l --show-managed-fields "
           "--subresource --template --timeout --validate --wait",
   };
 }

@@ -23,6 +23,7 @@ struct GetOptions {
   bool show_labels = false;
   bool show_kind = false;
   bool ignore_not_found = false;
+  bool show_managed_fields = false;
 };
 
 constexpr std::string_view kTableAccept = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
@@ -162,6 +163,11 @@ Result<std::string> format_all(const Discovery& discovery, const GetOptions& opt
   }
   if (options.output.starts_with("custom-columns="))
     return format_custom_columns(std::string_view(options.output).substr(15), objects, !options.no_headers);
+  if (!options.show_managed_fields && (options.output == "yaml" || options.output == "json")) {
+    for (json::Value& object : objects) {
+      if (json::Value* metadata = object.find("metadata")) metadata->erase("managedFields");
+    }
+  }
   return format_object(single ? objects[0] : list_of(std::move(objects)), options.output);
 }
 
@@ -273,12 +279,14 @@ Command get_command() {
                     {"--no-headers", &o->no_headers, "Print no header line"},
                     {"--show-labels", &o->show_labels, "Add a column with all labels"},
                     {"--show-kind", &o->show_kind, "Put the kind before each name"},
+                    {"--show-managed-fields", &o->show_managed_fields,
+                     "Keep metadata.managedFields in YAML and JSON"},
                     {"--ignore-not-found", &o->ignore_not_found, "Do not treat missing objects as errors"}},
       .run = [o](const GlobalOptions& global) { return run_get(global, *o); },
       .all_namespaces = true,
       .kubectl_flags =
           "--allow-missing-template-keys --chunk-size --kustomize -k --output-watch-events --raw "
-          "--recursive -R --server-print --show-managed-fields --subresource --template --watch-only",
+          "--recursive -R --server-print --subresource --template --watch-only",
   };
 }
 

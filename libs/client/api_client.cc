@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "libs/client/without_managers.h"
 #include "libs/common/base/strings.h"
 #include "libs/http/async_client.h"
 
@@ -54,17 +55,28 @@ bool has_cause(const Status& status, std::string_view reason) {
                      [reason](const api::StatusCause& cause) { return cause.reason == reason; });
 }
 
-ApiResult<json::Value> parse_answer(const Result<http::ClientResponse>& answer) {
+ApiResult<json::Value> parse_answer(const Result<http::ClientResponse>& answer, bool with_managers) {
   if (!answer.ok()) return from_transport(answer.error());
   if (answer->status < 200 || answer->status >= 300) return from_answer(*answer);
   if (answer->body.empty()) return json::Value();
   json::ParseOptions options;
   options.max_values = 50'000'000;  // lists of a whole cluster
-  auto parsed = json::parse(answer->body, options);
+  std::string buffer;
+  auto parsed = json::parse(
+      with_managers ? std::string_view(answer->body) : without_managers(answer->body, buffer), options);
   if (!parsed.ok())
     return from_transport(
         make_error(ErrorCode::kUnavailable, "the server's answer is not JSON: " + parsed.error().message));
   return std::move(*parsed);
+}
+
+// See without_managers.h. Only raw() returns objects as they are.
+void drop_managers(json::Value& object) {
+  if (json::Value* metadata = object.find("metadata")) metadata->erase("managedFields");
+}
+ApiResult<json::Value> object_of(ApiResult<json::Value> answer) {
+  if (answer.ok()) drop_managers(*answer);
+  return answer;
 }
 
 std::string list_target(const ResourceInfo& resource, std::string_view ns, const ListOptions& options) {
@@ -131,6 +143,7 @@ ListPage page_of(json::Value answer) {
   if (json::Value* items = answer.find("items"); items != nullptr && items->is_array()) {
     page.items = std::move(items->as_array());
   }
+  for (json::Value& item : page.items) drop_managers(item);
   return page;
 }
 
@@ -209,30 +222,31 @@ ApiResult<json::Value> ApiClient::raw(std::string_view method, std::string targe
   request.headers.emplace_back("Accept", accept.empty() ? "application/json" : std::string(accept));
   request.body = std::move(body);
   request.timeout_ms = options_.timeout_ms;
-  return parse_answer(transport_->send(request));
+  return parse_answer(transport_->send(request), true);
 }
 
 ApiResult<json::Value> ApiClient::get_json(const ResourceInfo& resource, std::string_view ns,
                                            std::string_view name) {
-  return raw("GET", resource.path(ns, name));
+  return object_of(raw("GET", resource.path(ns, name)));
 }
 
 ApiResult<json::Value> ApiClient::create_json(const ResourceInfo& resource, std::string_view ns,
                                               json::Value object, std::string_view name,
                                               std::string_view subresource) {
-  return raw("POST", resource.path(ns, name, subresource), json::write(object));
+  return object_of(raw("POST", resource.path(ns, name, subresource), json::write(object)));
 }
 
 ApiResult<json::Value> ApiClient::update_json(const ResourceInfo& resource, std::string_view ns,
                                               std::string_view name, json::Value object,
                                               std::string_view subresource) {
-  return raw("PUT", resource.path(ns, name, subresource), json::write(object));
+  return object_of(raw("PUT", resource.path(ns, name, subresource), json::write(object)));
 }
 
 ApiResult<json::Value> ApiClient::patch_json(const ResourceInfo& resource, std::string_view ns,
                                              std::string_view name, PatchType type, const json::Value& body,
                                              std::string_view subresource) {
-  return raw("PATCH", resource.path(ns, name, subresource), json::write(body), content_type_of(type));
+  return object_of(
+      raw("PATCH", resource.path(ns, name, subresource), json::write(body), content_type_of(type)));
 }
 
 ApiResult<void> ApiClient::remove_json(const ResourceInfo& resource, std::string_view ns,
@@ -301,7 +315,7 @@ void ApiClient::begin_list_page(http::CallLoop& loop, const ResourceInfo& resour
                   options_.timeout_ms),
       nullptr,
       [done = std::move(done)](Result<http::ClientResponse> answer) {
-        auto parsed = parse_answer(answer);
+        auto parsed = parse_answer(answer, false);
         if (parsed.ok())
           done(page_of(std::move(*parsed)));
         else

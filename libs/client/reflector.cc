@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "libs/client/api_client.h"
+#include "libs/client/without_managers.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/log/log.h"
 #include "libs/http/async_client.h"
@@ -135,7 +136,8 @@ class Reflector::Impl {
   }
 
   ApiResult<void> on_event(std::string_view line) {
-    auto event = json::parse(line);
+    std::string buffer;
+    auto event = json::parse(without_managers(line, buffer));
     if (!event.ok()) return api::internal_error("a watch event is not JSON: " + event.error().message);
     const json::Value* object = event->find("object");
     if (object == nullptr) return api::internal_error("a watch event has no object");

@@ -523,7 +523,7 @@ TEST_CASE("metadata that only the server writes") {
   CHECK(created() == at_first);
   CHECK(code(R"({"metadata":{"resourceVersion":"1"}})") == 409);
   CHECK(code(R"({"metadata":{"managedFields":[{"manager":"x"}]}})") == 200);
-  CHECK(cluster.json("GET", kMaps + "/m", 200).find_path({"metadata", "managedFields"}) == nullptr);
+  CHECK(cluster.send("GET", kMaps + "/m")->body().find(R"("manager":"x")") == std::string::npos);
   CHECK(code(R"({"metadata":{"finalizers":["bad"]}})") == 422);
   CHECK(code(R"({"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"K","name":"n","uid":""}]}})") ==
         422);

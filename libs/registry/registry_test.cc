@@ -103,7 +103,7 @@ TEST_CASE("bad requests change nothing and say what is wrong") {
       {"GET", "/api/v1/nothing", "", "", 404, "could not find"},
       {"GET", "/nothing", "", "", 404, "could not find"},
       {"POST", "/api/v1/configmaps", config_map("a"), "application/json", 405, ""},
-      {"PATCH", kMaps + "/a", "{}", "application/apply-patch+yaml", 415, "server-side apply"},
+      {"PATCH", kMaps + "/a", "{}", "application/apply-patch+yaml", 422, "fieldManager"},
       {"DELETE", kMaps + "/a?propagationPolicy=Odd", "", "", 422, "propagationPolicy"},
   }));
   Cluster cluster;

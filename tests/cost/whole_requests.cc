@@ -192,12 +192,48 @@ void add_changes(std::vector<Row>& rows) {
        kMostContainers});
 }
 
+Sent apply_of(const std::string& manager, const std::string& body) {
+  return {"PATCH", kCore + "configmaps/x?fieldManager=" + manager, body, "application/apply-patch+yaml"};
+}
+
+void add_applies(std::vector<Row>& rows) {
+  constexpr std::size_t kMostOwned = 500'000;  // its managers need as much room again
+  const std::string head = R"({"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"x",)";
+  const auto add = [&](std::string_view name, const std::string& start, const Element& before,
+                       const Element& after, const std::string& tail, const std::string& manager) {
+    rows.push_back(request_row(name, [=](std::size_t bytes) {
+      const std::size_t half = std::min(bytes / 2, kMostOwned);
+      return Scene{{apply_of("first", fill(half, head + start, before, tail))},
+                   apply_of(manager, fill(half, head + start, after, tail))};
+    }));
+  };
+  const std::string labels = R"("labels":{)";
+  const Element label = numbered("\"k", R"(":"v")");
+  add("apply: other labels", labels, label, reversed("\"k", R"(":"v")"), "}}}", "first");
+  add("apply: conflicts", labels, label, numbered("\"k", R"(":"w")"), "}}}", "second");
+  add("apply: other finalizers", R"("finalizers":[)", numbered("\"a/f", "\""), reversed("\"a/f", "\""), "]}}",
+      "first");
+  add(
+      "apply: a key again and again", labels, label, [](std::size_t) { return R"("k":"v")"; }, "}}}",
+      "first");
+  rows.push_back(request_row("apply: many changes beside many managers", [=](std::size_t bytes) {
+    const std::size_t half = std::min(bytes / 2, kMostOwned);
+    const Element manager =
+        numbered(R"({"operation":"Apply","apiVersion":"v1","fieldsType":"FieldsV1","manager":"m)",
+                 R"(","fieldsV1":{"f:metadata":{"f:labels":{"f:z":{}}}}})");
+    return Scene{{{"POST", kCore + "configmaps", fill(half, head + R"("managedFields":[)", manager, "]}}")},
+                  apply_of("first", head + labels + R"("a":"b"}}})")},
+                 apply_of("first", fill(half, head + labels, label, "}}}"))};
+  }));
+}
+
 }  // namespace
 
 void add_whole_requests(std::vector<Row>& rows) {
   add_deletions(rows);
   add_changes(rows);
   add_pod_changes(rows);
+  add_applies(rows);
 }
 
 }  // namespace coxswain::cost

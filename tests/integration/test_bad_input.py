@@ -116,7 +116,7 @@ def test_updates(s):
         ("application/merge-patch+json", "[1]", 400),
         ("application/merge-patch+json", '{"metadata":{"resourceVersion":"1"}}', 409),
         ("application/strategic-merge-patch+json", '{"spec":{"template":{"spec":{"containers":[{"image":"no-name"}]}}}}', None),
-        ("application/apply-patch+yaml", "{}", 415),
+        ("application/apply-patch+yaml", "{}", 422),
         ("text/plain", "{}", 415),
     ]
     for media_type, body, code in rows:

@@ -44,6 +44,20 @@ def test_apply_loses_no_change_of_others(s):
     equal(data_of(s, "m")["a"], "3", "a file without a version")
 
 
+def test_apply_on_the_server_stops_at_fields_of_others(s):
+    def apply(*flags, code=0, **data):
+        return coxctl(s, "apply", "--server-side", *flags, "-f", "-", code=code, stdin=config_map("m", **data))
+
+    check("configmap/m serverside-applied" in apply(a=1, b=1), "a new object")
+    said = apply("--field-manager=other", a=2, code=1)
+    check('conflict with "coxctl": .data.a' in said and "--force-conflicts" in said, said)
+    apply("--field-manager=other", "--force-conflicts", a=2)
+    apply(c=1)
+    equal(data_of(s, "m"), {"a": "2", "c": "1"}, "the fields of both managers")
+    check("managedFields" not in coxctl(s, "get", "cm", "-o", "yaml"), "managers are hidden")
+    check("manager: other" in coxctl(s, "get", "cm", "m", "-o", "yaml", "--show-managed-fields"), "managers are shown")
+
+
 def test_apply_merges_lists_as_the_server_says_and_asks_it_once(s):
     def services(protocol):
         return "---\n".join(f"apiVersion: v1\nkind: Service\nmetadata: {{name: s{n}}}\nspec:\n  ports: [{{port: 80, name: {protocol}}}]\n"

@@ -146,7 +146,8 @@ class DocumentWriter {
     const std::string_view verb = operation.verb;
     if (verb != "create" && verb != "update" && verb != "patch") return;
     static constexpr const char* kPatches[] = {"application/json-patch+json", "application/merge-patch+json",
-                                               "application/strategic-merge-patch+json"};
+                                               "application/strategic-merge-patch+json",
+                                               "application/apply-patch+yaml"};
     if (dialect_ == Dialect::kV2) {
       json::Value body = json::Value::object({{"name", "body"}, {"in", "body"}, {"required", true}});
       body.set("schema", verb == "patch" ? json::Value::object({{"type", "object"}})

@@ -6,8 +6,12 @@
 #include <algorithm>
 #include <map>
 #include <new>
+#include <utility>
 
+#include "libs/api/yaml/repeated_keys.h"
 #include "libs/api/yaml/yaml.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/base/utf8.h"
 
 namespace coxswain::yaml {
 namespace {
@@ -297,6 +301,36 @@ Result<std::vector<json::Value>> parse_all(std::string_view text, const ParseOpt
     if (!document.ok()) return invalid("yaml: " + document.error().message);
     if (!document->is_null()) documents.push_back(std::move(*document));
   }
+}
+
+std::vector<RepeatedKey> repeated_keys(std::string_view text) {
+  struct Frame {
+    bool mapping = false;
+    bool at_value = false;
+    TextSet keys;
+  };
+  std::vector<Frame> frames(1);
+  std::vector<RepeatedKey> found;
+  Parser parser(text);
+  while (found.size() < json::kMaxDuplicateKeys) {
+    Event event;
+    if (!parser.next(event).ok() || event.raw.type == YAML_STREAM_END_EVENT) break;
+    const yaml_event_type_t type = event.raw.type;
+    if (type == YAML_MAPPING_END_EVENT || type == YAML_SEQUENCE_END_EVENT) {
+      frames.pop_back();
+      continue;
+    }
+    Frame& top = frames.back();
+    if (top.mapping && !std::exchange(top.at_value, !top.at_value) && type == YAML_SCALAR_EVENT) {
+      const std::string_view key(reinterpret_cast<const char*>(event.raw.data.scalar.value),
+                                 event.raw.data.scalar.length);
+      if (key != "<<" && !top.keys.emplace(key).second)
+        found.push_back({event.raw.start_mark.line + 1, std::string(utf8_start(key, 256))});
+    }
+    if (type == YAML_MAPPING_START_EVENT || type == YAML_SEQUENCE_START_EVENT)
+      frames.push_back({.mapping = type == YAML_MAPPING_START_EVENT});
+  }
+  return found;
 }
 
 Result<json::Value> parse(std::string_view text, const ParseOptions& options) {

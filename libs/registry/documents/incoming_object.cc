@@ -160,6 +160,8 @@ api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType
       return api::apply_json_patch(patch, current);
     case PatchType::kMerge:
       return api::apply_merge_patch(patch, current);
+    case PatchType::kApply:
+      return api::bad_request("server-side apply is not possible here");  // it needs managers (write/apply.h)
     case PatchType::kStrategic:
       break;
   }

@@ -3,61 +3,18 @@
 #include <algorithm>
 #include <cstring>
 
+#include "libs/common/json/compact_text.h"
+
 namespace coxswain::registry {
 namespace {
 
 // The text is compact JSON that was checked before it was stored.
+using json::behind_string;
+using json::behind_value;
+using json::find_member;
+using json::string_at;  // labels that a selector can name have no escapes
+using json::visit_members;
 constexpr std::size_t kNowhere = std::string_view::npos;
-
-// The string that begins with the quote at `at`, as it is written. Labels that a selector can name have no
-// escapes.
-std::string_view string_at(std::string_view text, std::size_t at) {
-  std::size_t end = at + 1;
-  while (end < text.size() && text[end] != '"') end += text[end] == '\\' ? 2 : 1;
-  return text.substr(at + 1, std::min(end, text.size()) - at - 1);
-}
-
-std::size_t behind_string(std::string_view text, std::size_t at) {
-  return at + string_at(text, at).size() + 2;
-}
-
-std::size_t behind_value(std::string_view text, std::size_t at) {
-  int depth = 0;
-  while (at < text.size()) {
-    const char c = text[at];
-    if (c == '"') {
-      at = behind_string(text, at);
-      continue;
-    }
-    if (c == '{' || c == '[') ++depth;
-    const bool closes = c == '}' || c == ']';
-    if (depth == 0 && (closes || c == ',')) return at;
-    if (closes) --depth;
-    ++at;
-  }
-  return at;
-}
-
-// Calls `visit` with where the name and the value of each member are, until it returns false.
-template <typename Visit>
-void visit_members(std::string_view text, std::size_t object, Visit visit) {
-  if (object >= text.size() || text[object] != '{') return;
-  std::size_t at = object + 1;
-  while (at < text.size() && text[at] == '"') {
-    const std::size_t value = behind_string(text, at) + 1;
-    if (value >= text.size() || !visit(at, value)) return;
-    at = behind_value(text, value) + 1;
-  }
-}
-
-std::size_t find_member(std::string_view text, std::size_t object, std::string_view name) {
-  std::size_t found = kNowhere;
-  visit_members(text, object, [&](std::size_t key, std::size_t value) {
-    if (string_at(text, key) == name) found = value;
-    return found == kNowhere;
-  });
-  return found;
-}
 
 void append_length(std::string& out, std::size_t length) {
   const auto number = static_cast<std::uint32_t>(length);

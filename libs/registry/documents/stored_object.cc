@@ -130,13 +130,13 @@ Encoded encode(const json::Value& object) {
   return out;
 }
 
-bool same_content(const Encoded& encoded, const store::Entry& stored) {
+bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_t skipped) {
   const std::string revision = std::to_string(stored.mod_revision);
   const std::string_view bytes = encoded.bytes;
   const std::string_view value = stored.value;
-  if (value.size() != bytes.size() + revision.size()) return false;
+  if (value.size() != bytes.size() + revision.size() + skipped) return false;
   return value.substr(0, encoded.splice_at) == bytes.substr(0, encoded.splice_at) &&
-         value.substr(encoded.splice_at + revision.size()) == bytes.substr(encoded.splice_at);
+         value.ends_with(bytes.substr(encoded.splice_at + 1));
 }
 
 api::ApiResult<json::Value> decode_stored(std::string_view bytes) {

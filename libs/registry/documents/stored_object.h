@@ -32,8 +32,9 @@ struct Encoded {
 // `object` is complete but for metadata.resourceVersion, which is ignored. The strategy's to_storage
 // has been applied already.
 Encoded encode(const json::Value& object);
-// Would committing `encoded` over `stored` change nothing but the revision?
-bool same_content(const Encoded& encoded, const store::Entry& stored);
+// Would committing `encoded` over `stored` change nothing but the revision? `stored` has
+// `skipped` bytes behind its resourceVersion that do not count (stored_managers.h).
+bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_t skipped = 0);
 
 // Parses stored bytes. What is stored has been checked before its commit, so only damage or a version of the
 // past can make this fail; the request is then answered with 500.

@@ -136,7 +136,7 @@ json::Value table_row(const api::schema::Resource& resource, const Strategy& str
   if (include_object == "Object") {
     row.set("object", object);
   } else if (include_object != "None") {
-    row.set("object", partial_metadata(object));
+    row.set("object", partial_metadata(object))["metadata"].erase("managedFields");
   }
   return row;
 }

@@ -3,6 +3,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/registry/documents/selection.h"
+#include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
 #include "libs/registry/read/list_options.h"
@@ -136,7 +137,9 @@ void respond_shaped_list(const CallPtr& call, Page page) {
       if (!list.add_text(partial_metadata_text(entry->value))) return respond_status(call, no_room());
       continue;
     }
-    api::ApiResult<json::Value> read = decode_stored(*entry);
+    const bool hides_managers = table && include != "Object";
+    api::ApiResult<json::Value> read =
+        decode_without(entry->value, hides_managers ? managed_fields_text(entry->value) : "");
     if (!read.ok()) return respond_status(call, read.error());
     json::Value object = served_form(*call->strategy, std::move(*read));
     const bool has_room =

@@ -78,6 +78,7 @@ std::optional<PatchType> patch_type(std::string_view content_type) {
   if (iequals(type, "application/json-patch+json")) return PatchType::kJson;
   if (iequals(type, "application/merge-patch+json")) return PatchType::kMerge;
   if (iequals(type, "application/strategic-merge-patch+json")) return PatchType::kStrategic;
+  if (iequals(type, "application/apply-patch+yaml")) return PatchType::kApply;
   return std::nullopt;
 }
 

@@ -13,7 +13,7 @@ std::optional<BodyType> body_type(std::string_view content_type);
 // What a browser sends to another site without asking it: the types of HTML forms, or none.
 bool is_form_type(std::string_view content_type);
 
-enum class PatchType { kJson, kMerge, kStrategic };
+enum class PatchType { kJson, kMerge, kStrategic, kApply };
 std::optional<PatchType> patch_type(std::string_view content_type);
 
 struct Output {
@@ -29,6 +29,7 @@ inline constexpr std::string_view kSupportedMediaTypes = "application/json, appl
 inline constexpr std::string_view kSupportedBodyTypes =
     "application/json, application/yaml, application/vnd.kubernetes.protobuf";
 inline constexpr std::string_view kSupportedPatchTypes =
-    "application/json-patch+json, application/merge-patch+json, application/strategic-merge-patch+json";
+    "application/json-patch+json, application/merge-patch+json, application/strategic-merge-patch+json, "
+    "application/apply-patch+yaml";
 
 }  // namespace coxswain::registry

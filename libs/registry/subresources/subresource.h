@@ -36,6 +36,9 @@ struct Subresource {
   bool is_proxy = false;
   // The answer is about the request itself, so it does not wait for fresh data.
   bool needs_no_data = false;
+  // The fields that an apply to it can own, with all that is below them (libs/api/apply/field_set.h); empty:
+  // all.
+  std::string_view writes;
   // What the answer shows of the stored object; null: the object itself.
   json::Value (*present)(const json::Value& served) = nullptr;
   // The other way: puts into `object` what a webhook has changed in the result of `present`.

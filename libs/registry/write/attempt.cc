@@ -1,6 +1,8 @@
 #include "libs/registry/write/attempt.h"
 
+#include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -11,10 +13,25 @@ api::ApiResult<void> read_old(Attempt& attempt) {
   Result<store::EntryPtr> current = attempt.call.core.store.get(attempt.key());
   if (!current.ok())
     return status_of_read_error(current.error(), attempt.call.group_resource(), attempt.operation.name);
-  COX_ASSIGN_OR_RETURN(json::Value stored, decode_stored(**current));
+  attempt.managers.stored = managed_fields_text((*current)->value);
+  COX_ASSIGN_OR_RETURN(json::Value stored, decode_without((*current)->value, attempt.managers.stored));
   attempt.current = std::move(*current);
   attempt.old = served_form(attempt.strategy(), std::move(stored));
   attempt.operation.old = &attempt.old;
+  return {};
+}
+
+api::ApiResult<void> create_instead(Attempt& attempt) {
+  const Call& call = attempt.call;
+  const Access creation{.verb = "create",
+                        .group = call.info.group,
+                        .resource = call.info.resource,
+                        .ns = call.info.ns,
+                        .name = call.info.name};
+  if (!may(call.core, call.user, creation))
+    return api::forbidden(call.group_resource(), attempt.operation.name,
+                          describe_refusal(call.user.name, creation));
+  attempt.operation.action = Action::kCreate;
   return {};
 }
 

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libs/registry/admission/plugin.h"
@@ -40,6 +42,13 @@ struct Attempt {
   bool changes_others = false;      // `txn` also changes shared objects, such as quotas (other_object.h)
   std::shared_ptr<const Selectable>
       selectable;  // of the object; null: nothing, or it is found out when needed
+  // metadata.managedFields as JSON text. It is neither in `old` nor in `operation.object` (managers.h).
+  struct Managers {
+    std::string_view stored;          // a part of `current`
+    std::optional<std::string> list;  // after the write; nullopt: the stored one
+    bool changed = false;             // `list` differs from `stored` in more than its times
+    bool applied = false;             // the write is a server-side apply
+  } managers;
 
   const api::schema::Resource& resource() const { return *call.resource; }
   const Strategy& strategy() const { return *call.strategy; }
@@ -48,6 +57,9 @@ struct Attempt {
 
 // Reads the object that is written: `current`, `old` and `operation.old`. 404, or the store's error.
 api::ApiResult<void> read_old(Attempt& attempt);
+
+// Makes a PUT or a PATCH of an object that does not exist its creation. 403: the user may not create it.
+api::ApiResult<void> create_instead(Attempt& attempt);
 
 // 400: `body` names another object than the URL. What it leaves out fits.
 api::ApiResult<void> check_target(const Attempt& attempt, const json::Value& body);

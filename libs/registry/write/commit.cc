@@ -1,8 +1,12 @@
 #include "libs/registry/write/commit.h"
 
+#include <algorithm>
+
+#include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/write/deletion.h"
+#include "libs/registry/write/managers.h"
 #include "libs/registry/write/namespace.h"
 #include "libs/store/open.h"
 
@@ -12,7 +16,7 @@ namespace {
 using Outcome = api::ApiResult<std::optional<Written>>;
 using store::Op;
 
-// The document as it is stored.
+// The document as it is stored, without its managers.
 json::Value storage_form(const Strategy& strategy, json::Value object) {
   if (json::Value* metadata = object.find("metadata")) {
     metadata->erase("managedFields");
@@ -58,10 +62,17 @@ std::size_t largest(const Attempt& attempt) {
   return kMost - (attempt.rules == Rules::kObject ? kRoomForDaemons : kRoomForDeletion);
 }
 
-// An object that is too large already may still become smaller.
-api::ApiResult<void> check_size(const Attempt& attempt, std::size_t bytes) {
+// An object that is too large already may still become smaller. One that has no room for its managers loses
+// them, as in Kubernetes, unless it is applied.
+api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_managers) {
   const std::size_t most = largest(attempt);
-  if (bytes <= most || (attempt.current != nullptr && bytes <= attempt.current->value.size())) return {};
+  const std::size_t room = std::max(most, attempt.current == nullptr ? 0 : attempt.current->value.size());
+  const std::size_t bytes = bytes_without_managers + managed_fields_bytes(managed_fields(attempt));
+  if (bytes <= room) return {};
+  if (bytes_without_managers <= room && !attempt.managers.applied) {
+    attempt.managers.list = "";
+    return {};
+  }
   return api::request_too_large("the object takes " + std::to_string(bytes) +
                                 " bytes, and may take at most " + std::to_string(most));
 }
@@ -72,6 +83,7 @@ Outcome plan_create(Attempt& attempt) {
   if (operation.dry_run) {
     if (attempt.call.core.store.get(key).ok())
       return api::already_exists(attempt.call.group_resource(), operation.name);
+    set_managed_fields(managed_fields(attempt), operation.object);
     return std::optional(Written{.object = std::move(operation.object), .created = true});
   }
   add_companions(attempt);
@@ -86,23 +98,28 @@ Outcome plan_create(Attempt& attempt) {
 // The watches are told the object as it was at last.
 Outcome plan_removal(Attempt& attempt) {
   Operation& operation = attempt.operation;
+  Encoded encoded = encode(storage_form(attempt.strategy(), operation.object));
+  if (!check_size(attempt, encoded.bytes.size()).ok()) attempt.managers.list = "";
+  set_managed_fields(managed_fields(attempt), operation.object);
   if (operation.dry_run)
     return std::optional(Written{.object = std::move(operation.object), .removed = true});
   add_object(attempt.txn, std::string(attempt.current->key), attempt.current->mod_revision, Op::Type::kDelete,
-             encode(storage_form(attempt.strategy(), operation.object)));
+             std::move(encoded));
   close_namespace(attempt);
   return std::optional<Written>();
 }
 
-// Whether `stored` says the same as what is stored now, perhaps in another order.
+// Whether `stored` says the same as what is stored now, perhaps in another order. New times of managers
+// are no change.
 api::ApiResult<bool> changes_nothing(Attempt& attempt, const Encoded& encoded, const json::Value& stored) {
-  if (same_content(encoded, *attempt.current)) return true;
+  if (attempt.managers.changed) return false;
+  if (same_content(encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) return true;
   if (attempt.strategy().from_storage == nullptr) {
     // The served form is what is stored. Nothing needs the old object after this.
     if (json::Value* metadata = attempt.old.find("metadata")) metadata->erase("resourceVersion");
     return attempt.old == stored;
   }
-  COX_ASSIGN_OR_RETURN(json::Value old, decode_stored(*attempt.current));
+  COX_ASSIGN_OR_RETURN(json::Value old, decode_without(attempt.current->value, attempt.managers.stored));
   if (json::Value* metadata = old.find("metadata")) metadata->erase("resourceVersion");
   return old == stored;
 }
@@ -115,8 +132,12 @@ Outcome plan_update(Attempt& attempt) {
   Encoded encoded = encode(operation.object);
   COX_ASSIGN_OR_RETURN(const bool same, changes_nothing(attempt, encoded, operation.object));
   if (same) return std::optional(Written{.entry = attempt.current});
+  if (!attempt.replaced.is_null()) attempt.managers.list = "";  // they were those of another object
   COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));
-  if (operation.dry_run) return std::optional(Written{.object = std::move(answer)});
+  if (operation.dry_run) {
+    set_managed_fields(managed_fields(attempt), answer);
+    return std::optional(Written{.object = std::move(answer)});
+  }
   if (operation.object.find_path({"metadata", "deletionTimestamp"}) != nullptr) close_namespace(attempt);
   attempt.txn.deletes = advances_deletion(attempt.old, operation.object);
   add_object(attempt.txn, std::string(attempt.current->key), attempt.current->mod_revision, Op::Type::kPut,
@@ -145,6 +166,9 @@ Outcome plan_commit(Attempt& attempt) {
   // What an earlier version of the server took can still be deleted.
   if (attempt.operation.action != Action::kDelete) COX_RETURN_IF_ERROR(check_depth(attempt.txn));
   relieve_store_thread(attempt);
+  // Last, so that the two above need not look through the list. Labels are counted from the end of the text.
+  Op& own = attempt.txn.ops.front();
+  insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
   return outcome;
 }
 

@@ -6,6 +6,7 @@
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/validation/field_errors.h"
+#include "libs/registry/write/managers.h"
 
 namespace coxswain::registry {
 namespace {
@@ -24,8 +25,8 @@ void copy_member(const json::Value& from, json::Value& to, std::string_view key)
 void complete_new(Attempt& attempt) {
   Call& call = attempt.call;
   json::Value& metadata = attempt.operation.object["metadata"];
-  for (const char* member : {"selfLink", "managedFields", "deletionTimestamp", "deletionGracePeriodSeconds",
-                             "generation", "resourceVersion"}) {
+  for (const char* member :
+       {"selfLink", "deletionTimestamp", "deletionGracePeriodSeconds", "generation", "resourceVersion"}) {
     metadata.erase(member);
   }
   Remembered& remembered = attempt.remembered;
@@ -72,7 +73,6 @@ void restore_metadata(const json::Value& old, json::Value& object) {
                           "deletionGracePeriodSeconds", "generation", "generateName", "resourceVersion"}) {
     copy_member(*before, metadata, key);
   }
-  metadata.erase("managedFields");
   metadata.erase("selfLink");
 }
 
@@ -137,11 +137,15 @@ bool same_annotations(const json::Value& a, const json::Value& b) {
 api::ApiResult<void> set_defaults(Attempt& attempt) {
   if (attempt.rules == Rules::kOwn) return {};
   json::Value& object = attempt.operation.object;
+  COX_RETURN_IF_ERROR(take_managed_fields(attempt));
   apply_defaults(attempt.resource(), attempt.strategy(), object);
+  // A manager owns the defaults, but not what the server adds to a new object, nor what it may not change.
   if (attempt.operation.action == Action::kCreate) {
+    record_manager(attempt);
     complete_new(attempt);
   } else {
     COX_RETURN_IF_ERROR(complete_changed(attempt));
+    record_manager(attempt);
   }
   add_zero_structs(*attempt.resource().type, object);
   return {};

@@ -1,5 +1,7 @@
-// PATCH: JSON patch, merge patch, strategic merge patch, on the object or its status.
+// PATCH: JSON patch, merge patch, strategic merge patch or server-side apply, on the object or its status.
+#include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/write/apply.h"
 #include "libs/registry/write/body.h"
 #include "libs/registry/write/path.h"
 #include "libs/registry/write/verbs.h"
@@ -8,12 +10,17 @@ namespace coxswain::registry {
 namespace {
 
 api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation validation) {
+  if (type == PatchType::kApply) return decode_apply(attempt);
   COX_RETURN_IF_ERROR(read_old(attempt));
   const std::string& patch = attempt.call.request().body;
   json::Value& object = attempt.operation.object;
   std::vector<std::string> duplicates;
+  // Only a patch that names the managers needs to see them.
+  const bool names_managers = patch.find("managedFields") != std::string::npos;
+  if (names_managers) set_managed_fields(attempt.managers.stored, attempt.old);
   COX_ASSIGN_OR_RETURN(object, apply_patch(attempt.resource(), type, patch, attempt.old,
                                            validation == FieldValidation::kIgnore ? nullptr : &duplicates));
+  if (names_managers) set_managed_fields({}, attempt.old);
   COX_RETURN_IF_ERROR(check_revision(attempt, object));
   COX_RETURN_IF_ERROR(check_target(attempt, object));
   if (object.get_string_path({"metadata", "name"}).empty())
@@ -32,18 +39,8 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
 }
 
 void patch(const CallPtr& call, Rules rules) {
-  const std::string_view content_type = http::find_header(call->request().headers, "Content-Type");
-  const std::optional<PatchType> type = patch_type(content_type);
-  if (!type) {
-    api::Status status = api::unsupported_media_type(std::string(kSupportedPatchTypes));
-    if (content_type.rfind("application/apply-patch", 0) == 0) {
-      status.message =
-          "server-side apply is not served yet; use client-side apply (kubectl apply without "
-          "--server-side, helm with --server-side=false): " +
-          status.message;
-    }
-    return respond_status(call, status);
-  }
+  const api::ApiResult<PatchType> type = read_patch_type(*call);
+  if (!type.ok()) return respond_status(call, type.error());
   const api::ApiResult<FieldValidation> validation = field_validation(*call);
   if (!validation.ok()) return respond_status(call, validation.error());
   Write write = write_of(call, Action::kUpdate);

@@ -117,7 +117,9 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
     if (result->succeeded) turn.reset();
     if (result->succeeded) return answer(attempt, committed(*attempt, *result));
-    if (attempt->operation.action == Action::kCreate && result->failed_compare == 0) {
+    // An apply that wanted to create the object changes the one that another writer has created meanwhile.
+    if (attempt->operation.action == Action::kCreate && result->failed_compare == 0 &&
+        !attempt->managers.applied) {
       if (remembered.name_suffix.empty())
         return write.done(api::already_exists(call->group_resource(), attempt->operation.name));
       remembered.name_suffix.clear();

@@ -1,7 +1,7 @@
 // The write path: what happens to every write of an object, whatever verb or subresource began it.
 //
 //   decode      makes the object of the request; each verb and subresource has its own (Write::decode)
-//   defaults    fills in what the client has left out (defaults.h)
+//   defaults    fills in what the client has left out, and notes which fields it owns (defaults.h)
 //   namespace   a new object needs a namespace that exists (namespace.h)
 //   mutate      admission plugins and webhooks change the object (admission.h)
 //   validate    checks the object, and lets admission plugins refuse it (validate.h)

@@ -1,6 +1,5 @@
 // PUT of an object or its status.
 #include "libs/common/base/strings.h"
-#include "libs/registry/request/authorization.h"
 #include "libs/registry/write/body.h"
 #include "libs/registry/write/path.h"
 #include "libs/registry/write/verbs.h"
@@ -40,14 +39,8 @@ api::ApiResult<void> decode(Attempt& attempt) {
   if (!metadata.is_object()) metadata = json::Value::object();
   if (metadata.get_string("name").empty()) metadata.set("name", operation.name);
   if (creates(attempt)) {
-    const RequestInfo& info = attempt.call.info;
-    const Access creation{.verb = "create", .group = info.group, .resource = info.resource, .ns = info.ns};
-    if (!may(attempt.call.core, attempt.call.user, creation)) {
-      return api::forbidden(attempt.call.group_resource(), operation.name,
-                            describe_refusal(attempt.call.user.name, creation));
-    }
+    COX_RETURN_IF_ERROR(create_instead(attempt));
     COX_RETURN_IF_ERROR(check_uid(attempt, operation.object));  // there is no object that could have one
-    operation.action = Action::kCreate;
     if (attempt.resource().namespaced) metadata.set("namespace", operation.ns);
     return {};
   }

@@ -4,7 +4,9 @@
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/request/media.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/write/apply.h"
 #include "libs/registry/write/body.h"
+#include "libs/registry/write/managers.h"
 #include "libs/registry/write/path.h"
 
 namespace coxswain::registry {
@@ -46,11 +48,13 @@ api::Status invalid_scale(const Attempt& attempt, std::string message) {
 }
 
 // What the request makes of the Scale as it is now.
-api::ApiResult<json::Value> wanted_scale(const Call& call, const json::Value& current) {
+api::ApiResult<json::Value> wanted_scale(Call& call, std::optional<PatchType> type,
+                                         const json::Value& current) {
+  constexpr std::string_view kScale = "io.k8s.api.autoscaling.v1.Scale";
   const http::Request& request = call.request();
-  if (call.info.verb == "update") return read_side_body(call, "io.k8s.api.autoscaling.v1.Scale");
-  const std::optional<PatchType> type = patch_type(http::find_header(request.headers, "Content-Type"));
-  if (!type) return api::unsupported_media_type(std::string(kSupportedPatchTypes));
+  if (!type) return read_side_body(call, kScale);
+  if (type == PatchType::kApply)
+    return read_configuration(call, *api::schema::find_type(kScale), "autoscaling/v1", "Scale");
   const Result<json::Value> patch = parse_json(request.body);
   if (!patch.ok()) return api::bad_request("the patch is not valid JSON: " + patch.error().message);
   // Scale has no lists: the schema of any type will do for a strategic merge.
@@ -58,8 +62,12 @@ api::ApiResult<json::Value> wanted_scale(const Call& call, const json::Value& cu
 }
 
 api::ApiResult<void> decode(Attempt& attempt) {
+  std::optional<PatchType> type;
+  if (attempt.call.info.verb == "patch") {
+    COX_ASSIGN_OR_RETURN(type, read_patch_type(attempt.call));
+  }
   COX_RETURN_IF_ERROR(read_old(attempt));
-  COX_ASSIGN_OR_RETURN(const json::Value wanted, wanted_scale(attempt.call, to_scale(attempt.old)));
+  COX_ASSIGN_OR_RETURN(const json::Value wanted, wanted_scale(attempt.call, type, to_scale(attempt.old)));
   COX_RETURN_IF_ERROR(check_target(attempt, wanted));
   COX_RETURN_IF_ERROR(check_uid(attempt, wanted));
   COX_RETURN_IF_ERROR(check_revision(attempt, wanted));
@@ -70,6 +78,11 @@ api::ApiResult<void> decode(Attempt& attempt) {
   if (count < 0 || count > INT32_MAX) {
     return invalid_scale(attempt,
                          "Invalid value: " + std::to_string(count) + ": must be greater than or equal to 0");
+  }
+  if (type == PatchType::kApply) {
+    json::Value configuration = json::Value::object();
+    if (replicas != nullptr) configuration["spec"].set("replicas", count);
+    return apply_as_manager(attempt, configuration);
   }
   attempt.operation.object = attempt.old;
   attempt.operation.object["spec"].set("replicas", count);
@@ -88,6 +101,7 @@ Subresource any_scale() {
   return {.name = "scale",
           .verbs = {{"get", handle_get}, {"update", handle_write}, {"patch", handle_write}},
           .body = {"autoscaling", "v1", "Scale"},
+          .writes = R"({"f:spec":{}})",
           .present = to_scale,
           .take_over = take_replicas};
 }

@@ -7,7 +7,8 @@ namespace coxswain::registry {
 
 Subresource any_status() {
   return {.name = "status",
-          .verbs = {{"get", handle_get}, {"update", handle_status_update}, {"patch", handle_status_patch}}};
+          .verbs = {{"get", handle_get}, {"update", handle_status_update}, {"patch", handle_status_patch}},
+          .writes = R"({"f:metadata":{"f:annotations":{},"f:finalizers":{},"f:labels":{}},"f:status":{}})"};
 }
 
 }  // namespace coxswain::registry

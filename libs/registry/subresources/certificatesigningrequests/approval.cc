@@ -31,7 +31,8 @@ void handle_write(const CallPtr& call) {
 Subresource certificatesigningrequests_approval() {
   return {.resource = "certificatesigningrequests",
           .name = "approval",
-          .verbs = {{"get", handle_get}, {"update", handle_write}, {"patch", handle_write}}};
+          .verbs = {{"get", handle_get}, {"update", handle_write}, {"patch", handle_write}},
+          .writes = R"({"f:metadata":{"f:annotations":{},"f:labels":{}},"f:status":{"f:conditions":{}}})"};
 }
 
 }  // namespace coxswain::registry

@@ -42,7 +42,8 @@ void handle_write(const CallPtr& call) {
 Subresource pods_ephemeralcontainers() {
   return {.resource = "pods",
           .name = "ephemeralcontainers",
-          .verbs = {{"get", handle_get}, {"update", handle_write}, {"patch", handle_write}}};
+          .verbs = {{"get", handle_get}, {"update", handle_write}, {"patch", handle_write}},
+          .writes = R"({"f:spec":{"f:ephemeralContainers":{}}})"};
 }
 
 }  // namespace coxswain::registry

@@ -1,0 +1,34 @@
+// Sets of fields (field_set.h) that follow from documents. The names of an object and the metadata that only
+// the server writes are in none of them. Pure.
+#pragma once
+
+#include <string>
+
+#include "libs/api/apply/field_set.h"
+#include "libs/api/apply/kind_schema.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::api::apply {
+
+struct Changes {
+  std::string changed;  // added, or given another value
+  std::string removed;  // without what was below them
+};
+
+struct Comparison {
+  // A configuration that sets `false` where `true` was has changed the field. An update has removed it.
+  bool applied = false;
+  bool without_status = false;
+};
+
+// `before` is a JSON null for a new object.
+Changes compare(const KindSchema& kind, const json::Value& before, const json::Value& after,
+                const Comparison& how);
+
+// What a manager owns after it has applied `configuration`.
+std::string fields_of(const KindSchema& kind, const json::Value& configuration);
+
+// Removes what is in `given_up` and not in `owned`.
+void prune(const KindSchema& kind, const FieldSet& given_up, const FieldSet& owned, json::Value& object);
+
+}  // namespace coxswain::api::apply

@@ -1,0 +1,56 @@
+// Who owns which fields of an object: metadata.managedFields, and how updates and applies change it. Pure.
+//
+// The list is passed as the JSON text that is stored and served, and is never made a json::Value: most writes
+// only copy most of it (decision 0024). The empty text is the empty list.
+//
+// Source: Kubernetes documentation, "Server-Side Apply".
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "libs/api/apply/kind_schema.h"
+#include "libs/api/meta/status.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::api::apply {
+
+inline constexpr std::size_t kMaxManagerBytes = 128;
+
+struct Writer {
+  std::string_view manager;
+  std::string_view api_version;
+  std::string_view subresource;
+  std::string_view time;  // RFC 3339
+  // What the request cannot write, it cannot own.
+  bool without_status = false;
+  std::string_view only;  // a set of fields (field_set.h), with all that is below them; empty: everything
+};
+
+struct ManagedFields {
+  std::string text;
+  bool owners_changed = false;  // false: the list is the same as before, apart from its times
+};
+
+// The writer of a new object, or of another state of it, owns what it has changed. `old` is null for a new
+// object. An object that has no managers gets none by an update.
+ManagedFields record_update(const KindSchema& kind, const json::Value* old, const json::Value& object,
+                            std::string_view managed_fields, const Writer& writer);
+
+struct Applied {
+  json::Value object;  // it may have nulls, and has no defaults yet
+  ManagedFields managed_fields;
+};
+
+// `configuration` has passed check_configuration() (merge.h). 409: it changes fields of other managers, and
+// is not forced.
+ApiResult<Applied> apply_configuration(const KindSchema& kind, const json::Value* old,
+                                       const json::Value& configuration, std::string_view managed_fields,
+                                       const Writer& writer, bool force);
+
+// The text of a list that a client has sent in an update. `[]` and `[{}]` give the empty text. nullopt: it is
+// malformed.
+std::optional<std::string> managed_fields_of(const json::Value& list);
+
+}  // namespace coxswain::api::apply

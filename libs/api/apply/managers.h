@@ -1,0 +1,54 @@
+// The entries of metadata.managedFields while a write changes them. Pure.
+#pragma once
+
+#include <forward_list>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+namespace coxswain::api::apply {
+
+// The texts are as they are written in JSON, without their quotes.
+struct Manager {
+  std::string_view name;
+  bool applies = false;
+  std::string_view api_version;
+  std::string_view subresource;
+  std::string_view time;
+  std::string_view fields;  // a set (field_set.h)
+
+  // A manager that applies is the same one in every version of the kind.
+  auto identity() const { return std::tuple(name, !applies, applies ? "" : api_version, subresource); }
+};
+
+class Managers {
+ public:
+  // `text` is what write() has made. It must live longer.
+  explicit Managers(std::string_view text);
+  Managers(const Managers&) = delete;  // the entries refer to texts_
+  Managers& operator=(const Managers&) = delete;
+
+  std::vector<Manager>& all() { return all_; }
+  // The entry with this identity. It is added, without fields and time, when there is none.
+  Manager& entry(const Manager& identity);
+  void set_fields(Manager& manager, std::string fields);
+  bool owners_changed() const { return owners_changed_; }
+  // Returns a copy that lives as long as this object.
+  std::string_view keep(std::string text);
+
+  // Merges the oldest entries of updates into "ancient-changes", until ten are left.
+  void limit_updaters();
+  // Entries without fields are left out.
+  std::string write();
+
+ private:
+  std::vector<Manager> all_;
+  std::forward_list<std::string> texts_;
+  bool owners_changed_ = false;
+};
+
+// The fields of all of them.
+std::string unite_all(const std::vector<std::string_view>& sets);
+
+}  // namespace coxswain::api::apply

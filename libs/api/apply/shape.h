@@ -1,0 +1,100 @@
+// What the schema says about one place of a document, as far as merging and ownership depend on it. All that
+// this library knows of schemas is here. Pure.
+#pragma once
+
+#include <cstdint>
+#include <forward_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/api/apply/kind_schema.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::api::apply {
+
+enum class Form : std::uint8_t {
+  kAtomic,     // owned and replaced as a whole
+  kObject,     // a struct or a map: each member is a part
+  kKeyedList,  // each element is a part, named by the values of its keys
+  kSet,        // each element is a part, named by its value
+};
+
+class Shape {
+ public:
+  explicit Shape(const KindSchema& root) : type_(root.type), custom_(root.custom), node_(root.node) {}
+
+  int depth() const { return depth_; }
+  Takes takes() const;
+  // A value of the wrong type is atomic.
+  Form form(const json::Value& value) const;
+
+  Shape member(std::string_view name) const;
+  Shape element() const;
+  bool is_declared() const { return declared_; }  // a field of a struct, and no entry of a map
+  bool is_refused() const { return refused_; }    // a member that its struct may not have
+
+  // Built-in kinds are structs of Go in Kubernetes, which cannot tell some absent fields from empty ones.
+  // This is the value as they have it. Null: it is absent, or is the same as absent.
+  const json::Value* as_in_go(const json::Value* value) const;
+  // Adds the members that such a struct has even when `value` has not.
+  void add_implied(const json::Value& value, std::vector<std::string_view>& names) const;
+
+  // Of a keyed list, in the order of the schema.
+  std::vector<std::string_view> keys() const;
+  // Of a key: the JSON text that stands for it when an element leaves it out. Empty: nothing does.
+  std::string_view default_of_key() const;
+
+ private:
+  Shape() = default;
+  Shape inner() const;
+  bool is_list() const;
+  bool is_map() const;
+  Form custom_form(const json::Value& value) const;
+  Shape custom_member(std::string_view name) const;
+
+  // A part without a schema has none of the first four.
+  const schema::Field* field_ = nullptr;  // in the schema table
+  const schema::Type* type_ = nullptr;    // of the struct at this place; null: it is no struct
+  const CustomSchemas* custom_ = nullptr;
+  const void* node_ = nullptr;  // of a custom schema
+  std::uint8_t level_ = 0;      // how many containers of the field lie above this place
+  std::uint8_t depth_ = 0;
+  bool declared_ = false;
+  bool refused_ = false;
+  bool keeps_unknown_ = false;  // a node above this one does
+};
+
+// The parts of a value, with their names as a set of fields writes them (field_set.h).
+class Parts {
+ public:
+  struct Part {
+    std::string_view name;
+    const json::Value* value;  // never null; a JSON null for an implied member
+    Shape shape;
+  };
+
+  // In the order of the value. Null and atomic values have no parts.
+  Parts(const Shape& shape, const json::Value* value);
+  Parts(const Parts&) = delete;  // names refer to names_
+  Parts& operator=(const Parts&) = delete;
+
+  void add_implied(const Shape& shape, const json::Value& value);
+  // By name. Elements with the same name keep their order.
+  void sort();
+
+  char kind() const { return kind_; }
+  std::size_t size() const { return parts_.size(); }
+  const Part& operator[](std::size_t i) const { return parts_[i]; }
+  // After sort(): where the next part with another name is.
+  std::size_t next_name(std::size_t i) const;
+
+ private:
+  std::string_view keep(std::string name);
+
+  char kind_ = 'f';
+  std::vector<Part> parts_;
+  std::forward_list<std::string> names_;  // those that are not in the value as they are
+};
+
+}  // namespace coxswain::api::apply

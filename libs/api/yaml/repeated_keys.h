@@ -1,0 +1,19 @@
+// Where a YAML text has the same key twice in a mapping. Pure.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coxswain::yaml {
+
+struct RepeatedKey {
+  std::size_t line = 0;  // the first one is 1
+  std::string name;      // its start, if it is long
+};
+
+// The first 100 of them. `text` is one that parse() takes.
+std::vector<RepeatedKey> repeated_keys(std::string_view text);
+
+}  // namespace coxswain::yaml

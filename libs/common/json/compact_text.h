@@ -1,0 +1,62 @@
+// Finds the parts of compact JSON text, as json::write() makes it, without parsing it. For any other text the
+// results mean nothing, but nothing outside of the text is read.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+
+namespace coxswain::json {
+
+// The string that begins with the quote at `at`, as it is written.
+inline std::string_view string_at(std::string_view text, std::size_t at) {
+  std::size_t end = at + 1;
+  while (end < text.size() && text[end] != '"') end += text[end] == '\\' ? 2 : 1;
+  return text.substr(at + 1, std::min(end, text.size()) - at - 1);
+}
+
+inline std::size_t behind_string(std::string_view text, std::size_t at) {
+  return at + string_at(text, at).size() + 2;
+}
+
+// Where the comma or the bracket is that follows the value at `at`.
+inline std::size_t behind_value(std::string_view text, std::size_t at) {
+  int depth = 0;
+  while (at < text.size()) {
+    const char c = text[at];
+    if (c == '"') {
+      at = behind_string(text, at);
+      continue;
+    }
+    if (c == '{' || c == '[') ++depth;
+    const bool closes = c == '}' || c == ']';
+    if (depth == 0 && (closes || c == ',')) return at;
+    if (closes) --depth;
+    ++at;
+  }
+  return text.size();
+}
+
+// Calls `visit` with where the name and the value of each member are, until it returns false.
+template <typename Visit>
+void visit_members(std::string_view text, std::size_t object, Visit visit) {
+  if (object >= text.size() || text[object] != '{') return;
+  std::size_t at = object + 1;
+  while (at < text.size() && text[at] == '"') {
+    const std::size_t value = behind_string(text, at) + 1;
+    if (value >= text.size() || !visit(at, value)) return;
+    at = behind_value(text, value) + 1;
+  }
+}
+
+// Where the value of a member is; npos: there is no such member.
+inline std::size_t find_member(std::string_view text, std::size_t object, std::string_view name) {
+  std::size_t found = std::string_view::npos;
+  visit_members(text, object, [&](std::size_t key, std::size_t value) {
+    if (string_at(text, key) == name) found = value;
+    return found == std::string_view::npos;
+  });
+  return found;
+}
+
+}  // namespace coxswain::json

@@ -1,0 +1,29 @@
+// metadata.managedFields in the bytes of a stored object. The list stands right behind the resourceVersion,
+// and stays text on the write path (decision 0024). Pure.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "libs/api/meta/status.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::registry {
+
+// The list, as a part of `stored`. Empty: the object has none.
+std::string_view managed_fields_text(std::string_view stored);
+
+// Parses all but `list`, which managed_fields_text() has found in `stored`.
+api::ApiResult<json::Value> decode_without(std::string_view stored, std::string_view list);
+
+// How many bytes a list adds to an object.
+std::size_t managed_fields_bytes(std::string_view list);
+
+// `bytes` and `splice_at` are what encode() has made of an object without the list.
+void insert_managed_fields(std::string_view list, std::size_t splice_at, std::string& bytes);
+
+// For an answer that is not made of stored bytes.
+void set_managed_fields(std::string_view list, json::Value& object);
+
+}  // namespace coxswain::registry

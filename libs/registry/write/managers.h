@@ -1,0 +1,31 @@
+// metadata.managedFields on the write path (path.h). The list is in none of the documents that the steps work
+// on: read_old() leaves it out, and the commit puts it back (decision 0024).
+#pragma once
+
+#include <string_view>
+
+#include "libs/api/apply/kind_schema.h"
+#include "libs/registry/write/attempt.h"
+
+namespace coxswain::registry {
+
+// The schema by which the objects of a request are merged.
+api::apply::KindSchema schema_for_apply(const Call& call);
+
+// The list that the object has after the write, as JSON text.
+std::string_view managed_fields(const Attempt& attempt);
+
+// Takes the list out of the object that a client has sent. It replaces the stored one, unless it is malformed
+// or the request is for a subresource. 422: the request names its manager wrongly.
+api::ApiResult<void> take_managed_fields(Attempt& attempt);
+
+// The manager of the request owns what `operation.object` changes. After an apply this does nothing.
+void record_manager(Attempt& attempt);
+
+// Makes `operation.object` of `old` and a checked configuration. 409: a conflict with other managers.
+api::ApiResult<void> apply_as_manager(Attempt& attempt, const json::Value& configuration);
+
+// 422: fieldManager or force do not fit a patch of this type.
+api::ApiResult<void> check_patch_options(const Call& call, bool applies);
+
+}  // namespace coxswain::registry
