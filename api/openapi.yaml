@@ -56,25 +56,29 @@ components:
     io.k8s.api.admission.v1.PatchType:
       {type: string, x-values: [JSONPatch]}
     io.k8s.api.admissionregistration.v1.ApplyConfiguration:
+      description: "A change that is merged into the object, as by server-side apply."
       type: object
       properties:
-        expression: {type: string, x-protobuf: 1}
+        expression: {type: string, x-protobuf: 1, description: "CEL that gives an Object, such as `Object{spec: Object.spec{replicas: 2}}`. It may not set atomic lists, maps or structs."}
     io.k8s.api.admissionregistration.v1.AuditAnnotation:
+      description: "A note for the audit log of a request."
       type: object
       properties:
-        key: {type: string, x-required: true, x-protobuf: 1}
-        valueExpression: {type: string, x-required: true, x-protobuf: 2}
+        key: {type: string, x-required: true, x-protobuf: 1, description: "The key of the note, after the name of the policy and a slash."}
+        valueExpression: {type: string, x-required: true, x-protobuf: 2, description: "CEL that gives the value as a string, or null for no note."}
     io.k8s.api.admissionregistration.v1.ExpressionWarning:
+      description: "A mistake that type checking has found in an expression."
       type: object
       properties:
-        fieldRef: {type: string, x-required: true, x-protobuf: 2}
-        warning: {type: string, x-required: true, x-protobuf: 3}
+        fieldRef: {type: string, x-required: true, x-protobuf: 2, description: "The path of the expression, such as spec.validations[0].expression."}
+        warning: {type: string, x-required: true, x-protobuf: 3, description: "What is wrong, for each kind that was checked."}
     io.k8s.api.admissionregistration.v1.FailurePolicyType:
       {type: string, x-values: [Ignore, Fail]}
     io.k8s.api.admissionregistration.v1.JSONPatch:
+      description: "A change that is made of the operations of a JSON patch."
       type: object
       properties:
-        expression: {type: string, x-protobuf: 1}
+        expression: {type: string, x-protobuf: 1, description: "CEL that gives a list such as `[JSONPatch{op: 'add', path: '/spec/replicas', value: 2}]`."}
     io.k8s.api.admissionregistration.v1.MatchCondition:
       type: object
       properties:
@@ -83,56 +87,65 @@ components:
     io.k8s.api.admissionregistration.v1.MatchPolicyType:
       {type: string, x-values: [Exact, Equivalent]}
     io.k8s.api.admissionregistration.v1.MatchResources:
+      description: "Which requests a policy or a binding is for. All parts must match."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1}
-        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2}
-        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 3}
-        excludeResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 4}
-        matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 7}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 1, description: "Selects by the labels of the object's namespace. The default selects all."}
+        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 2, description: "Selects by the labels of the new or the old object. The default selects all."}
+        resourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 3, description: "The operations and resources. One of the rules must match."}
+        excludeResourceRules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.NamedRuleWithOperations"}, x-protobuf: 4, description: "Requests that match one of these rules are left out."}
+        matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 7, description: "Equivalent (the default): rules also match other versions of their resources. Exact: they do not."}
     io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy:
+      description: "Changes objects with CEL before they are stored. It needs a binding to have an effect."
       x-resource:
-        {group: admissionregistration.k8s.io, version: v1, kind: MutatingAdmissionPolicy, plural: mutatingadmissionpolicies, singular: mutatingadmissionpolicy, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
+        {group: admissionregistration.k8s.io, version: v1, kind: MutatingAdmissionPolicy, plural: mutatingadmissionpolicies, singular: mutatingadmissionpolicy, scope: Cluster, categories: [api-extensions],
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: Mutations, type: integer},
+           {name: ParamKind, type: string},
            {name: Age, type: string}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec", x-protobuf: 2}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec", x-protobuf: 2, description: "What the policy changes, and in which requests."}
     io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding:
+      description: "Puts a MutatingAdmissionPolicy into effect, with its parameters."
       x-resource:
-        {group: admissionregistration.k8s.io, version: v1, kind: MutatingAdmissionPolicyBinding, plural: mutatingadmissionpolicybindings, singular: mutatingadmissionpolicybinding, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
+        {group: admissionregistration.k8s.io, version: v1, kind: MutatingAdmissionPolicyBinding, plural: mutatingadmissionpolicybindings, singular: mutatingadmissionpolicybinding, scope: Cluster, categories: [api-extensions],
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: PolicyName, type: string, path: ".spec.policyName"},
+           {name: ParamRef, type: string},
            {name: Age, type: string}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec", x-protobuf: 2}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec", x-protobuf: 2, description: "The policy, its parameters, and the requests."}
     io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec:
+      description: "Which mutating policy runs for which requests."
       type: object
       properties:
-        policyName: {type: string, x-protobuf: 1}
-        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2}
-        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3}
+        policyName: {type: string, x-protobuf: 1, description: "The name of the policy. The binding has no effect while that does not exist."}
+        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2, description: "The objects that the policy gets as `params`. It runs once for each of them."}
+        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3, description: "Narrows the requests that the policy is for. Without it, the binding is for all of them."}
     io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec:
+      description: "The changes of a mutating policy, and when they are made."
       type: object
       properties:
-        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1}
-        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2}
-        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-protobuf: 3}
-        mutations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Mutation"}, x-protobuf: 4}
-        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 5}
-        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 6}
-        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-protobuf: 7}
+        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1, description: "The kind of the objects that expressions see as `params`. Each binding chooses some of them."}
+        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2, description: "The requests that the policy is for. Required."}
+        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-protobuf: 3, description: "Named expressions, which later ones use as `variables.NAME`. Each is computed when it is first used."}
+        mutations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Mutation"}, x-protobuf: 4, description: "The changes, which are made one after the other. At least one."}
+        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 5, description: "What happens when an expression fails or the policy is configured wrongly: Fail (the default) or Ignore."}
+        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 6, description: "Up to 64 expressions that must all be true for the policy to apply."}
+        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-protobuf: 7, description: "IfNeeded: the policy runs once more when others have changed the object after it. Never: it does not. Required."}
     io.k8s.api.admissionregistration.v1.MutatingWebhook:
       type: object
       properties:
@@ -163,37 +176,41 @@ components:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
         webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2}
     io.k8s.api.admissionregistration.v1.Mutation:
+      description: "One change of an object."
       type: object
       properties:
-        patchType: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.PatchType", x-required: true, x-protobuf: 2}
-        applyConfiguration: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ApplyConfiguration", x-pointer: true, x-protobuf: 3}
-        jsonPatch: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.JSONPatch", x-pointer: true, x-protobuf: 4}
+        patchType: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.PatchType", x-required: true, x-protobuf: 2, description: "ApplyConfiguration or JSONPatch: which of the other two fields is set."}
+        applyConfiguration: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ApplyConfiguration", x-pointer: true, x-protobuf: 3, description: "The change as a part of an object."}
+        jsonPatch: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.JSONPatch", x-pointer: true, x-protobuf: 4, description: "The change as a JSON patch."}
     io.k8s.api.admissionregistration.v1.NamedRuleWithOperations:
+      description: "Operations on resources, perhaps only on objects with certain names."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        resourceNames: {type: array, items: {type: string}, x-protobuf: 1}
-        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1, x-protobuf-inline: [2]}
-        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2, 2]}
-        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2, 2]}
-        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2, 2]}
-        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2, 2]}
+        resourceNames: {type: array, items: {type: string}, x-protobuf: 1, description: "The names of the objects. Empty: all."}
+        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1, x-protobuf-inline: [2], description: "CREATE, UPDATE, DELETE, CONNECT, or * for all."}
+        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2, 2], description: "The API groups, or * for all."}
+        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2, 2], description: "The API versions, or * for all."}
+        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2, 2], description: "Resources and subresources, such as pods, pods/log, * or */scale."}
+        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2, 2], description: "Cluster, Namespaced, or * (the default) for both."}
     io.k8s.api.admissionregistration.v1.OperationType:
       {type: string, x-values: ["*", CREATE, UPDATE, DELETE, CONNECT]}
     io.k8s.api.admissionregistration.v1.ParamKind:
+      description: "The kind of the parameters of a policy."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        apiVersion: {type: string, x-protobuf: 1}
-        kind: {type: string, x-protobuf: 2}
+        apiVersion: {type: string, x-protobuf: 1, description: "The group and version, such as v1 or example.com/v1."}
+        kind: {type: string, x-protobuf: 2, description: "The kind, such as ConfigMap."}
     io.k8s.api.admissionregistration.v1.ParamRef:
+      description: "Which objects are the parameters of a policy."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        name: {type: string, x-protobuf: 1}
-        namespace: {type: string, x-protobuf: 2}
-        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 3}
-        parameterNotFoundAction: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType", x-pointer: true, x-protobuf: 4}
+        name: {type: string, x-protobuf: 1, description: "The name of one object. Set either this or selector."}
+        namespace: {type: string, x-protobuf: 2, description: "The namespace of the objects. Empty: that of the request."}
+        selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 3, description: "Selects the objects by their labels. Set either this or name."}
+        parameterNotFoundAction: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType", x-pointer: true, x-protobuf: 4, description: "What happens without such an object: Allow, or Deny, which counts as a failure of the policy. Required."}
     io.k8s.api.admissionregistration.v1.ParameterNotFoundActionType:
       {type: string, x-values: [Allow, Deny]}
     io.k8s.api.admissionregistration.v1.PatchType:
@@ -227,59 +244,69 @@ components:
     io.k8s.api.admissionregistration.v1.SideEffectClass:
       {type: string, x-values: [Unknown, None, Some, NoneOnDryRun]}
     io.k8s.api.admissionregistration.v1.TypeChecking:
+      description: "The result of checking the expressions against the schemas of their kinds."
       type: object
       properties:
-        expressionWarnings: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ExpressionWarning"}, x-protobuf: 1}
+        expressionWarnings: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ExpressionWarning"}, x-protobuf: 1, description: "The mistakes. They do not keep the policy from running."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy:
+      description: "Checks requests with CEL. It needs a binding to have an effect."
       x-resource:
-        {group: admissionregistration.k8s.io, version: v1, kind: ValidatingAdmissionPolicy, plural: validatingadmissionpolicies, singular: validatingadmissionpolicy, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: false,
+        {group: admissionregistration.k8s.io, version: v1, kind: ValidatingAdmissionPolicy, plural: validatingadmissionpolicies, singular: validatingadmissionpolicy, scope: Cluster, categories: [api-extensions],
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: Validations, type: integer},
+           {name: ParamKind, type: string},
            {name: Age, type: string}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec", x-protobuf: 2}
-        status: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus", x-protobuf: 3}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec", x-protobuf: 2, description: "What the policy checks, and in which requests."}
+        status: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus", x-protobuf: 3, description: "What the server has found out about the policy."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding:
+      description: "Puts a ValidatingAdmissionPolicy into effect, with its parameters."
       x-resource:
-        {group: admissionregistration.k8s.io, version: v1, kind: ValidatingAdmissionPolicyBinding, plural: validatingadmissionpolicybindings, singular: validatingadmissionpolicybinding, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: false,
+        {group: admissionregistration.k8s.io, version: v1, kind: ValidatingAdmissionPolicyBinding, plural: validatingadmissionpolicybindings, singular: validatingadmissionpolicybinding, scope: Cluster, categories: [api-extensions],
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: PolicyName, type: string, path: ".spec.policyName"},
+           {name: ParamRef, type: string},
            {name: Age, type: string}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec", x-required: true, x-protobuf: 2}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
+        spec: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec", x-required: true, x-protobuf: 2, description: "The policy, its parameters, the requests, and the actions."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec:
+      description: "Which validating policy runs for which requests."
       type: object
       properties:
-        policyName: {type: string, x-required: true, x-protobuf: 1}
-        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2}
-        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3}
-        validationActions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidationAction"}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 4}
+        policyName: {type: string, x-required: true, x-protobuf: 1, description: "The name of the policy. The binding has no effect while that does not exist."}
+        paramRef: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamRef", x-pointer: true, x-protobuf: 2, description: "The objects that the policy gets as `params`. It runs once for each of them."}
+        matchResources: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 3, description: "Narrows the requests that the policy is for. Without it, the binding is for all of them."}
+        validationActions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidationAction"}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 4, description: "What happens when a validation fails: Deny, Warn or Audit. Not both Deny and Warn."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec:
+      description: "The checks of a validating policy, and when they are made."
       type: object
       properties:
-        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1}
-        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2}
-        validations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Validation"}, x-protobuf: 3}
-        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4}
-        auditAnnotations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.AuditAnnotation"}, x-protobuf: 5}
-        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 6}
-        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 7}
+        paramKind: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ParamKind", x-pointer: true, x-protobuf: 1, description: "The kind of the objects that expressions see as `params`. Each binding chooses some of them."}
+        matchConstraints: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchResources", x-pointer: true, x-protobuf: 2, description: "The requests that the policy is for. Required."}
+        validations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Validation"}, x-protobuf: 3, description: "The checks. There must be at least one, or an audit annotation."}
+        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when an expression fails or the policy is configured wrongly: Fail (the default) or Ignore."}
+        auditAnnotations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.AuditAnnotation"}, x-protobuf: 5, description: "Notes for the audit log."}
+        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 6, description: "Up to 64 expressions that must all be true for the policy to apply."}
+        variables: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.Variable"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 7, description: "Named expressions, which later ones use as `variables.NAME`. Each is computed when it is first used."}
     io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus:
+      description: "What the server has found out about a validating policy."
       type: object
       properties:
-        observedGeneration: {type: integer, format: int64, x-protobuf: 1}
-        typeChecking: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.TypeChecking", x-pointer: true, x-protobuf: 2}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 3}
+        observedGeneration: {type: integer, format: int64, x-protobuf: 1, description: "The generation that was checked."}
+        typeChecking: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.TypeChecking", x-pointer: true, x-protobuf: 2, description: "The result of type checking."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 3, description: "Observations about the policy."}
     io.k8s.api.admissionregistration.v1.ValidatingWebhook:
       type: object
       properties:
@@ -309,20 +336,22 @@ components:
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
         webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2}
     io.k8s.api.admissionregistration.v1.Validation:
+      description: "One check of a request."
       type: object
       properties:
-        expression: {type: string, x-required: true, x-protobuf: 1}
-        message: {type: string, x-protobuf: 2}
-        reason: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.StatusReason", x-pointer: true, x-protobuf: 3}
-        messageExpression: {type: string, x-protobuf: 4}
+        expression: {type: string, x-required: true, x-protobuf: 1, description: "CEL that must be true. It can use object, oldObject, request, params, namespaceObject, variables and authorizer."}
+        message: {type: string, x-protobuf: 2, description: "What the client is told when the check fails, in one line."}
+        reason: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.StatusReason", x-pointer: true, x-protobuf: 3, description: "The reason of the answer: Invalid (the default), Forbidden or RequestEntityTooLarge."}
+        messageExpression: {type: string, x-protobuf: 4, description: "CEL that gives the message. When it fails, the field message is used."}
     io.k8s.api.admissionregistration.v1.ValidationAction:
       {type: string, x-values: [Deny, Warn, Audit]}
     io.k8s.api.admissionregistration.v1.Variable:
+      description: "A named expression of a policy."
       type: object
       x-kubernetes-map-type: atomic
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1}
-        expression: {type: string, x-required: true, x-protobuf: 2}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "A CEL identifier. Other expressions use it as `variables.NAME`."}
+        expression: {type: string, x-required: true, x-protobuf: 2, description: "CEL that gives the value. It can use the variables before it."}
     io.k8s.api.admissionregistration.v1.WebhookClientConfig:
       type: object
       properties:

@@ -626,6 +626,7 @@ std::vector<Row> rows() {
   add_newer_kinds(all);
   add_pages(all);
   add_whole_requests(all);
+  add_expressions(all);
   add_daemons(all);
   return all;
 }

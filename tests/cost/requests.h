@@ -24,6 +24,7 @@ struct Row {
 
 std::vector<Row> rows();
 void add_whole_requests(std::vector<Row>& rows);
+void add_expressions(std::vector<Row>& rows);
 void add_daemons(std::vector<Row>& rows);
 
 // For making inputs: a number of six digits or more, and `head`, elements separated by commas until there are

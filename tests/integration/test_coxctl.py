@@ -133,10 +133,10 @@ def test_files_in_all_forms_that_kubectl_reads(s):
 
 
 def test_a_kind_that_is_not_built_yet_is_called_so(s):
-    policy = "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingAdmissionPolicy\nmetadata: {name: p}\n"
-    reason = s.call("GET", "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies").json()["message"].rpartition(": ")[2]
+    status = "apiVersion: v1\nkind: ComponentStatus\nmetadata: {name: p}\n"
+    reason = s.call("GET", "/api/v1/componentstatuses").json()["message"].rpartition(": ")[2]
     check("not built yet" in reason, f"what the server says: {reason}")
-    for arguments, text in ((["get", "validatingadmissionpolicies"], None), (["delete", "validatingadmissionpolicy/p"], None), (["apply", "-f", "-"], policy)):
+    for arguments, text in ((["get", "componentstatuses"], None), (["delete", "componentstatus/p"], None), (["apply", "-f", "-"], status)):
         said = coxctl(s, *arguments, code=1, stdin=text)
         check(reason in said and said.count("\n") == 1, f"{arguments}: {said}")
 

@@ -11,6 +11,8 @@
 #include "libs/registry/admission/matching.h"
 #include "libs/registry/backends/webhook_caller.h"
 #include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/policies/invocations.h"
+#include "libs/registry/policies/policy_run.h"
 
 namespace coxswain::registry {
 namespace {
@@ -94,7 +96,15 @@ api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, 
       match_rules(json::list_at(settings, "rules"), settings.get_string("matchPolicy"), request);
   if (version == nullptr) return version;
   COX_ASSIGN_OR_RETURN(const bool is_selected, match_selectors(surroundings, settings, request));
-  return is_selected ? version : nullptr;
+  if (!is_selected || json::list_at(settings, "matchConditions").empty())
+    return is_selected ? version : nullptr;
+  const std::shared_ptr<const CompiledPolicy> conditions = remembered_policy(webhook.key(), settings);
+  PolicyWork work(surroundings);
+  const Result<bool> matches = PolicyRun(work, request, *version, *conditions, nullptr).matches();
+  if (matches.ok()) return *matches ? version : nullptr;
+  // The error also ends the plugin when the request starts again.
+  if (settings.get_string("failurePolicy") == "Ignore" && !work.starts_again) return nullptr;
+  return forbidden_request(request, matches.error().message);
 }
 
 std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const Webhook& webhook,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libs/api/meta/names.h"
+#include "libs/registry/admission/server.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
@@ -40,9 +41,9 @@ json::Value answer_of(Result<json::Value> result) {
 }
 
 // What a plugin sees during one attempt. An object does not change meanwhile.
-class View : public Surroundings {
+class View : public ServerSurroundings {
  public:
-  View(Attempt& attempt, const Context& context) : Surroundings(context), attempt_(attempt) {}
+  View(Attempt& attempt, const Context& context) : ServerSurroundings(context), attempt_(attempt) {}
 
   const json::Value* find(std::string_view group, std::string_view plural, std::string_view ns,
                           const std::string& name) override {
@@ -111,6 +112,20 @@ class View : public Surroundings {
            });
          }});
     return {};
+  }
+
+  const Catalogue& catalogue() const override { return *attempt_.call.catalogue; }
+  bool other_user_may(const UserInfo& user, const Access& access) override {
+    return may(attempt_.call.core, user, access);
+  }
+  bool is_on_worker() const override { return attempt_.call.on_worker; }
+  void continue_on_worker() override {
+    // Each plugin needs a question of its own: a plugin without one has given its final result.
+    ask({"worker " + std::to_string(attempt_.questions.size()),
+         [&call = attempt_.call](Question::Answer answer) {
+           call.on_worker = true;
+           answer(nullptr);
+         }});
   }
 
   // What went wrong when an object was read: no plugin may take it for an object that does not exist.

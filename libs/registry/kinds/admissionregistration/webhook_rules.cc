@@ -10,6 +10,7 @@
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/kinds/admissionregistration/match_rules.h"
+#include "libs/registry/kinds/admissionregistration/policy_rules.h"
 #include "libs/registry/validation/webhook_client.h"
 
 namespace coxswain::registry {
@@ -73,8 +74,7 @@ void validate_webhook(const json::Value& webhook, const std::string& path, Field
   const json::Value* client = object_at(webhook, "clientConfig");
   validate_webhook_client(client == nullptr ? none : *client, path + ".clientConfig", errors);
   if (!list_at(webhook, "matchConditions").empty())
-    errors.forbidden(path + ".matchConditions",
-                     "match conditions are not built yet in this release of Coxswain");
+    validate_match_conditions(webhook, compile_policy(webhook), path + ".matchConditions", errors);
   validate_review_versions(webhook, path + ".admissionReviewVersions", errors);
 }
 

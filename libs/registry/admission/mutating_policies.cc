@@ -1,0 +1,101 @@
+// MutatingAdmissionPolicies: their expressions make JSON patches or apply configurations, which change the
+// object one after the other.
+#include <string>
+#include <utility>
+
+#include "libs/api/apply/merge.h"
+#include "libs/api/patch/patch.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/policies/invocations.h"
+#include "libs/registry/policies/policy_run.h"
+
+namespace coxswain::registry {
+namespace {
+
+Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
+
+// A `test` that fails is how a patch says that it is not for this object.
+Result<json::Value> patched(const json::Value& patch, const json::Value& object) {
+  api::ApiResult<json::Value> result = api::apply_json_patch(patch, object);
+  if (result.ok()) return *std::move(result);
+  if (result.error().message.ends_with("test failed")) return object;
+  return failure("JSON Patch: " + result.error().message);
+}
+
+Result<json::Value> applied(const json::Value& configuration, json::Value object,
+                            const AdmissionRequest& request, const CatalogueEntry& version) {
+  const api::schema::Type* body = request.body.kind.empty() ? nullptr : type_of_body(request.body);
+  const api::apply::KindSchema kind = body != nullptr ? *body : *version.resource->type;
+  if (const Result<void> checked = api::apply::check_configuration(kind, configuration); !checked.ok()) {
+    return failure("error applying patch: failed to convert patch object to typed object: " +
+                   checked.error().message);
+  }
+  // It would drop what the author of the policy did not think of, such as other arguments of a container.
+  if (const std::vector<std::string> atomic = api::apply::atomic_parts(kind, configuration);
+      !atomic.empty()) {
+    return failure(
+        "error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: " +
+        join(atomic, ", "));
+  }
+  api::apply::merge(kind, configuration, object);
+  return object;
+}
+
+// What the mutation with this index makes of the object.
+Result<json::Value> mutated(PolicyWork& work, const AdmissionRequest& request, const Invocation& invocation,
+                            std::size_t index) {
+  PolicyRun run(work, request, *invocation.version, *invocation.compiled, invocation.params);
+  run.start(api::cel::kObjectBudget);
+  COX_ASSIGN_OR_RETURN(const json::Value change, run.run(invocation.compiled->mutations[index]));
+  json::Value object = object_as(request, *invocation.version);
+  if (json::list_at(invocation.spec(), "mutations")[index].get_string("patchType") == "JSONPatch")
+    return patched(change, object);
+  return applied(change, std::move(object), request, *invocation.version);
+}
+
+// Returns the error of a failure that the policy does not ignore.
+api::ApiResult<void> invoke(PolicyWork& work, AdmissionRequest& request, const Invocation& invocation) {
+  const auto failed = [&](const std::string& why, const char* reason) -> api::ApiResult<void> {
+    if (invocation.ignores_failures()) return {};
+    api::Status status = forbidden_request(request, "");
+    status.reason = reason;
+    status.message = "policy " + invocation.names() + " denied request: " + why;
+    status.causes.push_back({.message = status.message});
+    return status;
+  };
+  if (!invocation.failure.empty()) return failed(invocation.failure, "Forbidden");
+  std::string key = "policy " + invocation.names();
+  if (invocation.params != nullptr) key += invocation.params->get_string_path({"metadata", "uid"});
+  if (!has_turn(request, key, invocation.spec().get_string("reinvocationPolicy"))) return {};
+  const Result<bool> matches =
+      PolicyRun(work, request, *invocation.version, *invocation.compiled, invocation.params).matches();
+  if (!matches.ok()) return failed(matches.error().message, "Invalid");
+  if (!*matches) return {};
+  for (std::size_t i = 0; i < invocation.compiled->mutations.size() && !work.starts_again; ++i) {
+    const Result<json::Value> object = mutated(work, request, invocation, i);
+    COX_RETURN_IF_ERROR(object.ok() ? change_object(request, *invocation.version, *object)
+                                    : failed(object.error().message, "Invalid"));
+  }
+  end_turn(request, key);
+  return {};
+}
+
+api::ApiResult<void> mutate(Surroundings& surroundings, AdmissionRequest& request) {
+  if (request.object == nullptr) return {};
+  PolicyWork work(surroundings);
+  for (const Invocation& invocation : find_invocations(surroundings, request, "mutatingadmissionpolicies",
+                                                       "mutatingadmissionpolicybindings")) {
+    COX_RETURN_IF_ERROR(invoke(work, request, invocation));
+    if (work.starts_again) break;
+  }
+  return {};
+}
+
+}  // namespace
+
+AdmissionPlugin mutating_policies() {
+  return {.name = "MutatingAdmissionPolicy", .order = 200, .mutate_request = mutate};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,119 @@
+// ValidatingAdmissionPolicies: their expressions deny a request or warn of it, as their bindings say.
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
+#include "libs/registry/policies/invocations.h"
+#include "libs/registry/policies/policy_run.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::size_t kMaxMessageBytes = 5 * 1024;
+constexpr std::size_t kMaxWarnings = 100;
+
+struct Violation {
+  std::string message;
+  std::string reason = "Invalid";
+  bool always_denies = false;  // whatever the actions of the binding are
+};
+
+// A messageExpression that fails, or gives no single line, counts as absent.
+std::string message_of(PolicyRun& run, const json::Value& validation, const PolicyExpression& expression) {
+  if (expression.program) {
+    const Result<json::Value> made = run.run(expression);
+    const std::string_view text =
+        made.ok() && made->is_string() ? trim(made->as_string()) : std::string_view();
+    if (!text.empty() && text.size() <= kMaxMessageBytes && text.find('\n') == std::string_view::npos)
+      return std::string(text);
+  }
+  const std::string message(trim(validation.get_string("message")));
+  return !message.empty() ? message
+                          : "failed expression: " + std::string(trim(validation.get_string("expression")));
+}
+
+std::vector<Violation> violations_of(PolicyWork& work, const AdmissionRequest& request,
+                                     const Invocation& invocation) {
+  std::vector<Violation> found;
+  const auto fail = [&](const std::string& message, bool always_denies) {
+    if (!invocation.ignores_failures()) found.push_back({.message = message, .always_denies = always_denies});
+  };
+  const auto end_with = [&](const std::string& message, bool always_denies) {
+    fail(message, always_denies);
+    return std::move(found);
+  };
+  if (!invocation.failure.empty()) return end_with(invocation.failure, true);
+  const CompiledPolicy& policy = *invocation.compiled;
+  PolicyRun run(work, request, *invocation.version, policy, invocation.params);
+  const Result<bool> matches = run.matches();
+  if (!matches.ok()) return end_with(matches.error().message, false);
+  if (!*matches) return found;
+  run.start(api::cel::kObjectBudget);
+  const json::Array& validations = json::list_at(invocation.spec(), "validations");
+  for (std::size_t i = 0; i < validations.size(); ++i) {
+    const Result<json::Value> holds = run.run(policy.validations[i]);
+    if (holds.ok() && *holds == json::Value(true)) continue;
+    if (holds.ok()) {
+      found.push_back({message_of(run, validations[i], policy.messages[i]),
+                       validations[i].get_string("reason", "Invalid")});
+      continue;
+    }
+    fail(holds.error().message, false);
+    if (run.out_of_budget()) return found;
+  }
+  // There is no audit log for their values, but their failures count.
+  if (!policy.annotations.empty()) run.start(api::cel::kObjectBudget);
+  for (const PolicyExpression& annotation : policy.annotations) {
+    if (const Result<json::Value> value = run.run(annotation); !value.ok())
+      return end_with(value.error().message, true);
+  }
+  return found;
+}
+
+api::Status denial_of(const AdmissionRequest& request, const Invocation& invocation,
+                      const Violation& violation) {
+  const std::string message =
+      "ValidatingAdmissionPolicy " + invocation.names() + " denied request: " + violation.message;
+  api::Status status = forbidden_request(request, message);
+  status.reason = violation.reason;
+  status.code = violation.reason == "Forbidden"               ? 403
+                : violation.reason == "RequestEntityTooLarge" ? 413
+                                                              : 422;
+  status.causes.push_back({.message = message});
+  return status;
+}
+
+// The client gets the warnings of all policies, and the first denial.
+api::ApiResult<void> validate(Surroundings& surroundings, const AdmissionRequest& request) {
+  api::ApiResult<void> outcome;
+  PolicyWork work(surroundings);
+  std::vector<std::string>* warnings = surroundings.context.warnings;
+  for (const Invocation& invocation : find_invocations(surroundings, request, "validatingadmissionpolicies",
+                                                       "validatingadmissionpolicybindings")) {
+    const auto has_action = [&](std::string_view action) {
+      return json::has_string(json::list_at_path(*invocation.binding, {"spec", "validationActions"}), action);
+    };
+    const std::vector<Violation> violations = violations_of(work, request, invocation);
+    if (work.starts_again) return {};
+    for (const Violation& violation : violations) {
+      if (violation.always_denies || has_action("Deny")) {
+        if (outcome.ok()) outcome = denial_of(request, invocation, violation);
+      } else if (has_action("Warn") && warnings != nullptr && warnings->size() < kMaxWarnings) {
+        warnings->push_back("Validation failed for ValidatingAdmissionPolicy " + invocation.names() + ": " +
+                            violation.message);
+      }
+    }
+  }
+  return outcome;
+}
+
+}  // namespace
+
+AdmissionPlugin validating_policies() {
+  return {.name = "ValidatingAdmissionPolicy", .order = 220, .validate_request = validate};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,31 @@
+// The rules that validating and mutating admission policies, and their bindings, have in common.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "libs/registry/kinds/kind.h"
+#include "libs/registry/policies/compiled_policy.h"
+
+namespace coxswain::registry {
+
+void default_policy(json::Value& policy);
+void default_policy_binding(json::Value& binding);
+
+// An empty object when there is none.
+const json::Value& spec_of_policy(const json::Value& object);
+
+// All but what only one kind of policy has. Returns the expressions, for the rules of that kind.
+CompiledPolicy validate_policy_spec(const json::Value& spec, bool is_mutating, FieldErrors& errors);
+void validate_policy_binding_spec(const json::Value& spec, bool is_mutating, FieldErrors& errors);
+// `holder` is the spec of a policy, or a webhook.
+void validate_match_conditions(const json::Value& holder, const CompiledPolicy& compiled,
+                               const std::string& path, FieldErrors& errors);
+// `if_blank`: the detail of the error for an expression that is missing.
+void validate_expression(const PolicyExpression& expression, const std::string& path, const char* if_blank,
+                         FieldErrors& errors);
+
+json::Value policy_cell(const json::Value& object, std::string_view column, std::int64_t now_unix_ms);
+
+}  // namespace coxswain::registry

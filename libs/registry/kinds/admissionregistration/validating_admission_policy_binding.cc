@@ -1,0 +1,42 @@
+// ValidatingAdmissionPolicyBindings: where a policy holds, and what happens when it is violated.
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/string_list.h"
+#include "libs/registry/kinds/admissionregistration/policy_rules.h"
+
+namespace coxswain::registry {
+namespace {
+
+void validate_binding(const Context& context, const json::Value& binding, Causes& out) {
+  FieldErrors errors(out);
+  const json::Value& spec = spec_of_policy(binding);
+  validate_policy_binding_spec(spec, false, errors);
+  const std::string path = "spec.validationActions";
+  const std::vector<std::string> actions = json::strings_in(list_at(spec, "validationActions"));
+  if (actions.empty()) errors.required(path, "at least one validation action is required");
+  TextViewSet seen;
+  for (std::size_t i = 0; i < actions.size(); ++i) {
+    errors.one_of(indexed(path, i), actions[i], {"Audit", "Deny", "Warn"});
+    if (!seen.insert(actions[i]).second) errors.duplicate(indexed(path, i), actions[i]);
+  }
+  if (seen.contains("Deny") && seen.contains("Warn")) {
+    errors.invalid(path, *spec.find("validationActions"),
+                   "must not contain both Deny and Warn (repeating the same validation failure information "
+                   "in the API response and headers serves no purpose)");
+  }
+  if (seen.contains("Audit") && context.warnings != nullptr)
+    context.warnings->push_back(path + ": Audit has no effect, because Coxswain has no audit log yet");
+}
+
+}  // namespace
+
+Kind admissionregistration_validating_admission_policy_binding() {
+  return {"admissionregistration.k8s.io",
+          "ValidatingAdmissionPolicyBinding",
+          {.has_generation = true,
+           .allow_unconditional_update = false,
+           .default_object = default_policy_binding,
+           .validate_create = validate_binding,
+           .table_cell = policy_cell}};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,152 @@
+#include "libs/registry/policies/compiled_policy.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <mutex>
+#include <utility>
+
+#include "libs/api/cel/schema_types.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/members.h"
+
+namespace coxswain::registry {
+namespace {
+
+namespace cel = api::cel;
+
+constexpr std::size_t kMaxPolicyBytes = 8 << 20;
+// A refused expression keeps nothing, but may have taken as long as one of this size.
+constexpr std::size_t kMistakeBytes = 128 << 10;
+constexpr std::size_t kMaxRememberedBytes = 64 << 20;
+
+cel::TypePtr built_in_type(std::string_view name) {
+  return cel::SchemaTypes().of(*api::schema::find_type(name));
+}
+
+// A variable that an expression may not use keeps its place, with a name that cannot be written.
+cel::Environment environment_of(const PolicyTypes& types, bool has_params, bool has_authorizer) {
+  static const cel::TypePtr request = built_in_type("io.k8s.api.admission.v1.AdmissionRequest");
+  static const cel::TypePtr ns = built_in_type("io.k8s.api.core.v1.Namespace");
+  cel::Environment environment;
+  environment.declare("object", types.object);
+  environment.declare("oldObject", types.object);
+  environment.declare("request", request);
+  environment.declare("namespaceObject", ns);
+  environment.declare(has_params ? "params" : "", types.params);
+  environment.declare(has_authorizer ? "authorizer" : "", cel::authorizer_type());
+  environment.declare(has_authorizer ? "authorizer.requestResource" : "", cel::resource_check_type());
+  return environment;
+}
+
+class Compiler {
+ public:
+  Compiler(const json::Value& spec, const PolicyTypes& types)
+      : spec_(spec),
+        checks_types_(types.object != nullptr),
+        all_(environment_of(types, json::object_at(spec, "paramKind") != nullptr, true)),
+        for_messages_(environment_of(types, json::object_at(spec, "paramKind") != nullptr, false)) {}
+
+  CompiledPolicy compile() {
+    for (const json::Value& condition : json::list_at(spec_, "matchConditions"))
+      policy_.conditions.push_back(expression(condition.get_string("expression"), all_, {"bool"}));
+    declare("variables", cel::object_type("kubernetes.variables", {}));
+    all_.builds_patches = spec_.find("mutations") != nullptr;
+    for (const json::Value& variable : json::list_at(spec_, "variables")) {
+      const PolicyExpression& made =
+          policy_.variables.emplace_back(expression(variable.get_string("expression"), all_, {}));
+      declare("variables." + variable.get_string("name"),
+              made.program ? made.program->result_type() : nullptr);
+    }
+    for (const json::Value& validation : json::list_at(spec_, "validations")) {
+      policy_.validations.push_back(expression(validation.get_string("expression"), all_, {"bool"}));
+      policy_.messages.push_back(
+          expression(validation.get_string("messageExpression"), for_messages_, {"string"}));
+    }
+    for (const json::Value& annotation : json::list_at(spec_, "auditAnnotations"))
+      policy_.annotations.push_back(
+          expression(annotation.get_string("valueExpression"), all_, {"string", "null"}));
+    for (const json::Value& mutation : json::list_at(spec_, "mutations")) {
+      const bool is_patch = mutation.get_string("patchType") == "JSONPatch";
+      policy_.mutations.push_back(
+          expression(mutation.get_string_path({is_patch ? "jsonPatch" : "applyConfiguration", "expression"}),
+                     all_, {is_patch ? "list(JSONPatch)" : "Object"}));
+    }
+    return std::move(policy_);
+  }
+
+ private:
+  void declare(const std::string& name, const cel::TypePtr& type) {
+    all_.declare(name, type);
+    for_messages_.declare(name, type);
+  }
+
+  // `wanted`: the types that the result may have; none: any.
+  PolicyExpression expression(std::string source, const cel::Environment& environment,
+                              const std::vector<std::string>& wanted) {
+    PolicyExpression made{.source = std::move(source)};
+    if (trim(made.source).empty()) return made;
+    if (policy_.bytes > kMaxPolicyBytes) {
+      made.mistake = "the expressions before this one are too large, or have too many mistakes";
+      return made;
+    }
+    Result<cel::Program> program = cel::Program::compile(made.source, environment);
+    policy_.bytes += 2 * made.source.size() + (program.ok() ? program->bytes() : kMistakeBytes);
+    if (!program.ok()) {
+      made.mistake = (checks_types_ ? "" : "compilation failed: ") + program.error().message;
+      return made;
+    }
+    const std::string found = cel::to_string(*program->result_type());
+    if (!checks_types_ && !wanted.empty() && std::find(wanted.begin(), wanted.end(), found) == wanted.end()) {
+      made.mistake = "must evaluate to " +
+                     (wanted.size() == 1 ? wanted[0] : "one of [" + join(wanted, " ") + "]") + " but got " +
+                     found;
+      return made;
+    }
+    for (std::size_t place = 0; place < kPolicyInputs; ++place) {
+      if (program->uses(place)) policy_.uses.set(place);
+    }
+    made.program = *std::move(program);
+    return made;
+  }
+
+  const json::Value& spec_;
+  const bool checks_types_;
+  cel::Environment all_, for_messages_;
+  CompiledPolicy policy_;
+};
+
+struct RememberedPolicy {
+  json::Value spec;
+  CompiledPolicy policy;
+};
+
+}  // namespace
+
+CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types) {
+  return Compiler(spec, types).compile();
+}
+
+std::shared_ptr<const CompiledPolicy> remembered_policy(const std::string& name, const json::Value& spec) {
+  static std::mutex mutex;
+  static TextMap<std::shared_ptr<const RememberedPolicy>> known;
+  static std::size_t bytes = 0;  // of all that was added, so deleted policies are forgotten, too
+  std::shared_ptr<const RememberedPolicy> found;
+  {
+    const std::lock_guard lock(mutex);
+    if (const auto place = known.find(name); place != known.end()) found = place->second;
+  }
+  if (found == nullptr || !(found->spec == spec)) {
+    found = std::make_shared<const RememberedPolicy>(RememberedPolicy{spec, compile_policy(spec)});
+    const std::size_t size = found->policy.bytes + 4 * json::write(spec).size();
+    const std::lock_guard lock(mutex);
+    if ((bytes += size) > kMaxRememberedBytes) {
+      known.clear();
+      bytes = size;
+    }
+    known[name] = found;
+  }
+  return {found, &found->policy};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,52 @@
+// The expressions of an admission policy, or the match conditions of a webhook, ready to run.
+#pragma once
+
+#include <bitset>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libs/api/cel/cel.h"
+
+namespace coxswain::registry {
+
+// The places of the variables that Kubernetes declares. The variables of the policy follow them.
+enum PolicyInput : std::size_t {
+  kObjectInput,
+  kOldObjectInput,
+  kRequestInput,
+  kNamespaceInput,
+  kParamsInput,
+  kAuthorizerInput,
+  kRequestResourceInput,
+  kVariablesInput,
+  kPolicyInputs,
+};
+
+struct PolicyExpression {
+  std::string source;
+  std::optional<api::cel::Program> program;  // none: the source is blank, or has a mistake
+  std::string mistake;
+};
+
+// Each list has one element for each element of its list in the spec.
+struct CompiledPolicy {
+  std::vector<PolicyExpression> conditions, variables, validations, messages, annotations, mutations;
+  std::bitset<kPolicyInputs> uses;
+  std::size_t bytes = 0;
+};
+
+// For type checking. Without them the objects have the type dyn.
+struct PolicyTypes {
+  api::cel::TypePtr object, params;
+};
+
+// `spec` is the spec of a policy of either kind, or a webhook. It need not be valid. Pure.
+CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types = {});
+
+// The same, but remembers the result while `name` has the same spec. Any thread.
+std::shared_ptr<const CompiledPolicy> remembered_policy(const std::string& name, const json::Value& spec);
+
+}  // namespace coxswain::registry

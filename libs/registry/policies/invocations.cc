@@ -1,0 +1,150 @@
+#include "libs/registry/policies/invocations.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "libs/api/rules/selector.h"
+#include "libs/common/json/members.h"
+#include "libs/registry/admission/matching.h"
+#include "libs/registry/documents/stored_object.h"
+
+namespace coxswain::registry {
+namespace {
+
+Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
+
+// The version in which a MatchResources matches; null: it does not. Without rules it is for all resources.
+Result<const CatalogueEntry*> match(Surroundings& surroundings, const json::Value* resources,
+                                    const AdmissionRequest& request) {
+  if (resources == nullptr) return request.entry;
+  const std::string policy = resources->get_string("matchPolicy");
+  const json::Array& rules = json::list_at(*resources, "resourceRules");
+  const CatalogueEntry* version = rules.empty() ? request.entry : match_rules(rules, policy, request);
+  if (version == nullptr ||
+      match_rules(json::list_at(*resources, "excludeResourceRules"), policy, request) != nullptr)
+    return nullptr;
+  const api::ApiResult<bool> selected = match_selectors(surroundings, *resources, request);
+  if (!selected.ok()) return failure(selected.error().message);
+  return *selected ? version : nullptr;
+}
+
+Result<std::vector<const json::Value*>> find_params(Surroundings& surroundings,
+                                                    const api::schema::Resource& kind,
+                                                    const json::Value& reference,
+                                                    const AdmissionRequest& request) {
+  std::string ns = reference.get_string("namespace");
+  if (!kind.namespaced && !ns.empty())
+    return failure("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
+  if (kind.namespaced && ns.empty()) ns = request.ns;
+  if (kind.namespaced && ns.empty())
+    return failure("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources");
+  std::vector<const json::Value*> found;
+  if (const json::Value* wanted = json::object_at(reference, "selector")) {
+    COX_ASSIGN_OR_RETURN(const api::LabelSelector selector, api::LabelSelector::from_json(*wanted));
+    for (const auto& object : surroundings.list(kind.group, kind.plural, ns)) {
+      if (selector.matches(object->find_path({"metadata", "labels"}))) found.push_back(object.get());
+    }
+  } else if (const json::Value* object =
+                 surroundings.find(kind.group, kind.plural, ns, reference.get_string("name"))) {
+    found.push_back(object);
+  }
+  if (found.empty() && reference.get_string("parameterNotFoundAction") == "Deny") {
+    return failure("no params found for policy binding with `Deny` parameterNotFoundAction");
+  }
+  return found;
+}
+
+// `invocation` has all but the parameters. `kind` is that of the parameters; null: the policy takes none.
+Result<void> add_binding(Surroundings& surroundings, const AdmissionRequest& request,
+                         const CatalogueEntry* kind, Invocation invocation, std::vector<Invocation>& to) {
+  COX_ASSIGN_OR_RETURN(
+      const CatalogueEntry* const matched,
+      match(surroundings, invocation.binding->find_path({"spec", "matchResources"}), request));
+  if (matched == nullptr) return {};
+  const json::Value* reference = invocation.binding->find_path({"spec", "paramRef"});
+  if (kind == nullptr || reference == nullptr) {
+    to.push_back(std::move(invocation));
+    return {};
+  }
+  COX_ASSIGN_OR_RETURN(const std::vector<const json::Value*> all,
+                       find_params(surroundings, *kind->resource, *reference, request));
+  for (const json::Value* params : all) {
+    Invocation& added = to.emplace_back(invocation);
+    added.params = params;
+    if (kind->strategy->from_storage == nullptr) continue;
+    added.converted_params = std::make_shared<const json::Value>(served_form(*kind->strategy, *params));
+    added.params = added.converted_params.get();
+  }
+  return {};
+}
+
+void add_policy(Surroundings& surroundings, const AdmissionRequest& request, const json::Value& policy,
+                const ObjectList& bindings, std::vector<Invocation>& to) {
+  const Result<const CatalogueEntry*> version =
+      match(surroundings, policy.find_path({"spec", "matchConstraints"}), request);
+  if (version.ok() && *version == nullptr) return;
+  Invocation invocation{.policy = &policy};
+  const json::Value* name = policy.find_path({"metadata", "name"});
+  const auto binds = [&](const auto& binding) {
+    const json::Value* bound = binding->find_path({"spec", "policyName"});
+    return bound != nullptr && name != nullptr && *bound == *name;
+  };
+  if (policy.find("spec") == nullptr || std::none_of(bindings.begin(), bindings.end(), binds)) return;
+  const json::Value* param_kind = json::object_at(invocation.spec(), "paramKind");
+  const CatalogueEntry* kind =
+      param_kind == nullptr ? nullptr : find_param_kind(*request.catalogue, *param_kind);
+  if (!version.ok() || (param_kind != nullptr && kind == nullptr)) {
+    invocation.failure = "failed to configure policy: " +
+                         (version.ok() ? "failed to find resource referenced by paramKind: '" +
+                                             param_kind->get_string("apiVersion") +
+                                             ", Kind=" + param_kind->get_string("kind") + "'"
+                                       : version.error().message);
+    return to.push_back(std::move(invocation));
+  }
+  invocation.version = *version;
+  invocation.compiled = remembered_policy(policy.get_string_path({"metadata", "uid"}), invocation.spec());
+  for (const auto& binding : bindings) {
+    if (!binds(binding)) continue;
+    invocation.binding = binding.get();
+    if (const Result<void> added = add_binding(surroundings, request, kind, invocation, to); !added.ok()) {
+      to.push_back({.policy = &policy,
+                    .binding = binding.get(),
+                    .failure = "failed to configure binding: " + added.error().message});
+    }
+  }
+}
+
+}  // namespace
+
+std::string Invocation::names() const {
+  return "'" + policy_name() +
+         (binding == nullptr ? "" : "' with binding '" + binding->get_string_path({"metadata", "name"})) +
+         "'";
+}
+
+std::vector<Invocation> find_invocations(Surroundings& surroundings, const AdmissionRequest& request,
+                                         std::string_view policies, std::string_view bindings) {
+  std::vector<Invocation> found;
+  const ObjectList& all_bindings = surroundings.list(kAdmissionGroup, bindings, "");
+  if (all_bindings.empty()) return found;
+  for (const auto& policy : surroundings.list(kAdmissionGroup, policies, ""))
+    add_policy(surroundings, request, *policy, all_bindings, found);
+  return found;
+}
+
+const CatalogueEntry* find_param_kind(const Catalogue& catalogue, const json::Value& param_kind) {
+  const CatalogueEntry* kind =
+      catalogue.find_kind(param_kind.get_string("apiVersion"), param_kind.get_string("kind"));
+  return kind != nullptr && kind->resource->served ? kind : nullptr;
+}
+
+api::Status forbidden_request(const AdmissionRequest& request, const std::string& why) {
+  std::string name = request.name;
+  if (name.empty() && request.object != nullptr)
+    name = request.object->get_string_path({"metadata", "generateName"});
+  const api::schema::Resource& resource = *request.entry->resource;
+  return api::forbidden({std::string(resource.group), std::string(resource.plural)},
+                        name.empty() ? "Unknown" : name, why);
+}
+
+}  // namespace coxswain::registry

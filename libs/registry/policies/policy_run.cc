@@ -1,0 +1,109 @@
+#include "libs/registry/policies/policy_run.h"
+
+#include <algorithm>
+#include <string>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/base/utf8.h"
+
+namespace coxswain::registry {
+namespace {
+
+namespace cel = api::cel;
+
+constexpr std::uint64_t kSmallBudget = 20'000;  // about a millisecond
+constexpr std::uint64_t kCostOfRun = 50;        // of preparing the inputs
+constexpr std::size_t kMaxShownSourceBytes = 2048;
+
+Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
+
+}  // namespace
+
+PolicyRun::PolicyRun(PolicyWork& work, const AdmissionRequest& request, const CatalogueEntry& version,
+                     const CompiledPolicy& policy, const json::Value* params)
+    : work_(work), request_(request), policy_(policy), inputs_(kPolicyInputs) {
+  work.cost += kCostOfRun;
+  const bool same_version = &version == request.entry;
+  if (policy.uses[kObjectInput]) {
+    inputs_[kObjectInput].document =
+        same_version && !request.is_new ? request.object : &(object_ = object_as(request, version));
+  }
+  if (policy.uses[kOldObjectInput]) {
+    inputs_[kOldObjectInput].document =
+        same_version ? request.old : &(old_ = old_object_as(request, version));
+  }
+  if (policy.uses[kRequestInput])
+    inputs_[kRequestInput].document = &(description_ = describe_request(request, version));
+  const api::schema::Resource& resource = *request.entry->resource;
+  if (policy.uses[kNamespaceInput] && resource.namespaced) {
+    inputs_[kNamespaceInput].document = work.surroundings.find("", "namespaces", "", request.ns);
+  }
+  inputs_[kParamsInput].document = params;
+  authorizer_ = [this](const cel::AccessQuestion& question) { return authorize(question); };
+  own_resource_ = {.group = resource.group,
+                   .resource = resource.plural,
+                   .subresource = request.subresource,
+                   .namespace_name = request.ns,
+                   .name = request.name};
+  inputs_[kAuthorizerInput].authorizer = &authorizer_;
+  inputs_[kRequestResourceInput] = {.authorizer = &authorizer_, .question = &own_resource_};
+  for (const PolicyExpression& variable : policy.variables) {
+    inputs_.push_back({.program = variable.program ? &*variable.program : nullptr});
+  }
+}
+
+// Roles do not look at selectors, so they change no answer.
+cel::AccessAnswer PolicyRun::authorize(const cel::AccessQuestion& question) const {
+  const Access access{.verb = question.verb,
+                      .path = question.path,
+                      .group = question.group,
+                      .resource = question.resource,
+                      .subresource = question.subresource,
+                      .ns = question.namespace_name,
+                      .name = question.name};
+  if (question.account_name.empty()) return {.allowed = work_.surroundings.user_may(access)};
+  const std::string ns(question.account_namespace);
+  const UserInfo account{.name = "system:serviceaccount:" + ns + ":" + std::string(question.account_name),
+                         .groups = {"system:serviceaccounts", "system:serviceaccounts:" + ns}};
+  ServerSurroundings* server = server_of(work_.surroundings);
+  return {.allowed = server != nullptr && server->other_user_may(account, access)};
+}
+
+void PolicyRun::start(std::uint64_t budget) {
+  const ServerSurroundings* server = server_of(work_.surroundings);
+  has_small_budget_ = server != nullptr && !server->is_on_worker();
+  evaluation_.emplace(inputs_,
+                      has_small_budget_ ? kSmallBudget - std::min(kSmallBudget, work_.cost) : budget);
+}
+
+Result<json::Value> PolicyRun::run(const PolicyExpression& expression) {
+  if (!expression.program) return failure("compilation error: " + expression.mistake);
+  const std::uint64_t before = evaluation_->cost();
+  Result<json::Value> result = evaluation_->run(*expression.program);
+  work_.cost += evaluation_->cost() - before;
+  if (out_of_budget()) {
+    if (has_small_budget_ && !work_.starts_again) server_of(work_.surroundings)->continue_on_worker();
+    work_.starts_again = has_small_budget_;
+    return failure(
+        "validation failed due to running out of cost budget, no further validation rules will be run");
+  }
+  if (result.ok()) return result;
+  return failure("expression '" + std::string(utf8_start(expression.source, kMaxShownSourceBytes)) +
+                 "' resulted in error: " + result.error().message);
+}
+
+Result<bool> PolicyRun::matches() {
+  if (policy_.conditions.empty()) return true;
+  start(cel::kMatchConditionsBudget);
+  std::vector<std::string> errors;
+  for (const PolicyExpression& condition : policy_.conditions) {
+    const Result<json::Value> holds = run(condition);
+    if (holds.ok() && *holds == json::Value(false)) return false;
+    if (!holds.ok() && out_of_budget()) return holds.error();
+    if (!holds.ok()) errors.push_back(holds.error().message);
+  }
+  if (errors.empty()) return true;
+  return failure(errors.size() == 1 ? errors.front() : "[" + join(errors, ", ") + "]");
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,54 @@
+// Runs the expressions of a policy for one request.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "libs/registry/admission/request.h"
+#include "libs/registry/admission/server.h"
+#include "libs/registry/policies/compiled_policy.h"
+
+namespace coxswain::registry {
+
+// What all expressions of one plugin share. On a thread that serves many clients they get a small budget.
+// When it is spent, the request starts again on a worker, and all further results mean nothing.
+struct PolicyWork {
+  explicit PolicyWork(Surroundings& s) : surroundings(s) {}
+  Surroundings& surroundings;
+  std::uint64_t cost = 0;
+  bool starts_again = false;
+};
+
+class PolicyRun {
+ public:
+  // All arguments must outlive it, and the object of the request must not change. `params` may be null.
+  PolicyRun(PolicyWork& work, const AdmissionRequest& request, const CatalogueEntry& version,
+            const CompiledPolicy& policy, const json::Value* params);
+  PolicyRun(const PolicyRun&) = delete;  // the inputs refer to its members
+  PolicyRun& operator=(const PolicyRun&) = delete;
+
+  // Whether all match conditions hold. One that is false wins over the errors of the others.
+  Result<bool> matches();
+
+  // The expressions from now on share this budget, and the values of the policy's variables.
+  void start(std::uint64_t budget);
+  // The error has the words of Kubernetes.
+  Result<json::Value> run(const PolicyExpression& expression);
+  bool out_of_budget() const { return evaluation_->out_of_budget(); }
+
+ private:
+  api::cel::AccessAnswer authorize(const api::cel::AccessQuestion& question) const;
+
+  PolicyWork& work_;
+  const AdmissionRequest& request_;
+  const CompiledPolicy& policy_;
+  json::Value object_, old_, description_;  // only those that are not at hand in the right form
+  api::cel::Authorizer authorizer_;
+  api::cel::AccessQuestion own_resource_;
+  std::vector<api::cel::Input> inputs_;
+  std::optional<api::cel::Evaluation> evaluation_;
+  bool has_small_budget_ = false;
+};
+
+}  // namespace coxswain::registry
