@@ -80,10 +80,11 @@ components:
       properties:
         expression: {type: string, x-protobuf: 1, description: "CEL that gives a list such as `[JSONPatch{op: 'add', path: '/spec/replicas', value: 2}]`."}
     io.k8s.api.admissionregistration.v1.MatchCondition:
+      description: "An expression that decides whether a webhook or a policy applies."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1}
-        expression: {type: string, x-required: true, x-protobuf: 2}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "A qualified name, which no other condition of the list has."}
+        expression: {type: string, x-required: true, x-protobuf: 2, description: "CEL that gives a bool. It can use object, oldObject, request and authorizer."}
     io.k8s.api.admissionregistration.v1.MatchPolicyType:
       {type: string, x-values: [Exact, Equivalent]}
     io.k8s.api.admissionregistration.v1.MatchResources:
@@ -147,21 +148,23 @@ components:
         matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 6, description: "Up to 64 expressions that must all be true for the policy to apply."}
         reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-protobuf: 7, description: "IfNeeded: the policy runs once more when others have changed the object after it. Never: it does not. Required."}
     io.k8s.api.admissionregistration.v1.MutatingWebhook:
+      description: "A server that may change objects before they are stored."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1}
-        clientConfig: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.WebhookClientConfig", x-required: true, x-protobuf: 2}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3}
-        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4}
-        matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 9}
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5}
-        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 11}
-        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6}
-        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7}
-        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8}
-        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-pointer: true, x-protobuf: 10}
-        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 12}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "A name with at least three parts, such as check.example.com. Messages name the webhook by it."}
+        clientConfig: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.WebhookClientConfig", x-required: true, x-protobuf: 2, description: "How to reach the webhook."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3, description: "The operations and resources. One of the rules must match."}
+        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when the call fails: Fail (the default) or Ignore."}
+        matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 9, description: "Equivalent (the default): rules also match other versions of their resources. Exact: they do not."}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5, description: "Selects by the labels of the object's namespace. The default selects all."}
+        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 11, description: "Selects by the labels of the new or the old object. The default selects all."}
+        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6, description: "None, or NoneOnDryRun when the webhook changes other things, but not in a dry run."}
+        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How long a call may take: 1 to 30 seconds. The default is 10."}
+        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8, description: "The versions of AdmissionReview that the webhook reads. The first one that the server knows is used."}
+        reinvocationPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ReinvocationPolicyType", x-pointer: true, x-protobuf: 10, description: "IfNeeded: it is called once more when others have changed the object after it. Never (the default): it is not."}
+        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 12, description: "Up to 64 expressions that must all be true for the webhook to be called."}
     io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration:
+      description: "Webhooks that may change objects before they are stored."
       x-resource:
         {group: admissionregistration.k8s.io, version: v1, kind: MutatingWebhookConfiguration, plural: mutatingwebhookconfigurations, singular: mutatingwebhookconfiguration, scope: Cluster, categories: [api-extensions],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -173,8 +176,8 @@ components:
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
+        webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MutatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2, description: "The webhooks, which are called one after the other."}
     io.k8s.api.admissionregistration.v1.Mutation:
       description: "One change of an object."
       type: object
@@ -225,22 +228,24 @@ components:
         resources: {type: array, items: {type: string}, x-protobuf: 3}
         scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4}
     io.k8s.api.admissionregistration.v1.RuleWithOperations:
+      description: "Operations on resources."
       type: object
       properties:
-        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1}
-        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2]}
-        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2]}
-        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2]}
-        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2]}
+        operations: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.OperationType"}, x-protobuf: 1, description: "CREATE, UPDATE, DELETE, CONNECT, or * for all."}
+        apiGroups: {type: array, items: {type: string}, x-protobuf: 1, x-protobuf-inline: [2], description: "The API groups, or * for all."}
+        apiVersions: {type: array, items: {type: string}, x-protobuf: 2, x-protobuf-inline: [2], description: "The API versions, or * for all."}
+        resources: {type: array, items: {type: string}, x-protobuf: 3, x-protobuf-inline: [2], description: "Resources and subresources, such as pods, pods/log, * or */scale."}
+        scope: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ScopeType", x-pointer: true, x-protobuf: 4, x-protobuf-inline: [2], description: "Cluster, Namespaced, or * (the default) for both."}
     io.k8s.api.admissionregistration.v1.ScopeType:
       {type: string, x-values: [Cluster, Namespaced, "*"]}
     io.k8s.api.admissionregistration.v1.ServiceReference:
+      description: "The Service of a webhook."
       type: object
       properties:
-        namespace: {type: string, x-required: true, x-protobuf: 1}
-        name: {type: string, x-required: true, x-protobuf: 2}
-        path: {type: string, x-pointer: true, x-protobuf: 3}
-        port: {type: integer, format: int32, x-pointer: true, x-protobuf: 4}
+        namespace: {type: string, x-required: true, x-protobuf: 1, description: "The namespace of the Service."}
+        name: {type: string, x-required: true, x-protobuf: 2, description: "The name of the Service."}
+        path: {type: string, x-pointer: true, x-protobuf: 3, description: "The path of the requests."}
+        port: {type: integer, format: int32, x-pointer: true, x-protobuf: 4, description: "The port of the Service. The default is 443."}
     io.k8s.api.admissionregistration.v1.SideEffectClass:
       {type: string, x-values: [Unknown, None, Some, NoneOnDryRun]}
     io.k8s.api.admissionregistration.v1.TypeChecking:
@@ -308,20 +313,22 @@ components:
         typeChecking: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.TypeChecking", x-pointer: true, x-protobuf: 2, description: "The result of type checking."}
         conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 3, description: "Observations about the policy."}
     io.k8s.api.admissionregistration.v1.ValidatingWebhook:
+      description: "A server that may deny requests."
       type: object
       properties:
-        name: {type: string, x-required: true, x-protobuf: 1}
-        clientConfig: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.WebhookClientConfig", x-required: true, x-protobuf: 2}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3}
-        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4}
-        matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 9}
-        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5}
-        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 10}
-        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6}
-        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7}
-        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8}
-        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 11}
+        name: {type: string, x-required: true, x-protobuf: 1, description: "A name with at least three parts, such as check.example.com. Messages name the webhook by it."}
+        clientConfig: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.WebhookClientConfig", x-required: true, x-protobuf: 2, description: "How to reach the webhook."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.RuleWithOperations"}, x-protobuf: 3, description: "The operations and resources. One of the rules must match."}
+        failurePolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.FailurePolicyType", x-pointer: true, x-protobuf: 4, description: "What happens when the call fails: Fail (the default) or Ignore."}
+        matchPolicy: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchPolicyType", x-pointer: true, x-protobuf: 9, description: "Equivalent (the default): rules also match other versions of their resources. Exact: they do not."}
+        namespaceSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 5, description: "Selects by the labels of the object's namespace. The default selects all."}
+        objectSelector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-pointer: true, x-protobuf: 10, description: "Selects by the labels of the new or the old object. The default selects all."}
+        sideEffects: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.SideEffectClass", x-required: true, x-pointer: true, x-protobuf: 6, description: "None, or NoneOnDryRun when the webhook changes other things, but not in a dry run."}
+        timeoutSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 7, description: "How long a call may take: 1 to 30 seconds. The default is 10."}
+        admissionReviewVersions: {type: array, items: {type: string}, x-required: true, x-protobuf: 8, description: "The versions of AdmissionReview that the webhook reads. The first one that the server knows is used."}
+        matchConditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.MatchCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 11, description: "Up to 64 expressions that must all be true for the webhook to be called."}
     io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration:
+      description: "Webhooks that may deny requests."
       x-resource:
         {group: admissionregistration.k8s.io, version: v1, kind: ValidatingWebhookConfiguration, plural: validatingwebhookconfigurations, singular: validatingwebhookconfiguration, scope: Cluster, categories: [api-extensions],
          verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [], served: true,
@@ -333,8 +340,8 @@ components:
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata."}
+        webhooks: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ValidatingWebhook"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: name, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], x-protobuf: 2, description: "The webhooks, which are called at the same time."}
     io.k8s.api.admissionregistration.v1.Validation:
       description: "One check of a request."
       type: object
@@ -353,11 +360,12 @@ components:
         name: {type: string, x-required: true, x-protobuf: 1, description: "A CEL identifier. Other expressions use it as `variables.NAME`."}
         expression: {type: string, x-required: true, x-protobuf: 2, description: "CEL that gives the value. It can use the variables before it."}
     io.k8s.api.admissionregistration.v1.WebhookClientConfig:
+      description: "How to reach a webhook. Set either url or service."
       type: object
       properties:
-        url: {type: string, x-pointer: true, x-protobuf: 3}
-        service: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ServiceReference", x-pointer: true, x-protobuf: 1}
-        caBundle: {type: string, format: byte, x-protobuf: 2}
+        url: {type: string, x-pointer: true, x-protobuf: 3, description: "The address of the webhook, which starts with https://."}
+        service: {$ref: "#/components/schemas/io.k8s.api.admissionregistration.v1.ServiceReference", x-pointer: true, x-protobuf: 1, description: "The Service of the webhook."}
+        caBundle: {type: string, format: byte, x-protobuf: 2, description: "The certificates, in PEM, of the authorities that the webhook's certificate is checked with."}
     io.k8s.api.apidiscovery.v2.APIGroupDiscovery:
       type: object
       properties:
