@@ -27,6 +27,9 @@ int main(int argc, char** argv) {
   line.add_option("--terminated-pod-gc-threshold", options.settings.terminated_pod_threshold,
                   "How many finished pods are kept; 0 keeps all")
       .capture_default_str();
+  line.add_option("--cluster-signing-cert-file", options.settings.signing_certificate_file,
+                  "Certificate of the CA that signs approved CertificateSigningRequests");
+  line.add_option("--cluster-signing-key-file", options.settings.signing_key_file, "Key of that CA");
   coxswain::client::add_leader_election_flags(line, options.election);
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
 

@@ -3,6 +3,7 @@
 #include "libs/client/event_recorder.h"
 #include "libs/common/kubeconfig/kubeconfig.h"
 #include "libs/common/log/log.h"
+#include "libs/common/pki/signer.h"
 #include "services/controller-manager/controllers.h"
 #include "services/controller-manager/controllers/node_ipam_plan.h"
 
@@ -27,6 +28,12 @@ void lead(Context& context, std::stop_token stop) {
 
 Result<void> run_manager(Daemon& daemon, ManagerOptions options) {
   COX_RETURN_IF_ERROR(free_pod_cidr(options.settings.cluster_cidr, options.settings.node_cidr_mask_size, {}));
+  const pki::KeyPair signer{options.settings.signing_certificate_file, options.settings.signing_key_file};
+  if (signer.certificate_path.empty() != signer.key_path.empty()) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "give both --cluster-signing-cert-file and --cluster-signing-key-file, or neither");
+  }
+  if (!signer.key_path.empty()) COX_RETURN_IF_ERROR(pki::check_signer(signer));
   COX_ASSIGN_OR_RETURN(const auto config, kubeconfig::load(options.server.kubeconfig));
   options.settings.root_ca_pem = config.ca_pem;
   COX_ASSIGN_OR_RETURN(const auto client, client::ApiClient::from_kubeconfig(

@@ -73,6 +73,53 @@ def test_the_way_to_the_api_is_left_to_the_api_servers(s):
         equal(process.wait(20), 0, "the controller-manager stops when asked to")
 
 
+def test_an_approved_request_gets_a_certificate(s):
+    requests = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+    rbac = "/apis/rbac.authorization.k8s.io/v1/"
+    pki = s.data / "pki"
+
+    def ask(name, subject):
+        pem = subprocess.run(["openssl", "req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout",
+                              pki / f"{name}.key", "-subj", subject, "-addext", "basicConstraints=CA:TRUE"],
+                             check=True, capture_output=True).stdout
+        spec = {"request": base64.b64encode(pem).decode(), "signerName": "kubernetes.io/kube-apiserver-client", "usages": ["client auth"]}
+        return s.call("POST", requests, {"metadata": {"name": name}, "spec": spec}).status
+
+    def approve(name, headers={}):
+        approved = json.dumps({"status": {"conditions": [{"type": "Approved", "status": "True"}]}})
+        return s.call("PATCH", f"{requests}/{name}/approval", approved, {"Content-Type": "application/merge-patch+json", **headers})
+
+    def status(name):
+        return s.call("GET", f"{requests}/{name}").json()["status"]
+
+    equal(ask("admin", "/O=system:masters/CN=eve"), 403, "a request for an administrator")
+    for name, subject in (("waiting", "/CN=eve"), ("member", "/O=system:store-members/CN=eve"), ("jane", "/O=team/CN=jane")):
+        equal(ask(name, subject), 201, subject)
+    s.call("POST", rbac + "clusterroles", {"metadata": {"name": "r"}, "rules": [
+        {"apiGroups": ["certificates.k8s.io"], "resources": ["certificatesigningrequests/approval"], "verbs": ["patch"]}]})
+    s.call("POST", rbac + "clusterrolebindings", {"metadata": {"name": "r"}, "roleRef": {"kind": "ClusterRole", "name": "r"},
+                                                  "subjects": [{"kind": "User", "name": "eve"}]})
+    wait_until("an approver needs the right for the signer", 30,
+               lambda: b"not permitted to approve" in approve("waiting", {"Impersonate-User": "eve"}).body)
+    equal([approve(name).status for name in ("member", "jane")], [200, 200], "the approvals")
+
+    flags = ["--cluster-signing-cert-file", pki / "ca.crt", "--cluster-signing-key-file"]
+    refused(run(s, "controller-manager", *flags, pki / "jane.key"), "jane.key")
+    process = subprocess.Popen(arguments(s, "controller-manager", *flags, pki / "ca.key"), stderr=subprocess.DEVNULL)
+    try:
+        wait_until("both are decided", 60, lambda: "certificate" in status("jane") and len(status("member")["conditions"]) == 2)
+    finally:
+        process.terminate()
+        process.wait(20)
+    equal(status("member")["conditions"][1]["type"], "Failed", "a request for a member of the store")
+    check("certificate" not in status("member") and "certificate" not in status("waiting"), "only jane has a certificate")
+    (pki / "jane.crt").write_bytes(base64.b64decode(status("jane")["certificate"]))
+    text = subprocess.run(["openssl", "x509", "-in", pki / "jane.crt", "-noout", "-text"], capture_output=True, text=True).stdout
+    check("CA:FALSE" in text and "CA:TRUE" not in text, text)
+    me = s.call("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {}, context=s.tls("jane")).json()["status"]["userInfo"]
+    check(me["username"] == "jane" and "team" in me["groups"], f"the API knows the user: {me}")
+
+
 def test_wrong_starts(s):
     broken = s.home / "broken.conf"
     broken.write_text("a: [")

@@ -26,7 +26,11 @@ daemon_arguments() {
     *) printf '%s\n' --healthz-bind-address "127.0.0.1:$(daemon_port "$1"),unix:$(health_socket "$1")" ;;
   esac
   case "$1" in
-    controller-manager | scheduler) printf '%s\n' --kubeconfig "$conf/$1.conf" ;;
+    controller-manager)
+      printf '%s\n' --kubeconfig "$conf/$1.conf" \
+        --cluster-signing-cert-file "$COXSWAIN_HOME/pki/ca.crt" --cluster-signing-key-file "$COXSWAIN_HOME/pki/ca.key"
+      ;;
+    scheduler) printf '%s\n' --kubeconfig "$conf/$1.conf" ;;
     kube-proxy)
       # Machines beside this one must not reach the databases in its pods. Containers in other Docker networks may in any case.
       printf '%s\n' --kubeconfig "$conf/kube-proxy.conf" --node-name "$node" --cluster-cidr 10.244.0.0/16 \

@@ -71,7 +71,6 @@ Kind certificates_certificate_signing_request() {
   return {"certificates.k8s.io",
           "CertificateSigningRequest",
           {.name_rule = NameRule::kPathSegment,
-           .missing_effect = "no certificate is issued",
            .prepare_create = prepare_create,
            .validate_create = validate<rules>,
            .prepare_update = prepare_update,

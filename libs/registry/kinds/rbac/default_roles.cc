@@ -126,6 +126,7 @@ constexpr Line kLines[] = {
     // It works for all of its controllers, which delete and change objects of every kind.
     {"system:kube-controller-manager", kReadWrite, "*", "*"},
     {"system:kube-controller-manager", "escalate,bind", "rbac.authorization.k8s.io", "clusterroles,roles"},
+    {"system:kube-controller-manager", "sign", "certificates.k8s.io", "signers"},
 
     {"system:kube-dns", "list,watch", "core", "endpoints,services"},
     {"system:kube-dns", "list,watch", "discovery.k8s.io", "endpointslices"},

@@ -1,0 +1,54 @@
+// To approve or to sign a CertificateSigningRequest takes the right to do so for its signer, and no request
+// may ask for the certificate of an administrator. Kubernetes has three plugins for this.
+#include <algorithm>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/common/pki/signer.h"
+#include "libs/registry/admission/plugin.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::string_view kGroup = "certificates.k8s.io";
+
+std::string check_right(Surroundings& surroundings, std::string_view verb, const std::string& signer) {
+  for (const std::string& name : {signer, signer.substr(0, signer.find('/')) + "/*"}) {
+    if (surroundings.user_may({.verb = verb, .group = kGroup, .resource = "signers", .name = name}))
+      return {};
+  }
+  return "user not permitted to " + std::string(verb) + " requests with signerName " + json::write(signer);
+}
+
+std::string check_subject(const json::Value& request, const std::string& signer) {
+  if (signer != "kubernetes.io/kube-apiserver-client") return {};
+  const Result<pki::RequestedNames> names =
+      pki::requested_names(base64_decode(request.get_string_path({"spec", "request"})).value_or(""));
+  if (!names.ok()) return "failed to parse CSR: " + names.error().message;
+  const std::vector<std::string>& groups = names->organizations;
+  if (std::find(groups.begin(), groups.end(), "system:masters") == groups.end()) return {};
+  return "use of " + signer + " signer with system:masters group is not allowed";
+}
+
+bool changes_status(const json::Value& old, const json::Value& request) {
+  return old.get_string_path({"status", "certificate"}) !=
+             request.get_string_path({"status", "certificate"}) ||
+         json::list_at_path(old, {"status", "conditions"}) !=
+             json::list_at_path(request, {"status", "conditions"});
+}
+
+std::string refuse(Surroundings& surroundings, const Operation& operation) {
+  if (operation.resource != "certificatesigningrequests" || operation.group != kGroup) return {};
+  const std::string signer = operation.object.get_string_path({"spec", "signerName"});  // it cannot change
+  if (operation.old == nullptr) return check_subject(operation.object, signer);
+  if (operation.subresource == "approval") return check_right(surroundings, "approve", signer);
+  if (operation.subresource == "status" && changes_status(*operation.old, operation.object))
+    return check_right(surroundings, "sign", signer);
+  return {};
+}
+
+}  // namespace
+
+AdmissionPlugin certificate_requests() { return {.name = "", .order = 95, .validate = refuse}; }
+
+}  // namespace coxswain::registry
