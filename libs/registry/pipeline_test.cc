@@ -523,7 +523,7 @@ TEST_CASE("metadata that only the server writes") {
   CHECK(created() == at_first);
   CHECK(code(R"({"metadata":{"resourceVersion":"1"}})") == 409);
   CHECK(code(R"({"metadata":{"managedFields":[{"manager":"x"}]}})") == 200);
-  CHECK(cluster.json("GET", kMaps + "/m", 200).find_path({"metadata", "managedFields"}) == nullptr);
+  CHECK(cluster.send("GET", kMaps + "/m")->body().find(R"("manager":"x")") == std::string::npos);
   CHECK(code(R"({"metadata":{"finalizers":["bad"]}})") == 422);
   CHECK(code(R"({"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"K","name":"n","uid":""}]}})") ==
         422);
@@ -660,7 +660,7 @@ TEST_CASE("events expire") {
 TEST_CASE("what is not served says so") {
   Cluster cluster;
   cluster.json("POST", kPods, 201, kPod);
-  for (const char* subresource : {"proxy", "resize"}) {
+  for (const char* subresource : {"resize"}) {
     INFO(subresource);
     const json::Value status = cluster.json("POST", kPods + "/p/" + subresource, 404);
     CHECK(status.get_string("kind") == "Status");
@@ -674,7 +674,7 @@ TEST_CASE("what is not served says so") {
   for (const json::Value& resource : discovery.find("resources")->as_array()) {
     const std::string name = resource.get_string("name");
     INFO(name);
-    for (const char* absent : {"/proxy", "/resize"}) CHECK(name.find(absent) == std::string::npos);
+    CHECK(name.find("/resize") == std::string::npos);
   }
 }
 

@@ -50,6 +50,20 @@ def test_apply_loses_no_change_of_others(s):
     equal(data_of(s, "m")["a"], "3", "a file without a version")
 
 
+def test_apply_on_the_server_stops_at_fields_of_others(s):
+    def apply(*flags, code=0, **data):
+        return coxctl(s, "apply", "--server-side", *flags, "-f", "-", code=code, stdin=config_map("m", **data))
+
+    check("configmap/m serverside-applied" in apply(a=1, b=1), "a new object")
+    said = apply("--field-manager=other", a=2, code=1)
+    check('conflict with "coxctl": .data.a' in said and "--force-conflicts" in said, said)
+    apply("--field-manager=other", "--force-conflicts", a=2)
+    apply(c=1)
+    equal(data_of(s, "m"), {"a": "2", "c": "1"}, "the fields of both managers")
+    check("managedFields" not in coxctl(s, "get", "cm", "-o", "yaml"), "managers are hidden")
+    check("manager: other" in coxctl(s, "get", "cm", "m", "-o", "yaml", "--show-managed-fields"), "managers are shown")
+
+
 def test_apply_merges_lists_as_the_server_says_and_asks_it_once(s):
     def services(protocol):
         return "---\n".join(f"apiVersion: v1\nkind: Service\nmetadata: {{name: s{n}}}\nspec:\n  ports: [{{port: 80, name: {protocol}}}]\n"
@@ -125,10 +139,10 @@ def test_files_in_all_forms_that_kubectl_reads(s):
 
 
 def test_a_kind_that_is_not_built_yet_is_called_so(s):
-    policy = "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingAdmissionPolicy\nmetadata: {name: p}\n"
-    reason = s.call("GET", "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies").json()["message"].rpartition(": ")[2]
+    status = "apiVersion: v1\nkind: ComponentStatus\nmetadata: {name: p}\n"
+    reason = s.call("GET", "/api/v1/componentstatuses").json()["message"].rpartition(": ")[2]
     check("not built yet" in reason, f"what the server says: {reason}")
-    for arguments, text in ((["get", "validatingadmissionpolicies"], None), (["delete", "validatingadmissionpolicy/p"], None), (["apply", "-f", "-"], policy)):
+    for arguments, text in ((["get", "componentstatuses"], None), (["delete", "componentstatus/p"], None), (["apply", "-f", "-"], status)):
         said = coxctl(s, *arguments, code=1, stdin=text)
         check(reason in said and said.count("\n") == 1, f"{arguments}: {said}")
 

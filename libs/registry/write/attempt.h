@@ -2,7 +2,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libs/registry/admission/plugin.h"
@@ -32,6 +34,7 @@ struct Attempt {
   store::EntryPtr current;          // the object as it is stored; null: it is new
   json::Value old;                  // the same, as it is served
   bool removes = false;             // the object goes with this write
+  bool is_shown = false;            // to webhooks and admission policies
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
   Causes causes;                    // what is wrong with the object so far
   std::vector<Question> questions;  // not empty: the attempt ends here, and another one follows the answers
@@ -39,6 +42,13 @@ struct Attempt {
   bool changes_others = false;      // `txn` also changes shared objects, such as quotas (other_object.h)
   std::shared_ptr<const Selectable>
       selectable;  // of the object; null: nothing, or it is found out when needed
+  // metadata.managedFields as JSON text. It is neither in `old` nor in `operation.object` (managers.h).
+  struct Managers {
+    std::string_view stored;          // a part of `current`
+    std::optional<std::string> list;  // after the write; nullopt: the stored one
+    bool changed = false;             // `list` differs from `stored` in more than its times
+    bool applied = false;             // the write is a server-side apply
+  } managers;
 
   const api::schema::Resource& resource() const { return *call.resource; }
   const Strategy& strategy() const { return *call.strategy; }
@@ -47,6 +57,9 @@ struct Attempt {
 
 // Reads the object that is written: `current`, `old` and `operation.old`. 404, or the store's error.
 api::ApiResult<void> read_old(Attempt& attempt);
+
+// Makes a PUT or a PATCH of an object that does not exist its creation. 403: the user may not create it.
+api::ApiResult<void> create_instead(Attempt& attempt);
 
 // 400: `body` names another object than the URL. A missing name or namespace is accepted.
 api::ApiResult<void> check_target(const Attempt& attempt, const json::Value& body);
