@@ -660,22 +660,11 @@ TEST_CASE("events expire") {
 TEST_CASE("what is not served says so") {
   Cluster cluster;
   cluster.json("POST", kPods, 201, kPod);
-  for (const char* subresource : {"resize"}) {
-    INFO(subresource);
-    const json::Value status = cluster.json("POST", kPods + "/p/" + subresource, 404);
-    CHECK(status.get_string("kind") == "Status");
-    CHECK(status.get_string("reason") == "NotFound");
-  }
+  CHECK(cluster.json("POST", kPods + "/p/unknown", 404).get_string("reason") == "NotFound");
   for (const char* subresource :
        {"exec?command=ls", "attach", "portforward"})  // a request without an upgrade
     CHECK(cluster.json("POST", kPods + "/p/" + subresource, 400).get_string("message") ==
           "Upgrade request required");
-  const json::Value discovery = cluster.json("GET", "/api/v1", 200);
-  for (const json::Value& resource : discovery.find("resources")->as_array()) {
-    const std::string name = resource.get_string("name");
-    INFO(name);
-    CHECK(name.find("/resize") == std::string::npos);
-  }
 }
 
 TEST_CASE("pods that name what does not exist are refused, and a new namespace is ready for pods") {

@@ -125,6 +125,9 @@ Change Cluster::set_pod(PodPointer pod) {
     change.pod_before = old->second.pod;
   } else if (old != pods_.end() && !old->second.assumed) {
     change.events = old->second.pod->labels == pod->labels ? 0U : kPodLabels;
+    const Resources &before = old->second.pod->requests, &now = pod->requests;
+    if (now.cpu_milli < before.cpu_milli || now.memory_bytes < before.memory_bytes)
+      change.events |= kPodShrunk;
     change.pod_before = old->second.pod;
   }
   const std::string node = pod->node_name;

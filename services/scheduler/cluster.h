@@ -31,6 +31,7 @@ enum ClusterEvent : unsigned {
   kPodLabels = 1U << 7,   // of an assigned pod
   kPodAssumed = 1U << 8,  // a pod has a node now, and will be bound to it
   kObject = 1U << 9,      // an object of a kind that a plugin reads (Plugin::kinds)
+  kPodShrunk = 1U << 10,  // an assigned pod was resized, and holds less CPU or memory
 };
 
 struct Change {

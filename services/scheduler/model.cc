@@ -53,7 +53,7 @@ PodInfo pod_info(const api::core::v1::Pod& pod) {
   info.scheduler_name = pod.spec.schedulerName;
   info.priority = pod.spec.priority.value_or(0);
   info.created_unix_ms = pod.metadata.creationTimestamp.unix_ms;
-  info.requests = api::pod_requests(pod.spec);
+  info.requests = api::held_requests(pod);
   for (const Container& container : pod.spec.containers) {
     const Resources needs = api::parse_resources(container.resources.requests);
     info.scoring_cpu_milli +=

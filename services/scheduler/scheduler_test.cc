@@ -132,6 +132,21 @@ TEST_CASE("ports, pod counts and room freed again") {
   CHECK(cluster.node("n1")->requested.pods == 0);
 }
 
+TEST_CASE("a pod that was resized leaves room for waiting pods") {
+  Cluster cluster;
+  cluster.set_node(node("n1", R"("spec":{})", R"({"cpu":"4","memory":"8Gi","pods":"2"})"));
+  const auto resize = [&](std::int64_t cpu_milli) {
+    PodInfo info = pod("a");
+    info.node_name = "n1";
+    info.requests.cpu_milli = cpu_milli;
+    return cluster.set_pod(share(info)).events;
+  };
+  CHECK(resize(1000) == kPodAdded);
+  CHECK(resize(3000) == 0);
+  CHECK(cluster.node("n1")->requested.cpu_milli == 3000);
+  CHECK(resize(2000) == kPodShrunk);
+}
+
 TEST_CASE("pods that want the same port of a host cannot be on the same node") {
   struct Row {
     const char* taken;

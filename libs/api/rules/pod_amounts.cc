@@ -22,8 +22,24 @@ struct Needs {
   }
 };
 
-Needs needs_of(const json::Value& container, std::string_view list) {
-  return {amounts_of(container.find_path({"resources", list}))};
+using Statuses = std::map<std::string, const json::Value*>;  // by the name of the container
+
+Statuses statuses_in(const json::Value* status) {
+  Statuses out;
+  if (status == nullptr) return out;
+  for (const char* list : {"containerStatuses", "initContainerStatuses"})
+    for (const json::Value& container : json::list_at(*status, list))
+      out.emplace(container.get_string("name"), &container);
+  return out;
+}
+
+Needs needs_of(const json::Value& container, std::string_view list, const Statuses& statuses) {
+  Needs out{amounts_of(container.find_path({"resources", list}))};
+  const auto status = statuses.empty() ? statuses.end() : statuses.find(container.get_string("name"));
+  if (status == statuses.end()) return out;
+  out.raise_to_sum({}, {amounts_of(status->second->find_path({"resources", list}))});
+  if (list == "requests") out.raise_to_sum({}, {amounts_of(status->second->find("allocatedResources"))});
+  return out;
 }
 
 // The resources for which a pod can have amounts of its own.
@@ -52,12 +68,14 @@ json::Value to_json(const Amounts& amounts) {
   return out;
 }
 
-Amounts pod_amounts(const json::Value& spec, std::string_view list) {
+Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status) {
+  const Statuses statuses = statuses_in(status);
   PodSum<Needs> sum;
   for (const json::Value& container : json::list_at(spec, "containers"))
-    sum.add_container(needs_of(container, list));
+    sum.add_container(needs_of(container, list, statuses));
   for (const json::Value& container : json::list_at(spec, "initContainers"))
-    sum.add_init_container(needs_of(container, list), container.get_string("restartPolicy") == "Always");
+    sum.add_init_container(needs_of(container, list, statuses),
+                           container.get_string("restartPolicy") == "Always");
   Amounts out = sum.total().amounts;
   for (const auto& [name, amount] : amounts_of(spec.find_path({"resources", list}))) {
     if (is_of_pods(name)) out[name] = amount;
@@ -65,8 +83,8 @@ Amounts pod_amounts(const json::Value& spec, std::string_view list) {
   return out;
 }
 
-Amounts pod_amounts_with_overhead(const json::Value& spec, std::string_view list) {
-  Amounts out = pod_amounts(spec, list);
+Amounts pod_amounts_with_overhead(const json::Value& spec, std::string_view list, const json::Value* status) {
+  Amounts out = pod_amounts(spec, list, status);
   for (const auto& [name, amount] : amounts_of(spec.find("overhead"))) {
     const auto own = out.find(name);
     const bool limited = own != out.end() && !own->second.is_zero();

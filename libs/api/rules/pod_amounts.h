@@ -19,9 +19,11 @@ Amounts amounts_of(const json::Value* list);
 json::Value to_json(const Amounts& amounts);
 
 // What all containers of a pod have together (pod_sum.h), or what the pod itself says. `list` is "requests"
-// or "limits".
-Amounts pod_amounts(const json::Value& spec, std::string_view list);
+// or "limits". With the `status` of the pod, a container that is being resized counts with the larger one of
+// its old and its new amounts.
+Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status = nullptr);
 // The same with the overhead of the pod. Where there is no limit, overhead does not make one.
-Amounts pod_amounts_with_overhead(const json::Value& spec, std::string_view list);
+Amounts pod_amounts_with_overhead(const json::Value& spec, std::string_view list,
+                                  const json::Value* status = nullptr);
 
 }  // namespace coxswain::api

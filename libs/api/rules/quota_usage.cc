@@ -59,12 +59,12 @@ void add_pod(const json::Value& pod, std::int64_t now_unix_ms, Amounts& out) {
   out["pods"] = one();
   const json::Value* spec = pod.find("spec");
   if (spec == nullptr) return;
-  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "requests")) {
+  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "requests", pod.find("status"))) {
     const bool both = is_one_of(name, kCompute) || name.starts_with("hugepages-");
     if (both) out[name] = amount;
     if (both || is_extended(name)) out["requests." + name] = amount;
   }
-  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "limits"))
+  for (const auto& [name, amount] : pod_amounts_with_overhead(*spec, "limits", pod.find("status")))
     if (is_one_of(name, kCompute)) out["limits." + name] = amount;
 }
 

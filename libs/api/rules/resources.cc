@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <string_view>
 #include <utility>
 
 #include "libs/api/meta/quantity.h"
@@ -100,6 +101,38 @@ bool is_sidecar(const core::v1::Container& container) {
 Resources pod_requests(const core::v1::PodSpec& spec) {
   Needs out = sum_of(spec, &core::v1::ResourceRequirements::requests);
   out.add(parse_resources(spec.overhead));
+  out.pods = 1;
+  return out;
+}
+
+Resources held_requests(const core::v1::Pod& pod) {
+  std::map<std::string_view, const core::v1::ContainerStatus*> statuses;
+  for (const auto* list : {&pod.status.containerStatuses, &pod.status.initContainerStatuses})
+    for (const auto& status : *list)
+      if (status.resources) statuses.emplace(status.name, &status);
+  if (statuses.empty()) return pod_requests(pod.spec);
+  const bool infeasible =
+      std::any_of(pod.status.conditions.begin(), pod.status.conditions.end(),
+                  [](const auto& c) { return c.type == "PodResizePending" && c.reason == "Infeasible"; });
+  const auto held = [&](const core::v1::Container& container) {
+    Needs out = parse_resources(container.resources.requests);
+    const auto found = statuses.find(container.name);
+    if (found == statuses.end()) return out;
+    if (infeasible) out.cpu_milli = out.memory_bytes = 0;
+    for (const List* list : {&found->second->allocatedResources, &found->second->resources->requests}) {
+      if (!infeasible && *list == container.resources.requests) continue;
+      const Needs has = parse_resources(*list);
+      out.cpu_milli = std::max(out.cpu_milli, has.cpu_milli);
+      out.memory_bytes = std::max(out.memory_bytes, has.memory_bytes);
+    }
+    return out;
+  };
+  PodSum<Needs> sum;
+  for (const auto& container : pod.spec.containers) sum.add_container(held(container));
+  for (const auto& container : pod.spec.initContainers)
+    sum.add_init_container(held(container), is_sidecar(container));
+  Needs out = sum.total();
+  out.add(parse_resources(pod.spec.overhead));
   out.pods = 1;
   return out;
 }

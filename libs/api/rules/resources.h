@@ -25,7 +25,11 @@ Resources parse_resources(const std::map<std::string, std::string>& list);
 bool is_sidecar(const core::v1::Container& container);
 // What its containers need together (pod_sum.h), plus the overhead of the pod. With pods = 1.
 Resources pod_requests(const core::v1::PodSpec& spec);
-// The same of the limits. A container without a limit counts as 0, so ask for the limits of each, too.
+// What a pod holds on its node. While it is resized, a container counts with the larger one of its old and
+// its new requests. Requests that the node can never grant do not count.
+Resources held_requests(const core::v1::Pod& pod);
+// As pod_requests(), of the limits. A container without a limit counts as 0, so ask for the limits of each,
+// too.
 Resources pod_limits(const core::v1::PodSpec& spec);
 
 }  // namespace coxswain::api

@@ -54,3 +54,27 @@ TEST_CASE("sums over absurd amounts stay numbers") {
   const auto pod = spec(R"({"containers":[)" + containers + "]}");
   CHECK(pod_requests(pod).cpu_milli == std::int64_t{1} << 50);
 }
+
+TEST_CASE("a pod that is resized holds the larger one of its old and its new requests") {
+  struct Row {
+    const char *wanted, *allocated, *in_effect, *pending;
+    std::int64_t cpu_milli;
+  };
+  for (const Row& row :
+       {Row{"1", "1", "1", "", 1000}, Row{"3", "1", "1", "Deferred", 3000}, Row{"1", "2", "1", "", 2000},
+        Row{"1", "1", "2", "", 2000}, Row{"99", "1", "2", "Infeasible", 2000}}) {
+    core::v1::Pod pod;
+    pod.spec = spec(R"({"containers":[)" + container(row.wanted, R"(,"name":"c")") + "]}");
+    auto& status = pod.status.containerStatuses.emplace_back();
+    status.name = "c";
+    status.allocatedResources = {{"cpu", row.allocated}};
+    core::v1::ResourceRequirements in_effect;
+    in_effect.requests = {{"cpu", row.in_effect}};
+    status.resources = in_effect;
+    auto& condition = pod.status.conditions.emplace_back();
+    condition.type = "PodResizePending";
+    condition.reason = row.pending;
+    INFO(row.wanted << " " << row.allocated << " " << row.in_effect);
+    CHECK(held_requests(pod).cpu_milli == row.cpu_milli);
+  }
+}

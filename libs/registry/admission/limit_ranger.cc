@@ -210,15 +210,17 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
 }
 
 std::string refuse(Surroundings& surroundings, const Operation& operation) {
-  const bool is_new_pod = operation.writes("", "pods") && operation.old == nullptr;
-  if (!is_new_pod && !operation.writes("", "persistentvolumeclaims")) return {};
+  const bool is_resize =
+      operation.group.empty() && operation.resource == "pods" && operation.subresource == "resize";
+  const bool sizes_pod = is_resize || (operation.writes("", "pods") && operation.old == nullptr);
+  if (!sizes_pod && !operation.writes("", "persistentvolumeclaims")) return {};
   const json::Value* spec = json::object_at(operation.object, "spec");
   const bool deleting =
       operation.old != nullptr && operation.old->find_path({"metadata", "deletionTimestamp"}) != nullptr;
-  if (spec == nullptr || deleting) return {};
+  if (spec == nullptr || (deleting && !is_resize)) return {};
   for (const auto& limit_range : surroundings.list("", "limitranges", operation.ns)) {
     Check check;
-    if (is_new_pod)
+    if (sizes_pod)
       check.pod(*limit_range, *spec);
     else
       check.volume_claim(*limit_range, operation.object);

@@ -82,6 +82,8 @@ void default_volume(json::Value& volume) {
       host != nullptr && host->is_object() && host->find("type") == nullptr) {
     host->set("type", "");
   }
+  if (json::Value* image = volume.find("image"); image != nullptr && image->is_object())
+    set_default(*image, "pullPolicy", api::default_pull_policy(image->get_string("reference")));
   default_claim_spec(volume.find_path({"ephemeral", "volumeClaimTemplate"}));
   json::Value* sources = volume.find_path({"projected", "sources"});
   if (sources == nullptr || !sources->is_array()) return;

@@ -22,11 +22,8 @@ api::ApiResult<void> find_target(Call& call) {
   if (entry == nullptr) return api::page_not_found();
   call.set_kind(*entry);
   if (!call.resource->served) return api::not_built(call.group_resource().qualified());
-  if (!info.subresource.empty() && !contains(call.resource->subresources, info.subresource)) {
-    return is_unbuilt_subresource(info.resource, info.subresource)
-               ? api::not_built(info.resource + "/" + info.subresource)
-               : api::page_not_found();
-  }
+  if (!info.subresource.empty() && !contains(call.resource->subresources, info.subresource))
+    return api::page_not_found();
   if (!call.resource->namespaced && !info.ns.empty()) return api::page_not_found();
   const bool one_object = !info.name.empty() || info.verb == "create" || info.verb == "deletecollection";
   if (call.resource->namespaced && info.ns.empty() && one_object) {

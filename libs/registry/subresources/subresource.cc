@@ -43,13 +43,4 @@ api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& 
   return info;
 }
 
-bool is_unbuilt_subresource(std::string_view resource, std::string_view name) {
-  // One that is built may stay here: only those without a file are looked up.
-  constexpr std::string_view kOfKubernetes[] = {
-      "pods/resize",
-  };
-  const std::string path = std::string(resource) + "/" + std::string(name);
-  return std::find(std::begin(kOfKubernetes), std::end(kOfKubernetes), path) != std::end(kOfKubernetes);
-}
-
 }  // namespace coxswain::registry

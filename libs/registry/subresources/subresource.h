@@ -55,8 +55,4 @@ Call::Handler find_handler(const Subresource& subresource, std::string_view verb
 api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& resource,
                                                    std::string_view name);
 
-// Whether Kubernetes has this subresource, and Coxswain has no file for it yet. Its clients, such as
-// `kubectl patch --subresource=resize`, are told so instead of getting "not found".
-bool is_unbuilt_subresource(std::string_view resource, std::string_view name);
-
 }  // namespace coxswain::registry

@@ -10,13 +10,10 @@ std::set<std::string> all_of(const json::Value& container, const char* list, con
   return values;
 }
 
-void validate_sub_path(const json::Value& mount, const std::string& at, const std::string& path, bool image,
+void validate_sub_path(const json::Value& mount, const std::string& at, const std::string& path,
                        FieldErrors& errors) {
   const std::string sub = mount.get_string("subPath");
   const std::string expression = mount.get_string("subPathExpr");
-  if (image && !sub.empty()) errors.invalid(at + ".subPath", sub, "not allowed in image volume sources");
-  if (image && !expression.empty())
-    errors.invalid(at + ".subPathExpr", expression, "not allowed in image volume sources");
   if (!sub.empty()) validate_descending_path(sub, path + ".subPath", errors);
   if (expression.empty()) return;
   if (!sub.empty())
@@ -94,9 +91,8 @@ void validate_mounts(const json::Value& container, const std::string& path, cons
     const std::string at = indexed(list, index++);
     const std::string name = mount.get_string("name");
     const std::string place = mount.get_string("mountPath");
-    const auto volume = scope.volumes.find(name);
     if (name.empty()) errors.required(at + ".name");
-    if (volume == scope.volumes.end()) errors.not_found(at + ".name", name);
+    if (!scope.volumes.contains(name)) errors.not_found(at + ".name", name);
     if (place.empty()) errors.required(at + ".mountPath");
     validate_file_name(place, at + ".mountPath", errors);
     if (!places.insert(place).second) errors.invalid(at + ".mountPath", place, "must be unique");
@@ -104,8 +100,7 @@ void validate_mounts(const json::Value& container, const std::string& path, cons
       errors.invalid(at + ".name", name, "must not already exist in volumeDevices");
     if (device_places.count(place) != 0)
       errors.invalid(at + ".mountPath", place, "must not already exist as a path in volumeDevices");
-    const bool image = volume != scope.volumes.end() && volume->second->find("image") != nullptr;
-    validate_sub_path(mount, at, list, image, errors);
+    validate_sub_path(mount, at, list, errors);
     validate_propagation(mount, container, list, errors);
   }
   validate_devices(container, path, scope.volumes, errors);

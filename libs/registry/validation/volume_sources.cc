@@ -254,6 +254,10 @@ void validate_ephemeral(const json::Value& source, const std::string& path, Fiel
   validate_claim_spec(spec == nullptr ? empty : *spec, at + ".spec", errors);
 }
 
+void validate_image(const json::Value& source, const std::string& path, FieldErrors& errors) {
+  errors.one_of(path + ".pullPolicy", source.get_string("pullPolicy"), {"Always", "IfNotPresent", "Never"});
+}
+
 struct Check {
   std::string_view kind;
   SourceCheck check;
@@ -273,7 +277,8 @@ constexpr Check kChecks[] = {{"emptyDir", validate_empty_dir},
                              {"fc", validate_fc},
                              {"projected", validate_projected},
                              {"csi", validate_csi},
-                             {"ephemeral", validate_ephemeral}};
+                             {"ephemeral", validate_ephemeral},
+                             {"image", validate_image}};
 
 }  // namespace
 

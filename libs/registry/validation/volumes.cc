@@ -82,6 +82,10 @@ Volumes validate_volumes(const json::Value& spec, const std::string& path, const
     const std::size_t before = errors.count();
     validate_sources(volume, at, errors);
     validate_ephemeral_claim(volume, at, pod_name, errors);
+    // A template may leave it to the controller that makes the pods.
+    if (const json::Value* image = object_at(volume, "image");
+        image != nullptr && !name_of_pod.empty() && image->get_string("reference").empty())
+      errors.required(at + ".image.reference");
     if (name.empty())
       errors.required(at + ".name");
     else

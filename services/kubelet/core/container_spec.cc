@@ -284,10 +284,7 @@ Result<ContainerSpec> container_spec(const ContainerRequest& in) {
     out.namespaces.target_id = in.target_id;
   }
   const ResourceSettings r = resource_settings(in.pod, c, in.node);
-  out.cpu_shares = r.cpu_shares;
-  out.cpu_quota_us = r.cpu_quota_us;
-  out.cpu_period_us = r.cpu_period_us;
-  out.memory_bytes = r.memory_bytes;
+  static_cast<ContainerSize&>(out) = r;
   out.oom_score_adj = r.oom_score_adj;
   out.pids_limit = most_processes(in.pod, in.node);
   out.user_limit = most_of_user(in.node);

@@ -45,7 +45,8 @@ struct ProbeVerdict {
 
 enum class ImageStep { kUnknown, kPulling, kPresent };
 
-// Why a container has not been started yet (by container name); cleared when it starts.
+// Why a container has not been started yet (by container name); cleared when it starts. An image volume has
+// one, too (image_volumes.h).
 struct StartNote {
   ImageStep image = ImageStep::kUnknown;
   std::string reason;  // "" or ErrImagePull, CreateContainerConfigError, ...
@@ -73,6 +74,19 @@ struct Ended {
   std::string message;
 };
 
+// Why the node has not given a pod the resources that it asks for now.
+struct PendingResize {
+  std::string reason;  // Deferred: when other pods have ended; Infeasible: never
+  std::string message;
+  bool operator==(const PendingResize&) const = default;
+};
+
+// A container that does not have yet what the node has given to its pod (by container id).
+struct OldSize {
+  v1::ResourceRequirements has;
+  StartNote failure{};  // of the last attempt to resize it
+};
+
 struct PodMemory {
   bool admitted = false;       // it fits this node, or ran here before this kubelet did
   std::optional<Ended> ended;  // rejected or evicted; never taken back
@@ -81,6 +95,8 @@ struct PodMemory {
   std::map<std::string, KillState> kills;
   std::set<std::string> to_restart;             // ids of containers that were stopped in order to start again
   std::map<std::string, PostStart> post_start;  // by container id; absent: it has none, or it is done
+  std::map<std::string, OldSize> old_sizes;
+  std::optional<PendingResize> pending_resize;
   std::optional<std::int64_t> ending_since_ms;  // when the first container was asked to end with the pod
   bool volumes_ready = false;
   bool empty_dirs_removed = false;  // the pod is over

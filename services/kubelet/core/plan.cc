@@ -1,7 +1,10 @@
 #include "services/kubelet/core/plan.h"
 
 #include <algorithm>
+#include <set>
 
+#include "services/kubelet/core/image_volumes.h"
+#include "services/kubelet/core/resize.h"
 #include "services/kubelet/core/status.h"
 
 namespace coxswain::kubelet {
@@ -221,7 +224,7 @@ class Planner {
           add({.kind = here ? ActionKind::kStartContainer : ActionKind::kRemoveContainer,
                .container = c.name,
                .id = made->id});
-      } else if (!made && (!before || before->containerID.empty()) && has_image(c.name)) {
+      } else if (!made && (!before || before->containerID.empty()) && has_images(c.name)) {
         add({.kind = ActionKind::kStartContainer, .container = c.name});
       }
     }
@@ -285,6 +288,11 @@ class Planner {
       kill(running, grace_ms(), "FailedPostStartHook");
     } else if (memory_.kills.count(running.id)) {
       kill(running, grace_ms(), "");  // the container is being stopped already: continue
+    } else if (const auto old = memory_.old_sizes.find(running.id); old != memory_.old_sizes.end()) {
+      if (resize_restarts(c, old->second.has) && !runs_once)
+        kill(running, grace_ms(), "Container " + c.name + " resize requires restart", true);
+      else if (!held_back(old->second.failure))
+        add({.kind = ActionKind::kResizeContainer, .container = c.name, .id = running.id});
     }
     if (post_start_of(running) == PostStart::kRunning) starts_wait_ = true;
   }
@@ -320,15 +328,23 @@ class Planner {
   }
 
   // False: the container cannot be started yet.
-  bool has_image(const std::string& container) {
-    const StartNote note = note_of(container);
+  bool has_images(const std::string& container) {
+    bool all = has_image(container);
+    for (const v1::Volume* volume : image_volumes(pod_, container))
+      all = has_image(image_note_name(*volume)) && all;
+    return all;
+  }
+
+  bool has_image(const std::string& note_name) {
+    const StartNote note = note_of(note_name);
     if (held_back(note) || note.image == ImageStep::kPulling) return false;
-    if (note.image == ImageStep::kUnknown) add({.kind = ActionKind::kEnsureImage, .container = container});
+    if (note.image == ImageStep::kUnknown && ensured_.insert(note_name).second)
+      add({.kind = ActionKind::kEnsureImage, .container = note_name});
     return note.image == ImageStep::kPresent;
   }
 
   void start(const v1::Container& c, const ObservedContainer* dead) {
-    if (!has_image(c.name)) return;
+    if (!has_images(c.name)) return;
     const bool is_new = !dead || dead->spec_hash != container_hash(c);
     add_start(c, {.kind = ActionKind::kStartContainer,
                   .container = c.name,
@@ -341,7 +357,8 @@ class Planner {
   const PodMemory& memory_;
   const std::int64_t now_ms_, unix_ms_;
   const bool may_restart_ = pod_.spec.restartPolicy != "Never";
-  bool starts_wait_ = false;  // a postStart hook runs, or will when this plan is carried out
+  bool starts_wait_ = false;       // a postStart hook runs, or will when this plan is carried out
+  std::set<std::string> ensured_;  // several containers may wait for the image of one volume
   Plan plan_;
 };
 

@@ -16,8 +16,9 @@ namespace coxswain::kubelet {
 enum class ActionKind {
   kPrepareVolumes,
   kCreateSandbox,    // attempt
-  kEnsureImage,      // container
+  kEnsureImage,      // container: its name, or image_note_name() of a volume
   kStartContainer,   // container, attempt, backoff_ms
+  kResizeContainer,  // container, id
   kBeginKill,        // id, grace_ms, reason, message: hook, then SIGTERM
   kSendTerm,         // id
   kSendKill,         // id

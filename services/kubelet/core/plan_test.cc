@@ -104,6 +104,9 @@ struct World {
       case ActionKind::kStartContainer:
         start(a);
         break;
+      case ActionKind::kResizeContainer:
+        memory.old_sizes.erase(a.id);
+        break;
       case ActionKind::kBeginKill:
         memory.kills[a.id] = {KillStage::kTermSent, now, a.grace_ms, 0, true};
         if (a.restart) memory.to_restart.insert(a.id);

@@ -36,11 +36,7 @@ std::int64_t most_processes(const v1::Pod& pod, const NodeCapacity& node);
 // daemons of the node have the usual limit, half of what the kernel allows, so a part of it is left to them.
 std::int64_t most_of_user(const NodeCapacity& node);
 
-struct ResourceSettings {
-  std::int64_t cpu_shares = 2;
-  std::int64_t cpu_quota_us = 0;  // per period; 0: unlimited
-  std::int64_t cpu_period_us = 0;
-  std::int64_t memory_bytes = 0;  // 0: unlimited
+struct ResourceSettings : ContainerSize {
   int oom_score_adj = 0;
 };
 

@@ -5,6 +5,7 @@
 
 #include "libs/api/rules/qos.h"
 #include "libs/common/base/strings.h"
+#include "services/kubelet/core/image_volumes.h"
 #include "services/kubelet/core/pod_state.h"
 
 namespace coxswain::kubelet {
@@ -151,8 +152,8 @@ class StatusBuilder {
     status.restartCount = latest->attempt;
     status.imageID = latest->image_id;
     status.containerID = container_id(*latest);
-    // A container is made with what its spec asks for, and that is never changed afterwards.
-    status.resources = c.resources;
+    const auto old_size = in_.memory.old_sizes.find(latest->id);
+    status.resources = old_size == in_.memory.old_sizes.end() ? c.resources : old_size->second.has;
     status.allocatedResources = c.resources.requests;
     if (previous && previous->state == RunState::kExited) {
       status.lastState.terminated = terminated(*previous);
@@ -166,7 +167,6 @@ class StatusBuilder {
 
   void fill_state(const v1::Container& c, bool init, const ObservedContainer& latest,
                   v1::ContainerStatus& status) {
-    const auto note = in_.memory.notes.find(c.name);
     switch (latest.state) {
       case RunState::kRunning:
         if (const auto hook = in_.memory.post_start.find(latest.id);
@@ -197,8 +197,7 @@ class StatusBuilder {
           "CrashLoopBackOff", "back-off " + seconds_text(owed) + " restarting failed container=" + c.name +
                                   " pod=" + in_.pod.metadata.name + "_" + in_.pod.metadata.namespace_ + "(" +
                                   in_.pod.metadata.uid + ")"};
-    } else if (again && (in_.memory.to_restart.contains(latest.id) ||
-                         (note != in_.memory.notes.end() && !note->second.reason.empty()))) {
+    } else if (again && (in_.memory.to_restart.contains(latest.id) || obstacle(c.name))) {
       // The API takes a container that the policy does not restart as ended for good when it is shown as
       // such.
       status.lastState.terminated = terminated(latest);
@@ -216,11 +215,19 @@ class StatusBuilder {
     return it != in_.memory.probes.end() && it->second.ready;
   }
 
+  // What keeps the container from its start; null: nothing has failed.
+  const StartNote* obstacle(const std::string& container) const {
+    const auto failure = [&](const std::string& name) {
+      const auto note = in_.memory.notes.find(name);
+      return note == in_.memory.notes.end() || note->second.reason.empty() ? nullptr : &note->second;
+    };
+    for (const v1::Volume* volume : image_volumes(in_.pod, container))
+      if (const StartNote* note = failure(image_note_name(*volume))) return note;
+    return failure(container);
+  }
+
   v1::ContainerStateWaiting waiting(const std::string& container, bool init) const {
-    const auto note = in_.memory.notes.find(container);
-    if (note != in_.memory.notes.end() && !note->second.reason.empty()) {
-      return {note->second.reason, note->second.message};
-    }
+    if (const StartNote* note = obstacle(container)) return {note->reason, note->message};
     const bool has_init = !in_.pod.spec.initContainers.empty();
     const bool wait_for_init = has_init && (init || !initialized(in_.pod, in_.observed, in_.memory));
     return {wait_for_init ? "PodInitializing" : "ContainerCreating", ""};
@@ -314,8 +321,9 @@ class StatusBuilder {
   }
 
   bool foreign(const std::string& type) const {
-    static const char* const kOurs[] = {"PodReadyToStartContainers", "Initialized", "Ready",
-                                        "ContainersReady", "PodScheduled"};
+    static const char* const kOurs[] = {"PodReadyToStartContainers", "Initialized",  "Ready",
+                                        "ContainersReady",           "PodScheduled", "PodResizePending",
+                                        "PodResizeInProgress"};
     return std::find(std::begin(kOurs), std::end(kOurs), type) == std::end(kOurs);
   }
 
@@ -326,6 +334,16 @@ class StatusBuilder {
             return c.type == gate.conditionType && c.status == "True";
           });
         });
+  }
+
+  void resize_conditions() {
+    if (const auto& pending = in_.memory.pending_resize)
+      condition("PodResizePending", true, pending->reason, pending->message);
+    if (in_.memory.old_sizes.empty()) return;
+    StartNote failure;
+    for (const auto& [id, old_size] : in_.memory.old_sizes)
+      if (failure.reason.empty()) failure = old_size.failure;
+    condition("PodResizeInProgress", true, failure.reason, failure.message);
   }
 
   void conditions() {
@@ -368,6 +386,7 @@ class StatusBuilder {
     }
     condition("ContainersReady", all_ready, all_ready ? "" : reason, all_ready || over ? "" : unready_text);
     condition("PodScheduled", true);
+    if (!over) resize_conditions();
     for (const auto& c : old().conditions) {
       if (foreign(c.type)) out_.conditions.push_back(c);
     }

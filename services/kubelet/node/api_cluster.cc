@@ -15,6 +15,7 @@ std::string field_path(const v1::Pod& pod, const std::string& container) {
     if (c.name == container) return "spec.initContainers{" + container + "}";
   }
   const bool ephemeral = find_ephemeral(pod, container) != nullptr;
+  if (!ephemeral && !find_container(pod, container)) return {};  // the pull of an image volume
   return (ephemeral ? "spec.ephemeralContainers{" : "spec.containers{") + container + "}";
 }
 

@@ -7,8 +7,10 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
+#include "libs/common/files/mounts.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
+#include "services/kubelet/core/image_volumes.h"
 #include "services/kubelet/core/pod_state.h"
 #include "services/kubelet/core/rest.h"
 #include "services/kubelet/pods/images.h"
@@ -96,6 +98,8 @@ bool PodActions::execute(PodEntry& entry, const Action& action) {
       return ensure_image(entry, action);
     case ActionKind::kStartContainer:
       return start_container(entry, action);
+    case ActionKind::kResizeContainer:
+      return resize_container(entry, action);
     case ActionKind::kBeginKill:
       return begin_kill(entry, action);
     case ActionKind::kSendTerm:
@@ -223,10 +227,29 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
 }
 
 bool PodActions::ensure_image(PodEntry& entry, const Action& action) {
+  if (const auto volume = image_volume_as_container(*entry.pod, action.container)) {
+    images_->ensure(entry, *volume);
+    return true;
+  }
   const std::shared_ptr<const v1::Container> c = container_named(entry.pod, action.container);
   if (!c) return false;
   images_->ensure(entry, *c);
   return true;
+}
+
+// A volume keeps its files for the life of the pod, also when the name comes to mean another image.
+Result<void> PodActions::mount_images(PodEntry& entry, const std::string& container) {
+  for (const v1::Volume* volume : image_volumes(*entry.pod, container)) {
+    const std::string folder = volumes_.volume_dir(entry.pod->metadata.uid, volume->name);
+    if (is_mount_point(folder)) continue;
+    const auto mounted = runtime_.mount_image(volume->image->reference, folder);
+    if (mounted.ok()) continue;
+    // The image was removed after its pull.
+    if (mounted.error().code == ErrorCode::kNotFound) entry.memory.notes.erase(image_note_name(*volume));
+    return make_error(mounted.error().code,
+                      "cannot mount the image volume \"" + volume->name + "\": " + mounted.error().message);
+  }
+  return {};
 }
 
 // A profile of the node's owner.
@@ -260,6 +283,7 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
                                resolv_conf(*entry.pod, options_.dns)));
   COX_ASSIGN_OR_RETURN(request.environment,
                        make_environment(*entry.pod, c, facts(entry), cluster_.objects()));
+  COX_RETURN_IF_ERROR(mount_images(entry, c.name));
   COX_ASSIGN_OR_RETURN(request.mounts, volumes_.mounts(*entry.pod, c, request.environment));
   COX_ASSIGN_OR_RETURN(request.termination_message_path,
                        volumes_.termination_file(entry.pod->metadata.uid, c.name, action.attempt));
@@ -325,6 +349,25 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
   observe(entry, *std::move(seen));
   cluster_.event(*entry.pod, c->name, false, "Started", "Started container " + c->name);
   if (c->lifecycle && c->lifecycle->postStart) post_start(entry, *c, id);
+  return true;
+}
+
+bool PodActions::resize_container(PodEntry& entry, const Action& action) {
+  const v1::Container* c = find_container(*entry.pod, action.container);
+  const auto old = entry.memory.old_sizes.find(action.id);
+  if (!c || old == entry.memory.old_sizes.end()) return false;
+  const auto resized = runtime_.resize(action.id, resource_settings(*entry.pod, *c, options_.node));
+  if (resized.ok()) {
+    entry.memory.old_sizes.erase(old);
+    if (entry.memory.old_sizes.empty())
+      cluster_.event(*entry.pod, "", false, "ResizeCompleted", "Pod resize completed");
+    return true;
+  }
+  health_.failed(resized.error());
+  const std::string message = "cannot resize container " + c->name + ": " +
+                              std::string(utf8_start(resized.error().message, kLogMessageBytes));
+  if (old->second.failure.reason.empty()) cluster_.event(*entry.pod, c->name, true, "ResizeError", message);
+  old->second.failure = {ImageStep::kUnknown, "Error", message, now_ms() + kRetryMs};
   return true;
 }
 
@@ -434,6 +477,7 @@ bool PodActions::remove_container(PodEntry& entry, const Action& action) {
   entry.memory.kills.erase(action.id);
   entry.memory.post_start.erase(action.id);
   entry.memory.to_restart.erase(action.id);
+  entry.memory.old_sizes.erase(action.id);
   prober_.remove(action.id);
   return true;
 }
@@ -482,6 +526,7 @@ Result<void> PodActions::look_at(PodEntry& entry, const std::string& id) {
   const auto gone = [&](const ObservedContainer& c) { return c.id == id; };
   std::erase_if(entry.observed.containers, gone);
   std::erase_if(entry.observed.sandboxes, gone);
+  entry.memory.old_sizes.erase(id);
   prober_.remove(id);
   return {};
 }
@@ -514,6 +559,7 @@ void PodActions::container_ended(PodEntry& entry, ObservedContainer& c) {
   prober_.remove(c.id);
   entry.memory.kills.erase(c.id);
   entry.memory.post_start.erase(c.id);
+  entry.memory.old_sizes.erase(c.id);  // the next one is made with the new size
   if (!c.termination_message_path.empty()) {
     // The last character may be cut: it is not shown.
     const auto text = read_file_at_once(c.termination_message_path, kMessageBytes + 4);

@@ -55,6 +55,8 @@ class PodActions {
   bool create_sandbox(PodEntry& entry, const Action& action);
   bool ensure_image(PodEntry& entry, const Action& action);
   bool start_container(PodEntry& entry, const Action& action);
+  bool resize_container(PodEntry& entry, const Action& action);
+  Result<void> mount_images(PodEntry& entry, const std::string& container);
   Result<std::string> seccomp_profile(const std::string& file) const;
   Result<ContainerSpec> make_spec(PodEntry& entry, const v1::Container& container, const Action& action);
   void post_start(PodEntry& entry, const v1::Container& container, const std::string& id);

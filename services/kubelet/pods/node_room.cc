@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "libs/common/log/log.h"
 #include "services/kubelet/core/pod_state.h"
+#include "services/kubelet/core/resize.h"
 #include "services/kubelet/core/status.h"
 
 namespace coxswain::kubelet {
@@ -20,8 +22,14 @@ Result<void> NodeRoom::admit_known(const std::set<std::string>& running) {
   for (const auto& pod : entries_.pods()) {
     if (is_over(pod->status) || !refusal(*pod).empty()) continue;
     if (running.contains(pod->metadata.uid)) {
-      adopt(*pod);
-      entries_.post(pod->metadata.uid, [](PodEntry& e) { e.memory.admitted = true; });
+      const bool resizing = may_be_resizing(*pod);
+      const auto has = resizing ? std::make_shared<const v1::Pod>(with_reported_size(*pod)) : pod;
+      adopt(*has);
+      entries_.post(pod->metadata.uid, [has, resizing](PodEntry& e) {
+        e.memory.admitted = true;
+        e.sizes_unknown = resizing;
+        if (e.pod) e.set_pod(e.pod, *has);
+      });
     } else if (!pod->metadata.deletionTimestamp) {
       fresh.push_back(pod);
     }
@@ -33,7 +41,8 @@ Result<void> NodeRoom::admit_known(const std::set<std::string>& running) {
   };
   std::sort(fresh.begin(), fresh.end(), [&](const auto& a, const auto& b) { return age(a) < age(b); });
   for (const auto& pod : fresh) {
-    entries_.post(pod->metadata.uid, [ended = judge(*pod, node)](PodEntry& e) {
+    entries_.post(pod->metadata.uid, [pod, ended = judge(*pod, node)](PodEntry& e) {
+      if (e.pod) e.set_pod(e.pod, *pod);
       e.memory.admitted = !ended;
       e.memory.ended = ended;
     });
@@ -61,6 +70,65 @@ bool NodeRoom::admit(PodEntry& entry) {
   return true;
 }
 
+void NodeRoom::resize(PodEntry& entry) {
+  PodMemory& memory = entry.memory;
+  if (std::exchange(entry.sizes_unknown, false))
+    note_old_sizes(*entry.pod, *entry.pod, entry.observed, true, memory);
+  if (!entry.resized || !memory.admitted || memory.ended || memory.removed ||
+      entry.pod->metadata.deletionTimestamp || is_over(entry.pod->status)) {
+    return;
+  }
+  const v1::Pod& pod = *entry.resized;
+  const auto allocatable = this->allocatable();
+  if (!allocatable.ok()) entries_.queue().add_after(pod.metadata.uid, kNodeRetryMs);
+  const auto why =
+      allocatable.ok() ? change(pod, *allocatable) : PendingResize{"Deferred", allocatable.error().message};
+  if (why) {
+    if (!memory.pending_resize || memory.pending_resize->reason != why->reason)
+      cluster_.event(pod, "", true, "Resize" + why->reason,
+                     "Pod resize " + why->reason + ": " + why->message);
+    memory.pending_resize = why;
+    return;
+  }
+  cluster_.event(pod, "", false, "ResizeStarted", "Pod resize started");
+  note_old_sizes(*entry.pod, pod, entry.observed, false, memory);
+  memory.volumes_ready = false;  // the downward API may show the size
+  entry.set_pod(entry.resized, pod);
+}
+
+std::optional<PendingResize> NodeRoom::change(const v1::Pod& pod, const api::Resources& allocatable) {
+  const std::lock_guard lock(mutex_);
+  const auto own = room_.find(pod.metadata.uid);
+  if (own == room_.end()) return std::nullopt;  // its containers have just ended
+  api::Resources others;
+  for (const auto& [uid, room] : room_)
+    if (uid != own->first) others.add(room.requests);
+  api::Resources wanted = api::pod_requests(pod.spec);
+  if (auto why = why_no_resize(own->second.requests, wanted, others, allocatable)) {
+    deferred_.insert(own->first);
+    return why;
+  }
+  own->second.requests = std::move(wanted);
+  wake_deferred();
+  return std::nullopt;
+}
+
+void NodeRoom::wake_deferred() {
+  for (const std::string& uid : std::exchange(deferred_, {})) entries_.queue().add(uid);
+}
+
+// CPU and memory stay the same for as long as the kubelet runs.
+Result<api::Resources> NodeRoom::allocatable() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (allocatable_) return *allocatable_;
+  }
+  COX_ASSIGN_OR_RETURN(const v1::Node node, this->node());
+  const std::lock_guard lock(mutex_);
+  allocatable_ = api::parse_resources(node.status.allocatable);
+  return *allocatable_;
+}
+
 void NodeRoom::adopt(const v1::Pod& pod) {
   const std::lock_guard lock(mutex_);
   room_[pod.metadata.uid] = room_of(pod);
@@ -76,7 +144,7 @@ std::optional<Rejection> NodeRoom::take(const v1::Pod& pod, const v1::Node& node
 
 void NodeRoom::release(const std::string& uid) {
   const std::lock_guard lock(mutex_);
-  room_.erase(uid);
+  if (room_.erase(uid) > 0) wake_deferred();
 }
 
 std::optional<Ended> NodeRoom::judge(const v1::Pod& pod, const v1::Node& node) {

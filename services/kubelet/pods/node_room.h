@@ -25,6 +25,8 @@ class NodeRoom {
   Result<void> admit_known(const std::set<std::string>& running);
   // Decides about a pod that has its first turn. False: look again later.
   bool admit(PodEntry& entry);
+  // Gives a pod the size that it asks for now, or notes in its memory why it has to wait.
+  void resize(PodEntry& entry);
   void release(const std::string& uid);
 
  private:
@@ -33,13 +35,19 @@ class NodeRoom {
   // Gives the pod its room, or says why not.
   std::optional<Rejection> take(const v1::Pod& pod, const v1::Node& node);
   std::optional<Ended> judge(const v1::Pod& pod, const v1::Node& node);
+  // Gives a pod that has room the room for its new size, or says why not.
+  std::optional<PendingResize> change(const v1::Pod& pod, const api::Resources& allocatable);
+  void wake_deferred();  // needs mutex_
   Result<v1::Node> node();
+  Result<api::Resources> allocatable();
 
   Cluster& cluster_;
   PodEntries& entries_;
   const PodManagerOptions& options_;
   std::mutex mutex_;
-  std::map<std::string, PodRoom> room_;  // by pod uid; guarded by mutex_
+  std::map<std::string, PodRoom> room_;        // by pod uid; guarded by mutex_
+  std::set<std::string> deferred_;             // uids of pods whose resize waits for room; guarded by mutex_
+  std::optional<api::Resources> allocatable_;  // guarded by mutex_
 };
 
 }  // namespace coxswain::kubelet

@@ -1,5 +1,7 @@
 #include "services/kubelet/pods/pod_entries.h"
 
+#include "services/kubelet/core/resize.h"
+
 namespace coxswain::kubelet {
 
 void PodEntry::start_failed(const std::string& container, const std::string& reason,
@@ -8,6 +10,17 @@ void PodEntry::start_failed(const std::string& container, const std::string& rea
   note.reason = reason;
   note.message = message;
   note.retry_at_ms = retry_at_ms;
+}
+
+void PodEntry::set_pod(std::shared_ptr<const v1::Pod> wanted, const v1::Pod& allocated) {
+  if (same_size(*wanted, allocated)) {
+    pod = std::move(wanted);
+    resized = nullptr;
+    memory.pending_resize.reset();
+    return;
+  }
+  pod = std::make_shared<const v1::Pod>(with_size_of(*wanted, allocated));
+  resized = std::move(wanted);
 }
 
 void PodEntries::set_pod(std::shared_ptr<const v1::Pod> pod) {

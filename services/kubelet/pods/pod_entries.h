@@ -29,13 +29,19 @@ struct PodEntry {
   void start_failed(const std::string& container, const std::string& reason, const std::string& message,
                     std::int64_t retry_at_ms);
 
+  // Takes a version of the pod from the API. It keeps the size of `allocated` until the node has room for its
+  // own.
+  void set_pod(std::shared_ptr<const v1::Pod> wanted, const v1::Pod& allocated);
+
   std::mutex inbox_mutex;
   std::vector<std::function<void(PodEntry&)>> inbox;  // guarded by inbox_mutex
   std::set<std::string> dirty;                        // container ids to look at; guarded by inbox_mutex
   // By container name; nullopt: before the first status. Guarded by inbox_mutex.
   std::optional<std::map<std::string, LoggedRuns>> logged;
   // Below: only the worker that has the pod.
-  std::shared_ptr<const v1::Pod> pod;
+  std::shared_ptr<const v1::Pod> pod;      // with the size that the node has given to it (core/resize.h)
+  std::shared_ptr<const v1::Pod> resized;  // as the API has it, when that is another size; else null
+  bool sizes_unknown = false;              // an earlier kubelet may have resized its containers
   ObservedPod observed;
   PodMemory memory;
   std::map<std::string, ProgramSize> programs;  // by container name: of its latest attempt

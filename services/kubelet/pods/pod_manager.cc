@@ -124,7 +124,7 @@ void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
       actions_.end_pulls(e);
     }
     std::erase_if(e.memory.notes, changed);
-    e.pod = pod;
+    e.set_pod(pod, e.pod && e.memory.admitted ? *e.pod : *pod);
     if (e.memory.first_seen_ms == 0) e.memory.first_seen_ms = unix_ms();
   });
 }
@@ -233,6 +233,7 @@ void PodManager::sync(const std::string& uid) {
     if (!complete && !entry->memory.removed && !entry->pod->metadata.deletionTimestamp)
       return entries_.queue().add_after(uid, kUnreadMs);
     if (!room_.admit(*entry)) return;
+    room_.resize(*entry);
     if (!entry->watching && entry->memory.admitted) {  // a pod that is refused costs nothing more
       entry->watching = true;
       cluster_.watch_references(*entry->pod);

@@ -95,7 +95,16 @@ struct Mount {
   std::string propagation;  // "" private, "rslave", "rshared"
 };
 
-struct ContainerSpec : ContainerRecord {
+// What can be changed while a container runs.
+struct ContainerSize {
+  std::int64_t cpu_shares = 0;
+  std::int64_t cpu_quota_us = 0;  // per period; 0: unlimited
+  std::int64_t cpu_period_us = 0;
+  std::int64_t memory_bytes = 0;  // 0: unlimited
+  bool operator==(const ContainerSize&) const = default;
+};
+
+struct ContainerSpec : ContainerRecord, ContainerSize {
   std::string image;
   std::vector<std::string> command;  // entry point; empty: the image's
   std::vector<std::string> args;     // empty and no command: the image's
@@ -105,10 +114,6 @@ struct ContainerSpec : ContainerRecord {
   Namespaces namespaces;
   std::string user;  // "1000:1000"; "": the image's
   std::vector<std::string> groups;
-  std::int64_t cpu_shares = 0;
-  std::int64_t cpu_quota_us = 0;
-  std::int64_t cpu_period_us = 0;
-  std::int64_t memory_bytes = 0;
   std::int64_t pids_limit = 0;
   std::int64_t user_limit = 0;  // see most_of_user(); 0: none
   int oom_score_adj = 0;

@@ -252,6 +252,15 @@ Result<void> FakeRuntime::remove(const std::string& id) {
   return {};
 }
 
+Result<void> FakeRuntime::resize(const std::string& id, const ContainerSize& size) {
+  const std::lock_guard lock(mutex_);
+  if (auto error = enter("resize", name_of(id))) return *error;
+  const auto it = containers_.find(id);
+  if (it == containers_.end()) return no_container(id);
+  static_cast<ContainerSize&>(it->second.spec) = size;
+  return {};
+}
+
 Result<ExecResult> FakeRuntime::exec(const std::string& id, const std::vector<std::string>& command,
                                      std::int64_t timeout_ms, std::stop_token) {
   const std::lock_guard lock(mutex_);
@@ -354,6 +363,13 @@ Result<std::vector<ImageInfo>> FakeRuntime::images() {
   std::vector<ImageInfo> out;
   for (const auto& image : images_) out.push_back({"sha256:" + image, {image}, 1, ""});
   return out;
+}
+
+Result<void> FakeRuntime::mount_image(const std::string& reference, const std::string&) {
+  const std::lock_guard lock(mutex_);
+  if (auto error = enter("mount_image", reference)) return *error;
+  if (!images_.contains(reference)) return make_error(ErrorCode::kNotFound, "No such image: " + reference);
+  return {};
 }
 
 Result<std::string> FakeRuntime::image_folder() {

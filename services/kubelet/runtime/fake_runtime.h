@@ -49,6 +49,7 @@ class FakeRuntime : public Runtime {
   Result<void> stop(const std::string& id) override;
   Result<void> kill(const std::string& id) override;
   Result<void> remove(const std::string& id) override;
+  Result<void> resize(const std::string& id, const ContainerSize& size) override;
   Result<void> limit_own_files(const ObservedContainer&) override { return {}; }  // its files take no memory
   Result<void> limit_shared_files(const ObservedContainer&) override { return {}; }
   Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,
@@ -62,6 +63,7 @@ class FakeRuntime : public Runtime {
   Result<void> pull(const std::string& reference, const std::optional<Credentials>& credentials,
                     std::stop_token stop = {}) override;
   Result<std::vector<ImageInfo>> images() override;
+  Result<void> mount_image(const std::string& reference, const std::string& folder) override;  // no files
   Result<std::string> image_folder() override;
 
   // --- What tests do behind the kubelet's back ------------------------------------------------------

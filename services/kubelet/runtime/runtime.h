@@ -94,6 +94,9 @@ class Runtime {
   virtual Result<void> stop(const std::string& id) = 0;    // ok when not running
   virtual Result<void> kill(const std::string& id) = 0;    // ok when not running
   virtual Result<void> remove(const std::string& id) = 0;  // kills first; ok when absent
+  // Of a container that runs. A limit cannot be removed. It fails, and changes nothing, when the container
+  // uses more memory than it would be allowed.
+  virtual Result<void> resize(const std::string& id, const ContainerSize& size) = 0;
 
   // --- Memory -------------------------------------------------------------------------------------------
   // Programs can fill file systems in memory with empty files, which the kernel counts for no pod. Both limit
@@ -122,6 +125,8 @@ class Runtime {
   virtual Result<void> pull(const std::string& reference, const std::optional<Credentials>& credentials,
                             std::stop_token stop = {}) = 0;
   virtual Result<std::vector<ImageInfo>> images() = 0;
+  // Mounts the files of an image that is present on the empty `folder`, read-only. The caller unmounts it.
+  virtual Result<void> mount_image(const std::string& reference, const std::string& folder) = 0;
   // A folder on the disk where images are; "" when the runtime does not know yet.
   virtual Result<std::string> image_folder() = 0;
 };

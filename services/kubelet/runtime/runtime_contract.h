@@ -103,6 +103,8 @@ class RuntimeContract {
     CHECK(runtime_.remove("missing").ok());
     CHECK(runtime_.stop_sandbox("missing").ok());
     CHECK(runtime_.remove_sandbox("missing").ok());
+    CHECK(runtime_.resize("missing", {.cpu_shares = 2}).error().code == ErrorCode::kNotFound);
+    CHECK(runtime_.mount_image("coxswain-test/absent:1", "/missing").error().code == ErrorCode::kNotFound);
     ContainerSpec missing = spec("no-image", {"true"});
     missing.image = "coxswain-test/absent:1";
     CHECK(runtime_.create(missing).error().code == ErrorCode::kNotFound);

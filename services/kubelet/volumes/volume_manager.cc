@@ -219,10 +219,11 @@ Result<void> VolumeManager::prepare_one(const v1::Pod& pod, const v1::Volume& vo
     return prepare_empty_dir(dir, *volume.emptyDir, fs_group(pod), {bytes, memory_volume_files(pod, bytes)});
   }
   if (volume.hostPath) return check_host_path(*volume.hostPath);
+  if (volume.image) return make_dirs(dir);  // the runtime mounts it when the image is there
   // No source at all is an emptyDir; anything else is a kind that we do not have.
   if (to_json(volume).as_object().size() <= 1) return prepare_empty_dir(dir, {}, fs_group(pod), {});
   return make_error(ErrorCode::kUnimplemented,
-                    "Coxswain has emptyDir, configMap, secret, downwardAPI, projected, hostPath and "
+                    "Coxswain has emptyDir, configMap, secret, downwardAPI, projected, hostPath, image and "
                     "persistentVolumeClaim volumes only");
 }
 
@@ -278,7 +279,7 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
     Mount mount;
     mount.source = volume->hostPath ? volume->hostPath->path : volume_dir(uid, m.name);
     mount.target = m.mountPath[0] == '/' ? m.mountPath : "/" + m.mountPath;
-    mount.read_only = m.readOnly || has_files(*volume) ||
+    mount.read_only = m.readOnly || has_files(*volume) || volume->image ||
                       (volume->persistentVolumeClaim && volume->persistentVolumeClaim->readOnly);
     const std::string propagation = m.mountPropagation.value_or("None");
     mount.propagation = propagation == "HostToContainer" ? "rslave"
@@ -309,7 +310,7 @@ Result<void> VolumeManager::remove_volumes(const v1::Pod& pod) {
   const auto unmounted = unmount_below(pod_dir(pod.metadata.uid) + "/subpaths");
   if (!unmounted.ok() && unmounted.error().code != ErrorCode::kNotFound) return unmounted;
   for (const auto& volume : pod.spec.volumes) {
-    if (!volume.emptyDir && !has_files(volume)) continue;
+    if (!volume.emptyDir && !volume.image && !has_files(volume)) continue;
     COX_RETURN_IF_ERROR(check_name(volume.name));
     const std::string dir = volume_dir(pod.metadata.uid, volume.name);
     if (is_mount_point(dir) && !unmount(dir)) return io_error("cannot unmount " + dir);

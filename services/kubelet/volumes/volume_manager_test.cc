@@ -401,17 +401,15 @@ TEST_CASE("volumes: subPath folders are open to every user, links may not lead o
 TEST_CASE("volumes: a kind that does not exist here is refused, and never an empty folder in its place") {
   const Disk disk;
   VolumeManager volumes(disk.root());
-  v1::Volume claim, network, image, plain;
+  v1::Volume claim, network, plain;
   claim.fc.emplace();
   network.cephfs.emplace();
-  image.image.emplace();
-  for (v1::Volume* volume : {&claim, &network, &image, &plain}) volume->name = "v";
+  for (v1::Volume* volume : {&claim, &network, &plain}) volume->name = "v";
   const auto prepare = [&](const v1::Volume& volume) { return volumes.prepare(pod_with(volume), {}, {}); };
   const auto refused = prepare(claim);
   REQUIRE_FALSE(refused.ok());
   CHECK(refused.error().message.find("Coxswain has emptyDir") != std::string::npos);
   CHECK_FALSE(prepare(network).ok());
-  CHECK_FALSE(prepare(image).ok());
   CHECK(prepare(plain).ok());  // no source at all is an emptyDir
 }
 

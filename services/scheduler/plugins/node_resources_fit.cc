@@ -70,7 +70,7 @@ std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
 Plugin node_resources_fit() {
   return {.name = "NodeResourcesFit",
           .order = 80,
-          .retry_on = kNodeAdded | kNodeAllocatable | kPodRemoved,
+          .retry_on = kNodeAdded | kNodeAllocatable | kPodRemoved | kPodShrunk,
           .change_helps =
               [](const PodInfo& pod, const Change& change) {
                 const NodeInfo* node = change.node != nullptr ? change.node : change.freed;

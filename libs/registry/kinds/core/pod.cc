@@ -306,6 +306,7 @@ Kind core_pod() {
            {"io.k8s.api.core.v1.ProjectedVolumeSource", 1},
            {"io.k8s.api.core.v1.DownwardAPIVolumeSource", 1},
            {"io.k8s.api.core.v1.HostPathVolumeSource", 1},
+           {"io.k8s.api.core.v1.ImageVolumeSource", 1},
            {"io.k8s.api.core.v1.ServiceAccountTokenProjection", 1}}};
 }
 

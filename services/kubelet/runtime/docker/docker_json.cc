@@ -126,13 +126,25 @@ json::Value user_limits(std::int64_t most) {
   return out;
 }
 
+void add_size(const ContainerSize& size, json::Value& out) {
+  out.set("CpuShares", static_cast<long long>(size.cpu_shares));
+  if (size.cpu_quota_us > 0) {
+    out.set("CpuQuota", static_cast<long long>(size.cpu_quota_us));
+    out.set("CpuPeriod", static_cast<long long>(size.cpu_period_us));
+  }
+  if (size.memory_bytes > 0) {
+    const auto bytes = static_cast<long long>(std::max(size.memory_bytes, kLeastMemoryBytes));
+    out.set("Memory", bytes);
+    out.set("MemorySwap", bytes);  // no swap beyond the limit
+  }
+}
+
 json::Value host_config(const ContainerSpec& spec) {
   const std::string sandbox = "container:" + spec.sandbox_id;
   json::Value host = json::Value::object({
       {"NetworkMode", sandbox},
       {"IpcMode", spec.namespaces.node_ipc ? "host" : sandbox},
       {"OomScoreAdj", spec.oom_score_adj},
-      {"CpuShares", static_cast<long long>(spec.cpu_shares)},
       {"Privileged", spec.privileged},
       {"ReadonlyRootfs", spec.read_only_root},
       {"CapAdd", json::list_of_strings(spec.cap_add)},
@@ -145,15 +157,7 @@ json::Value host_config(const ContainerSpec& spec) {
   if (spec.namespaces.processes == Namespaces::Processes::kTarget)
     host.set("PidMode", "container:" + spec.namespaces.target_id);
   if (!spec.runtime_handler.empty()) host.set("Runtime", spec.runtime_handler);
-  if (spec.cpu_quota_us > 0) {
-    host.set("CpuQuota", static_cast<long long>(spec.cpu_quota_us));
-    host.set("CpuPeriod", static_cast<long long>(spec.cpu_period_us));
-  }
-  if (spec.memory_bytes > 0) {
-    const auto bytes = static_cast<long long>(std::max(spec.memory_bytes, kLeastMemoryBytes));
-    host.set("Memory", bytes);
-    host.set("MemorySwap", bytes);  // no swap beyond the limit
-  }
+  add_size(spec, host);
   if (spec.pids_limit > 0) host.set("PidsLimit", static_cast<long long>(spec.pids_limit));
   if (spec.user_limit > 0) host.set("Ulimits", user_limits(spec.user_limit));
   json::Value security = json::Value::array();
@@ -218,6 +222,12 @@ json::Value docker_create_body(const SandboxSpec& spec, const std::string& image
   if (!spec.sysctls.empty()) host.set("Sysctls", string_map(spec.sysctls));
   add_ports(spec.ports, body, host);
   body.set("HostConfig", std::move(host));
+  return body;
+}
+
+json::Value docker_update_body(const ContainerSize& size) {
+  json::Value body = json::Value::object();
+  add_size(size, body);
   return body;
 }
 
@@ -335,6 +345,19 @@ ImageInfo from_docker_image(const json::Value& body) {
       }
     }
   }
+  return out;
+}
+
+std::vector<std::string> image_layers(const json::Value& body) {
+  if (body.get_string_path({"GraphDriver", "Name"}) != "overlay2") return {};
+  std::vector<std::string> out = {body.get_string_path({"GraphDriver", "Data", "UpperDir"})};
+  const std::string lower = body.get_string_path({"GraphDriver", "Data", "LowerDir"});
+  if (!lower.empty())
+    for (std::string& folder : split(lower, ':')) out.push_back(std::move(folder));
+  const auto is_layer = [](const std::string& path) {
+    return path.starts_with('/') && path.ends_with("/diff");
+  };
+  if (!std::all_of(out.begin(), out.end(), is_layer)) out.clear();
   return out;
 }
 

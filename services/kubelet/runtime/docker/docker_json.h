@@ -23,6 +23,7 @@ bool named_by_kubelet(std::string_view name, const std::string& pod_uid);
 
 json::Value docker_create_body(const ContainerSpec& spec);
 json::Value docker_create_body(const SandboxSpec& spec, const std::string& image);
+json::Value docker_update_body(const ContainerSize& size);
 ObservedContainer from_docker_inspect(const json::Value& body);
 ObservedContainer from_docker_summary(const json::Value& body);  // an item of /containers/json
 // A folder of the node with files that a container has written, or that its image has put into a volume.
@@ -36,6 +37,8 @@ std::vector<WrittenFolder> written_folders(const json::Value& body);
 RuntimeEvent from_docker_event(const json::Value& body);
 std::string registry_auth_header(const Credentials& credentials);  // X-Registry-Auth
 ImageInfo from_docker_image(const json::Value& body);              // inspect or an item of /images/json
+// The folders with the layers of an inspected image, the top one first. Empty: Docker does not tell them.
+std::vector<std::string> image_layers(const json::Value& body);
 // Reads how the Engine says a pull goes: a line of JSON for each step. Its answer is a success also when the
 // pull has failed.
 class PullReport {

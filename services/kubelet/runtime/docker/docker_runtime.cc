@@ -22,6 +22,7 @@
 #include "services/kubelet/runtime/docker/docker_streams.h"
 #include "services/kubelet/runtime/docker/end_process.h"
 #include "services/kubelet/runtime/docker/engine_reads.h"
+#include "services/kubelet/runtime/docker/image_mount.h"
 #include "services/kubelet/runtime/docker/own_memory.h"
 #include "services/kubelet/runtime/docker/pause_image.h"
 #include "services/kubelet/runtime/docker/shared_memory.h"
@@ -174,6 +175,25 @@ class DockerRuntime : public Runtime {
     return removed;
   }
 
+  // The kernel would end a container that uses more than its new limit.
+  Result<void> resize(const std::string& id, const ContainerSize& size) override {
+    const json::Value body = docker_update_body(size);
+    if (const std::int64_t limit = body.get_int("Memory"); limit > 0) {
+      COX_ASSIGN_OR_RETURN(
+          const json::Value stats,
+          client_.call("GET", "/containers/" + id + "/stats?stream=0&one-shot=1", nullptr, kSignalTimeoutMs));
+      const json::Value* memory = stats.find("memory_stats");
+      if (const std::int64_t used = memory ? memory->get_int("usage") : 0; used > limit) {
+        return make_error(ErrorCode::kResourceExhausted,
+                          "attempting to set the memory limit (" + std::to_string(limit) +
+                              ") below current usage (" + std::to_string(used) + ")");
+      }
+    }
+    auto done = client_.call("POST", "/containers/" + id + "/update", &body, kSignalTimeoutMs);
+    if (!done.ok()) return std::move(done).error();
+    return {};
+  }
+
   Result<void> limit_own_files(const ObservedContainer& running) override {
     return kubelet::limit_own_files(static_cast<pid_t>(running.process));
   }
@@ -296,6 +316,15 @@ class DockerRuntime : public Runtime {
       for (const auto& item : body.as_array()) out.push_back(from_docker_image(item));
     }
     return out;
+  }
+
+  Result<void> mount_image(const std::string& reference, const std::string& folder) override {
+    COX_ASSIGN_OR_RETURN(const json::Value image, inspect_image(reference));
+    const std::vector<std::string> layers = image_layers(image);
+    if (!layers.empty()) return mount_layers(layers, folder);
+    return make_error(ErrorCode::kUnimplemented,
+                      "image volumes need an image with at least one layer, and a Docker that stores its "
+                      "images with the driver overlay2");
   }
 
   // Any image tells on which disk all are.

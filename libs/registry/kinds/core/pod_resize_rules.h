@@ -1,0 +1,13 @@
+// What may change through the subresource resize of a pod: CPU and memory, and how containers are resized.
+#pragma once
+
+#include "libs/registry/validation/field_errors.h"
+
+namespace coxswain::registry {
+
+// Makes `pod` the `old` one with the resources of `pod`. A list with other containers than before stays, so
+// that validate_pod_resize() refuses it.
+void keep_all_but_size(const json::Value& old, json::Value& pod);
+void validate_pod_resize(const json::Value& old_spec, const json::Value& spec, FieldErrors& errors);
+
+}  // namespace coxswain::registry

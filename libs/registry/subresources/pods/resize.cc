@@ -1,0 +1,44 @@
+// pods/resize: changes the CPU and the memory of a pod that runs. It is the pod itself, with other rules for
+// what may change.
+#include "libs/registry/kinds/core/pod_resize_rules.h"
+#include "libs/registry/read/verbs.h"
+#include "libs/registry/subresources/subresource.h"
+#include "libs/registry/validation/validation.h"
+#include "libs/registry/write/verbs.h"
+
+namespace coxswain::registry {
+namespace {
+
+void keep_all_others(const Context&, const json::Value& old, json::Value& object) {
+  keep_all_but_size(old, object);
+}
+
+void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
+  FieldErrors errors(out);
+  if (old.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) != nullptr)
+    return errors.forbidden("", "static pods cannot be resized");
+  if (old.get_string_path({"spec", "os", "name"}) == "windows")
+    return errors.forbidden("", "windows pods cannot be resized");
+  validate_pod(object, errors);
+  validate_pod_resize(*old.find("spec"), *object.find("spec"), errors);
+}
+
+void handle_write(const CallPtr& call) {
+  Strategy rules = *call->strategy;
+  rules.prepare_update = keep_all_others;
+  rules.validate_update = validate_update;
+  call->set_strategy(std::move(rules));
+  if (call->info.verb == "patch") return handle_patch(call);
+  handle_update(call);
+}
+
+}  // namespace
+
+Subresource pods_resize() {
+  return {.resource = "pods",
+          .name = "resize",
+          .verbs = {{"get", handle_get}, {"update", handle_write}, {"patch", handle_write}},
+          .writes = R"({"f:spec":{"f:containers":{},"f:initContainers":{},"f:resources":{}}})"};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,40 @@
+#include "services/kubelet/core/image_volumes.h"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+#include "services/kubelet/core/pod_state.h"
+
+namespace coxswain::kubelet {
+
+std::vector<const v1::Volume*> image_volumes(const v1::Pod& pod, const std::string& container) {
+  std::vector<const v1::Volume*> out;
+  for (const v1::Volume& volume : pod.spec.volumes)
+    if (volume.image) out.push_back(&volume);
+  if (out.empty()) return out;
+  std::set<std::string_view> mounted;
+  if (const v1::Container* c = find_container(pod, container)) {
+    for (const v1::VolumeMount& mount : c->volumeMounts) mounted.insert(mount.name);
+  } else if (const v1::EphemeralContainer* ephemeral = find_ephemeral(pod, container)) {
+    for (const v1::VolumeMount& mount : ephemeral->volumeMounts) mounted.insert(mount.name);
+  }
+  std::erase_if(out, [&](const v1::Volume* volume) { return !mounted.contains(volume->name); });
+  return out;
+}
+
+std::string image_note_name(const v1::Volume& volume) { return "volume/" + volume.name; }
+
+std::optional<v1::Container> image_volume_as_container(const v1::Pod& pod, const std::string& note_name) {
+  for (const v1::Volume& volume : pod.spec.volumes) {
+    if (!volume.image || image_note_name(volume) != note_name) continue;
+    v1::Container out;
+    out.name = note_name;
+    out.image = volume.image->reference;
+    out.imagePullPolicy = volume.image->pullPolicy;
+    return out;
+  }
+  return std::nullopt;
+}
+
+}  // namespace coxswain::kubelet

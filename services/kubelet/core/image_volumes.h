@@ -1,0 +1,24 @@
+// Volumes that show the files of an image. The image is pulled like that of a container, and each container
+// that mounts the volume waits for it. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "services/kubelet/core/model.h"
+
+namespace coxswain::kubelet {
+
+// The image volumes that a container of the pod mounts, also an ephemeral one.
+std::vector<const v1::Volume*> image_volumes(const v1::Pod& pod, const std::string& container);
+
+// What stands for the volume where images are known by the names of containers, as in PodMemory::notes. No
+// container can have this name.
+std::string image_note_name(const v1::Volume& volume);
+
+// A container with that name, and with the image and the pull policy of the volume. nullopt: there is no such
+// volume.
+std::optional<v1::Container> image_volume_as_container(const v1::Pod& pod, const std::string& note_name);
+
+}  // namespace coxswain::kubelet

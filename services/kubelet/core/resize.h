@@ -1,0 +1,39 @@
+// A pod can get more or less CPU and memory while it runs. Its size, the requests and limits of the pod and
+// its containers, is then known in three states:
+//
+//   wanted      the spec in the API
+//   allocated   what the node has room for: the spec of the pod that the plan and the status see
+//   in effect   what a container has: PodMemory::old_sizes, as long as this is not what is allocated
+//
+// The status in the API shows the last two, and a kubelet that starts takes them from there. Pure.
+#pragma once
+
+#include <optional>
+
+#include "libs/api/rules/resources.h"
+#include "services/kubelet/core/model.h"
+
+namespace coxswain::kubelet {
+
+// Of two versions of one pod.
+bool same_size(const v1::Pod& a, const v1::Pod& b);
+v1::Pod with_size_of(v1::Pod pod, const v1::Pod& other);
+// With what its status says that its containers have.
+v1::Pod with_reported_size(v1::Pod pod);
+// Whether an earlier kubelet may have ended in the middle of a resize.
+bool may_be_resizing(const v1::Pod& pod);
+
+// The requests of a pod change from `has` to `wanted`. `others`: those of the other pods of the node.
+// nullopt: the node has room.
+std::optional<PendingResize> why_no_resize(const api::Resources& has, const api::Resources& wanted,
+                                           const api::Resources& others, const api::Resources& allocatable);
+
+// Remembers the containers that have to follow when the pod gets the size of `now`. `all`: also those whose
+// own size stays.
+void note_old_sizes(const v1::Pod& before, const v1::Pod& now, const ObservedPod& observed, bool all,
+                    PodMemory& memory);
+
+// Whether the resizePolicy of the container asks for a restart to get from `has` to its size.
+bool resize_restarts(const v1::Container& container, const v1::ResourceRequirements& has);
+
+}  // namespace coxswain::kubelet

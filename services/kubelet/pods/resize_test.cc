@@ -1,0 +1,99 @@
+// Pods get more or less CPU and memory while they run.
+#include "services/kubelet/pods/test_node.h"
+
+using namespace coxswain;
+using namespace coxswain::kubelet;
+
+namespace {
+
+std::shared_ptr<v1::Pod> sized(const std::string& cpu, const std::string& memory) {
+  const std::string list = R"({"cpu":")" + cpu + R"(","memory":")" + memory + R"("})";
+  return pod_from(
+      R"({"containers":[)" +
+      container("c",
+                kServe + (R"(,"resizePolicy":[{"resourceName":"memory","restartPolicy":"RestartContainer"}],
+                                              "resources":{"requests":)" +
+                          list + R"(,"limits":)" + list + "}")) +
+      "]}");
+}
+
+// "none": the pod does not have this condition.
+std::string reason_of(Node& node, const std::string& type) {
+  for (const auto& condition : node.cluster.status("uid-1").conditions)
+    if (condition.type == type) return condition.reason;
+  return "none";
+}
+
+bool has(Node& node, const std::string& resource, const std::string& amount) {
+  return node.eventually([&] {
+    v1::ContainerStatus status = node.status();
+    return status.state.running && status.resources && status.resources->limits[resource] == amount &&
+           status.allocatedResources[resource] == amount && reason_of(node, "PodResizePending") == "none" &&
+           reason_of(node, "PodResizeInProgress") == "none";
+  });
+}
+
+ContainerSpec in_runtime(Node& node) { return node.runtime.spec_of(node.runtime.id_of("c")); }
+
+}  // namespace
+
+TEST_CASE("resize: a container goes on, or starts again when its policy says so") {
+  Node node;
+  node.run(sized("1", "64Mi"));
+  REQUIRE(has(node, "cpu", "1"));
+  node.run(sized("2", "64Mi"));
+  REQUIRE(has(node, "cpu", "2"));
+  CHECK(in_runtime(node).cpu_quota_us == 200'000);
+  CHECK(in_runtime(node).cpu_shares == 2048);
+  CHECK(node.status().restartCount == 0);
+  node.run(sized("2", "128Mi"));
+  REQUIRE(has(node, "memory", "128Mi"));
+  CHECK(in_runtime(node).memory_bytes == 128 << 20);
+  CHECK(node.status().restartCount == 1);
+  CHECK(node.runtime.calls("resize").size() == 1);
+}
+
+TEST_CASE("resize: it waits for room, also when the kubelet restarts meanwhile") {
+  Node node;
+  node.cluster.change_node([](v1::Node& n) { n.status.allocatable["cpu"] = "4"; });
+  node.run(sized("1", "64Mi"));
+  const auto other = sized("2", "64Mi");
+  other->metadata.uid = other->metadata.name = "other";
+  node.manager->set_pod(other);
+  REQUIRE(node.eventually([&] { return node.cluster.was_ready("other") && node.ready(); }));
+  node.run(sized("5", "64Mi"));
+  REQUIRE(node.eventually([&] { return reason_of(node, "PodResizePending") == "Infeasible"; }));
+
+  node.manager.reset();
+  node.boot();  // it does not know the other pod, which is removed
+  REQUIRE(node.eventually([&] { return node.running("c") == 1; }));
+  other->metadata.uid = other->metadata.name = "third";
+  node.manager->set_pod(other);
+  REQUIRE(node.eventually([&] { return node.cluster.was_ready("third"); }));  // so the first one holds 1 only
+
+  node.run(sized("3", "64Mi"));
+  REQUIRE(node.eventually([&] { return reason_of(node, "PodResizePending") == "Deferred"; }));
+  CHECK(node.status().allocatedResources.at("cpu") == "1");
+  CHECK(node.status().resources->limits.at("cpu") == "1");
+  node.manager->pod_gone("third");
+  CHECK(has(node, "cpu", "3"));
+  CHECK(node.status().restartCount == 0);
+}
+
+TEST_CASE("resize: what the runtime refuses is shown, and tried again") {
+  Node node;
+  node.run(sized("1", "64Mi"));
+  REQUIRE(has(node, "cpu", "1"));
+  node.runtime.fail_next("resize");
+  node.run(sized("2", "64Mi"));
+  REQUIRE(node.eventually([&] { return reason_of(node, "PodResizeInProgress") == "Error"; }));
+  CHECK(node.status().allocatedResources.at("cpu") == "2");
+  CHECK(node.status().resources->limits.at("cpu") == "1");
+  SECTION("later") { node.clock.advance_ms(10'000); }
+  SECTION("by the next kubelet") {
+    node.manager.reset();
+    node.boot();
+  }
+  CHECK(has(node, "cpu", "2"));
+  CHECK(in_runtime(node).cpu_quota_us == 200'000);
+}
