@@ -121,21 +121,15 @@ void write_fields(const Shape& shape, const json::Value& value, bool in_metadata
   }
 }
 
+// In place: each part is asked about while it still stands where it was.
 void erase_marked(const std::vector<bool>& marked, json::Value& value) {
-  std::size_t i = 0;
   if (value.is_array()) {
-    json::Array kept;
-    for (json::Value& element : value.as_array()) {
-      if (!marked[i++]) kept.push_back(std::move(element));
-    }
-    value = std::move(kept);
-    return;
+    const json::Value* first = value.as_array().data();
+    std::erase_if(value.as_array(), [&](const json::Value& element) { return marked[&element - first]; });
+  } else {
+    const json::Member* first = &*value.as_object().begin();
+    value.as_object().erase_if([&](const json::Member& member) { return marked[&member - first]; });
   }
-  json::Object kept;
-  for (json::Member& member : value.as_object()) {
-    if (!marked[i++]) kept.append(std::move(member.first), std::move(member.second));
-  }
-  value = std::move(kept);
 }
 
 void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* owned, json::Value& value) {

@@ -175,6 +175,8 @@ class ListMerge {
   }
 
   void run() {
+    out_.reserve(live_.size() +
+                 static_cast<std::size_t>(std::count(live_at_.begin(), live_at_.end(), kNone)));
     std::size_t l = 0;
     std::size_t shared = 0;  // the next wanted element that is also live
     while (l < live_.size() || taken_ < wanted_.size()) {
@@ -224,6 +226,9 @@ void merge_value(const Shape& shape, const json::Value& wanted, json::Value& liv
     ListMerge(shape, wanted, live).run();
   } else {
     if (!live.is_object()) live = json::Value::object();
+    // A large map that grows by doubling would take three times its room.
+    if (const json::Object& members = wanted.as_object(); members.size() > json::Object::kSmall)
+      live.as_object().reserve(live.as_object().size() + members.size());
     for (const auto& [name, value] : wanted.as_object()) {
       const Shape inner = shape.member(name);
       // `annotations: {}` is no change of an object that has none.
