@@ -180,6 +180,9 @@ TEST_CASE("what costs more than a little is told from what is stored and sent") 
   const std::string big(40'000, 'x');
   cluster.json("POST", "/api/v1/namespaces/default/configmaps", 201,
                R"({"metadata":{"name":"big"},"data":{"a":")" + big + "\"}}");
+  cluster.json("POST", "/api/v1/namespaces/default/pods", 201,
+               R"({"metadata":{"name":"big"},"spec":{"containers":[{"name":"c","image":"i","args":[")" + big +
+                   "\"]}]}}");
   store::Txn many;
   for (int i = 0; i < 1'001; ++i)
     many.ops.push_back({store::Op::Type::kPut, "/registry/core/secrets/default/" + std::to_string(i), "{}"});
@@ -191,6 +194,10 @@ TEST_CASE("what costs more than a little is told from what is stored and sent") 
   const Cost rows[] = {
       {"GET", "/api/v1/namespaces/default/configmaps/big", 0, 0, 0},
       {"GET", "/api/v1/namespaces/default/configmaps/big", 0, 40'000, 41'000, table},
+      {"GET", "/api/v1/namespaces/default/pods/big/log", 0, 40'000, 43'000},
+      {"GET", "/api/v1/namespaces/default/pods/big/exec", 0, 40'000, 43'000},
+      {"GET", "/api/v1/namespaces/default/pods/big/attach", 0, 40'000, 43'000},
+      {"GET", "/api/v1/namespaces/default/pods/big/portforward", 0, 40'000, 43'000},
       {"GET", "/api/v1/configmaps", 0, 0, 0},
       {"GET", "/api/v1/configmaps", 0, kNoLimit, kNoLimit, table},
       {"GET", "/api/v1/configmaps?labelSelector=a%3Db", 0, kNoLimit, kNoLimit},

@@ -105,7 +105,9 @@ std::size_t bytes_to_parse(const Call& call) {
   const std::string& verb = call.info.verb;
   const bool as_stored = answers_stored_bytes(call);
   if (verb == "get") {
-    const bool streams = call.subresource != nullptr && call.subresource->streams;
+    // These parse their pod to find its kubelet.
+    const bool streams =
+        call.subresource != nullptr && (call.subresource->streams || call.subresource->leaves_http);
     return as_stored && !streams ? 0 : stored_bytes(call, call.key());
   }
   if (verb == "list" || verb == "watch") {
