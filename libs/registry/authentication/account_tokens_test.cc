@@ -14,8 +14,10 @@ const std::string kAccounts = "/api/v1/namespaces/default/serviceaccounts";
 const std::string kPods = "/api/v1/namespaces/default/pods";
 
 struct TokenCluster : Cluster {
-  Registry users{*store, Options()};
-  TokenCluster() { REQUIRE(users.bootstrap().ok()); }
+  Registry users;
+  explicit TokenCluster(const Options& options = {}) : Cluster(options), users(*store, options) {
+    REQUIRE(users.bootstrap().ok());
+  }
 
   std::string token(const std::string& spec, const std::string& account = "robot") {
     return json("POST", kAccounts + "/" + account + "/token", 201, R"({"spec":)" + spec + "}")
@@ -68,6 +70,28 @@ TEST_CASE("a token is good as long as its ServiceAccount and its pod are there")
   CHECK(cluster.ask(free) == 200);
   cluster.json("DELETE", kAccounts + "/robot", 200);
   cluster.json("POST", kAccounts, 201, R"({"metadata":{"name":"robot"}})");  // another one
+  CHECK(cluster.ask(free) == 401);
+}
+
+TEST_CASE("finalizers keep the tokens of a deleted pod or ServiceAccount good for a minute only") {
+  TestClock clock;
+  Options options;
+  options.clock = &clock;
+  TokenCluster cluster(options);
+  cluster.json("POST", kAccounts, 201, R"({"metadata":{"name":"robot","finalizers":["a.b/c"]}})");
+  cluster.json("POST", kPods, 201,
+               R"({"metadata":{"name":"p","finalizers":["a.b/c"]},"spec":{"nodeName":"n1",)"
+               R"("serviceAccountName":"robot","containers":[{"name":"c","image":"i"}]}})");
+  const std::string free = cluster.token("{}");
+  const std::string bound = cluster.token(R"({"boundObjectRef":{"kind":"Pod","name":"p"}})");
+  cluster.json("DELETE", kPods + "/p", 200, R"({"gracePeriodSeconds":100})");
+  clock.advance_ms(159'000);
+  CHECK(cluster.ask(bound) == 200);
+  clock.advance_ms(2'000);
+  CHECK(cluster.ask(bound) == 401);
+  cluster.json("DELETE", kAccounts + "/robot", 200);
+  CHECK(cluster.ask(free) == 200);
+  clock.advance_ms(61'000);
   CHECK(cluster.ask(free) == 401);
 }
 

@@ -17,7 +17,9 @@ void begin_member(std::string& out, std::string_view key, bool& first) {
 }
 
 void write_metadata(const json::Value* metadata, Encoded& out) {
-  static constexpr std::string_view kHead[] = {"name", "generateName", "namespace", "uid"};
+  // The check of a token reads these, and must not search through labels for them (request/identity.cc).
+  static constexpr std::string_view kHead[] = {"name", "generateName", "namespace", "uid",
+                                               "deletionTimestamp"};
   out.bytes += '{';
   bool first = true;
   for (const std::string_view key : kHead) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/authentication/account_user.h"
 #include "libs/registry/documents/selectable.h"
@@ -26,6 +27,21 @@ std::string_view bearer_token(const http::Request& head) {
   const std::string_view value = http::find_header(head.headers, "Authorization");
   return iequals(value.substr(0, kScheme.size()), kScheme) ? trim(value.substr(kScheme.size()))
                                                            : std::string_view();
+}
+
+// A finalizer keeps a deleted pod or ServiceAccount, but must not keep its tokens good.
+bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
+  constexpr std::int64_t kLeewayMs = 60'000;  // as in Kubernetes
+  // encode() writes it just behind the uid, so the check costs the same however large the object is.
+  constexpr std::string_view kMember = R"(","deletionTimestamp":")";
+  const std::string_view uid = uid_text(stored);
+  if (uid.empty()) return false;
+  std::string_view rest = stored.substr(static_cast<std::size_t>(uid.data() - stored.data()) + uid.size());
+  if (!rest.starts_with(kMember)) return false;
+  rest.remove_prefix(kMember.size());
+  std::int64_t deleted_ms = 0;
+  return parse_rfc3339(std::string(rest.substr(0, rest.find('"'))), &deleted_ms) &&
+         deleted_ms < now_unix_ms - kLeewayMs;
 }
 
 // What the user must be allowed to impersonate. A ServiceAccount belongs to a namespace, and its name says
@@ -104,7 +120,8 @@ std::optional<TokenUser> user_of_token(Core& core, std::string_view token,
   const auto find_uid = [&core](std::string_view resource, std::string_view ns, std::string_view name) {
     const Result<store::EntryPtr> entry = core.store.get("/registry/core/" + std::string(resource) + "/" +
                                                          std::string(ns) + "/" + std::string(name));
-    return entry.ok() ? std::string(uid_text((*entry)->value)) : std::string();
+    if (!entry.ok() || is_long_deleted((*entry)->value, core.clock.unix_ms())) return std::string();
+    return std::string(uid_text((*entry)->value));
   };
   std::optional<UserInfo> user = user_of(*claims, find_uid);
   if (!user) return std::nullopt;
