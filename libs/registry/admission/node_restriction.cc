@@ -1,4 +1,8 @@
 // Kubelets write the objects of their own node only: its Node, its lease, and the pods that are bound to it.
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
 #include "libs/common/json/members.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authorization/node_access.h"
@@ -6,28 +10,59 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::string_view kReservedLabels = "node-restriction.kubernetes.io/";
+// Those with the names of Kubernetes that a kubelet knows best itself.
+constexpr std::string_view kKubeletLabels[] = {"kubernetes.io/hostname",
+                                               "kubernetes.io/os",
+                                               "kubernetes.io/arch",
+                                               "beta.kubernetes.io/os",
+                                               "beta.kubernetes.io/arch",
+                                               "beta.kubernetes.io/instance-type",
+                                               "topology.kubernetes.io/region",
+                                               "topology.kubernetes.io/zone",
+                                               "failure-domain.beta.kubernetes.io/region",
+                                               "failure-domain.beta.kubernetes.io/zone"};
 
 // Administrators choose with these labels where pods may run, so a node must not give them to itself.
-bool changes_reserved_label(const Operation& operation) {
-  const auto has_other = [](const json::Value* from, const json::Value* than) {
-    const json::Value* labels = from == nullptr ? nullptr : from->find_path({"metadata", "labels"});
-    if (labels == nullptr || !labels->is_object()) return false;
-    for (const auto& [name, value] : labels->as_object()) {
-      if (!std::string_view(name).starts_with(kReservedLabels)) continue;
-      const json::Value* other = than == nullptr ? nullptr : than->find_path({"metadata", "labels", name});
-      if (other == nullptr || !(*other == value)) return true;
-    }
-    return false;
-  };
-  return has_other(&operation.object, operation.old) || has_other(operation.old, &operation.object);
+bool is_reserved(std::string_view label) {
+  const std::size_t slash = label.find('/');
+  if (slash == std::string_view::npos) return false;
+  const std::string domain = "." + std::string(label.substr(0, slash));
+  if (domain.ends_with(".node.kubernetes.io") || domain.ends_with(".kubelet.kubernetes.io")) return false;
+  return (domain.ends_with(".kubernetes.io") || domain.ends_with(".k8s.io")) &&
+         std::find(std::begin(kKubeletLabels), std::end(kKubeletLabels), label) == std::end(kKubeletLabels);
 }
 
-// Taints keep pods away from a node, so it must not take them off itself.
-bool changes_taints(const Operation& operation) {
-  const std::initializer_list<std::string_view> taints = {"spec", "taints"};
-  return operation.old != nullptr &&
-         !(json::list_at_path(*operation.old, taints) == json::list_at_path(operation.object, taints));
+// One of the labels that count, which the write adds, changes or removes; empty: there is none.
+std::string changed_label(const Operation& operation, bool (*counts)(std::string_view label)) {
+  const json::Value* const now = &operation.object;
+  for (const auto& [from, than] : {std::pair(now, operation.old), std::pair(operation.old, now)}) {
+    const json::Value* labels = from == nullptr ? nullptr : from->find_path({"metadata", "labels"});
+    if (labels == nullptr || !labels->is_object()) continue;
+    for (const auto& [name, value] : labels->as_object()) {
+      if (!counts(name)) continue;
+      const json::Value* other = than == nullptr ? nullptr : than->find_path({"metadata", "labels", name});
+      if (other == nullptr || !(*other == value)) return std::string(name);
+    }
+  }
+  return {};
+}
+
+// A new object changes the list when it has one.
+bool changes_list(const Operation& operation, std::initializer_list<std::string_view> path) {
+  const json::Array& now = json::list_at_path(operation.object, path);
+  return operation.old == nullptr ? !now.empty() : !(json::list_at_path(*operation.old, path) == now);
+}
+
+// A ReplicaSet would adopt a pod without a controller, and delete one of its own pods for it.
+bool is_controlled_by_node(Surroundings& surroundings, const json::Value& pod, const std::string& name) {
+  const json::Array& owners = json::list_at_path(pod, {"metadata", "ownerReferences"});
+  const json::Value* node = surroundings.find("", "nodes", "", name);
+  if (owners.size() != 1 || node == nullptr) return false;
+  const json::Value& owner = owners.front();
+  return owner.get_string("apiVersion") == "v1" && owner.get_string("kind") == "Node" &&
+         owner.get_string("name") == name && owner.get_bool("controller") &&
+         !owner.get_bool("blockOwnerDeletion") &&
+         owner.get_string("uid") == node->get_string_path({"metadata", "uid"});
 }
 
 // A kubelet has deleted the folder of a volume, and says so by taking its finalizer away.
@@ -44,26 +79,46 @@ bool ends_own_volume(const Operation& operation, std::string_view node) {
          json::list_at_path(expressions.front(), {"values"}) == json::Array{std::string(node)};
 }
 
-std::string refuse(Surroundings&, const Operation& operation) {
+std::string refuse_for_pod(Surroundings& surroundings, const Operation& operation, const std::string& node,
+                           const std::string& self) {
+  const json::Value& pod = operation.old != nullptr ? *operation.old : operation.object;
+  const bool is_new = operation.subresource.empty() && operation.action == Action::kCreate;
+  if (is_new && pod.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) == nullptr)
+    return "pod does not have \"kubernetes.io/config.mirror\" annotation, " + self +
+           "can only create mirror pods";
+  if (pod.get_string_path({"spec", "nodeName"}) != node)
+    return self + "can only write pods with spec.nodeName set to itself";
+  if (is_new && !is_controlled_by_node(surroundings, pod, node))
+    return self + "can only create pods with a controller owner reference set to itself";
+  if (operation.subresource == "status" &&
+      !changed_label(operation, [](std::string_view) { return true; }).empty())
+    return self + "cannot update labels through pod status";
+  return {};
+}
+
+std::string refuse_for_node(const Operation& operation, const std::string& node, const std::string& self) {
+  if (operation.name != node) return self + "is not allowed to modify node \"" + operation.name + "\"";
+  if (operation.action == Action::kDelete) return {};
+  if (const std::string label = changed_label(operation, is_reserved); !label.empty())
+    return self + "is not allowed to modify labels: " + label;
+  // Taints keep pods away from a node, so it must not take them off itself. With an owner that is gone, the
+  // garbage collector would delete the Node, and it could come back without them.
+  if (operation.old != nullptr && changes_list(operation, {"spec", "taints"}))
+    return self + "is not allowed to modify taints";
+  if (changes_list(operation, {"metadata", "ownerReferences"}))
+    return self + "is not allowed to modify ownerReferences";
+  return {};
+}
+
+std::string refuse(Surroundings& surroundings, const Operation& operation) {
   const std::optional<std::string_view> node = node_of(*operation.user);
   if (!node) return {};
-  const std::string self = "node \"" + std::string(*node) + "\" ";
-  const json::Value& object = operation.old != nullptr ? *operation.old : operation.object;
-  if (operation.group.empty() && operation.resource == "pods") {
-    if (operation.subresource.empty() && operation.action == Action::kCreate &&
-        object.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) == nullptr)
-      return "pod does not have \"kubernetes.io/config.mirror\" annotation, " + self +
-             "can only create mirror pods";
-    if (object.get_string_path({"spec", "nodeName"}) != *node)
-      return self + "can only write pods with spec.nodeName set to itself";
-  }
-  if (operation.group.empty() && operation.resource == "nodes") {
-    if (operation.name != *node) return self + "is not allowed to modify node \"" + operation.name + "\"";
-    if (operation.action != Action::kDelete && changes_reserved_label(operation))
-      return self + "is not allowed to modify labels that begin with " + std::string(kReservedLabels);
-    if (operation.action != Action::kDelete && changes_taints(operation))
-      return self + "is not allowed to modify taints";
-  }
+  const std::string name(*node), self = "node \"" + name + "\" ";
+  if (operation.group.empty() && operation.resource == "pods")
+    return refuse_for_pod(surroundings, operation, name, self);
+  if (operation.group.empty() && operation.resource == "nodes") return refuse_for_node(operation, name, self);
+  if (operation.resource == "csinodes" && operation.name != name)
+    return "can only access CSINode with the same name as the requesting node";
   if (operation.group.empty() && operation.resource == "persistentvolumes" &&
       !ends_own_volume(operation, *node))
     return self + "can only change deleted persistentvolumes on its own disk, and not their spec";

@@ -5,11 +5,13 @@
 #include "libs/api/rules/selector.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/authorization/rule_cost.h"
 
 namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostCombinations = 10'000;
+constexpr std::size_t kMostComparisons = 20'000'000;  // each combination is compared with each owned text
 
 using Names = std::vector<std::string>;
 
@@ -132,10 +134,13 @@ bool allows(const PolicyRule& rule, const Access& access) {
 
 const PolicyRule* find_uncovered(const std::vector<PolicyRule>& owned,
                                  const std::vector<PolicyRule>& wanted) {
+  std::size_t texts = 1;
+  for (const PolicyRule& rule : owned) texts += texts_of(rule);
+  const std::size_t most = std::min(kMostCombinations, kMostComparisons / texts);
   std::size_t combinations = 0;
   for (const PolicyRule& rule : wanted) {
     combinations += combinations_of(rule);
-    if (combinations > kMostCombinations || !covers(owned, rule)) return &rule;
+    if (combinations > most || !covers(owned, rule)) return &rule;
   }
   return nullptr;
 }

@@ -67,6 +67,16 @@ TEST_CASE("several rules can cover another one") {
   CHECK_FALSE(covers({{{"*"}, {"*"}, {"*"}, {}, {}}}, {many, many, many, {}, {}}));
 }
 
+TEST_CASE("long rules are compared with fewer combinations") {
+  const std::vector<std::string> hundred(100, "get");
+  const PolicyRule few{{"get"}, {""}, {"pods"}, hundred, {}}, many{hundred, {""}, {"pods"}, hundred, {}};
+  std::vector<PolicyRule> owned = {{{"get"}, {""}, {"pods"}, {}, {}}};
+  CHECK(find_uncovered(owned, {many}) == nullptr);
+  owned.push_back({{"get"}, {""}, {"pods"}, std::vector<std::string>(19'000, "web"), {}});
+  CHECK(find_uncovered(owned, {few}) == nullptr);
+  CHECK(find_uncovered(owned, {many}) != nullptr);
+}
+
 TEST_CASE("a kubelet may do what its node needs") {
   const auto may = [](const Access& access, std::string_view selector = "") {
     return node_may("n1", access, selector);

@@ -217,6 +217,19 @@ TEST_CASE("a request looks at a limited number of rules, and those of the cluste
   CHECK_FALSE(roles.allows(jane, {.verb = "get", .resource = "pods", .ns = "shop"}));
 }
 
+TEST_CASE("long texts in roles count as many") {
+  RoleBindings roles;
+  const json::Value role =
+      json::parse(R"({"rules":[{"verbs":["get"],"resourceNames":[")" + std::string(500'000, 'x') + R"("]}]})")
+          .value();
+  for (const std::string name : {"a", "b", "c", "d"}) {
+    const json::Value bound = json::parse(binding("jane", name)).value();
+    roles.set("clusterroles", "", name, &role);
+    roles.set("rolebindings", "shop", name, &bound);
+  }
+  CHECK(roles.rules_of({"jane", {}}, "shop").size() == 2);
+}
+
 TEST_CASE("the name servers write only what leads to them") {
   UserCluster cluster;
   const auto make = [&](const std::string& ns, const std::string& name, const std::string& service) {
@@ -261,4 +274,67 @@ TEST_CASE("kubelets write the objects of their own node") {
   CHECK(as_node("DELETE", kPods + "/other", R"({"gracePeriodSeconds":0})") == "403");
   CHECK(as_node("DELETE", kPods + "/mine", R"({"gracePeriodSeconds":0})") == "200");
   CHECK(as_node("POST", kPods, pod("new", "n1")) == "403");
+}
+
+TEST_CASE("a node does not choose which pods come to it, nor replace the pods of others") {
+  UserCluster cluster;
+  const auto as_node = [&](const std::string& method, const std::string& target, const json::Value& body) {
+    return cluster.as("system:node:n1", method, target, json::write(body), {"system:nodes"}).substr(0, 3);
+  };
+  // The status of a PUT that changes one member of the metadata.
+  const auto change = [&](const std::string& target, const char* member, const std::string& value) {
+    json::Value object = cluster.json("GET", target, 200);
+    object["metadata"].set(member, json::parse(value).value());
+    return as_node("PUT", target, object);
+  };
+  const auto create = [&](const std::string& target, const std::string& text) {
+    return as_node("POST", target, json::parse(text).value());
+  };
+  const std::string node = "/api/v1/nodes/n1";
+
+  // The garbage collector would delete the Node, and it could come back without its taints.
+  const std::string lost = R"([{"apiVersion":"v1","kind":"Namespace","name":"none","uid":"1"}])";
+  CHECK(create("/api/v1/nodes?dryRun=All", R"({"metadata":{"name":"n1","ownerReferences":)" + lost + "}}") ==
+        "403");
+  REQUIRE(create("/api/v1/nodes", R"({"metadata":{"name":"n1"}})") == "201");
+  CHECK(change(node, "ownerReferences", lost) == "403");
+
+  for (const auto& [label, status] :
+       {std::pair("disk", "200"), std::pair("example.com/rack", "200"),
+        std::pair("notkubernetes.io/a", "200"), std::pair("kubernetes.io/hostname", "200"),
+        std::pair("topology.kubernetes.io/zone", "200"), std::pair("node.kubernetes.io/a", "200"),
+        std::pair("a.kubelet.kubernetes.io/b", "200"),
+        std::pair("node-role.kubernetes.io/control-plane", "403"), std::pair("a.k8s.io/b", "403"),
+        std::pair("node-restriction.kubernetes.io/a", "403"),
+        std::pair("a.node-restriction.kubernetes.io/b", "403")}) {
+    CAPTURE(label);
+    CHECK(change(node + "/status", "labels", "{" + json::write(label) + R"(:"x"})") == status);
+  }
+  cluster.json("PATCH", node, 200, R"({"metadata":{"labels":{"node-role.kubernetes.io/worker":""}}})",
+               "application/merge-patch+json");
+  CHECK(change(node, "annotations", R"({"a":"b"})") == "200");
+  CHECK(change(node, "labels", "{}") == "403");
+
+  const std::string csi_nodes = "/apis/storage.k8s.io/v1/csinodes";
+  CHECK(create(csi_nodes, R"({"metadata":{"name":"n1"},"spec":{"drivers":[]}})") == "201");
+  CHECK(create(csi_nodes, R"({"metadata":{"name":"n2"},"spec":{"drivers":[]}})") == "403");
+
+  // A ReplicaSet would adopt a pod without a controller, and delete one of its own.
+  const auto mirror = [&](const std::string& owners) {
+    return create(kPods, R"({"metadata":{"name":"m","annotations":{"kubernetes.io/config.mirror":"x"},)"
+                         R"("ownerReferences":[)" +
+                             owners +
+                             R"(]},"spec":{"nodeName":"n1","containers":[{"name":"c","image":"i"}]}})");
+  };
+  const std::string uid = cluster.json("GET", node, 200).get_string_path({"metadata", "uid"});
+  const std::string own = R"({"apiVersion":"v1","kind":"Node","name":"n1","uid":")";
+  CHECK(mirror("") == "403");
+  CHECK(mirror(own + uid + "\"}") == "403");
+  CHECK(mirror(own + R"(1","controller":true})") == "403");
+  CHECK(mirror(R"({"apiVersion":"apps/v1","kind":"ReplicaSet","name":"n1","controller":true,"uid":")" + uid +
+               "\"}") == "403");
+  CHECK(mirror(own + uid + R"(","controller":true})") == "201");
+  CHECK(change(kPods + "/m/status", "annotations", R"({"kubernetes.io/config.mirror":"x","a":"b"})") ==
+        "200");
+  CHECK(change(kPods + "/m/status", "labels", R"({"app":"web"})") == "403");
 }

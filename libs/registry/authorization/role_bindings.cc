@@ -6,9 +6,13 @@
 
 #include "libs/common/json/members.h"
 #include "libs/registry/authentication/account_user.h"
+#include "libs/registry/authorization/rule_cost.h"
 
 namespace coxswain::registry {
 namespace {
+
+// No namespace has a longer name. An access review can ask about any text, with very many groups.
+constexpr std::size_t kMostNamespaceBytes = 63;
 
 std::string role_key(std::string_view ns, std::string_view name) {  // "": a ClusterRole
   return std::string(ns) + "/" + std::string(name);
@@ -25,11 +29,6 @@ std::string subject_of(const json::Value& subject, std::string_view ns) {
   if (kind == "Group") return subject_key('g', ns, name);
   const std::string home = subject.get_string("namespace", std::string(ns));
   return subject_key('u', ns, account_user_name(home, name));
-}
-
-std::size_t texts_of(const PolicyRule& rule) {
-  return rule.verbs.size() + rule.groups.size() + rule.resources.size() + rule.names.size() +
-         rule.paths.size();
 }
 
 }  // namespace
@@ -96,7 +95,7 @@ bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Vi
            std::any_of(user.groups.begin(), user.groups.end(),
                        [&](const std::string& group) { return any_of_subject('g', group); });
   };
-  return any_in("") || (!ns.empty() && any_in(ns));
+  return any_in("") || (!ns.empty() && ns.size() <= kMostNamespaceBytes && any_in(ns));
 }
 
 bool RoleBindings::allows(const UserInfo& user, const Access& access) const {
