@@ -26,17 +26,24 @@ std::string host_of(const Endpoint& endpoint) {
   return out;
 }
 
+using VisitEndpoint = std::function<void(const Endpoint&, std::uint32_t address)>;
+
+void each_endpoint_in(const EndpointSlice& slice, const VisitEndpoint& visit) {
+  for (const Endpoint& endpoint : slice.endpoints) {
+    if (!endpoint.conditions.ready.value_or(true) || endpoint.addresses.empty()) continue;
+    if (const auto address = parse_ipv4(endpoint.addresses.front())) visit(endpoint, *address);
+  }
+}
+
 // Calls `visit` for each pod of a Service without a ClusterIP.
 template <typename Slices>
-void each_endpoint(
-    const Slices& slices,
-    const std::function<void(const Endpoint&, std::uint32_t address, const EndpointSlice&)>& visit) {
-  for (const auto& [name, slice] : slices) {
-    for (const Endpoint& endpoint : slice->endpoints) {
-      if (!endpoint.conditions.ready.value_or(true) || endpoint.addresses.empty()) continue;
-      if (const auto address = parse_ipv4(endpoint.addresses.front())) visit(endpoint, *address, *slice);
-    }
-  }
+void each_endpoint(const Slices& slices, const VisitEndpoint& visit) {
+  for (const auto& [name, slice] : slices) each_endpoint_in(*slice, visit);
+}
+
+// "_http" for "http"
+bool is_label_of(std::string_view label, std::string_view name) {
+  return label.size() == name.size() + 1 && label.front() == '_' && iequals(label.substr(1), name);
 }
 
 bool wants(const Question& question, std::uint16_t type) {
@@ -101,7 +108,7 @@ void Names::add_service(const Question& question, const Known& known, Answer& ou
     out.records.push_back({question.name, kA, address_data(*address)});
     return;
   }
-  each_endpoint(known.slices, [&](const Endpoint&, std::uint32_t address, const EndpointSlice&) {
+  each_endpoint(known.slices, [&](const Endpoint&, std::uint32_t address) {
     out.records.push_back({question.name, kA, address_data(address)});
   });
   out.exists = !out.records.empty();
@@ -110,8 +117,8 @@ void Names::add_service(const Question& question, const Known& known, Answer& ou
 // "_http._tcp" before the name of the Service.
 void Names::add_port(const Question& question, const Known& known, std::string port, std::string protocol,
                      Answer& out) const {
-  const auto matches = [&](const std::string& name, const std::string& of) {
-    return "_" + to_lower(name) == port && "_" + to_lower(of) == protocol;
+  const auto matches = [&](std::string_view name, std::string_view of) {
+    return is_label_of(port, name) && is_label_of(protocol, of);
   };
   const std::string service = name_of(*known.service);
   const bool has_address = parse_ipv4(known.service->spec.clusterIP).has_value();
@@ -125,11 +132,17 @@ void Names::add_port(const Question& question, const Known& known, std::string p
       if (matches(one.name, one.protocol)) add(one.port, service);
     return;
   }
-  each_endpoint(known.slices, [&](const Endpoint& endpoint, std::uint32_t, const EndpointSlice& slice) {
-    for (const auto& one : slice.ports)
-      if (one.port && matches(one.name.value_or(""), one.protocol.value_or("TCP")))
-        add(*one.port, host_of(endpoint) + "." + service);
-  });
+  // First the port and then the pods: a slice can have thousands of ports, each with a name of its own.
+  for (const auto& [name, slice] : known.slices) {
+    const auto found = std::find_if(slice->ports.begin(), slice->ports.end(), [&](const auto& one) {
+      return one.port && matches(one.name ? std::string_view(*one.name) : "",
+                                 one.protocol ? std::string_view(*one.protocol) : "TCP");
+    });
+    if (found == slice->ports.end()) continue;
+    each_endpoint_in(*slice, [&](const Endpoint& endpoint, std::uint32_t) {
+      add(*found->port, host_of(endpoint) + "." + service);
+    });
+  }
 }
 
 // `labels`: what stands before "svc" and the domain.
@@ -146,7 +159,7 @@ void Names::look_up_service(const Question& question, const std::vector<std::str
   if (count == 2) return add_service(question, *known, out);
   if (count == 4) return add_port(question, *known, labels[0], labels[1], out);
   if (parse_ipv4(known->service->spec.clusterIP)) return;  // its pods have no names
-  each_endpoint(known->slices, [&](const Endpoint& endpoint, std::uint32_t address, const EndpointSlice&) {
+  each_endpoint(known->slices, [&](const Endpoint& endpoint, std::uint32_t address) {
     if (host_of(endpoint) != labels[0]) return;
     out.exists = true;
     if (wants(question, kA)) out.records.push_back({question.name, kA, address_data(address)});

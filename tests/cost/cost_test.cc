@@ -3,9 +3,11 @@
 #include <catch2/catch.hpp>
 
 #include "libs/common/json/json.h"
+#include "libs/registry/authorization/role_bindings.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/kinds/kinds.h"
+#include "services/dns/names.h"
 #include "services/scheduler/model.h"
 #include "tests/cost/counters.h"
 #include "tests/cost/requests.h"
@@ -99,6 +101,43 @@ TEST_CASE("two pods are compared by the host ports of the one that has fewer") {
   const HostPorts large(many), small({{"0.0.0.0", "UDP", 1}});
   CHECK(measure([&] { CHECK_FALSE(large.conflict_with(small)); }).operations < 200);
   CHECK(measure([&] { CHECK_FALSE(small.conflict_with(large)); }).operations < 200);
+}
+
+// The sender of a SubjectAccessReview chooses both.
+TEST_CASE("a long namespace is not read again for each group of a user") {
+  const coxswain::registry::RoleBindings roles;
+  const coxswain::registry::UserInfo user{"jane", std::vector<std::string>(1'000, "a")};
+  const auto operations = [&](const std::string& ns) {
+    return measure([&] { (void)roles.allows(user, {.verb = "get", .resource = "pods", .ns = ns}); })
+        .operations;
+  };
+  CHECK(operations(std::string(100'000, 'x')) <= operations(std::string(63, 'x')));
+}
+
+// One thread answers the queries of all pods of a node.
+TEST_CASE("the name server looks for a port once, and not for each pod") {
+  using namespace coxswain::dns;
+  const auto operations = [](std::size_t pods) {
+    Service service;
+    service.metadata.namespace_ = "shop";
+    service.metadata.name = "db";
+    const auto slice = std::make_shared<EndpointSlice>();
+    slice->metadata.namespace_ = "shop";
+    slice->metadata.labels["kubernetes.io/service-name"] = "db";
+    slice->endpoints.resize(pods);
+    for (auto& endpoint : slice->endpoints) endpoint.addresses = {"10.244.0.5"};
+    for (std::size_t i = 0; i < 5'000; ++i) {
+      auto& port = slice->ports.emplace_back();
+      port.name = number(i);
+      port.port = 80;
+    }
+    Names names("cluster.local");
+    names.set_service(service, false);
+    names.set_slice(slice, false);
+    const Question question{"_" + number(7) + "._tcp.db.shop.svc.cluster.local", kSrv};
+    return measure([&] { CHECK(names.look_up(question).records.size() == pods); }).operations;
+  };
+  CHECK(operations(100) < operations(1) + 100 * 200);
 }
 
 TEST_CASE("JSON gets no room for more values than it may have") {
