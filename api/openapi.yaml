@@ -4965,7 +4965,7 @@ components:
       description: "A kind of objects that users add to the API."
       x-resource:
         {group: apiextensions.k8s.io, version: v1, kind: CustomResourceDefinition, plural: customresourcedefinitions, singular: customresourcedefinition, scope: Cluster, short: [crd, crds],
-         verbs: [get, list, watch], subresources: [], served: true,
+         categories: [api-extensions], verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
            {name: Created At, type: date, path: ".metadata.creationTimestamp"}]}
@@ -5319,7 +5319,7 @@ components:
         uid: {type: string, x-protobuf: 5, description: "Identifier the server gives; never used again, not even for an object of the same name."}
         resourceVersion: {type: string, x-protobuf: 6, description: "Opaque version of the object. An update that contains it is refused if the object has changed since. Watches can start from it."}
         generation: {type: integer, format: int64, x-protobuf: 7, description: "Counts changes of the desired state. Controllers copy it to status.observedGeneration."}
-        creationTimestamp: {type: string, format: date-time, x-protobuf: 8, description: "When the server created the object."}
+        creationTimestamp: {type: string, format: date-time, x-protobuf: 8, description: "CreationTimestamp is a timestamp of when the server created the object."}
         deletionTimestamp: {type: string, format: date-time, x-pointer: true, x-protobuf: 9, description: "When a graceful deletion was asked for, plus the grace period. Set by the server, never taken back."}
         deletionGracePeriodSeconds: {type: integer, format: int64, x-pointer: true, x-protobuf: 10, description: "Seconds the object gets to stop after deletion was asked for."}
         labels: {type: object, additionalProperties: {type: string}, x-protobuf: 11, description: "Keys and values to group and select objects by."}

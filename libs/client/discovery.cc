@@ -1,7 +1,7 @@
 #include "libs/client/discovery.h"
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <utility>
 
 #include "libs/common/base/strings.h"
@@ -65,14 +65,17 @@ ApiResult<ServedKinds> discover(ApiClient& client) {
   return served;
 }
 
+bool is_kind_not_served(const api::Status& status) { return status.code == 404 && status.name.empty(); }
+
 ApiResult<std::vector<ServedKind>> discover_deletable(ApiClient& client) {
   COX_ASSIGN_OR_RETURN(ServedKinds served, discover(client));
   if (!served.unknown.empty())
     return api::service_unavailable("the server cannot list the kinds of " + join(served.unknown, ", "));
-  std::map<std::string, std::string> preferred;  // versions by group
+  std::set<std::pair<std::string, std::string>>
+      seen;  // a custom kind need not have all versions of its group
   std::vector<ServedKind> out;
   for (ServedKind& kind : served.kinds) {
-    if (preferred.try_emplace(kind.group, kind.version).first->second != kind.version) continue;
+    if (!seen.emplace(kind.group, kind.plural).second) continue;
     const bool deletable =
         kind.has_verb("get") && kind.has_verb("list") && kind.has_verb("watch") && kind.has_verb("delete");
     if (deletable) out.push_back(std::move(kind));

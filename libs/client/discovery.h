@@ -40,7 +40,10 @@ struct ServedKinds {
 
 ApiResult<ServedKinds> discover(ApiClient& client);
 
-// The kinds whose objects can be listed, watched and deleted, each in the preferred version of its group. An
+// Whether a 404 is about the kind or its version, and says nothing about an object.
+bool is_kind_not_served(const api::Status& status);
+
+// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. An
 // error when the server cannot tell all of them: a caller that acts when nothing is left must not act on half
 // a list.
 ApiResult<std::vector<ServedKind>> discover_deletable(ApiClient& client);

@@ -19,16 +19,19 @@ ApiResult<std::vector<ServedKind>> ask(const std::string& groups) {
   return discover_deletable(client);
 }
 
-TEST_CASE("objects are deleted in the preferred version of their group") {
+TEST_CASE("objects are deleted in the best version that their kind has") {
   const auto kinds = ask(R"({"items":[{"metadata":{"name":"x.io"},"versions":[
     {"version":"v2","resources":[{"resource":"ants","responseKind":{"kind":"Ant"},"scope":"Cluster",
                                   "verbs":["delete","get","list","watch"]}]},
     {"version":"v1","resources":[{"resource":"ants","responseKind":{"kind":"Ant"},"scope":"Cluster",
+                                  "verbs":["delete","get","list","watch"]},
+                                 {"resource":"bees","responseKind":{"kind":"Bee"},"scope":"Cluster",
                                   "verbs":["delete","get","list","watch"]}]}]}]})");
   REQUIRE(kinds.ok());
-  REQUIRE(kinds->size() == 2);
+  REQUIRE(kinds->size() == 3);
   CHECK(kinds->front().info().path("a") == "/api/v1/namespaces/a/pods");
-  CHECK(kinds->back().info().path("a") == "/apis/x.io/v2/ants");
+  CHECK(kinds->at(1).info().path("a") == "/apis/x.io/v2/ants");
+  CHECK(kinds->at(2).info().path("a") == "/apis/x.io/v1/bees");
 }
 
 TEST_CASE("half a list of kinds is an error for those that delete objects") {

@@ -730,22 +730,6 @@ TEST_CASE("only what has no default is missing in an empty object") {
         std::vector<std::string>{"spec.template.metadata.labels", "spec.template.spec.containers"});
 }
 
-TEST_CASE("there are no custom resources yet: their list is empty, and writes say why") {
-  Cluster cluster;
-  const std::string target = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-  const json::Value list = cluster.json("GET", target, 200);
-  CHECK(list.get_string("kind") == "CustomResourceDefinitionList");
-  CHECK(list.find("items")->as_array().empty());
-  CHECK(
-      http::find_header(cluster.send("GET", target)->headers(), "Warning").find("no custom resources yet") !=
-      std::string_view::npos);
-  cluster.json("GET", target + "/a.example.com", 404);
-  const json::Value refused = cluster.json("POST", target, 405, R"({"metadata":{"name":"a.example.com"}})");
-  CHECK(refused.get_string("message") ==
-        "create is not supported on resources of kind \"customresourcedefinitions.apiextensions.k8s.io\": "
-        "custom resources are not built yet in this release of Coxswain");
-}
-
 TEST_CASE("a Service cannot take the api-servers' address and port") {
   Cluster cluster;  // it says of itself that it is at 127.0.0.1:6443
   const json::Value servers = cluster.json("GET", "/api/v1/namespaces/default/endpoints/kubernetes", 200);

@@ -7,6 +7,7 @@
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
 #include "libs/registry/authorization/role_watch.h"
+#include "libs/registry/custom/definition_watch.h"
 #include "libs/registry/request/body.h"
 #include "libs/registry/request/chain.h"
 #include "libs/registry/request/identity.h"
@@ -37,6 +38,7 @@ Registry::Registry(store::Store& store, Options options)
                                            const std::string& body, std::stop_token stop) {
     return call(method, target, body, std::move(stop));
   };
+  definition_watch_ = std::make_unique<DefinitionWatch>(core_->store, core_->catalogue, core_->clock, ask);
   ServerEndpoints::Settings settings;
   settings.self = {core_->options.advertise_address, core_->options.advertise_port};
   settings.shared = core_->options.several_servers;
@@ -55,6 +57,7 @@ Registry::~Registry() {
 void Registry::begin_shutdown() {
   core_->stopping = true;
   role_watch_->stop();
+  definition_watch_->stop();
   endpoints_->stop();
 }
 
@@ -93,7 +96,8 @@ void Registry::serve(std::shared_ptr<http::Exchange> exchange, bool from_inside)
 
 Registry::Answer Registry::call(const std::string& method, const std::string& target, const std::string& body,
                                 std::stop_token stop) {
-  http::Request request = make_request(method, target, body);
+  http::Request request = make_request(
+      method, target, body, method == "PATCH" ? "application/merge-patch+json" : "application/json");
   request.peer.common_name = kApiServerUser;
   request.peer.organizations = {"system:masters"};
   auto exchange = std::make_shared<LocalExchange>(std::move(request));
@@ -112,7 +116,8 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
   while (true) {
     std::string why;
     if (const store::Stats stats = core_->store.stats(); stats.serving) {
-      Result<void> made = make_objects_(stop);
+      Result<void> made = definition_watch_->read();
+      if (made.ok()) made = make_objects_(stop);
       if (made.ok()) made = endpoints_->register_self(stop);
       if (made.ok()) made = role_watch_->read();
       if (made.ok()) made = core_->account_tokens.load(core_->store);
@@ -133,6 +138,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
   }
   core_->bootstrapped = true;
   role_watch_->start();
+  definition_watch_->start();
   endpoints_->start();
   return {};
 }

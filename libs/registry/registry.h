@@ -42,6 +42,7 @@ struct Options {
 
 struct Core;
 class CurrentCatalogue;
+class DefinitionWatch;
 class EventExpiry;
 class RoleWatch;
 class ServerEndpoints;
@@ -65,7 +66,7 @@ class Registry {
   // not serve yet, and logs the reason every 5 s. kCancelled: `stop` was requested. Call it once.
   Result<void> bootstrap(std::stop_token stop = {});
 
-  // One in-process request as the system itself; waits for the answer.
+  // One in-process request as the system itself; waits for the answer. A PATCH is a merge patch.
   struct Answer {
     int code = 0;
     std::string body;
@@ -95,6 +96,7 @@ class Registry {
   std::unique_ptr<ServerEndpoints> endpoints_;
   std::unique_ptr<EventExpiry> event_expiry_;
   std::unique_ptr<RoleWatch> role_watch_;
+  std::unique_ptr<DefinitionWatch> definition_watch_;
 };
 
 }  // namespace coxswain::registry

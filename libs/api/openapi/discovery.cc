@@ -1,8 +1,10 @@
 #include "libs/api/openapi/discovery.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "libs/api/meta/group_version.h"
+#include "libs/common/base/strings.h"
 
 namespace coxswain::api::openapi {
 namespace {
@@ -16,7 +18,20 @@ json::Value strings(std::span<const std::string_view> list) {
   return out;
 }
 
-// Groups other than core, by name.
+// Sorts in the order of preference.
+std::tuple<int, std::int64_t, std::int64_t, std::string_view> rank_of(std::string_view version) {
+  constexpr std::string_view kStages[] = {"", "beta", "alpha"};
+  for (int stage = 0; stage < 3 && version.starts_with('v'); ++stage) {
+    const std::size_t at = stage == 0 ? version.size() : version.find(kStages[stage]);
+    if (at == std::string_view::npos) continue;
+    const auto major = parse_int64(version.substr(1, at - 1));
+    const auto minor = stage == 0 ? 0 : parse_int64(version.substr(at + kStages[stage].size()));
+    if (major && minor && *major >= 0 && *minor >= 0) return {stage, -*major, -*minor, version};
+  }
+  return {3, 0, 0, version};
+}
+
+// Groups other than core, in the order of the resources.
 std::vector<std::string_view> groups_of(const Resources& resources) {
   std::vector<std::string_view> groups;
   for (const Resource* resource : resources) {
@@ -25,11 +40,10 @@ std::vector<std::string_view> groups_of(const Resources& resources) {
       groups.push_back(resource->group);
     }
   }
-  std::sort(groups.begin(), groups.end());
   return groups;
 }
 
-// Versions of a group, newest first as the catalogue has only stable ones.
+// Versions of a group, the preferred one first.
 std::vector<std::string_view> versions_of(const Resources& resources, std::string_view group) {
   std::vector<std::string_view> versions;
   for (const Resource* resource : resources) {
@@ -38,7 +52,7 @@ std::vector<std::string_view> versions_of(const Resources& resources, std::strin
       versions.push_back(resource->version);
     }
   }
-  std::sort(versions.rbegin(), versions.rend());
+  std::sort(versions.begin(), versions.end(), is_preferred);
   return versions;
 }
 
@@ -127,6 +141,8 @@ json::Value aggregated_group(const Resources& resources, std::string_view group,
 }
 
 }  // namespace
+
+bool is_preferred(std::string_view a, std::string_view b) { return rank_of(a) < rank_of(b); }
 
 Resources served_resources() {
   Resources out;

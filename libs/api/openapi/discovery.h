@@ -10,8 +10,12 @@
 
 namespace coxswain::api::openapi {
 
-// Served resources; a server may add more (custom resources) later.
+// The built-in resources that are served.
 std::vector<const schema::Resource*> served_resources();
+
+// Whether `a` comes before `b` among the versions of a group: v10, v2, v1, v2beta1, v1alpha1, then other
+// names.
+bool is_preferred(std::string_view a, std::string_view b);
 
 // How a subresource presents itself: its kind, group and version, and verbs.
 struct SubresourceInfo {

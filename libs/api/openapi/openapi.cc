@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/api/openapi/discovery.h"
+#include "libs/api/openapi/gnostic.h"
 #include "libs/api/openapi/schemas.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
@@ -36,7 +37,7 @@ constexpr Operation kOperations[] = {{"get", "list", "list", true},
 
 class DocumentWriter {
  public:
-  explicit DocumentWriter(Dialect dialect) : dialect_(dialect) {}
+  DocumentWriter(Dialect dialect, const CustomSchemas& custom) : dialect_(dialect), custom_(custom) {}
 
   void add(const Resource& resource) {
     const std::string base =
@@ -48,7 +49,7 @@ class DocumentWriter {
     add_path(collection + "/{name}", resource, resource.kind, false);
     if (resource.namespaced)
       add_path(base + "/" + std::string(resource.plural), resource, resource.kind, true, true);
-    roots_.push_back(resource.type);
+    roots_.push_back(custom_.has(resource) ? resource.type->find("metadata")->type : resource.type);
     resources_.push_back(&resource);
   }
 
@@ -67,6 +68,11 @@ class DocumentWriter {
     for (const schema::Type* type : types)
       out.as_object().append(std::string(type->name), schema_of(*type, dialect_));
     for (const Resource* resource : resources_) {
+      if (custom_.has(*resource)) {
+        if (dialect_ == Dialect::kV3) out.set(resource->type->name, custom_.schema(*resource, dialect_));
+        out.set(list_type_name(*resource), list_schema_of(*resource, dialect_));
+        continue;
+      }
       out.find(resource->type->name)
           ->set("x-kubernetes-group-version-kind",
                 json::Value::array({group_version_kind(resource->group, resource->version, resource->kind)}));
@@ -148,6 +154,9 @@ class DocumentWriter {
     static constexpr const char* kPatches[] = {"application/json-patch+json", "application/merge-patch+json",
                                                "application/strategic-merge-patch+json",
                                                "application/apply-patch+yaml"};
+    const auto takes = [&](std::string_view type) {
+      return !custom_.has(resource) || type != "application/strategic-merge-patch+json";
+    };
     if (dialect_ == Dialect::kV2) {
       json::Value body = json::Value::object({{"name", "body"}, {"in", "body"}, {"required", true}});
       body.set("schema", verb == "patch" ? json::Value::object({{"type", "object"}})
@@ -155,7 +164,9 @@ class DocumentWriter {
       out["parameters"].push_back(std::move(body));
       json::Value consumes = json::Value::array();
       if (verb == "patch") {
-        for (const char* type : kPatches) consumes.push_back(type);
+        for (const char* type : kPatches) {
+          if (takes(type)) consumes.push_back(type);
+        }
       } else {
         consumes.push_back("*/*");
       }
@@ -164,7 +175,9 @@ class DocumentWriter {
     }
     json::Value media = json::Value::object();
     if (verb == "patch") {
-      for (const char* type : kPatches) media[type].set("schema", json::Value::object({{"type", "object"}}));
+      for (const char* type : kPatches) {
+        if (takes(type)) media[type].set("schema", json::Value::object({{"type", "object"}}));
+      }
     } else {
       media = content("*/*", resource.type->name);
     }
@@ -212,10 +225,21 @@ class DocumentWriter {
   }
 
   Dialect dialect_;
+  const CustomSchemas custom_;
   json::Value paths_ = json::Value::object();
   std::vector<const schema::Type*> roots_;
   Resources resources_;
 };
+
+// Of all custom kinds in the group and version of `one`. Their document takes much longer to make.
+std::string fingerprint_of(const Resources& resources, const Resource& one, const CustomSchemas& custom) {
+  std::string text(kVersion);
+  for (const Resource* resource : resources) {
+    if (resource->group == one.group && resource->version == one.version)
+      text += custom.fingerprint(*resource);
+  }
+  return text;
+}
 
 json::Value info() { return json::Value::object({{"title", "Kubernetes"}, {"version", kKubernetesVersion}}); }
 
@@ -226,8 +250,9 @@ std::string group_version_path(std::string_view group, std::string_view version)
                        : "apis/" + std::string(group) + "/" + std::string(version);
 }
 
-json::Value openapi_v3(const Resources& resources, std::string_view group, std::string_view version) {
-  DocumentWriter writer(Dialect::kV3);
+json::Value openapi_v3(const Resources& resources, std::string_view group, std::string_view version,
+                       const CustomSchemas& custom) {
+  DocumentWriter writer(Dialect::kV3, custom);
   bool any = false;
   for (const Resource* resource : resources) {
     if (resource->group != group || resource->version != version) continue;
@@ -242,13 +267,14 @@ json::Value openapi_v3(const Resources& resources, std::string_view group, std::
   return out;
 }
 
-json::Value openapi_v3_root(const Resources& resources) {
+json::Value openapi_v3_root(const Resources& resources, const CustomSchemas& custom) {
   json::Value paths = json::Value::object();
   for (const Resource* resource : resources) {
     const std::string path = group_version_path(resource->group, resource->version);
     if (paths.find(path) != nullptr) continue;
-    const std::uint64_t hash =
-        fnv1a_64(json::write(openapi_v3(resources, resource->group, resource->version)));
+    const std::uint64_t hash = fnv1a_64(
+        custom.has(*resource) ? fingerprint_of(resources, *resource, custom)
+                              : json::write(openapi_v3(resources, resource->group, resource->version)));
     paths[path].set("serverRelativeURL",
                     "/openapi/v3/" + path +
                         "?hash=" + hex_encode(std::string_view(reinterpret_cast<const char*>(&hash), 8)));
@@ -258,13 +284,34 @@ json::Value openapi_v3_root(const Resources& resources) {
   return out;
 }
 
-json::Value openapi_v2(const Resources& resources) {
-  DocumentWriter writer(Dialect::kV2);
+json::Value openapi_v2(const Resources& resources, const CustomSchemas& custom) {
+  DocumentWriter writer(Dialect::kV2, custom);
   for (const Resource* resource : resources) writer.add(*resource);
   json::Value out = json::Value::object({{"swagger", "2.0"}});
   out.set("info", info());
   out.set("paths", writer.paths());
   out.set("definitions", writer.schemas());
+  return out;
+}
+
+// `definitions` is the last member of the JSON document. In protobuf, a field that comes again is merged.
+std::string write_openapi_v2(const Resources& resources, const CustomSchemas& custom, bool protobuf) {
+  std::string out = protobuf ? openapi_v2_protobuf(openapi_v2(resources, custom))
+                             : json::write(openapi_v2(resources, custom));
+  if (!protobuf) out.resize(out.size() - 2);
+  for (const Resource* resource : resources) {
+    if (!custom.has(*resource)) continue;
+    json::Value part;
+    const json::Value& made =
+        part["definitions"].set(resource->type->name, custom.schema(*resource, Dialect::kV2));
+    if (protobuf) {
+      out += openapi_v2_protobuf(part);
+    } else {
+      out.append(",").append(json::write(resource->type->name)).append(":");
+      json::write_to(made, out);
+    }
+  }
+  if (!protobuf) out += "}}\n";
   return out;
 }
 

@@ -9,22 +9,40 @@
 #include <string_view>
 #include <vector>
 
+#include "libs/api/openapi/schemas.h"
 #include "libs/api/schema/schema.h"
 #include "libs/common/json/json.h"
 
 namespace coxswain::api::openapi {
+
+// The schemas of custom kinds are not in the schema table. Without these functions, all kinds are built in.
+struct CustomSchemas {
+  // Changes when the schema of the kind does. Empty: the kind is built in.
+  std::string_view (*fingerprint)(const schema::Resource& resource) = nullptr;
+  json::Value (*schema)(const schema::Resource& resource, Dialect dialect) = nullptr;
+
+  bool has(const schema::Resource& resource) const {
+    return fingerprint != nullptr && !fingerprint(resource).empty();
+  }
+};
 
 // "api/v1", "apis/apps/v1": the key of a group version in /openapi/v3.
 std::string group_version_path(std::string_view group, std::string_view version);
 
 // /openapi/v3/api/v1, /openapi/v3/apis/GROUP/VERSION. Null when nothing is served there.
 json::Value openapi_v3(const std::vector<const schema::Resource*>& resources, std::string_view group,
-                       std::string_view version);
-
+                       std::string_view version, const CustomSchemas& custom = {});
 // /openapi/v3: links with a content hash, so that clients may cache each document for good.
-json::Value openapi_v3_root(const std::vector<const schema::Resource*>& resources);
+json::Value openapi_v3_root(const std::vector<const schema::Resource*>& resources,
+                            const CustomSchemas& custom = {});
 
 // /openapi/v2; gnostic.h has its protobuf form, which Go clients ask for.
-json::Value openapi_v2(const std::vector<const schema::Resource*>& resources);
+// It lacks the schemas of custom kinds.
+json::Value openapi_v2(const std::vector<const schema::Resource*>& resources,
+                       const CustomSchemas& custom = {});
+// The whole document as JSON text, or in protobuf. The schemas of custom kinds can be tens of megabytes, so
+// only one of them is in memory as a tree at a time.
+std::string write_openapi_v2(const std::vector<const schema::Resource*>& resources,
+                             const CustomSchemas& custom, bool protobuf);
 
 }  // namespace coxswain::api::openapi

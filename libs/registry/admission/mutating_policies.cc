@@ -7,6 +7,8 @@
 #include "libs/api/patch/patch.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/custom/apply_schema.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/policies/invocations.h"
 #include "libs/registry/policies/policy_run.h"
 
@@ -26,7 +28,9 @@ Result<json::Value> patched(const json::Value& patch, const json::Value& object)
 Result<json::Value> applied(const json::Value& configuration, json::Value object,
                             const AdmissionRequest& request, const CatalogueEntry& version) {
   const api::schema::Type* body = request.body.kind.empty() ? nullptr : type_of_body(request.body);
-  const api::apply::KindSchema kind = body != nullptr ? *body : *version.resource->type;
+  api::apply::KindSchema kind = body != nullptr ? *body : *version.resource->type;
+  if (const CustomKind* of = custom_kind(*version.resource); of != nullptr && body == nullptr)
+    kind = custom::apply_schema(of->schema);
   if (const Result<void> checked = api::apply::check_configuration(kind, configuration); !checked.ok()) {
     return failure("error applying patch: failed to convert patch object to typed object: " +
                    checked.error().message);

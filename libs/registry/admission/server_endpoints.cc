@@ -23,7 +23,8 @@ std::string mutate(Surroundings&, Operation& operation) {
   const json::Value& object = operation.object;
   const bool ours =
       (operation.resource == "endpoints" && operation.group.empty() && are_server_endpoints(object)) ||
-      (operation.resource == "endpointslices" && is_server_slice(object));
+      (operation.resource == "endpointslices" && operation.group == "discovery.k8s.io" &&
+       is_server_slice(object));
   if (!ours || operation.user->name == kApiServerUser) return {};
   const json::Value* old = operation.old;
   const bool same = old != nullptr && same_at(*old, object, {"subsets"}) &&

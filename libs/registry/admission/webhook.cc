@@ -10,6 +10,7 @@
 #include "libs/common/json/members.h"
 #include "libs/registry/admission/matching.h"
 #include "libs/registry/backends/webhook_caller.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/policies/invocations.h"
 #include "libs/registry/policies/policy_run.h"
@@ -96,6 +97,14 @@ api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, 
       match_rules(json::list_at(settings, "rules"), settings.get_string("matchPolicy"), request);
   if (version == nullptr) return version;
   COX_ASSIGN_OR_RETURN(const bool is_selected, match_selectors(surroundings, settings, request));
+  // The webhook must not be passed by, and must not judge an object that only has the name of its version.
+  const CustomKind* kind = custom_kind(*version->resource);
+  if (is_selected && version != request.entry && kind != nullptr && !kind->definition.webhook.is_null() &&
+      request.body.kind.empty()) {
+    return api::internal_error(
+        "admission webhook \"" + webhook.name() + "\" needs this object in " + kind->api_version +
+        ", and Coxswain cannot call a conversion webhook for it yet: send the request in that version");
+  }
   if (!is_selected || json::list_at(settings, "matchConditions").empty())
     return is_selected ? version : nullptr;
   const std::shared_ptr<const CompiledPolicy> conditions = remembered_policy(webhook.key(), settings);

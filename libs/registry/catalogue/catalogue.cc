@@ -17,7 +17,8 @@ bool comes_before(const CatalogueEntry& entry, const Key& key) { return key_of(e
 
 }  // namespace
 
-Catalogue::Catalogue(std::vector<CatalogueEntry> entries) : entries_(std::move(entries)) {
+Catalogue::Catalogue(std::vector<CatalogueEntry> entries, DefinitionStates definitions)
+    : entries_(std::move(entries)), definitions_(std::move(definitions)) {
   for (const CatalogueEntry& entry : entries_) {
     if (entry.resource->served) served_.push_back(entry.resource);
   }
@@ -56,6 +57,11 @@ const CatalogueEntry* Catalogue::find_kind(std::string_view api_version, std::st
     if (resource.kind == kind && resource.group == group && resource.version == version) return &entry;
   }
   return nullptr;
+}
+
+DefinitionState Catalogue::definition(std::string_view name) const {
+  const auto found = definitions_.find(name);
+  return found == definitions_.end() ? DefinitionState() : found->second;
 }
 
 }  // namespace coxswain::registry

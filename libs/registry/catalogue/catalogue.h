@@ -3,8 +3,11 @@
 // catalogue contains the built-in kinds. To change the served kinds, a new catalogue is published.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -21,9 +24,17 @@ struct CatalogueEntry {
   std::shared_ptr<const void> owner;  // keeps both alive; null: they are constants
 };
 
+// A CustomResourceDefinition as it was stored when the catalogue was made, whether or not it is served.
+struct DefinitionState {
+  std::int64_t revision = 0;  // 0: there was none
+  bool terminating = false;
+};
+using DefinitionStates = std::map<std::string, DefinitionState, std::less<>>;  // by name
+
 class Catalogue {
  public:
-  explicit Catalogue(std::vector<CatalogueEntry> entries);
+  // Discovery shows the entries in this order.
+  explicit Catalogue(std::vector<CatalogueEntry> entries, DefinitionStates definitions = {});
   // The kinds of api/openapi.yaml. Kinds that are not served yet are in it, too, so that clients get an
   // answer that says so.
   static const std::shared_ptr<const Catalogue>& built_in();
@@ -33,6 +44,8 @@ class Catalogue {
   // In any of its versions; all of them are stored under the same keys.
   const CatalogueEntry* find(std::string_view group, std::string_view plural) const;
   const CatalogueEntry* find_kind(std::string_view api_version, std::string_view kind) const;
+  DefinitionState definition(std::string_view name) const;
+
   const std::vector<CatalogueEntry>& entries() const { return entries_; }
   const std::vector<const api::schema::Resource*>& served() const { return served_; }
   // Discovery and OpenAPI documents of exactly this catalogue.
@@ -41,6 +54,7 @@ class Catalogue {
  private:
   std::vector<CatalogueEntry> entries_;  // sorted by plural, group and version
   std::vector<const api::schema::Resource*> served_;
+  const DefinitionStates definitions_;
   mutable DocumentCache documents_;
 };
 

@@ -5,6 +5,8 @@
 #include "libs/api/patch/patch.h"
 #include "libs/api/protobuf/protobuf.h"
 #include "libs/api/yaml/yaml.h"
+#include "libs/registry/custom/definition.h"
+#include "libs/registry/custom/pruning.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/validation/field_errors.h"
@@ -120,6 +122,8 @@ api::ApiResult<json::Value> decode_object(const schema::Resource& resource, std:
     Result<json::Value> parsed = yaml::parse(body, options);
     if (!parsed.ok()) return api::bad_request("the body is not valid YAML: " + parsed.error().message);
     object = std::move(*parsed);
+  } else if (custom_kind(resource) != nullptr) {
+    return api::unsupported_media_type("application/json, application/yaml");
   } else {
     COX_ASSIGN_OR_RETURN(object, decode_any(body, type));
   }
@@ -134,7 +138,17 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
                                            std::vector<std::string>* warnings,
                                            std::size_t most_default_bytes) {
   std::vector<std::string> unknown;
-  if (prune_unknown(*resource.type, object, unknown) > most_default_bytes) {
+  std::size_t default_bytes = 0;
+  if (const CustomKind* kind = custom_kind(resource)) {
+    // Values of a wrong type are refused later (422), together with all else that breaks the schema.
+    custom::Pruned pruned = custom::prune(kind->schema, object);
+    if (!pruned.unreadable.empty()) return undecodable(resource, pruned.unreadable);
+    unknown = std::move(pruned.unknown);
+    default_bytes = custom::default_bytes(kind->schema, object, most_default_bytes);
+  } else {
+    default_bytes = prune_unknown(*resource.type, object, unknown);
+  }
+  if (default_bytes > most_default_bytes) {
     return api::request_too_large(
         "the object has too many elements: their defaults alone would take more than " +
         std::to_string(most_default_bytes >> 20) + " MiB of memory");
@@ -150,6 +164,8 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
 
 void apply_defaults(const schema::Resource& resource, const Strategy& strategy, json::Value& object) {
   set_schema_defaults(*resource.type, object);
+  if (const CustomKind* kind = custom_kind(resource))
+    custom::set_defaults(kind->schema, object, kMaxDefaultBytesWithStatus);
   if (strategy.default_object != nullptr) strategy.default_object(object);
 }
 
@@ -171,6 +187,9 @@ api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType
 api::ApiResult<json::Value> apply_patch(const schema::Resource& resource, PatchType type,
                                         std::string_view patch, const json::Value& current,
                                         std::vector<std::string>* duplicates) {
+  if (type == PatchType::kStrategic && custom_kind(resource) != nullptr)
+    return api::unsupported_media_type(
+        "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml");
   Result<json::Value> parsed = parse_json(patch, duplicates);
   if (!parsed.ok()) return api::bad_request("the patch is not valid JSON: " + parsed.error().message);
   COX_ASSIGN_OR_RETURN(json::Value patched, apply_patch(*resource.type, type, *parsed, current));

@@ -1,6 +1,7 @@
 #include "libs/registry/documents/metadata_rules.h"
 
 #include "libs/api/rules/addresses.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/validation/validation.h"
 
 namespace coxswain::registry {
@@ -22,12 +23,31 @@ NameCheck check_of(NameRule rule) {
   return api::check_dns1123_subdomain;
 }
 
+// Kubernetes asks for a slash in the names of finalizers only for its oldest kinds. Operators rely on that:
+// "resources-finalizer.argocd.argoproj.io".
+bool takes_any_finalizer(const api::schema::Resource& resource) {
+  return custom_kind(resource) != nullptr || resource.group == "apiextensions.k8s.io";
+}
+
+json::Value without_plain_finalizers(json::Value metadata) {
+  std::erase_if(metadata["finalizers"].as_array(), [](const json::Value& name) {
+    return name.is_string() && name.as_string() != "orphan" && name.as_string() != "foregroundDeletion" &&
+           api::check_qualified_name(name.as_string()).empty();
+  });
+  return metadata;
+}
+
 }  // namespace
 
 void check_metadata(const api::schema::Resource& resource, const Strategy& strategy,
                     const json::Value& object, Causes& out) {
   static const json::Value empty = json::Value::object();
   const json::Value* metadata = object.find("metadata");
+  json::Value changed;
+  if (metadata != nullptr && takes_any_finalizer(resource) && !list_at(*metadata, "finalizers").empty()) {
+    changed = without_plain_finalizers(*metadata);
+    metadata = &changed;
+  }
   FieldErrors errors(out);
   validate_object_meta(metadata == nullptr ? empty : *metadata, check_of(strategy.name_rule),
                        resource.namespaced, errors);

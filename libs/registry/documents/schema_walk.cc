@@ -6,6 +6,7 @@
 #include "libs/api/meta/quantity.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/registry/documents/place.h"
 #include "libs/registry/kinds/kinds.h"
 
 namespace coxswain::registry {
@@ -13,33 +14,10 @@ namespace {
 
 namespace schema = api::schema;
 
-// Where the walk stands: a list on the C++ stack, which becomes text only when there is something to say.
-// Text made on the way would cost its length at every value, and a client chooses the length of keys.
-struct Place {
-  enum class Step : std::uint8_t { kRoot, kName, kIndex, kKey };
-  const Place* parent = nullptr;
-  Step step = Step::kRoot;
-  std::string_view name;  // kName, kKey
-  std::size_t index = 0;  // kIndex
-
-  Place member(std::string_view key) const { return {this, Step::kName, key}; }
-  Place element(std::size_t at) const { return {this, Step::kIndex, {}, at}; }
-  Place entry(std::string_view key) const { return {this, Step::kKey, key}; }
-
-  std::string text() const {
-    json::PathText out;
-    write(out);
-    return out.take();
-  }
-
- private:
-  void write(json::PathText& out) const {
-    if (parent != nullptr) parent->write(out);
-    if (step == Step::kName) out.name(name);
-    if (step == Step::kIndex) out.index(index);
-    if (step == Step::kKey) out.key(name);
-  }
-};
+// `items` and `additionalProperties` of a JSON schema hold another schema, or something else.
+bool holds_schema(const schema::Field& field, const json::Value& value) {
+  return field.kind == schema::Kind::kAny && field.type != nullptr && value.is_object();
+}
 
 // Calls `visit(element, place)` for each value of a field that holds structs.
 template <typename Value, typename Visit>
@@ -95,7 +73,8 @@ void prune_at(const schema::Type& type, json::Value& object, const Place& place,
       return true;
     }
     if (member.second.is_null()) return true;
-    if (field->kind == schema::Kind::kStruct && field->type != nullptr) {
+    if ((field->kind == schema::Kind::kStruct && field->type != nullptr) ||
+        holds_schema(*field, member.second)) {
       for_each_struct(*field, member.second, place.member(member.first),
                       [&](json::Value& item, const Place& at) { prune_at(*field->type, item, at, seen); });
     }
@@ -291,9 +270,11 @@ void check_text(const Checked& at, const json::Value& value, Causes& out) {
 void check_at(const schema::Type& type, const json::Value& object, const Place& place, Causes& out);
 
 void check_one(const Checked& at, const json::Value& value, Causes& out) {
-  if (!fits(at.field.kind, value)) return mismatch(at, value, out);
+  const bool is_other = (at.field.any == schema::AnyKind::kJsonSchemaPropsOrBool && !value.is_bool()) ||
+                        (at.field.any == schema::AnyKind::kJsonSchemaPropsOrArray && !value.is_array());
+  if (!fits(at.field.kind, value) || (is_other && !value.is_object())) return mismatch(at, value, out);
   check_text(at, value, out);
-  if (at.field.kind == schema::Kind::kStruct && at.field.type != nullptr)
+  if ((at.field.kind == schema::Kind::kStruct && at.field.type != nullptr) || holds_schema(at.field, value))
     check_at(*at.field.type, value, at.place, out);
 }
 

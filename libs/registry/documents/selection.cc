@@ -6,6 +6,8 @@
 #include <span>
 #include <tuple>
 
+#include "libs/registry/custom/definition.h"
+
 namespace coxswain::registry {
 namespace {
 
@@ -117,6 +119,8 @@ api::ApiResult<Selection> Selection::parse(const api::schema::Resource& resource
     if (!may_select(resource, term.field)) {
       return api::bad_request("field label not supported: " + term.field);
     }
+    if (custom_kind(resource) != nullptr && !term.field.starts_with("metadata."))
+      selection.reads_custom_fields_ = true;
     if (!term.equals) continue;
     if (term.field == "metadata.name") selection.name_ = term.value;
     if (term.field == "metadata.namespace") selection.ns_ = term.value;
@@ -125,6 +129,13 @@ api::ApiResult<Selection> Selection::parse(const api::schema::Resource& resource
             [](const auto& a, const auto& b) { return place_of(a) < place_of(b); });
   selection.fields_ = std::move(*terms);
   return selection;
+}
+
+bool Selection::selects(const api::schema::Resource& resource, const Strategy& strategy,
+                        const store::Entry& entry) const {
+  if (everything()) return true;
+  if (reads_custom_fields_) return matches(entry, custom_selectable(resource, strategy, entry));
+  return matches(entry, *selectable_of(resource, strategy, entry));
 }
 
 bool Selection::matches(const store::Entry& entry, const Selectable& selectable) const {

@@ -18,6 +18,10 @@ class Selection {
   static api::ApiResult<Selection> parse(const api::schema::Resource& resource, std::string_view labels,
                                          std::string_view fields);
   bool everything() const { return labels_.empty() && fields_.empty(); }
+  // Whether it looks at the fields of a custom kind. That parses each object, in the version of the request.
+  bool reads_custom_fields() const { return reads_custom_fields_; }
+  bool selects(const api::schema::Resource& resource, const Strategy& strategy,
+               const store::Entry& entry) const;
   // `selectable`: of this entry.
   bool matches(const store::Entry& entry, const Selectable& selectable) const;
   // metadata.name / metadata.namespace pinned by an equality: narrows the scan. Empty: not pinned.
@@ -29,6 +33,7 @@ class Selection {
   std::vector<api::FieldTerm> fields_;
   std::string name_;
   std::string ns_;
+  bool reads_custom_fields_ = false;
 };
 
 }  // namespace coxswain::registry

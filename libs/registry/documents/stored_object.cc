@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/api/meta/group_version.h"
+#include "libs/registry/custom/definition.h"
 
 namespace coxswain::registry {
 namespace {
@@ -62,6 +63,17 @@ const json::Value* find_dotted(const json::Value& object, std::string_view path)
     path.remove_prefix(dot == std::string_view::npos ? path.size() : dot + 1);
   }
   return at;
+}
+
+FieldValues fields_of(const api::schema::Resource& resource, const json::Value& object) {
+  FieldValues fields;
+  for (const std::string_view path : resource.field_selectors)
+    fields.emplace_back(std::string(path), field_text(find_dotted(object, path)));
+  return fields;
+}
+
+bool attaches_fields(const api::schema::Resource& resource) {
+  return !resource.field_selectors.empty() && custom_kind(resource) == nullptr;
 }
 
 // Is compact JSON nested more than `levels` deep? Most objects do not even have that many brackets.
@@ -181,14 +193,12 @@ KeyParts split_key(std::string_view key) {
 std::shared_ptr<const Selectable> make_selectable(const api::schema::Resource& resource,
                                                   const Strategy& strategy, const json::Value& stored,
                                                   std::string_view text) {
-  if (resource.field_selectors.empty() && stored.find_path({"metadata", "labels"}) == nullptr) return nullptr;
+  if (!attaches_fields(resource) && stored.find_path({"metadata", "labels"}) == nullptr) return nullptr;
   FieldValues fields;
   if (strategy.selectable_fields != nullptr) {
     strategy.selectable_fields(stored, fields);
-  } else {
-    for (const std::string_view path : resource.field_selectors) {
-      fields.emplace_back(std::string(path), field_text(find_dotted(stored, path)));
-    }
+  } else if (attaches_fields(resource)) {
+    fields = fields_of(resource, stored);
   }
   return std::make_shared<const Selectable>(text, fields);
 }
@@ -199,7 +209,7 @@ std::shared_ptr<const Selectable> selectable_of(const api::schema::Resource& res
     return std::static_pointer_cast<const Selectable>(attached);
   }
   std::shared_ptr<const Selectable> selectable;
-  if (resource.field_selectors.empty()) {
+  if (!attaches_fields(resource)) {
     selectable = std::make_shared<const Selectable>(entry.value, FieldValues());
   } else if (const api::ApiResult<json::Value> object = decode_stored(entry); object.ok()) {
     selectable = make_selectable(resource, strategy, *object, entry.value);
@@ -209,7 +219,23 @@ std::shared_ptr<const Selectable> selectable_of(const api::schema::Resource& res
   return selectable;
 }
 
-json::Value served_form(const Strategy& strategy, json::Value stored) {
+Selectable custom_selectable(const api::schema::Resource& resource, const Strategy& strategy,
+                             const store::Entry& entry) {
+  api::ApiResult<json::Value> object = decode_stored(entry);
+  if (!object.ok()) return {};
+  if (!is_served_as_stored(resource, strategy, entry))
+    *object = served_form(resource, strategy, std::move(*object));
+  return {entry.value, fields_of(resource, *object)};
+}
+
+bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,
+                         const store::Entry& entry) {
+  const CustomKind* kind = custom_kind(resource);
+  return kind != nullptr ? kind->is_served_as_stored(entry) : strategy.from_storage == nullptr;
+}
+
+json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored) {
+  if (const CustomKind* kind = custom_kind(resource)) return kind->served_form(std::move(stored));
   return strategy.from_storage == nullptr ? std::move(stored) : strategy.from_storage(std::move(stored));
 }
 

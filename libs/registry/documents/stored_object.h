@@ -44,7 +44,10 @@ api::ApiResult<json::Value> decode_stored(const store::Entry& entry);
 // refused (400), as readers could not take them.
 api::ApiResult<void> check_depth(const store::Txn& txn);
 // What is stored as its group and version serve it.
-json::Value served_form(const Strategy& strategy, json::Value stored);
+json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored);
+// Whether served_form() would not change it.
+bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,
+                         const store::Entry& entry);
 // With resourceVersion `revision` instead of its own: an old state sent at a later revision.
 std::string with_revision(const store::Entry& entry, store::Revision revision);
 
@@ -59,6 +62,9 @@ KeyParts split_key(std::string_view key);
 std::shared_ptr<const Selectable> make_selectable(const api::schema::Resource& resource,
                                                   const Strategy& strategy, const json::Value& stored,
                                                   std::string_view text);
+// With the fields of a custom kind. They depend on its version and its definition, so no attachment has them.
+Selectable custom_selectable(const api::schema::Resource& resource, const Strategy& strategy,
+                             const store::Entry& entry);
 // The entry's attachment, computed on first use.
 std::shared_ptr<const Selectable> selectable_of(const api::schema::Resource& resource,
                                                 const Strategy& strategy, const store::Entry& entry);

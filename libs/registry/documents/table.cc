@@ -3,6 +3,7 @@
 #include "libs/api/meta/human_duration.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/selectable.h"
 
 namespace coxswain::registry {
@@ -47,6 +48,32 @@ void collect(const json::Value& at, std::string_view path, std::vector<const jso
     return;
   }
   if (const json::Value* next = at.find(step)) collect(*next, path, out);
+}
+
+json::Array cells_of(const api::schema::Resource& resource, const Strategy& strategy,
+                     const json::Value& object, std::int64_t now_unix_ms) {
+  json::Array cells;
+  for (const api::schema::PrinterColumn& column : resource.columns) {
+    json::Value cell;
+    if (column.json_path.empty()) {
+      if (strategy.table_cell != nullptr) cell = strategy.table_cell(object, column.name, now_unix_ms);
+      if (cell.is_null() && column.name == "Age") {
+        cell = human_age(object.find_path({"metadata", "creationTimestamp"}), now_unix_ms);
+      }
+    } else {
+      cell = evaluate_json_path(object, column.json_path);
+      if (column.type == "date") cell = human_age(&cell, now_unix_ms);
+    }
+    if (cell.is_null()) {
+      if (column.type == "integer")
+        cell = 0;
+      else
+        cell = column.json_path.empty() ? "<none>" : "";
+    }
+    cells.push_back(std::move(cell));
+  }
+  if (cells.empty()) cells.push_back(object.get_string_path({"metadata", "name"}));
+  return cells;
 }
 
 }  // namespace
@@ -110,27 +137,9 @@ std::string partial_metadata_text(std::string_view stored) {
 
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,
                       const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms) {
-  json::Array cells;
-  for (const api::schema::PrinterColumn& column : resource.columns) {
-    json::Value cell;
-    if (column.json_path.empty()) {
-      if (strategy.table_cell != nullptr) cell = strategy.table_cell(object, column.name, now_unix_ms);
-      if (cell.is_null() && column.name == "Age") {
-        cell = human_age(object.find_path({"metadata", "creationTimestamp"}), now_unix_ms);
-      }
-    } else {
-      cell = evaluate_json_path(object, column.json_path);
-      if (column.type == "date") cell = human_age(&cell, now_unix_ms);
-    }
-    if (cell.is_null()) {
-      if (column.type == "integer")
-        cell = 0;
-      else
-        cell = column.json_path.empty() ? "<none>" : "";
-    }
-    cells.push_back(std::move(cell));
-  }
-  if (cells.empty()) cells.push_back(object.get_string_path({"metadata", "name"}));
+  const CustomKind* kind = custom_kind(resource);
+  json::Array cells = kind != nullptr ? kind->table_cells(object, now_unix_ms)
+                                      : cells_of(resource, strategy, object, now_unix_ms);
   json::Value row = json::Value::object();
   row.set("cells", std::move(cells));
   if (include_object == "Object") {

@@ -151,7 +151,6 @@ TEST_CASE("data is bounded by what it decodes to") {
   }
 }
 
-// CustomResourceDefinitions cannot be written, and the document says so in a sentence of its own.
 TEST_CASE("docs/compatibility.md lists the kinds that are served") {
   std::stringstream document;
   document << std::ifstream("docs/compatibility.md").rdbuf();
@@ -173,7 +172,7 @@ TEST_CASE("docs/compatibility.md lists the kinds that are served") {
   }
   std::set<std::string> served;
   for (const api::schema::Resource& resource : api::schema::catalogue().resources) {
-    if (resource.served && resource.kind != "CustomResourceDefinition") served.emplace(resource.kind);
+    if (resource.served) served.emplace(resource.kind);
   }
   CHECK(listed == served);
 }

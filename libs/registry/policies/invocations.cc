@@ -6,6 +6,7 @@
 #include "libs/api/rules/selector.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/admission/matching.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_object.h"
 
 namespace coxswain::registry {
@@ -71,8 +72,9 @@ Result<void> add_binding(Surroundings& surroundings, const AdmissionRequest& req
   for (const json::Value* params : all) {
     Invocation& added = to.emplace_back(invocation);
     added.params = params;
-    if (kind->strategy->from_storage == nullptr) continue;
-    added.converted_params = std::make_shared<const json::Value>(served_form(*kind->strategy, *params));
+    if (kind->strategy->from_storage == nullptr && custom_kind(*kind->resource) == nullptr) continue;
+    added.converted_params =
+        std::make_shared<const json::Value>(served_form(*kind->resource, *kind->strategy, *params));
     added.params = added.converted_params.get();
   }
   return {};

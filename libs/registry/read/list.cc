@@ -9,6 +9,7 @@
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/list_writer.h"
 #include "libs/registry/request/call.h"
+#include "libs/registry/request/conversion.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -71,8 +72,8 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
     for (store::EntryPtr& entry : result->entries) {
       --left;
       range.after = entry->key;
-      const bool chosen = selection.everything() ||
-                          selection.matches(*entry, *selectable_of(*call.resource, *call.strategy, *entry));
+      const bool chosen_later = selection.reads_custom_fields() && needs_conversion(call, *entry);
+      const bool chosen = chosen_later || selection.selects(*call.resource, *call.strategy, *entry);
       if (!chosen) continue;
       page.bytes += entry->value.size();
       if (entry.use_count() == 1) page.own_bytes += entry->value.size();
@@ -141,7 +142,7 @@ void respond_shaped_list(const CallPtr& call, Page page) {
     api::ApiResult<json::Value> read =
         decode_without(entry->value, hides_managers ? managed_fields_text(entry->value) : "");
     if (!read.ok()) return respond_status(call, read.error());
-    json::Value object = served_form(*call->strategy, std::move(*read));
+    json::Value object = served_form(*call->resource, *call->strategy, std::move(*read));
     const bool has_room =
         table     ? list.add(table_row(*call->resource, *call->strategy, object, include, call->now_unix_ms))
         : partial ? list.add(partial_metadata(object))
@@ -149,6 +150,38 @@ void respond_shaped_list(const CallPtr& call, Page page) {
     if (!has_room) return respond_status(call, no_room());
   }
   respond_raw(call, list.finish());
+}
+
+void respond_page(const CallPtr& call, Page page) {
+  const auto as_stored = [&call](const store::EntryPtr& entry) {
+    return is_served_as_stored(*call->resource, *call->strategy, *entry);
+  };
+  const bool raw =
+      answers_stored_bytes(*call) && (custom_kind(*call->resource) == nullptr ||
+                                      std::all_of(page.entries.begin(), page.entries.end(), as_stored));
+  if (raw) return respond_raw_list(call, std::move(page));
+  respond_shaped_list(call, std::move(page));
+}
+
+// Metadata is the same in all versions. So the garbage collector does not depend on conversion webhooks.
+bool needs_webhook(const Call& call, const Selection& selection, const Page& page) {
+  if (custom_kind(*call.resource) == nullptr) return false;
+  if (call.output.shape == Output::Shape::kPartial && !selection.reads_custom_fields()) return false;
+  return std::any_of(page.entries.begin(), page.entries.end(),
+                     [&call](const store::EntryPtr& entry) { return needs_conversion(call, *entry); });
+}
+
+void convert_page(const CallPtr& call, const Selection& selection, Page page) {
+  std::vector<store::EntryPtr> entries = std::exchange(page.entries, {});
+  convert_entries(call, std::move(entries),
+                  [call, selection, page](api::ApiResult<std::vector<store::EntryPtr>> converted) mutable {
+                    if (!converted.ok()) return respond_status(call, converted.error());
+                    for (store::EntryPtr& entry : *converted) {
+                      if (selection.selects(*call->resource, *call->strategy, *entry))
+                        page.entries.push_back(std::move(entry));
+                    }
+                    respond_page(call, std::move(page));
+                  });
 }
 
 }  // namespace
@@ -162,8 +195,8 @@ void handle_list(const CallPtr& call) {
   if (!selection.ok()) return respond_status(call, selection.error());
   api::ApiResult<Page> page = read_page(*call, *options, *selection);
   if (!page.ok()) return respond_status(call, page.error());
-  if (answers_stored_bytes(*call)) return respond_raw_list(call, std::move(*page));
-  respond_shaped_list(call, std::move(*page));
+  if (needs_webhook(*call, *selection, *page)) return convert_page(call, *selection, std::move(*page));
+  respond_page(call, std::move(*page));
 }
 
 }  // namespace coxswain::registry

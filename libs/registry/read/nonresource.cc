@@ -8,6 +8,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
 #include "libs/common/metrics/metrics.h"
+#include "libs/registry/custom/published_schema.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/store_admin/store_admin.h"
@@ -193,14 +194,14 @@ bool handle_discovery(const CallPtr& call, std::string_view path) {
   return true;
 }
 
-// The JSON document at a path below /openapi; null when there is none.
+// The document at /openapi/v3, or at a path below it; null when there is none.
 json::Value openapi_document(const Catalogue& catalogue, const std::string& path) {
   const auto& served = catalogue.served();
-  if (path == "/openapi/v2") return api::openapi::openapi_v2(served);
-  if (path == "/openapi/v3") return api::openapi::openapi_v3_root(served);
+  if (path == "/openapi/v3") return api::openapi::openapi_v3_root(served, custom_schemas());
   const std::vector<std::string> parts = split(std::string_view(path).substr(12), '/');
   if (parts.size() == 2 && parts[0] == "api") return api::openapi::openapi_v3(served, "", parts[1]);
-  if (parts.size() == 3 && parts[0] == "apis") return api::openapi::openapi_v3(served, parts[1], parts[2]);
+  if (parts.size() == 3 && parts[0] == "apis")
+    return api::openapi::openapi_v3(served, parts[1], parts[2], custom_schemas());
   return nullptr;
 }
 
@@ -217,15 +218,15 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
     return true;
   }
   const auto answer = [call, key = std::string(path), protobuf] {
-    if (!protobuf)
+    if (key != "/openapi/v2")
       return respond_document(call,
                               cached(call, key, [&] { return openapi_document(*call->catalogue, key); }),
                               "application/json");
     const auto make = [&] {
-      return api::openapi::openapi_v2_protobuf(openapi_document(*call->catalogue, key));
+      return api::openapi::write_openapi_v2(call->catalogue->served(), custom_schemas(), protobuf);
     };
-    respond_document(call, call->catalogue->documents().get(key + "#protobuf", make),
-                     api::openapi::kGnosticContentType);
+    respond_document(call, call->catalogue->documents().get(protobuf ? key + "#protobuf" : key, make),
+                     protobuf ? api::openapi::kGnosticContentType : "application/json");
   };
   call->on_worker = true;
   if (!call->core.workers.submit(lane_of(*call), call->payer, answer)) {
@@ -269,6 +270,9 @@ void handle_nonresource(const CallPtr& call) {
                      : respond_status(call, api::internal_error(keys.error().message));
   }
   if (path == "/metrics") return respond_text(call, 200, metrics_text(call->core), metrics::kContentType);
+  // Until then the custom kinds may be missing, and clients would conclude that they do not exist.
+  if (!call->core.bootstrapped && (path.starts_with("/apis") || path.starts_with("/openapi")))
+    return respond_status(call, api::service_unavailable("the server is starting", 1));
   if (handle_health(call, path) || handle_openapi(call, path) || handle_discovery(call, path)) return;
   respond_status(call, api::page_not_found());
 }

@@ -2,6 +2,7 @@
 // its connection can take more, so that events pile up (and are sent in one write) only in front of
 // slow clients, and cost other clients nothing.
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "libs/api/yaml/yaml.h"
@@ -13,6 +14,7 @@
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/parse_share.h"
 #include "libs/registry/request/call.h"
+#include "libs/registry/request/conversion.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -66,14 +68,22 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool waiting_for_client = false;
   bool has_turn = false;  // pump() is called when this watch is due again
 
+  // Of custom kinds.
+  std::shared_ptr<std::function<void()>> on_retired;
+  bool retired = false;     // its definition has changed or is gone: it ends after the events up to then
+  bool converts = false;    // objects of other versions go to the conversion webhook first
+  bool converting = false;  // it waits for the webhook
+  std::optional<store::RangeResult> converted_page;  // what it has read, after the conversion
+  std::optional<store::WatchBatch> converted_batch;
+
   ~Watch() { call->core.metrics.watchers.fetch_sub(1, std::memory_order_relaxed); }
 
   // Recent objects have what selectors look at as their attachment. What comes from the disk is parsed.
   bool passes(const store::Entry& entry) {
     if (!exact_key.empty() && entry.key != exact_key) return false;
     if (selection.everything()) return true;
-    if (entry.attachment() == nullptr) turn.add(entry.value.size());
-    return selection.matches(entry, *selectable_of(*call->resource, *call->strategy, entry));
+    if (entry.attachment() == nullptr || selection.reads_custom_fields()) turn.add(entry.value.size());
+    return selection.selects(*call->resource, *call->strategy, entry);
   }
 
   // Whether the client knows of what was there before `event`.
@@ -94,10 +104,14 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return result;
   }
 
+  bool sends_as_stored(const store::Entry& entry) const {
+    return raw && is_served_as_stored(*call->resource, *call->strategy, entry);
+  }
+
   void frame(std::string_view type, const store::EntryPtr& entry, std::vector<http::Chunk>& out) {
     ++framed;
     if (cuts) return frame_metadata(type, entry->value, out);
-    if (!raw) {
+    if (!sends_as_stored(*entry)) {
       turn.add(entry->value.size());
       return frame_stored(type, decode_stored(*entry), out);
     }
@@ -118,7 +132,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void frame_stored(std::string_view type, api::ApiResult<json::Value> object,
                     std::vector<http::Chunk>& out) {
     if (!object.ok()) return frame_object("ERROR", object.error().to_json(), out);
-    frame_object(type, shaped(served_form(*call->strategy, std::move(*object))), out);
+    frame_object(type, shaped(served_form(*call->resource, *call->strategy, std::move(*object))), out);
   }
 
   void frame_object(std::string_view type, json::Value object, std::vector<http::Chunk>& out) {
@@ -137,7 +151,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void frame_gone(const store::Entry& before, store::Revision at, std::vector<http::Chunk>& out) {
     ++framed;
     if (cuts) return frame_metadata("DELETED", with_revision(before, at), out);
-    if (!raw) {
+    if (!sends_as_stored(before)) {
       turn.add(before.value.size());
       return frame_stored("DELETED", decode_stored(with_revision(before, at)), out);
     }
@@ -216,6 +230,53 @@ struct Watch : std::enable_shared_from_this<Watch> {
     call->exchange->write(std::move(out));
   }
 
+  // False: none of the entries needs the webhook. Else `keep` gets them later, and the watch goes on then.
+  bool convert(std::vector<store::EntryPtr> entries,
+               std::function<void(Watch&, std::vector<store::EntryPtr>&)> keep) {
+    const auto needs = [this](const store::EntryPtr& entry) {
+      return entry != nullptr && needs_conversion(*call, *entry);
+    };
+    converting = std::any_of(entries.begin(), entries.end(), needs);
+    if (!converting) return false;
+    convert_entries(call, std::move(entries),
+                    [weak = weak_from_this(), exchange = call->exchange,
+                     keep](api::ApiResult<std::vector<store::EntryPtr>> converted) {
+                      exchange->post(0, [weak, keep, converted]() mutable {
+                        const std::shared_ptr<Watch> self = weak.lock();
+                        if (self == nullptr || self->over) return;
+                        if (!converted.ok()) return self->fail(converted.error());
+                        keep(*self, *converted);
+                        self->converting = false;
+                        self->pump();
+                      });
+                    });
+    return true;
+  }
+
+  bool convert_page(const store::RangeResult& page) {
+    return convert(page.entries, [page](Watch& self, std::vector<store::EntryPtr>& entries) {
+      self.converted_page = page;
+      self.converted_page->entries = std::move(entries);
+    });
+  }
+
+  bool convert_batch(const store::WatchBatch& batch) {
+    std::vector<store::EntryPtr> both;  // of each event; the earlier state only if it is looked at
+    for (const std::shared_ptr<const store::Event>& event : batch.events) {
+      both.push_back(event->entry);
+      both.push_back(selection.everything() && !event->entry->value.empty() ? nullptr : event->previous);
+    }
+    return convert(std::move(both), [batch](Watch& self, std::vector<store::EntryPtr>& entries) {
+      self.converted_batch = batch;
+      for (std::size_t i = 0; i < batch.events.size(); ++i) {
+        auto event = std::make_shared<store::Event>(*batch.events[i]);
+        event->entry = entries[2 * i];
+        if (entries[2 * i + 1] != nullptr) event->previous = entries[2 * i + 1];
+        self.converted_batch->events[i] = std::move(event);
+      }
+    });
+  }
+
   // Some of the objects that were there when the watch began.
   Result<void> read_initial(std::vector<http::Chunk>& out) {
     store::RangeRequest range;
@@ -223,7 +284,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
     range.after = initial.after();
     range.limit = parses ? ParsedInTurn::kObjects : most_objects;
     if (!exact_key.empty()) range.limit = 1;  // an exact key is the first with its prefix
-    COX_ASSIGN_OR_RETURN(const store::RangeResult page, call->core.store.range(range));
+    store::RangeResult page;
+    if (converted_page) {
+      page = *std::exchange(converted_page, std::nullopt);
+    } else {
+      COX_ASSIGN_OR_RETURN(page, call->core.store.range(range));
+      if (converts && convert_page(page)) return {};
+    }
     for (const store::EntryPtr& entry : page.entries) {
       if (turn.enough()) return {};
       if (initial.shows(*entry) && passes(*entry)) frame("ADDED", entry, out);
@@ -237,8 +304,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
   // False: there are no more events. What comes while these are sent waits for the next turn, so that it does
   // not cost a write of its own.
   Result<bool> read_events(std::vector<http::Chunk>& out) {
-    COX_ASSIGN_OR_RETURN(const store::WatchBatch batch,
-                         watcher->poll(parses ? ParsedInTurn::kObjects : most_objects));
+    store::WatchBatch batch;
+    if (converted_batch) {
+      batch = *std::exchange(converted_batch, std::nullopt);
+    } else {
+      COX_ASSIGN_OR_RETURN(batch, watcher->poll(parses ? ParsedInTurn::kObjects : most_objects));
+      if (converts && convert_batch(batch)) return true;
+    }
     store::Revision last = revision;
     out.reserve(batch.events.size() * 3);
     for (const std::shared_ptr<const store::Event>& event : batch.events) {
@@ -286,7 +358,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void pump() {
     turn = {};
     looked_objects = looked_bytes = 0;
-    while (!over && !waiting_for_client) {
+    while (!over && !waiting_for_client && !converting) {
       if (call->exchange->closed()) return finish();
       if (client_is_slow()) return;
       if (!stored.empty()) send_stored();
@@ -347,6 +419,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   // A watch that rests is not woken by the events that it waits for, which would cost two more turns.
   void wait_for_events() {
+    if (retired) return finish();
     if (call->core.metrics.watchers.load(std::memory_order_relaxed) > kManyWatchers) {
       const std::int64_t rest_ms = pumped_ms + kCoalesceMs - call->core.clock.now_ms();
       if (rest_ms > 0) return pump_in(rest_ms);
@@ -385,6 +458,23 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 };
 
+// Its client watches again, and gets the objects as the new definition says, or 404.
+void end_with_definition(const std::shared_ptr<Watch>& watch, const Definition& definition) {
+  const std::weak_ptr<Watch> weak = watch;
+  const std::weak_ptr<http::Exchange> exchange = watch->call->exchange;
+  watch->on_retired = std::make_shared<std::function<void()>>([weak, exchange] {
+    const std::shared_ptr<http::Exchange> alive = exchange.lock();
+    if (alive == nullptr) return;
+    alive->take_turn(0, [weak] {
+      const std::shared_ptr<Watch> self = weak.lock();
+      if (self == nullptr) return;
+      self->retired = true;
+      self->pump();
+    });
+  });
+  definition.on_retired(watch->on_retired);
+}
+
 // The closed callback owns the Watch for as long as the stream lives; timers and wakes hold it weakly.
 void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
   const CallPtr call = watch->call;
@@ -394,6 +484,7 @@ void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
     if (const std::shared_ptr<Watch> self = weak.lock()) self->finish();
   });
   watch->schedule_tick();
+  if (const CustomKind* kind = custom_kind(*call->resource)) end_with_definition(watch, kind->definition);
   watch->pump();
 }
 
@@ -408,13 +499,20 @@ bool selects_by_key(const http::Request& request, std::string_view ns, std::stri
          });
 }
 
+// Metadata is the same in all versions.
+bool needs_webhook(const Watch& watch) {
+  const CustomKind* kind = custom_kind(*watch.call->resource);
+  return kind != nullptr && !kind->definition.webhook.is_null() &&
+         (!watch.cuts || watch.selection.reads_custom_fields());
+}
+
 // What is there when the watch begins. A few objects whose stored bytes are sent go out as soon as the watch
 // has its thread. Many of them, and all other forms, follow when their client has room for them: nothing of
 // the store is kept for it until then.
 api::ApiResult<void> take_snapshot(Watch& watch) {
   const bool few = !watch.exact_key.empty() || !watch.selection.everything() ||
                    watch.call->core.store.count(watch.prefix) <= static_cast<std::int64_t>(kMaxBatch);
-  if (!watch.raw || !few) {
+  if (!watch.raw || !few || custom_kind(*watch.call->resource) != nullptr) {
     watch.revision = watch.call->core.store.revision();
     watch.initial = InitialObjects(watch.revision);
     return {};
@@ -462,9 +560,10 @@ void handle_watch(const CallPtr& call) {
     if (selects_by_key(request, ns, name)) watch->selection = {};
   }
   watch->parses = !(watch->raw || watch->cuts) || !watch->selection.everything();
-  if (request.query_value("labelSelector").size() + request.query_value("fieldSelector").size() >
-      kLongSelector)
-    watch->most_objects = ParsedInTurn::kObjects;
+  watch->converts = needs_webhook(*watch);
+  const std::size_t selector_bytes =
+      request.query_value("labelSelector").size() + request.query_value("fieldSelector").size();
+  if (watch->converts || selector_bytes > kLongSelector) watch->most_objects = ParsedInTurn::kObjects;
   const bool initial_events = query_bool(request, "sendInitialEvents");
   watch->initial_bookmark = initial_events && watch->bookmarks;
   const bool snapshot = request.has_query("sendInitialEvents") ? initial_events : options->revision == 0;

@@ -6,6 +6,7 @@
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/body.h"
+#include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/foreign_page.h"
 #include "libs/registry/request/freshness.h"
@@ -38,6 +39,12 @@ void run_handler(const CallPtr& call) {
   }
 }
 
+void wait_for_turn(const CallPtr& call) {
+  if (const api::ApiResult<void> opened = open_web_socket(*call); !opened.ok())
+    return respond_status(call, opened.error());
+  take_turn(call, run_handler);
+}
+
 }  // namespace
 
 api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
@@ -49,10 +56,8 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
 }
 
 void pass_body(const CallPtr& call) {
-  if (const api::ApiResult<void> opened = open_web_socket(*call); !opened.ok())
-    return respond_status(call, opened.error());
   if (!call->info.is_resource) return call->handler(call);
-  when_fresh(call, [](const CallPtr& fresh) { take_turn(fresh, run_handler); });
+  when_fresh(call, [](const CallPtr& fresh) { with_current_definition(fresh, wait_for_turn); });
 }
 
 }  // namespace coxswain::registry

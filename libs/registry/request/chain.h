@@ -1,7 +1,7 @@
 // The request chain: what happens to every request, in this order. Each step is a file of its own.
 //
 //   headers: identity -> foreign pages -> request info -> fairness -> authorisation -> route -> options
-//   body:    WebSocket handshake -> freshness -> fairness -> unpacked body -> handler -> exit
+//   body:    freshness -> definition -> WebSocket handshake -> fairness -> unpacked body -> handler -> exit
 //
 // The server keeps nothing of a body before the request has passed the steps for its headers.
 #pragma once

@@ -4,6 +4,7 @@
 #include <ctime>
 
 #include "libs/common/base/strings.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/request/respond.h"
@@ -87,7 +88,7 @@ Lane lane_of(const Call& call, const http::Request& head, std::size_t body_bytes
   if (!http::find_header(head.headers, "Content-Encoding").empty()) return Lane::kOrdinary;
   const RequestInfo& info = call.info;
   const bool lives_on = (info.resource == "leases" && info.group == "coordination.k8s.io") ||
-                        (info.resource == "nodes" && info.subresource == "status");
+                        (info.resource == "nodes" && info.group.empty() && info.subresource == "status");
   if (lives_on && info.is_resource && body_bytes <= kSystemBytes) return Lane::kSystem;
   const std::vector<std::string>& groups = call.user.groups;
   return std::find(groups.begin(), groups.end(), "system:masters") != groups.end() ? Lane::kSystem
@@ -103,7 +104,8 @@ api::Status too_many_waiting() {
 std::size_t bytes_to_parse(const Call& call) {
   const http::Request& request = call.request();
   const std::string& verb = call.info.verb;
-  const bool as_stored = answers_stored_bytes(call);
+  // Objects of a custom kind may have been written with an earlier schema.
+  const bool as_stored = answers_stored_bytes(call) && custom_kind(*call.resource) == nullptr;
   if (verb == "get") {
     // These parse their pod to find its kubelet.
     const bool streams =

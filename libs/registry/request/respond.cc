@@ -1,8 +1,10 @@
 #include "libs/registry/request/respond.h"
 
 #include "libs/api/yaml/yaml.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
+#include "libs/registry/request/conversion.h"
 #include "libs/registry/subresources/subresource.h"
 
 namespace coxswain::registry {
@@ -72,12 +74,14 @@ void respond_created(const CallPtr& call) {
 }
 
 bool answers_stored_bytes(const Call& call) {
+  const CustomKind* kind = custom_kind(*call.resource);
+  if (kind != nullptr && kind != &kind->definition.storage_version()) return false;
   return call.output.shape == Output::Shape::kFull && !call.output.yaml && !call.output.pretty &&
          call.strategy->from_storage == nullptr && view_of(call) == nullptr;
 }
 
 void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) {
-  if (answers_stored_bytes(*call)) {
+  if (answers_stored_bytes(*call) && is_served_as_stored(*call->resource, *call->strategy, *entry)) {
     http::Response response;
     response.status = code;
     response.headers.emplace_back("Content-Type", "application/json");
@@ -94,13 +98,20 @@ void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) 
     response.body.push_back(http::Chunk::of(partial_metadata_text(entry->value) + "\n"));
     return respond_raw(call, std::move(response));
   }
+  if (needs_conversion(*call, *entry)) {
+    return convert_entries(call, {entry},
+                           [call, code](api::ApiResult<std::vector<store::EntryPtr>> converted) {
+                             if (!converted.ok()) return respond_status(call, converted.error());
+                             respond_entry(call, code, converted->front());
+                           });
+  }
   api::ApiResult<json::Value> object = decode_stored(*entry);
   if (!object.ok()) return respond_status(call, object.error());
-  respond_object(call, code, served_form(*call->strategy, std::move(*object)));
+  respond_object(call, code, served_form(*call->resource, *call->strategy, std::move(*object)));
 }
 
 void respond_object(const CallPtr& call, int code, const json::Value& object) {
-  if (const auto present = view_of(*call)) return respond_json(call, code, present(object));
+  if (const auto present = view_of(*call)) return respond_json(call, code, present(*call->resource, object));
   switch (call->output.shape) {
     case Output::Shape::kFull:
       respond_json(call, code, object);

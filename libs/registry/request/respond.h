@@ -12,7 +12,8 @@ http::Response response_of(const Call& call, const api::Status& status);  // the
 void respond_json(const CallPtr& call, int code, const json::Value& value);
 // A stored object in the shape the client asked for; raw bytes when that is enough.
 void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry);
-// Whether raw bytes are enough for this client. If not, answering takes as long as parsing what is stored.
+// Whether raw bytes are enough for this client, if is_served_as_stored() agrees.
+// If not, answering takes as long as parsing what is stored.
 bool answers_stored_bytes(const Call& call);
 // The same for an object that is not in the store (dry runs, deleted ones).
 void respond_object(const CallPtr& call, int code, const json::Value& object);

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <span>
 
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/read/verbs.h"
+#include "libs/registry/request/definition.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/write/verbs.h"
 
@@ -21,7 +23,8 @@ api::ApiResult<void> find_target(Call& call) {
   const CatalogueEntry* entry = call.catalogue->find(info.group, info.version, info.resource);
   if (entry == nullptr) return api::page_not_found();
   call.set_kind(*entry);
-  if (!call.resource->served) return api::not_built(call.group_resource().qualified());
+  if (!call.resource->served && !(call.from_inside && custom_kind(*call.resource) != nullptr))
+    return api::not_built(call.group_resource().qualified());
   if (!info.subresource.empty() && !contains(call.resource->subresources, info.subresource))
     return api::page_not_found();
   if (!call.resource->namespaced && !info.ns.empty()) return api::page_not_found();
@@ -63,20 +66,21 @@ api::ApiResult<void> find_route(Call& call, const http::Request&) {
   }
   if (!call.from_inside && !call.core.bootstrapped)
     return api::service_unavailable("the server is starting", 1);
-  COX_RETURN_IF_ERROR(find_target(call));
-  call.subresource = find_subresource(call.info.resource, call.info.subresource);
+  if (const api::ApiResult<void> found = find_target(call); !found.ok()) {
+    if (found.error().code != 404 || !could_be_custom(call.info)) return found;
+    call.handler = handle_unknown_kind;  // unless the store has a newer definition than the catalogue
+    return {};
+  }
+  // A custom kind may have the plural of a built-in one, but has only the subresources that any kind can
+  // have.
+  const CustomKind* kind = custom_kind(*call.resource);
+  call.subresource = find_subresource(kind == nullptr ? call.info.resource : "", call.info.subresource);
   call.handler = call.subresource != nullptr ? find_handler(*call.subresource, call.info.verb)
                                              : find_object_handler(call);
-  // kubectl lists them before it says that a kind does not exist, and prints the warning above that.
-  const bool custom = call.resource->kind == "CustomResourceDefinition";
-  if (custom && call.info.verb == "list")
-    call.warnings.emplace_back(
-        "this release of Coxswain has no custom resources yet, and only the kinds that `kubectl "
-        "api-resources` lists");
-  if (call.handler != nullptr) return {};
-  api::Status refused = api::method_not_allowed(call.group_resource(), call.info.verb);
-  if (custom) refused.message += ": custom resources are not built yet in this release of Coxswain";
-  return refused;
+  if (call.handler == nullptr) return api::method_not_allowed(call.group_resource(), call.info.verb);
+  if (kind != nullptr && !kind->deprecation_warning.empty())
+    call.warnings.push_back(kind->deprecation_warning);
+  return {};
 }
 
 }  // namespace coxswain::registry

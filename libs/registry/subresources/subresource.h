@@ -40,9 +40,10 @@ struct Subresource {
   // all.
   std::string_view writes;
   // What the answer shows of the stored object; null: the object itself.
-  json::Value (*present)(const json::Value& served) = nullptr;
+  json::Value (*present)(const api::schema::Resource& resource, const json::Value& served) = nullptr;
   // The other way: puts into `object` what a webhook has changed in the result of `present`.
-  void (*take_over)(const json::Value& presented, json::Value& object) = nullptr;
+  void (*take_over)(const api::schema::Resource& resource, const json::Value& presented,
+                    json::Value& object) = nullptr;
 };
 
 // Null: there is none.

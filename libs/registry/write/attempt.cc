@@ -4,6 +4,7 @@
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/authorization.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/write/definition.h"
 
 namespace coxswain::registry {
 
@@ -16,7 +17,7 @@ api::ApiResult<void> read_old(Attempt& attempt) {
   attempt.managers.stored = managed_fields_text((*current)->value);
   COX_ASSIGN_OR_RETURN(json::Value stored, decode_without((*current)->value, attempt.managers.stored));
   attempt.current = std::move(*current);
-  attempt.old = served_form(attempt.strategy(), std::move(stored));
+  COX_ASSIGN_OR_RETURN(attempt.old, convert_from_storage(attempt, std::move(stored)));
   attempt.operation.old = &attempt.old;
   return {};
 }

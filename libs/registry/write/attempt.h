@@ -36,6 +36,7 @@ struct Attempt {
   bool removes = false;             // the object goes with this write
   bool is_shown = false;            // to webhooks and admission policies
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
+  json::Value converted;            // what a webhook has made of the object for the store; else null
   Causes causes;                    // what is wrong with the object so far
   std::vector<Question> questions;  // not empty: the attempt ends here, and another one follows the answers
   store::Txn txn;                   // what is committed together with the object

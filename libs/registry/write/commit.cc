@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/respond.h"
@@ -17,12 +18,15 @@ using Outcome = api::ApiResult<std::optional<Written>>;
 using store::Op;
 
 // The document as it is stored, without its managers.
-json::Value storage_form(const Strategy& strategy, json::Value object) {
+json::Value storage_form(Attempt& attempt, json::Value object) {
+  if (!attempt.converted.is_null()) object = std::move(attempt.converted);
   if (json::Value* metadata = object.find("metadata")) {
     metadata->erase("managedFields");
     metadata->erase("selfLink");
     metadata->erase("resourceVersion");
   }
+  if (const CustomKind* kind = custom_kind(attempt.resource())) return kind->stored_form(std::move(object));
+  const Strategy& strategy = attempt.strategy();
   return strategy.to_storage == nullptr ? std::move(object) : strategy.to_storage(std::move(object));
 }
 
@@ -88,7 +92,7 @@ Outcome plan_create(Attempt& attempt) {
   }
   add_companions(attempt);
   open_namespace(attempt);
-  operation.object = storage_form(attempt.strategy(), std::move(operation.object));
+  operation.object = storage_form(attempt, std::move(operation.object));
   Encoded encoded = encode(operation.object);
   COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));
   add_object(attempt.txn, key, 0, Op::Type::kPut, std::move(encoded));
@@ -98,7 +102,7 @@ Outcome plan_create(Attempt& attempt) {
 // The watches are told the object as it was at last.
 Outcome plan_removal(Attempt& attempt) {
   Operation& operation = attempt.operation;
-  Encoded encoded = encode(storage_form(attempt.strategy(), operation.object));
+  Encoded encoded = encode(storage_form(attempt, operation.object));
   if (!check_size(attempt, encoded.bytes.size()).ok()) attempt.managers.list = "";
   set_managed_fields(managed_fields(attempt), operation.object);
   if (operation.dry_run)
@@ -114,7 +118,8 @@ Outcome plan_removal(Attempt& attempt) {
 api::ApiResult<bool> changes_nothing(Attempt& attempt, const Encoded& encoded, const json::Value& stored) {
   if (attempt.managers.changed) return false;
   if (same_content(encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) return true;
-  if (attempt.strategy().from_storage == nullptr) {
+  if (is_served_as_stored(attempt.resource(), attempt.strategy(), *attempt.current) &&
+      attempt.old.get_string("apiVersion") == stored.get_string("apiVersion")) {
     // The served form is what is stored. Nothing needs the old object after this.
     if (json::Value* metadata = attempt.old.find("metadata")) metadata->erase("resourceVersion");
     return attempt.old == stored;
@@ -128,7 +133,7 @@ Outcome plan_update(Attempt& attempt) {
   Operation& operation = attempt.operation;
   json::Value answer;
   if (operation.dry_run) answer = operation.object;
-  operation.object = storage_form(attempt.strategy(), std::move(operation.object));
+  operation.object = storage_form(attempt, std::move(operation.object));
   Encoded encoded = encode(operation.object);
   COX_ASSIGN_OR_RETURN(const bool same, changes_nothing(attempt, encoded, operation.object));
   if (same) return std::optional(Written{.entry = attempt.current});

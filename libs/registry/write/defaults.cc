@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/utf8.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/validation/field_errors.h"
@@ -76,12 +77,13 @@ void restore_metadata(const json::Value& old, json::Value& object) {
   metadata.erase("selfLink");
 }
 
-// The status subresource: everything but status, labels, annotations and finalizers stays.
-json::Value status_update(const json::Value& old, const json::Value& object) {
+// The status subresource: everything but status, labels, annotations and finalizers stays. Of a custom
+// object, all metadata stays.
+json::Value status_update(const json::Value& old, const json::Value& object, bool is_custom) {
   json::Value result = old;
   copy_member(object, result, "status");
   json::Value& metadata = result["metadata"];
-  if (const json::Value* from = object.find("metadata")) {
+  if (const json::Value* from = object.find("metadata"); from != nullptr && !is_custom) {
     for (const char* key : {"labels", "annotations", "finalizers"}) copy_member(*from, metadata, key);
   }
   return result;
@@ -100,7 +102,7 @@ api::ApiResult<void> complete_changed(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();
   const Context context = attempt.call.context();
   if (attempt.rules == Rules::kStatus) {
-    object = status_update(old, object);
+    object = status_update(old, object, custom_kind(attempt.resource()) != nullptr);
     if (strategy.prepare_status_update != nullptr) strategy.prepare_status_update(context, old, object);
     return {};
   }
@@ -111,9 +113,9 @@ api::ApiResult<void> complete_changed(Attempt& attempt) {
 
 // --- generation ------------------------------------------------------------------------------------
 
-bool same_spec(const json::Value& a, const json::Value& b) {
-  const auto counts = [](const json::Member& member) {
-    return member.first != "metadata" && member.first != "status";
+bool same_spec(const json::Value& a, const json::Value& b, bool with_status) {
+  const auto counts = [with_status](const json::Member& member) {
+    return member.first != "metadata" && (with_status || member.first != "status");
   };
   const json::Object& left = a.as_object();
   const json::Object& right = b.as_object();
@@ -138,6 +140,9 @@ api::ApiResult<void> set_defaults(Attempt& attempt) {
   if (attempt.rules == Rules::kOwn) return {};
   json::Value& object = attempt.operation.object;
   COX_RETURN_IF_ERROR(take_managed_fields(attempt));
+  const CustomKind* kind = custom_kind(attempt.resource());
+  if (kind != nullptr && kind->has_status && attempt.operation.action == Action::kCreate)
+    object.erase("status");
   apply_defaults(attempt.resource(), attempt.strategy(), object);
   // A manager owns the defaults, but not what the server adds to a new object, nor what it may not change.
   if (attempt.operation.action == Action::kCreate) {
@@ -157,7 +162,8 @@ void count_generation(Attempt& attempt) {
   const json::Value& old = attempt.old;
   json::Value& object = attempt.operation.object;
   const bool annotated = strategy.generation_of_annotations && !same_annotations(old, object);
-  if (!annotated && same_spec(old, object)) return;
+  const CustomKind* kind = custom_kind(attempt.resource());
+  if (!annotated && same_spec(old, object, kind != nullptr && !kind->has_status)) return;
   object["metadata"].set("generation", old.find("metadata")->get_int("generation") + 1);
 }
 

@@ -6,6 +6,7 @@
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/list_writer.h"
+#include "libs/registry/request/conversion.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/write/deletion.h"
@@ -56,13 +57,25 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
     write.ns = slash == std::string_view::npos ? std::string_view() : rest.substr(0, slash);
     write.name = slash == std::string_view::npos ? rest : rest.substr(slash + 1);
     write.done = [self = shared_from_this()](api::ApiResult<Written> written) {
-      self->result = std::move(written);
-      if (!self->met.exchange(true)) return;
-      go_on_in_turn(self->call, [self] {
-        if (self->take_result()) self->run();
-      });
+      self->deliver(std::move(written));
     };
     return write;
+  }
+
+  void deliver(api::ApiResult<Written> written) {
+    if (written.ok() && written->entry != nullptr && needs_conversion(*call, *written->entry)) {
+      return convert_entries(
+          call, {written->entry},
+          [self = shared_from_this()](api::ApiResult<std::vector<store::EntryPtr>> converted) {
+            if (!converted.ok()) return self->deliver(converted.error());
+            self->deliver(Written{.entry = converted->front()});
+          });
+    }
+    result = std::move(written);
+    if (!met.exchange(true)) return;
+    go_on_in_turn(call, [self = shared_from_this()] {
+      if (self->take_result()) self->run();
+    });
   }
 
   // False: it has answered. What is deleted stays so, and the client comes again for the others.
@@ -80,7 +93,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
         respond_status(call, stored.error());
         return false;
       }
-      object = served_form(*call->strategy, std::move(*stored));
+      object = served_form(*call->resource, *call->strategy, std::move(*stored));
     }
     if (deleted.add(std::move(object))) return true;
     api::Status refused = no_room();
@@ -107,18 +120,23 @@ void handle_delete_collection(const CallPtr& call) {
   range.prefix = key_prefix(*call->resource, call->info.ns);
   Result<store::RangeResult> result = call->core.store.range(range);
   if (!result.ok()) return respond_status(call, status_of_store_error(result.error()));
-  std::vector<std::string> keys;
-  std::size_t key_bytes = 0;
-  for (const store::EntryPtr& entry : result->entries) {
-    if (selection->everything() ||
-        selection->matches(*entry, *selectable_of(*call->resource, *call->strategy, *entry))) {
+  const auto go_on = [call, options = *options, selection = *selection, limit = list->limit,
+                      revision =
+                          result->revision](const api::ApiResult<std::vector<store::EntryPtr>>& entries) {
+    if (!entries.ok()) return respond_status(call, entries.error());
+    std::vector<std::string> keys;
+    std::size_t key_bytes = 0;
+    for (const store::EntryPtr& entry : *entries) {
+      if (!selection.selects(*call->resource, *call->strategy, *entry)) continue;
       keys.emplace_back(entry->key);
       key_bytes += sizeof(std::string) + entry->key.size();
-      if (list->limit != 0 && keys.size() == list->limit) break;
+      if (keys.size() == limit) break;
     }
-  }
-  if (!call->exchange->hold_answer(key_bytes)) return respond_status(call, no_room());
-  std::make_shared<Sweep>(call, *options, result->revision, std::move(keys), key_bytes)->run();
+    if (!call->exchange->hold_answer(key_bytes)) return respond_status(call, no_room());
+    std::make_shared<Sweep>(call, options, revision, std::move(keys), key_bytes)->run();
+  };
+  if (selection->reads_custom_fields()) return convert_entries(call, std::move(result->entries), go_on);
+  go_on(std::move(result->entries));
 }
 
 }  // namespace coxswain::registry

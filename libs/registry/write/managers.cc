@@ -6,6 +6,8 @@
 
 #include "libs/api/apply/managed_fields.h"
 #include "libs/common/base/utf8.h"
+#include "libs/registry/custom/apply_schema.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
 
@@ -73,7 +75,10 @@ void keep(Attempt& attempt, api::apply::ManagedFields result) {
 
 }  // namespace
 
-api::apply::KindSchema schema_for_apply(const Call& call) { return *call.resource->type; }
+api::apply::KindSchema schema_for_apply(const Call& call) {
+  if (const CustomKind* kind = custom_kind(*call.resource)) return custom::apply_schema(kind->schema);
+  return *call.resource->type;
+}
 
 std::string_view managed_fields(const Attempt& attempt) {
   return attempt.managers.list ? std::string_view(*attempt.managers.list) : attempt.managers.stored;

@@ -4,12 +4,14 @@
 #include <utility>
 
 #include "libs/common/log/contain.h"
+#include "libs/registry/request/definition.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/write/admission.h"
 #include "libs/registry/write/claims.h"
 #include "libs/registry/write/commit.h"
 #include "libs/registry/write/defaults.h"
+#include "libs/registry/write/definition.h"
 #include "libs/registry/write/deletion.h"
 #include "libs/registry/write/namespace.h"
 #include "libs/registry/write/questions.h"
@@ -31,8 +33,8 @@ api::ApiResult<void> complete(Attempt& attempt) {
 
 // After the first step, which is the verb's own (Write::decode).
 using Step = api::ApiResult<void> (*)(Attempt&);
-constexpr Step kSteps[] = {set_defaults, enter_namespace, mutate,        validate,
-                           complete,     put_successor,   charge_quotas, take_claims};
+constexpr Step kSteps[] = {hold_definition, set_defaults,  enter_namespace, mutate,      validate,
+                           complete,        put_successor, charge_quotas,   take_claims, convert_to_storage};
 
 struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   RunningWrite(CallPtr c, Write w)
@@ -50,8 +52,10 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     ++remembered.attempt;
     call->warnings.resize(warnings);
     const auto attempt = std::make_shared<Attempt>(*call, remembered);
-    if (const api::ApiResult<void> passed = pass_steps(*attempt); !passed.ok())
-      return write.done(passed.error());
+    if (const api::ApiResult<void> passed = pass_steps(*attempt); !passed.ok()) {
+      if (is_definition_changed(passed.error())) return start_again(call);
+      if (!is_waiting_for_conversion(passed.error())) return write.done(passed.error());
+    }
     if (!attempt->questions.empty()) return ask(*attempt);
     api::ApiResult<std::optional<Written>> planned = plan_commit(*attempt);
     if (!planned.ok()) return write.done(planned.error());

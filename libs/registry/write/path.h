@@ -1,6 +1,7 @@
 // The write path: what happens to every write of an object, whatever verb or subresource began it.
 //
 //   decode      makes the object of the request; each verb and subresource has its own (Write::decode)
+//   definition  an object of a custom kind needs the definition that the request began with (definition.h)
 //   defaults    fills in what the client has left out, and notes which fields it owns (defaults.h)
 //   namespace   a new object needs a namespace that exists (namespace.h)
 //   mutate      admission plugins and webhooks change the object (admission.h)
@@ -9,6 +10,7 @@
 //   successor   replaces a deleted object without which the cluster does not work (deletion.h)
 //   quota       charges the ResourceQuotas of the namespace, or refuses the write (quota.h)
 //   claims      takes addresses and ports, or gives them back (claims.h)
+//   conversion  a webhook makes the version of a custom object that is stored (definition.h)
 //   commit      makes one transaction of the store (commit.h)
 //
 // Each step is a function over one Attempt. It reads the store, and changes nothing but the Attempt. When

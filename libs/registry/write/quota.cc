@@ -44,7 +44,9 @@ api::ApiResult<void> charge_quotas(Attempt& attempt) {
                            attempt.call.now_unix_ms);
   for (const auto& quota : *quotas) {
     const std::string name = quota->get_string_path({"metadata", "name"});
-    if (attempt.removes && operation.resource == "resourcequotas" && name == operation.name) continue;
+    if (attempt.removes && operation.group.empty() && operation.resource == "resourcequotas" &&
+        name == operation.name)
+      continue;
     QuotaCharge charge = write.charge(*quota);
     if (!charge.refused.empty()) return refused(attempt, charge.refused);
     if (charge.used.is_null() || operation.dry_run) continue;

@@ -85,7 +85,7 @@ ShownWrite::ShownWrite(Attempt& attempt, bool is_mutating) : attempt_(attempt) {
   request_.is_new = is_mutating && operation.action == Action::kCreate;
   request_.old = operation.old;
   if (operation.old != nullptr && is_presented(attempt.call)) {
-    presented_old_ = attempt.call.subresource->present(*operation.old);
+    presented_old_ = attempt.call.subresource->present(attempt.resource(), *operation.old);
     request_.old = &presented_old_;
   }
   show_object();
@@ -102,7 +102,7 @@ void ShownWrite::show_object() {
   if (operation.action == Action::kDelete) return;
   request_.object = &operation.object;
   if (!is_presented(attempt_.call)) return;
-  presented_ = attempt_.call.subresource->present(operation.object);
+  presented_ = attempt_.call.subresource->present(attempt_.resource(), operation.object);
   request_.object = &presented_;
 }
 
@@ -112,7 +112,7 @@ api::ApiResult<void> ShownWrite::take_changes() {
   if (!is_presented(attempt_.call)) {
     COX_RETURN_IF_ERROR(replace_object(attempt_, request_.changed));
   } else if (const auto take_over = attempt_.call.subresource->take_over) {
-    take_over(request_.changed, attempt_.operation.object);
+    take_over(attempt_.resource(), request_.changed, attempt_.operation.object);
   }
   return set_defaults(attempt_);
 }

@@ -5,6 +5,7 @@
 
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/write/admission.h"
@@ -66,7 +67,9 @@ void run_rules_of_kind(const Attempt& attempt, Causes& causes) {
   const Context context = attempt.call.context();
   const json::Value* old = attempt.operation.old;
   const json::Value& object = attempt.operation.object;
-  if (attempt.rules == Rules::kStatus) {
+  if (const CustomKind* kind = custom_kind(attempt.resource())) {
+    kind->check(old, object, attempt.rules == Rules::kStatus, causes, attempt.call.warnings);
+  } else if (attempt.rules == Rules::kStatus) {
     if (strategy.validate_status_update != nullptr)
       strategy.validate_status_update(context, *old, object, causes);
   } else if (old != nullptr && strategy.validate_update != nullptr) {

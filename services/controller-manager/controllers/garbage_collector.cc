@@ -2,8 +2,12 @@
 // of every deletable kind that the server serves.
 #include <algorithm>
 #include <atomic>
+#include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <mutex>
+#include <optional>
+#include <utility>
 
 #include "libs/api/meta/group_version.h"
 #include "libs/client/discovery.h"
@@ -22,6 +26,13 @@ using client::ServedKind;
 
 constexpr std::int64_t kDiscoveryPeriodMs = 30'000;
 constexpr std::int64_t kShortPauseMs = 100;
+// After a change of a CustomResourceDefinition, discovery is read this often, until it has been quiet for a
+// while: the api-server that answers may not have the change yet.
+constexpr std::int64_t kChangingPeriodMs = 500, kChangingMs = 3'000;
+// A kind that is gone is followed a little longer, because the deletions of its objects may be on their way.
+constexpr std::int64_t kLastEventsMs = 1'500;
+// One kind that cannot be listed must not stop the collection of all others.
+constexpr std::int64_t kFirstListMs = 30'000;
 // Each owner that is not in the graph costs a request to the API. Objects have one or two owners. One that
 // names thousands waits for a worker that does nothing else, so that all others are collected meanwhile.
 constexpr std::size_t kFewOwners = 4;
@@ -78,10 +89,17 @@ class Feed : public client::ReflectorSink {
   ~Feed() override { stop(); }
   void start() { reflector_.start(); }
   void stop() { reflector_.stop(); }
+  // Stops, and takes its objects out of the graph.
+  void retire();
   const ServedKind& resource() const { return resource_; }
   bool synced() const { return synced_; }
 
+  // Only the thread that follows discovery changes these, `retired` with the collector's mutex.
+  bool retired = false;
+  std::optional<std::int64_t> missing_since_ms;
+
  private:
+  void tell_change();
   void begin_replace() override {
     seen_.clear();
     replacing_ = true;
@@ -131,13 +149,28 @@ class Collector : public Loop {
     object.seen = ++seen_;
     enqueue(graph_.upsert(std::move(object)));
   }
-  void erase(const std::string& uid) {
+  // `deleted`: the server has said so. Otherwise the object may only be out of sight.
+  void erase(const std::string& uid, bool deleted = false) {
+    constexpr std::size_t kMostDeleted = 100'000;
     std::lock_guard lock(mutex_);
+    if (deleted && !graph_.dependents(uid).empty()) {
+      if (deleted_.size() >= kMostDeleted) deleted_.clear();
+      deleted_.insert(uid);
+    }
+    of_unknown_kinds_.erase(uid);
     enqueue(graph_.erase(uid));
+  }
+  void kinds_change() {
+    std::lock_guard lock(mutex_);
+    kinds_changed_ = true;
+    wake_.notify_all();
   }
 
  private:
   void follow_discovery(std::stop_token stop);
+  void follow(const std::vector<ServedKind>& kinds);
+  void retire(Feed& feed);
+  void add_feed(const ServedKind& kind);
   // Keys have the namespace in front of the uid, because the queue lets namespaces take turns. Needs mutex_.
   void enqueue(const std::vector<std::string>& uids) {
     for (const std::string& uid : uids) {
@@ -167,10 +200,18 @@ class Collector : public Loop {
   Controller many_owners_;
   std::atomic<bool> stopping_{false};
   std::mutex mutex_;
-  GarbageGraph graph_;                        // guarded by mutex_
-  std::uint64_t seen_ = 0;                    // objects that came into the graph; guarded by mutex_
-  TextMap<Known> known_;                      // by the path of an owner; guarded by mutex_
-  std::vector<std::unique_ptr<Feed>> feeds_;  // grows under mutex_, never shrinks before stop
+  GarbageGraph graph_;      // guarded by mutex_
+  std::uint64_t seen_ = 0;  // objects that came into the graph; guarded by mutex_
+  TextMap<Known> known_;    // by the path of an owner; guarded by mutex_
+  // The objects of a kind whose definition is deleted are deleted first. Afterwards the server cannot be
+  // asked for them, so the uids of deleted custom objects that had dependents are kept. Guarded by mutex_.
+  TextSet deleted_;
+  TextSet of_unknown_kinds_;    // objects with an owner whose kind is not served; guarded by mutex_
+  bool kinds_changed_ = false;  // guarded by mutex_
+  std::condition_variable_any wake_;
+  // Changes under mutex_. A new feed takes the place of a retired one. A write that meets the wrong kind
+  // because of that fails: each names a uid or a resourceVersion.
+  std::vector<std::unique_ptr<Feed>> feeds_;
   std::jthread thread_;
 };
 
@@ -183,13 +224,25 @@ void Feed::upsert(const json::Value& value) {
   if (!uid.empty() && uid != object.uid) collector_.erase(uid);
   uid = object.uid;
   collector_.upsert(std::move(object));
+  tell_change();
+}
+
+void Feed::tell_change() {
+  if (resource_.group == "apiextensions.k8s.io") collector_.kinds_change();
+}
+
+void Feed::retire() {
+  stop();
+  for (const auto& [key, uid] : known_) collector_.erase(uid);
+  known_ = {};
 }
 
 void Feed::erase(const json::Value& value) {
   const std::string uid = value.get_string_path({"metadata", "uid"});
   known_.erase(client::object_key(value.get_string_path({"metadata", "namespace"}),
                                   value.get_string_path({"metadata", "name"})));
-  collector_.erase(uid);
+  collector_.erase(uid, resource_.group.find('.') != std::string::npos);
+  tell_change();
 }
 
 void Feed::end_replace() {
@@ -203,41 +256,84 @@ void Feed::end_replace() {
   synced_ = true;
 }
 
-// New kinds may come to be served; judging starts when every known one is in the graph.
+void Collector::retire(Feed& feed) {
+  {
+    std::lock_guard lock(mutex_);
+    feed.retired = true;
+  }
+  feed.retire();
+}
+
+void Collector::add_feed(const ServedKind& kind) {
+  const auto free =
+      std::find_if(feeds_.begin(), feeds_.end(), [](const auto& feed) { return feed->retired; });
+  const auto index = static_cast<std::size_t>(free - feeds_.begin());
+  auto feed = std::make_unique<Feed>(*this, static_cast<int>(index), kind, context_.client);
+  {
+    std::lock_guard lock(mutex_);
+    feeds_.resize(std::max(feeds_.size(), index + 1));
+    feeds_[index].swap(feed);
+    enqueue({of_unknown_kinds_.begin(), of_unknown_kinds_.end()});
+    of_unknown_kinds_.clear();
+  }
+  feeds_[index]->start();
+}
+
+void Collector::follow(const std::vector<ServedKind>& kinds) {
+  TextMap<const ServedKind*> wanted;
+  for (const ServedKind& kind : kinds) {
+    const bool is_event = kind.kind == "Event" && (kind.group.empty() || kind.group == "events.k8s.io");
+    if (!is_event) wanted.emplace(kind.plural + "." + kind.group, &kind);  // events own nothing and expire
+  }
+  const std::int64_t now_ms = system_clock().now_ms();
+  for (const auto& feed : feeds_) {
+    if (feed->retired) continue;
+    const ServedKind& followed = feed->resource();
+    const auto found = wanted.find(followed.plural + "." + followed.group);
+    if (found == wanted.end()) {
+      if (!feed->missing_since_ms) feed->missing_since_ms = now_ms;
+      if (now_ms - *feed->missing_since_ms >= kLastEventsMs) retire(*feed);
+    } else if (const ServedKind& kind = *found->second; kind.version != followed.version ||
+                                                        kind.kind != followed.kind ||
+                                                        kind.namespaced != followed.namespaced) {
+      retire(*feed);
+    } else {
+      feed->missing_since_ms.reset();
+      wanted.erase(found);
+    }
+  }
+  for (const auto& [name, kind] : wanted) add_feed(*kind);
+}
+
+// Kinds come and go; judging starts when every known one is in the graph.
 void Collector::follow_discovery(std::stop_token stop) {
+  Clock& clock = system_clock();
+  std::int64_t changing_until_ms = 0;
   bool judging = false;
   while (!stop.stop_requested()) {
-    const auto resources = client::discover_deletable(context_.client);
-    if (!resources.ok()) {
-      log_warning("garbage collector cannot read discovery", {{"error", resources.error().message}});
+    const auto kinds = client::discover_deletable(context_.client);
+    if (!kinds.ok()) {
+      log_warning("garbage collector cannot read discovery", {{"error", kinds.error().message}});
       sleep_for_ms(1'000, stop);
       continue;
     }
-    for (const auto& resource : *resources) {
-      if (resource.kind == "Event") continue;  // events own nothing and expire
-      bool followed = false;
+    follow(*kinds);
+    if (!std::exchange(judging, true)) {
+      const std::int64_t until_ms = clock.now_ms() + kFirstListMs;
       for (const auto& feed : feeds_) {
-        followed |= feed->resource().group == resource.group && feed->resource().plural == resource.plural;
+        while (!feed->synced() && clock.now_ms() < until_ms && sleep_for_ms(5, stop)) {
+        }
       }
-      if (followed) continue;
-      auto feed = std::make_unique<Feed>(*this, static_cast<int>(feeds_.size()), resource, context_.client);
-      Feed* added = feed.get();
-      {
-        std::lock_guard lock(mutex_);
-        feeds_.push_back(std::move(feed));
-      }
-      added->start();
-    }
-    for (const auto& feed : feeds_) {
-      while (!feed->synced() && sleep_for_ms(5, stop)) {
-      }
-    }
-    if (!judging && !stop.stop_requested()) {
+      if (stop.stop_requested()) return;
       controller_.start();
       many_owners_.start();
     }
-    judging = true;
-    sleep_for_ms(kDiscoveryPeriodMs, stop);
+    const bool changing = clock.now_ms() < changing_until_ms;
+    sleep_for_ms(changing ? kChangingPeriodMs : 0, stop);
+    std::unique_lock lock(mutex_);
+    wake_.wait_for(lock, stop, std::chrono::milliseconds(changing ? 0 : kDiscoveryPeriodMs),
+                   [this] { return kinds_changed_; });
+    if (std::exchange(kinds_changed_, false)) changing_until_ms = clock.now_ms() + kChangingMs;
   }
 }
 
@@ -251,10 +347,15 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
     std::lock_guard lock(mutex_);
     for (const auto& feed : feeds_) {
       const ServedKind& served = feed->resource();
-      if (served.kind == owner.kind && served.group == api::split_api_version(owner.api_version).group)
+      if (!feed->retired && served.kind == owner.kind &&
+          served.group == api::split_api_version(owner.api_version).group)
         resource = served;
     }
-    if (!resource) return true;  // a kind that is not served: nothing is known, nothing is done
+    if (deleted_.contains(owner.uid)) return false;
+    if (!resource) {
+      if (graph_.find(object.uid) != nullptr) of_unknown_kinds_.insert(object.uid);
+      return true;  // nothing is known, and nothing is done until the kind is served
+    }
     if (resource->namespaced && object.ns.empty())
       return false;  // a cluster object cannot have such an owner
     path = resource->info().path(resource->namespaced ? object.ns : "", owner.name);
@@ -265,7 +366,8 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
     known.asked = seen_;
   }
   const auto live = context_.client.raw("GET", path, {}, {}, kMetadata);
-  if (!live.ok() && !client::is_not_found(live.error())) return live.error();
+  if (!live.ok() && (!client::is_not_found(live.error()) || client::is_kind_not_served(live.error())))
+    return live.error();
   if (live.ok()) known.uid = live->get_string_path({"metadata", "uid"});
   const bool present = known.uid == owner.uid;
   std::lock_guard lock(mutex_);

@@ -77,5 +77,45 @@ TEST_CASE("a namespace with very many objects to collect does not hold up others
   CHECK(eventually([&] { return left() == 0; }));
 }
 
+const std::string kDefinitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+
+std::string shirt_versions(bool serves_v2) {
+  const std::string schema = R"("schema":{"openAPIV3Schema":{"type":"object"}})";
+  return R"([{"name":"v1","served":true,"storage":true,)" + schema +
+         R"(},{"name":"v2","storage":false,"served":)" + (serves_v2 ? "true," : "false,") + schema + "}]";
+}
+
+TEST_CASE("the garbage collector follows kinds that come, change their version and go") {
+  TestCluster cluster;
+  const auto exists = [&](const std::string& path) { return cluster.api.send("GET", path)->status() == 200; };
+  const auto add_dependent = [&](const std::string& name, const std::string& uid) {
+    cluster.api.json("POST", kMaps, 201,
+                     map_of(name, R"({"apiVersion":"example.com/v1","kind":"Shirt","name":")" + name +
+                                      R"(","uid":")" + uid + "\"}"));
+  };
+  const std::string shirts = "/apis/example.com/v1/namespaces/default/shirts";
+  cluster.run("garbage_collector");
+  add_dependent("early", "never");
+  cluster.api.json(
+      "POST", kDefinitions, 201,
+      R"({"metadata":{"name":"shirts.example.com"},"spec":{"group":"example.com","scope":"Namespaced",
+                       "names":{"plural":"shirts","kind":"Shirt"},"versions":)" +
+          shirt_versions(true) + "}}");
+  REQUIRE(eventually([&] { return !exists(kMaps + "/early"); }));
+
+  // The collector still uses v2 when that version goes. Its 404 does not mean that the owner is gone.
+  cluster.api.json("PATCH", kDefinitions + "/shirts.example.com", 200,
+                   R"({"spec":{"versions":)" + shirt_versions(false) + "}}", "application/merge-patch+json");
+  for (const std::string name : {"kept", "deleted"})
+    add_dependent(
+        name, cluster.api.json("POST", shirts, 201, map_of(name, "")).get_string_path({"metadata", "uid"}));
+  cluster.api.json("DELETE", shirts + "/deleted?propagationPolicy=Foreground", 200);
+  REQUIRE(eventually([&] { return !exists(kMaps + "/deleted") && !exists(shirts + "/deleted"); }));
+  CHECK(exists(kMaps + "/kept"));
+
+  cluster.api.json("DELETE", kDefinitions + "/shirts.example.com", 200);
+  CHECK(eventually([&] { return !exists(kMaps + "/kept"); }));
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

@@ -13,6 +13,7 @@ namespace coxswain::controllers {
 namespace {
 
 constexpr std::int64_t kRecountMs = 5 * 60'000;
+constexpr std::int64_t kUnknownKindMs = 5'000;
 
 struct QuotaView {
   static constexpr std::string_view kGroup = "";
@@ -71,7 +72,10 @@ class ResourceQuotas {
       const auto written = context_.client.update_json(kQuotas, id.ns, id.name, std::move(update), "status");
       if (!written.ok()) return ignore_not_found(written.error());
     }
-    return Requeue::after(std::max(kRecountMs, 100 * (context_.clock.now_ms() - began_ms)));
+    // A quota may name a kind that is not served yet. Once it is, its objects are refused until they are
+    // counted.
+    const std::int64_t pause_ms = sum.lacks_count() ? kUnknownKindMs : kRecountMs;
+    return Requeue::after(std::max(pause_ms, 100 * (context_.clock.now_ms() - began_ms)));
   }
 
   // Quotas do not count a pod that should have been gone for long. So the api-server subtracts nothing when

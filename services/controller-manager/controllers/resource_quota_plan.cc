@@ -55,6 +55,12 @@ bool QuotaSum::has_others() const {
   });
 }
 
+bool QuotaSum::lacks_count() const {
+  return std::any_of(hard_.begin(), hard_.end(), [&](const auto& amount) {
+    return amount.first.starts_with("count/") && used_.count(amount.first) == 0;
+  });
+}
+
 json::Value QuotaSum::status() const {
   const json::Value* hard = quota_.find_path({"spec", "hard"});
   return json::Value::object(

@@ -25,6 +25,9 @@ class QuotaSum {
   // Whether the quota limits the number of objects of kinds that have not been begun.
   bool has_others() const;
 
+  // Whether it limits the number of objects of a kind that has never been counted.
+  bool lacks_count() const;
+
   // The new status of the quota. What is not counted now stays as it was.
   json::Value status() const;
 

@@ -1,5 +1,7 @@
 // autoscaling/v1 Scale of everything that has replicas: a view of spec.replicas and status.replicas.
 #include "libs/api/rules/selector.h"
+#include "libs/common/base/strings.h"
+#include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/request/media.h"
@@ -21,13 +23,40 @@ std::string selector_text(const json::Value& object) {
   return parsed.ok() ? parsed->to_string() : std::string();
 }
 
-json::Value to_scale(const json::Value& object) {
+// Each custom kind says where its numbers are.
+void add_custom_numbers(const ScalePaths& paths, const json::Value& object, json::Value& scale) {
+  const auto number = [&object](const std::string& path) {
+    const json::Value* value = find_scale_value(object, path);
+    return value != nullptr && value->type() == json::Type::kInt ? value->as_int() : 0;
+  };
+  scale["spec"].set("replicas", number(paths.spec_replicas));
+  scale["status"].set("replicas", number(paths.status_replicas));
+  const json::Value* selector = find_scale_value(object, paths.selector);
+  if (selector != nullptr && selector->is_string()) scale["status"].set("selector", *selector);
+}
+
+void set_replicas(const api::schema::Resource& resource, std::int64_t count, json::Value& object) {
+  const CustomKind* kind = custom_kind(resource);
+  json::Value* at = &object;
+  for (const std::string& name :
+       split(kind == nullptr ? "spec.replicas" : kind->scale->spec_replicas.substr(1), '.')) {
+    if (!at->is_object()) *at = json::Value::object();
+    at = &(*at)[name];
+  }
+  *at = count;
+}
+
+json::Value to_scale(const api::schema::Resource& resource, const json::Value& object) {
   json::Value metadata = json::Value::object();
   for (const char* key : {"name", "namespace", "uid", "resourceVersion", "creationTimestamp"}) {
     if (const json::Value* value = object.find_path({"metadata", key})) metadata.set(key, *value);
   }
   json::Value scale = json::Value::object({{"kind", "Scale"}, {"apiVersion", "autoscaling/v1"}});
   scale.set("metadata", std::move(metadata));
+  if (const CustomKind* kind = custom_kind(resource)) {
+    add_custom_numbers(*kind->scale, object, scale);
+    return scale;
+  }
   const json::Value* spec = object.find("spec");
   const json::Value* status = object.find("status");
   scale.set("spec", json::Value::object({{"replicas", spec == nullptr ? 0 : spec->get_int("replicas", 1)}}));
@@ -36,9 +65,9 @@ json::Value to_scale(const json::Value& object) {
   return scale;
 }
 
-void take_replicas(const json::Value& scale, json::Value& object) {
+void take_replicas(const api::schema::Resource& resource, const json::Value& scale, json::Value& object) {
   const json::Value* spec = scale.find("spec");
-  object["spec"].set("replicas", spec == nullptr ? 0 : spec->get_int("replicas"));
+  set_replicas(resource, spec == nullptr ? 0 : spec->get_int("replicas"), object);
 }
 
 api::Status invalid_scale(const Attempt& attempt, std::string message) {
@@ -67,7 +96,8 @@ api::ApiResult<void> decode(Attempt& attempt) {
     COX_ASSIGN_OR_RETURN(type, read_patch_type(attempt.call));
   }
   COX_RETURN_IF_ERROR(read_old(attempt));
-  COX_ASSIGN_OR_RETURN(const json::Value wanted, wanted_scale(attempt.call, type, to_scale(attempt.old)));
+  COX_ASSIGN_OR_RETURN(const json::Value wanted,
+                       wanted_scale(attempt.call, type, to_scale(attempt.resource(), attempt.old)));
   COX_RETURN_IF_ERROR(check_target(attempt, wanted));
   COX_RETURN_IF_ERROR(check_uid(attempt, wanted));
   COX_RETURN_IF_ERROR(check_revision(attempt, wanted));
@@ -81,11 +111,11 @@ api::ApiResult<void> decode(Attempt& attempt) {
   }
   if (type == PatchType::kApply) {
     json::Value configuration = json::Value::object();
-    if (replicas != nullptr) configuration["spec"].set("replicas", count);
+    if (replicas != nullptr) set_replicas(attempt.resource(), count, configuration);
     return apply_as_manager(attempt, configuration);
   }
   attempt.operation.object = attempt.old;
-  attempt.operation.object["spec"].set("replicas", count);
+  set_replicas(attempt.resource(), count, attempt.operation.object);
   return {};
 }
 

@@ -1,0 +1,12 @@
+// What server-side apply has to know of the schema of a custom kind. Pure.
+#pragma once
+
+#include "libs/api/apply/kind_schema.h"
+#include "libs/registry/custom/schema.h"
+
+namespace coxswain::registry::custom {
+
+// The result refers to `root`.
+api::apply::KindSchema apply_schema(const Node& root);
+
+}  // namespace coxswain::registry::custom

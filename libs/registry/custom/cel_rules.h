@@ -1,0 +1,38 @@
+// The rules in CEL that the schema of a custom kind has (x-kubernetes-validations). Pure.
+// Source: the Kubernetes documentation, "Validation rules".
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "libs/api/meta/status.h"
+#include "libs/common/json/json.h"
+#include "libs/registry/custom/schema.h"
+#include "libs/registry/documents/place.h"
+
+namespace coxswain::registry::custom {
+
+class CelRules {
+ public:
+  // `root` is the compiled `schema`, and must stay where it is. A rule that does not compile refuses every
+  // object that it applies to.
+  CelRules(const json::Value& schema, const Node& root);
+
+  // Appends a cause for each rule that `object` breaks. `old`: null when it is new. A broken rule is only a
+  // warning when its value has not changed, unless the rule compares the two.
+  void check(const json::Value& object, const json::Value* old, api::StatusCauses& out,
+             std::vector<std::string>& warnings) const;
+
+  struct Compiled;
+
+ private:
+  const Node& root_;
+  std::shared_ptr<const Compiled> compiled_;  // null: there are no rules
+};
+
+// For a definition that is written: its rules must compile, must not be able to cost too much, and must
+// accept the defaults. `schema` is structural, and stands at `place`.
+void check_cel_rules(const json::Value& schema, const Node& root, const Place& place, api::StatusCauses& out);
+
+}  // namespace coxswain::registry::custom

@@ -1,0 +1,128 @@
+// A CustomResourceDefinition that is served, and its versions, which are kinds of the catalogue. They pass
+// the same steps as the built-in kinds. Where a step needs more than the schema table can say, it asks
+// custom_kind(). See docs/decisions/0021-custom-resources.md.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/api/meta/status.h"
+#include "libs/api/schema/schema.h"
+#include "libs/common/json/json.h"
+#include "libs/registry/custom/cel_rules.h"
+#include "libs/registry/custom/schema.h"
+#include "libs/store/store.h"
+
+namespace coxswain::registry {
+
+class Definition;
+
+inline constexpr std::string_view kDefinitionPrefix =
+    "/registry/apiextensions.k8s.io/customresourcedefinitions/";
+
+// Where the subresource `scale` finds its values: ".spec.replicas".
+struct ScalePaths {
+  std::string spec_replicas;
+  std::string status_replicas;
+  std::string selector;  // empty: there is none
+};
+
+// One version of a definition. Its functions are pure.
+class CustomKind : public api::schema::Resource {
+ public:
+  // `settings`: the element of spec.versions.
+  CustomKind(const Definition& of, const json::Value& settings);
+
+  // Whether clients of this version get exactly these bytes. If not, the object was written in another
+  // version or with an earlier schema.
+  bool is_served_as_stored(const store::Entry& entry) const;
+  // Whether only the conversion webhook can make an object of this version of these bytes.
+  bool needs_webhook(std::string_view stored) const;
+
+  // An object of any version in this version, with the defaults that its schema has today.
+  json::Value served_form(json::Value stored) const;
+  // An object of this version in the version that is stored, unless that needs the webhook.
+  json::Value stored_form(json::Value object) const;
+
+  // Appends what is wrong with an object, or only with its status. `old`: null when it is new.
+  void check(const json::Value* old, const json::Value& object, bool only_status, api::StatusCauses& out,
+             std::vector<std::string>& warnings) const;
+
+  json::Array table_cells(const json::Value& object, std::int64_t now_unix_ms) const;
+
+  const Definition& definition;
+  const json::Value settings;  // without the schema
+  const custom::Node schema;
+  const std::string api_version;
+  const bool has_status;
+  std::optional<ScalePaths> scale;
+  std::string deprecation_warning;  // empty: it is not deprecated
+
+ private:
+  void add_columns();
+
+  const custom::CelRules rules_;
+
+  // What the members of Resource refer to.
+  const std::string type_name_;
+  api::schema::Type type_;  // only apiVersion, kind and metadata: `schema` has the rest
+  std::vector<std::string_view> subresources_, field_selectors_;
+  std::vector<api::schema::PrinterColumn> columns_;
+  std::list<std::string> texts_;
+
+  std::string stored_start_;  // how the stored bytes of an object of this version begin
+};
+
+// Null: the kind is built in.
+const CustomKind* custom_kind(const api::schema::Resource& resource);
+
+// Constant but for retire(). Thread-safe.
+class Definition {
+ public:
+  // `object`: the parsed `entry`, a definition whose names are accepted.
+  Definition(store::EntryPtr entry, const json::Value& object);
+
+  // Equal for all states of a definition that serve the same kinds in the same way, on all api-servers.
+  static std::string fingerprint_of(const json::Value& object);
+
+  const std::list<CustomKind>& versions() const { return versions_; }
+  const CustomKind* find_version(std::string_view api_version) const;  // null: there is none
+  const CustomKind& storage_version() const { return *storage_; }
+
+  // Another state of the definition is served from now on, or none.
+  void retire() const;
+  // Calls `listener` once when that happens, on any thread, unless it is gone by then.
+  void on_retired(const std::shared_ptr<std::function<void()>>& listener) const;
+
+  const store::EntryPtr entry;  // has the descriptions, which OpenAPI documents need
+  const std::string name;
+  const std::string fingerprint;
+  const std::string group, plural;
+  const bool namespaced;
+  const json::Value names;    // status.acceptedNames
+  const json::Value webhook;  // spec.conversion.webhook; null: versions differ only in their apiVersion
+  // Objects with a later revision were written with these schemas. write/definition.h makes sure of that.
+  const store::Revision unchanged_since;
+  std::vector<std::string_view> short_names, categories;
+
+ private:
+  std::list<CustomKind> versions_;
+  const CustomKind* storage_ = nullptr;
+
+  mutable std::mutex mutex_;
+  // Guarded by mutex_.
+  mutable bool retired_ = false;
+  mutable std::vector<std::weak_ptr<std::function<void()>>> listeners_;
+};
+
+// The value at a path such as ".spec.replicas"; null: there is none.
+const json::Value* find_scale_value(const json::Value& object, std::string_view path);
+
+}  // namespace coxswain::registry

@@ -1,0 +1,41 @@
+// Decides the status of CustomResourceDefinitions: which names each one gets, and whether it is served. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/common/json/json.h"
+
+namespace coxswain::registry {
+
+inline constexpr std::string_view kCleanupFinalizer = "customresourcecleanup.apiextensions.k8s.io";
+inline constexpr std::string_view kApprovalAnnotation = "api-approved.kubernetes.io";
+
+// The groups of the Kubernetes project need an annotation that says where they were approved.
+struct Approval {
+  enum class State { kNotNeeded, kMissing, kInvalid, kBypassed, kApproved };
+  State state = State::kNotNeeded;
+  std::string message;
+};
+Approval approval_of(const json::Value& definition);
+
+bool is_established(const json::Value& definition);
+
+// Whether Coxswain itself has kinds in this group. No definition can add others to it.
+bool is_built_in_group(std::string_view group);
+
+// The parts of a definition that the functions of this file read: all but the schemas and most metadata.
+json::Value summary_of(const json::Value& definition);
+
+// The status that each definition should have, in the same order. The oldest definition comes first, and gets
+// a name that several ask for, unless another one has it already.
+std::vector<json::Value> plan_statuses(const std::vector<const json::Value*>& definitions,
+                                       std::int64_t now_unix_ms);
+
+// Sets the condition Terminating in `status`.
+void set_terminating(json::Value& status, std::string_view reason, std::string_view message,
+                     std::int64_t now_unix_ms);
+
+}  // namespace coxswain::registry

@@ -1,0 +1,144 @@
+#include "libs/registry/custom/definition_watch.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "libs/common/json/members.h"
+#include "libs/common/log/contain.h"
+#include "libs/common/log/log.h"
+#include "libs/registry/custom/definition_status.h"
+#include "libs/registry/documents/stored_object.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::int64_t kLookEveryMs = 60'000;  // changes wake the thread before
+constexpr std::int64_t kRetryMs = 250;
+
+// Users can write the status, too, so it is not enough that it says Established.
+bool can_be_served(const json::Value& object) {
+  return is_established(object) && !is_built_in_group(object.get_string_path({"spec", "group"})) &&
+         !object.get_string_path({"status", "acceptedNames", "kind"}).empty() &&
+         !object.get_string_path({"status", "acceptedNames", "listKind"}).empty() &&
+         !json::list_at_path(object, {"spec", "versions"}).empty();
+}
+
+// `before`: its earlier state; null: it is new. Its kinds stay, with their watches, unless they have changed.
+std::shared_ptr<const KnownDefinition> load(const store::EntryPtr& entry, const KnownDefinition* before) {
+  auto known = std::make_shared<KnownDefinition>();
+  known->name = entry->key.substr(kDefinitionPrefix.size());
+  known->created = entry->create_revision;
+  known->revision = entry->mod_revision;
+  const api::ApiResult<json::Value> object = decode_stored(*entry);
+  if (!object.ok()) {
+    log_error("a stored CustomResourceDefinition cannot be read",
+              {{"name", known->name}, {"error", object.error().message}});
+    return known;
+  }
+  known->summary = summary_of(*object);
+  if (!can_be_served(*object)) return known;
+  const bool same = before != nullptr && before->served != nullptr &&
+                    before->served->fingerprint == Definition::fingerprint_of(*object);
+  known->served = same ? before->served : std::make_shared<const Definition>(entry, *object);
+  return known;
+}
+
+}  // namespace
+
+DefinitionWatch::DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock,
+                                 DefinitionController::Call call)
+    : store_(store), catalogue_(catalogue), controller_(store, clock, std::move(call)) {}
+
+Result<void> DefinitionWatch::read() {
+  COX_ASSIGN_OR_RETURN(const store::RangeResult all,
+                       store_.range({.prefix = std::string(kDefinitionPrefix)}));
+  decltype(known_) other;
+  bool changed = all.entries.size() != known_.size();
+  for (const store::EntryPtr& entry : all.entries) {
+    const auto found = known_.find(std::string(entry->key.substr(kDefinitionPrefix.size())));
+    std::shared_ptr<const KnownDefinition> known = found == known_.end() ? nullptr : found->second;
+    if (known == nullptr || known->revision != entry->mod_revision) {
+      known = load(entry, known.get());
+      changed = true;
+    }
+    other.emplace(known->name, known);
+  }
+  if (!changed) return {};
+  known_.swap(other);
+  try {
+    publish();
+  } catch (const std::bad_alloc&) {
+    known_.swap(other);  // so that the next look tries again
+    return make_error(ErrorCode::kUnavailable, "out of memory");
+  }
+  for (const auto& [name, before] : other) {
+    const auto now = known_.find(name);
+    if (before->served != nullptr && (now == known_.end() || now->second->served != before->served))
+      before->served->retire();
+  }
+  return {};
+}
+
+void DefinitionWatch::publish() {
+  static const Strategy strategy{.has_generation = true, .allow_unconditional_update = false};
+  std::vector<CatalogueEntry> entries = Catalogue::built_in()->entries();
+  DefinitionStates states;
+  for (const auto& [name, known] : known_) {
+    states[name] = {known->revision, known->summary.find_path({"metadata", "deletionTimestamp"}) != nullptr};
+    if (known->served == nullptr) continue;
+    // The server itself deletes objects in the version that is stored, also when clients cannot use it.
+    for (const CustomKind& kind : known->served->versions()) {
+      if (kind.served || &kind == &known->served->storage_version())
+        entries.push_back({&kind, &strategy, known->served});
+    }
+  }
+  // Clients take the first kind in discovery that has the name which a user has typed.
+  const auto place = [](const CatalogueEntry& entry) {
+    const api::schema::Resource& kind = *entry.resource;
+    return std::make_tuple(entry.owner != nullptr, kind.group, kind.version, kind.plural);
+  };
+  std::sort(entries.begin(), entries.end(),
+            [&](const auto& a, const auto& b) { return place(a) < place(b); });
+  catalogue_.publish(std::make_shared<const Catalogue>(std::move(entries), std::move(states)));
+}
+
+void DefinitionWatch::start() {
+  if (!thread_.joinable()) thread_ = std::jthread([this](std::stop_token stop) { run(stop); });
+}
+
+void DefinitionWatch::stop() {
+  if (!thread_.joinable()) return;
+  thread_.request_stop();
+  thread_.join();
+  controller_.stop();
+}
+
+// After the next change, the store wakes the thread.
+void DefinitionWatch::arm() {
+  if (watcher_ != nullptr && !watcher_->poll(256).ok()) watcher_.reset();
+  if (watcher_ == nullptr) {
+    if (auto opened = store_.watch(kDefinitionPrefix, 0); opened.ok()) watcher_ = std::move(*opened);
+  }
+  if (watcher_ == nullptr) return;
+  watcher_->arm([weak = std::weak_ptr<Wake>(wake_)] {
+    if (const std::shared_ptr<Wake> alive = weak.lock()) alive->wake();
+  });
+}
+
+void DefinitionWatch::run(std::stop_token stop) {
+  while (!stop.stop_requested()) {
+    bool done = false;
+    contain("watch of definitions", [&] {
+      arm();  // before read(), so that it misses no change
+      if (!read().ok()) return;
+      KnownDefinitions all;
+      for (const auto& [name, known] : known_) all.push_back(known);
+      controller_.set(std::move(all));
+      done = true;
+    });
+    wake_->wait_ms(done && watcher_ != nullptr ? kLookEveryMs : kRetryMs, stop);
+  }
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,138 @@
+#include "libs/registry/custom/pruning.h"
+
+#include <algorithm>
+
+#include "libs/registry/documents/place.h"
+#include "libs/registry/documents/schema_walk.h"
+
+namespace coxswain::registry::custom {
+namespace {
+
+void prune_metadata(json::Value& metadata, const Place& place, Pruned& out) {
+  std::vector<std::string> unknown;
+  prune_unknown(metadata_type(), metadata, unknown);
+  for (const std::string& path : unknown) {
+    if (out.unknown.size() < kMaxUnknownFields) out.unknown.push_back(place.member(path).text());
+  }
+  if (!out.unreadable.empty()) return;
+  Causes wrong;
+  check_schema(metadata_type(), metadata, wrong);
+  if (!metadata.is_object()) out.unreadable = place.text() + ": must be an object";
+  if (!wrong.empty()) out.unreadable = place.text() + ": " + wrong.front().message;
+}
+
+// `keeps`: the list that this value is in keeps unknown fields, and so do its items.
+void prune_at(const Node& node, json::Value& value, bool is_object, bool keeps, const Place& place,
+              Pruned& out) {
+  static const Node nothing;
+  keeps = keeps || node.keeps_unknown;
+  if (value.is_array() && (node.items != nullptr || !keeps)) {
+    const Node& item = node.items == nullptr ? nothing : *node.items;
+    std::size_t index = 0;
+    for (json::Value& each : value.as_array())
+      prune_at(item, each, item.embedded, keeps, place.element(index++), out);
+  }
+  if (!value.is_object()) return;
+  value.as_object().erase_if([&](json::Member& member) {
+    const Place here = place.member(member.first);
+    if (is_object && is_object_member(member.first)) {
+      if (member.second.is_null()) return true;
+      if (member.first == "metadata") prune_metadata(member.second, here, out);
+      return false;
+    }
+    const Node* child = node.member(member.first);
+    if (child == nullptr) {
+      if (!keeps && out.unknown.size() < kMaxUnknownFields) out.unknown.push_back(here.text());
+      return !keeps;
+    }
+    if (member.second.is_null()) return !child->nullable && child->default_value() == nullptr;
+    prune_at(*child, member.second, child->embedded, false, here, out);
+    return false;
+  });
+}
+
+std::size_t memory_of(const json::Value& value) {
+  std::size_t bytes = sizeof(json::Member);
+  if (value.is_string()) return bytes + value.as_string().size();
+  if (value.is_array()) {
+    for (const json::Value& item : value.as_array()) bytes += memory_of(item);
+  } else if (value.is_object()) {
+    for (const json::Member& member : value.as_object())
+      bytes += member.first.size() + memory_of(member.second);
+  }
+  return bytes;
+}
+
+bool takes_default(const Node& node, const json::Value& value) {
+  return value.is_null() && !node.nullable && node.default_value() != nullptr;
+}
+
+struct Room {
+  const std::size_t most;
+  std::size_t used = 0;
+
+  bool full() const { return used > most; }
+  bool take(const Node& node) {
+    if (!full()) used += node.name.size() + memory_of(*node.default_value());
+    return !full();
+  }
+};
+
+void count_at(const Node& node, const json::Value& value, Room& room) {
+  if (takes_default(node, value)) {
+    if (room.take(node)) count_at(node, *node.default_value(), room);
+    return;
+  }
+  if (!node.has_defaults || room.full()) return;
+  if (value.is_array() && node.items != nullptr) {
+    for (const json::Value& item : value.as_array()) count_at(*node.items, item, room);
+  }
+  if (!value.is_object()) return;
+  for (const std::uint32_t index : node.defaulted) {
+    const Node& property = node.properties[index];
+    if (value.find(property.name) == nullptr && room.take(property))
+      count_at(property, *property.default_value(), room);
+  }
+  for (const json::Member& member : value.as_object()) {
+    if (const Node* child = node.member(member.first)) count_at(*child, member.second, room);
+  }
+}
+
+void defaults_at(const Node& node, json::Value& value, Room& room) {
+  if (takes_default(node, value) && room.take(node)) value = *node.default_value();
+  if (!node.has_defaults || room.full()) return;
+  if (value.is_array() && node.items != nullptr) {
+    for (json::Value& item : value.as_array()) defaults_at(*node.items, item, room);
+  }
+  if (!value.is_object()) return;
+  for (const std::uint32_t index : node.defaulted) {
+    const Node& property = node.properties[index];
+    if (value.find(property.name) == nullptr && room.take(property))
+      value.set(property.name, *property.default_value());
+  }
+  for (json::Member& member : value.as_object()) {
+    if (const Node* child = node.member(member.first)) defaults_at(*child, member.second, room);
+  }
+}
+
+}  // namespace
+
+Pruned prune(const Node& schema, json::Value& value, bool is_object) {
+  Pruned out;
+  prune_at(schema, value, is_object, false, Place{}, out);
+  std::sort(out.unknown.begin(), out.unknown.end());
+  return out;
+}
+
+std::size_t default_bytes(const Node& schema, const json::Value& value, std::size_t most) {
+  Room room{most};
+  count_at(schema, value, room);
+  return room.used;
+}
+
+void set_defaults(const Node& schema, json::Value& value, std::size_t most_bytes) {
+  Room room{most_bytes};
+  defaults_at(schema, value, room);
+}
+
+}  // namespace coxswain::registry::custom

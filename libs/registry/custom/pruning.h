@@ -1,0 +1,28 @@
+// Brings a custom object into the shape of its schema: unknown fields go, and defaults come. Pure.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "libs/common/json/json.h"
+#include "libs/registry/custom/schema.h"
+
+namespace coxswain::registry::custom {
+
+struct Pruned {
+  std::vector<std::string> unknown;  // the paths of the first fields that were removed, sorted
+  std::string unreadable;            // the first metadata that has a value of a wrong type; empty: none
+};
+
+// Removes the fields that the schema does not have, and nulls that it does not allow. `is_object`: the value
+// is a whole object, and keeps its apiVersion, kind and metadata.
+Pruned prune(const Node& schema, json::Value& value, bool is_object = true);
+
+// About how much memory set_defaults() would add. It stops counting above `most`.
+std::size_t default_bytes(const Node& schema, const json::Value& value, std::size_t most);
+
+// Idempotent. It adds about `most_bytes` at most, because defaults in lists of defaults grow exponentially.
+void set_defaults(const Node& schema, json::Value& value, std::size_t most_bytes);
+
+}  // namespace coxswain::registry::custom

@@ -1,0 +1,218 @@
+#include "libs/registry/custom/schema.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
+
+namespace coxswain::registry::custom {
+namespace {
+
+constexpr std::string_view kTypeNames[] = {"",       "string", "boolean", "integer",
+                                           "number", "array",  "object",  "integer,string"};
+
+ValueType type_of(const json::Value& schema) {
+  if (schema.get_bool("x-kubernetes-int-or-string")) return ValueType::kIntOrString;
+  const auto* const found =
+      std::find(std::begin(kTypeNames), std::end(kTypeNames), schema.get_string("type"));
+  return found == std::end(kTypeNames) ? ValueType::kAny : static_cast<ValueType>(found - kTypeNames);
+}
+
+std::optional<double> number_at(const json::Value& schema, std::string_view key) {
+  const json::Value* value = schema.find(key);
+  if (value == nullptr || !value->is_number()) return std::nullopt;
+  return value->as_double();
+}
+
+std::vector<Node> compile_all(const json::Value& schema, std::string_view key) {
+  std::vector<Node> nodes;
+  for (const json::Value& each : json::list_at(schema, key)) nodes.push_back(compile(each));
+  return nodes;
+}
+
+bool has_details(const json::Value& schema) {
+  constexpr std::string_view kOfNode[] = {"description",
+                                          "type",
+                                          "properties",
+                                          "items",
+                                          "additionalProperties",
+                                          "nullable",
+                                          "x-kubernetes-validations",
+                                          "x-kubernetes-list-type",
+                                          "x-kubernetes-map-type",
+                                          "x-kubernetes-int-or-string",
+                                          "x-kubernetes-preserve-unknown-fields"};
+  return std::any_of(schema.as_object().begin(), schema.as_object().end(), [&](const json::Member& member) {
+    return std::find(std::begin(kOfNode), std::end(kOfNode), member.first) == std::end(kOfNode);
+  });
+}
+
+std::unique_ptr<const Details> compile_details(const json::Value& schema) {
+  auto out = std::make_unique<Details>();
+  if (const json::Value* value = schema.find("default"); value != nullptr && !value->is_null()) {
+    out->default_value = *value;
+    out->default_text = json::write(*value);
+  }
+  out->required = json::strings_in(json::list_at(schema, "required"));
+  out->map_keys = json::strings_in(json::list_at(schema, "x-kubernetes-list-map-keys"));
+  out->choices = json::list_at(schema, "enum");
+  out->format = schema.get_string("format");
+  if (std::string text = schema.get_string("pattern"); !text.empty())
+    out->pattern = std::make_unique<const Pattern>(std::move(text));
+  out->minimum = number_at(schema, "minimum");
+  out->maximum = number_at(schema, "maximum");
+  out->multiple_of = number_at(schema, "multipleOf");
+  out->exclusive_minimum = schema.get_bool("exclusiveMinimum");
+  out->exclusive_maximum = schema.get_bool("exclusiveMaximum");
+  out->min_length = json::int_at(schema, "minLength");
+  out->max_length = json::int_at(schema, "maxLength");
+  out->min_items = json::int_at(schema, "minItems");
+  out->max_items = json::int_at(schema, "maxItems");
+  out->min_properties = json::int_at(schema, "minProperties");
+  out->max_properties = json::int_at(schema, "maxProperties");
+  out->all_of = compile_all(schema, "allOf");
+  out->any_of = compile_all(schema, "anyOf");
+  out->one_of = compile_all(schema, "oneOf");
+  if (const json::Value* negated = json::object_at(schema, "not"))
+    out->negated = std::make_unique<const Node>(compile(*negated));
+  return out;
+}
+
+void compile_children(const json::Value& schema, Node& node) {
+  if (const json::Value* properties = json::object_at(schema, "properties")) {
+    node.properties.reserve(properties->as_object().size());
+    for (const json::Member& member : properties->as_object()) {
+      node.properties.push_back(compile(member.second));
+      node.properties.back().name = member.first;
+    }
+    std::sort(node.properties.begin(), node.properties.end(),
+              [](const Node& a, const Node& b) { return a.name < b.name; });
+  }
+  if (const json::Value* items = json::object_at(schema, "items"))
+    node.items = std::make_unique<const Node>(compile(*items));
+  const json::Value* others = schema.find("additionalProperties");
+  if (others == nullptr) return;
+  Node any = compile(*others);
+  if (others->is_bool()) any.nullable = true;
+  node.forbids_others = others->is_bool() && !others->as_bool();
+  node.others = std::make_unique<const Node>(std::move(any));
+}
+
+Error bad_path(std::string why) { return make_error(ErrorCode::kInvalidArgument, std::move(why)); }
+
+// Takes `['name']` off the front of `path`.
+Result<std::string> take_quoted(std::string_view& path) {
+  if (!path.starts_with("['")) return bad_path("expected single quoted string");
+  std::string name;
+  std::size_t at = 2;
+  for (; at < path.size() && path[at] != '\''; ++at) {
+    if (path[at] == '\\' && at + 1 < path.size()) ++at;
+    name += path[at];
+  }
+  if (path.substr(at, 2) != "']") return bad_path("unexpected end of JSON path");
+  path.remove_prefix(at + 2);
+  return name;
+}
+
+}  // namespace
+
+const Regex* Pattern::compiled() const {
+  std::call_once(once_, [this] {
+    if (Result<Regex> regex = Regex::compile(text_); regex.ok()) compiled_ = std::move(*regex);
+  });
+  return compiled_ ? &*compiled_ : nullptr;
+}
+
+bool Pattern::found_in(std::string_view text) const {
+  return compiled() != nullptr && compiled()->search(text);
+}
+
+std::size_t Pattern::size() const { return compiled() == nullptr ? 1 : compiled()->size(); }
+
+std::string_view to_string(ValueType type) { return kTypeNames[static_cast<std::size_t>(type)]; }
+
+const Node* Node::property(std::string_view key) const {
+  const auto at =
+      std::lower_bound(properties.begin(), properties.end(), key,
+                       [](const Node& node, std::string_view wanted) { return node.name < wanted; });
+  return at != properties.end() && at->name == key ? &*at : nullptr;
+}
+
+const Node* Node::member(std::string_view key) const {
+  const Node* named = property(key);
+  return named != nullptr ? named : others.get();
+}
+
+const json::Value* Node::default_value() const {
+  return details == nullptr || details->default_value.is_null() ? nullptr : &details->default_value;
+}
+
+Node compile(const json::Value& schema) {
+  Node node;
+  if (!schema.is_object()) return node;
+  node.type = type_of(schema);
+  const std::string list_type = schema.get_string("x-kubernetes-list-type");
+  if (list_type == "set") node.list_type = api::schema::ListType::kSet;
+  if (list_type == "map" && !json::list_at(schema, "x-kubernetes-list-map-keys").empty())
+    node.list_type = api::schema::ListType::kMap;
+  node.nullable = schema.get_bool("nullable");
+  node.keeps_unknown = schema.get_bool("x-kubernetes-preserve-unknown-fields");
+  node.embedded = schema.get_bool("x-kubernetes-embedded-resource");
+  node.atomic_map = schema.get_string("x-kubernetes-map-type") == "atomic";
+  if (has_details(schema)) node.details = compile_details(schema);
+  compile_children(schema, node);
+
+  node.has_rules = !json::list_at(schema, "x-kubernetes-validations").empty();
+  const auto inherit = [&node](const Node* child) {
+    if (child == nullptr) return;
+    node.has_defaults = node.has_defaults || child->has_defaults || child->default_value() != nullptr;
+    node.has_rules = node.has_rules || child->has_rules;
+  };
+  for (std::uint32_t i = 0; i < node.properties.size(); ++i) {
+    inherit(&node.properties[i]);
+    if (node.properties[i].default_value() != nullptr) node.defaulted.push_back(i);
+  }
+  inherit(node.items.get());
+  inherit(node.others.get());
+  return node;
+}
+
+bool is_object_member(std::string_view key) {
+  return key == "apiVersion" || key == "kind" || key == "metadata";
+}
+
+const api::schema::Type& metadata_type() {
+  static const api::schema::Type* const type =
+      api::schema::find_type("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta");
+  return *type;
+}
+
+Result<FieldPath> find_field(const Node& root, std::string_view path, bool brackets) {
+  FieldPath out;
+  out.node = &root;
+  while (!path.empty()) {
+    std::string name;
+    if (path.front() == '[') {
+      if (!brackets) return bad_path("array notation is not allowed");
+      COX_ASSIGN_OR_RETURN(name, take_quoted(path));
+    } else if (path.front() == '.') {
+      name = path.substr(1, path.find_first_of(".[]", 1) - 1);
+      path.remove_prefix(name.size() + 1);
+      if (name.empty()) return bad_path("unexpected end of JSON path");
+    } else {
+      return bad_path("expected [ or . but got: " + std::string(path.substr(0, path.find_first_of(".["))));
+    }
+    const bool is_key = out.node->properties.empty();
+    out.node = is_key ? out.node->others.get() : out.node->property(name);
+    if (out.node == nullptr) return bad_path("does not refer to a valid field");
+    if (is_key)
+      out.text.append("[").append(name).append("]");
+    else
+      out.text.append(out.text.empty() ? "" : ".").append(name);
+    out.names.push_back(std::move(name));
+  }
+  return out;
+}
+
+}  // namespace coxswain::registry::custom

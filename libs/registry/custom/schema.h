@@ -1,0 +1,108 @@
+// The schema of one version of a custom kind, in the form that is walked for each object. Descriptions are
+// not in it: they are most of a definition, and only OpenAPI documents need them. Constant, and so
+// thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "libs/api/schema/schema.h"
+#include "libs/common/json/json.h"
+#include "libs/common/regex/regex.h"
+
+namespace coxswain::registry::custom {
+
+// A regular expression that matches in linear time. It is compiled when it is first used, because most of
+// the patterns in published definitions never are.
+class Pattern {
+ public:
+  explicit Pattern(std::string text) : text_(std::move(text)) {}
+
+  const std::string& text() const { return text_; }
+  bool found_in(std::string_view text) const;
+  // An upper bound of the steps that found_in() takes for each byte.
+  std::size_t size() const;
+
+ private:
+  const Regex* compiled() const;  // null: the text is no regular expression, and nothing matches
+
+  const std::string text_;
+  mutable std::once_flag once_;
+  mutable std::optional<Regex> compiled_;
+};
+
+enum class ValueType : std::uint8_t {
+  kAny,
+  kString,
+  kBoolean,
+  kInteger,
+  kNumber,
+  kArray,
+  kObject,
+  kIntOrString
+};
+std::string_view to_string(ValueType type);  // as schemas name it
+
+struct Node;
+
+// What most nodes do not have.
+struct Details {
+  json::Value default_value;  // null: there is none
+  std::string default_text;   // the same as JSON
+  std::vector<std::string> required;
+  std::vector<std::string> map_keys;  // of a list of the type "map"
+  json::Array choices;                // `enum`
+  std::string format;
+  std::unique_ptr<const Pattern> pattern;
+  std::optional<double> minimum, maximum, multiple_of;
+  bool exclusive_minimum = false, exclusive_maximum = false;
+  std::optional<std::int64_t> min_length, max_length, min_items, max_items, min_properties, max_properties;
+  std::vector<Node> all_of, any_of, one_of;
+  std::unique_ptr<const Node> negated;  // `not`
+};
+
+struct Node {
+  std::string name;  // of a property
+  ValueType type = ValueType::kAny;
+  api::schema::ListType list_type = api::schema::ListType::kAtomic;
+  bool nullable = false;
+  bool keeps_unknown = false;   // x-kubernetes-preserve-unknown-fields
+  bool embedded = false;        // x-kubernetes-embedded-resource: it has apiVersion, kind and metadata
+  bool atomic_map = false;      // x-kubernetes-map-type
+  bool forbids_others = false;  // additionalProperties: false
+  bool has_defaults = false;    // below this node
+  bool has_rules = false;       // x-kubernetes-validations, at this node or below it
+
+  std::vector<Node> properties;          // sorted by name
+  std::vector<std::uint32_t> defaulted;  // which of them have a default
+  std::unique_ptr<const Node> items;
+  std::unique_ptr<const Node> others;  // additionalProperties
+  std::unique_ptr<const Details> details;
+
+  const Node* property(std::string_view key) const;  // null: there is none
+  const Node* member(std::string_view key) const;    // the property, or else `others`
+  const json::Value* default_value() const;          // null: there is none
+};
+
+// `schema` is a JSONSchemaProps. What is not allowed in it is ignored here: schema_rules.h refuses it.
+Node compile(const json::Value& schema);
+
+// apiVersion, kind and metadata: the members that every object has, whatever its schema says.
+bool is_object_member(std::string_view key);
+const api::schema::Type& metadata_type();
+
+// The names in a path such as `.spec.size`, and the node at its end. `brackets`: `['a.b']` is allowed, too.
+struct FieldPath {
+  std::vector<std::string> names;
+  std::string text;  // as errors name the field: "spec.size", "spec.limits[cpu]"
+  const Node* node = nullptr;
+};
+Result<FieldPath> find_field(const Node& root, std::string_view path, bool brackets);
+
+}  // namespace coxswain::registry::custom

@@ -1,0 +1,386 @@
+#include "libs/registry/custom/value_rules.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include "libs/common/base/strings.h"
+#include "libs/registry/custom/formats.h"
+#include "libs/registry/validation/validation.h"
+
+namespace coxswain::registry::custom {
+namespace {
+
+using api::StatusCauses;
+using api::schema::ListType;
+
+// A schema can check each value in thousands of ways. Real objects take less than a million steps.
+constexpr std::size_t kMostSteps = 10'000'000;
+constexpr std::size_t kShownBytes = 2048;
+constexpr char kNoField[] = "<nil>";  // what Kubernetes names for errors of several fields
+
+bool is_whole(const json::Value& value) {
+  constexpr double kMostExact = 9007199254740991.0;
+  if (value.type() != json::Type::kDouble) return value.type() == json::Type::kInt;
+  return std::fabs(value.as_double()) <= kMostExact && std::trunc(value.as_double()) == value.as_double();
+}
+
+bool has_type(const Node& node, const json::Value& value) {
+  if (value.is_null()) return node.nullable || node.type == ValueType::kAny;
+  switch (node.type) {
+    case ValueType::kString:
+      return value.is_string();
+    case ValueType::kBoolean:
+      return value.is_bool();
+    case ValueType::kInteger:
+      return is_whole(value);
+    case ValueType::kNumber:
+      return value.is_number();
+    case ValueType::kArray:
+      return value.is_array();
+    case ValueType::kObject:
+      return value.is_object();
+    case ValueType::kIntOrString:
+      return value.is_string() || is_whole(value);
+    case ValueType::kAny:
+      break;
+  }
+  return true;
+}
+
+std::string number_text(double number) {
+  if (is_whole(number)) return std::to_string(static_cast<std::int64_t>(number));
+  char text[32];
+  return {text, std::to_chars(text, text + sizeof text, number).ptr};
+}
+
+// Equal values have the same text, whatever the order of their members is.
+void write_sorted(const json::Value& value, std::string& out) {
+  if (value.is_array()) {
+    out += '[';
+    for (const json::Value& item : value.as_array()) write_sorted(item, out);
+    out += ']';
+  } else if (value.is_object()) {
+    std::vector<const json::Member*> members;
+    for (const json::Member& member : value.as_object()) members.push_back(&member);
+    std::sort(members.begin(), members.end(),
+              [](const auto* a, const auto* b) { return a->first < b->first; });
+    out += '{';
+    for (const json::Member* member : members) {
+      json::write_string(member->first, out);
+      write_sorted(member->second, out);
+    }
+    out += '}';
+  } else {
+    json::write_to(value, out);
+    out += ',';
+  }
+}
+
+json::Value keys_of(const Node& list, const json::Value& item) {
+  json::Value keys = json::Value::object();
+  for (const std::string& key : list.details->map_keys) {
+    if (const json::Value* value = item.find(key)) keys.set(key, *value);
+  }
+  return keys;
+}
+
+// What makes an item of a set or a map differ from the others.
+std::string identity_of(const Node& list, const json::Value& item) {
+  std::string text;
+  if (list.list_type == ListType::kMap)
+    write_sorted(keys_of(list, item), text);
+  else
+    write_sorted(item, text);
+  return text;
+}
+
+std::int64_t characters_of(std::string_view text) {
+  return std::count_if(text.begin(), text.end(),
+                       [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; });
+}
+
+void check_embedded(const json::Value& object, const Place& place, StatusCauses& out) {
+  FieldErrors errors(out);
+  for (const std::string_view key : {"apiVersion", "kind"}) {
+    const json::Value* value = object.find(key);
+    const std::string path = place.member(key).text();
+    if (value == nullptr) {
+      errors.required(path);
+    } else if (!value->is_string()) {
+      errors.invalid(path, *value, "must be a string");
+    } else if (const std::string& text = value->as_string(); text.empty()) {
+      errors.invalid(path, *value, "must not be empty");
+    } else if (key == "apiVersion") {
+      if (std::count(text.begin(), text.end(), '/') > 1)
+        errors.invalid(path, *value, "unexpected GroupVersion string: " + text);
+    } else if (const api::NameErrors wrong = api::check_dns1035_label(to_lower(text)); !wrong.empty()) {
+      errors.invalid(path, *value, "may have mixed case, but should otherwise match: " + join(wrong, ","));
+    }
+  }
+  const json::Value* given = json::object_at(object, "metadata");
+  if (given == nullptr) return;
+  json::Value metadata = *given;
+  if (metadata.get_string("name").empty()) metadata.set("name", "unnamed");  // templates need no name
+  metadata.erase("finalizers");  // which names are allowed depends on the kind of the object
+  StatusCauses causes;
+  FieldErrors of_metadata(causes);
+  validate_object_meta(metadata, api::check_path_segment, !metadata.get_string("namespace").empty(),
+                       of_metadata);
+  for (const api::StatusCause& cause : causes)
+    out.push_back({cause.reason, cause.message, place.member(cause.field).text()});
+}
+
+class Checker {
+ public:
+  // `out` is null when only the verdict is needed, as for the alternatives of oneOf.
+  Checker(StatusCauses* out, std::size_t& steps) : out_(out), steps_(steps) {}
+
+  void check(const Node& node, const json::Value& value, const json::Value* old, const Place& place) {
+    if (!spend(1) || (old != nullptr && *old == value)) return;
+    if (!has_type(node, value)) wrong_type(place, to_string(node.type), json::to_string(value.type()));
+    if (node.details != nullptr) check_details(node, value, place);
+    if (value.is_array()) check_items(node, value, old, place);
+    if (value.is_object()) check_members(node, value, old, place);
+  }
+
+ private:
+  bool spend(std::size_t steps) {
+    steps_ += steps;
+    return steps_ <= kMostSteps;
+  }
+
+  // Counts an error. False: its text is not needed.
+  bool fail() {
+    ++failures_;
+    if (out_ == nullptr) return false;
+    if (!out_->full()) return true;
+    out_->count_one();
+    return false;
+  }
+
+  void wrong_type(const Place& place, std::string_view wanted, std::string_view found) {
+    if (!fail()) return;
+    const std::string path = place.text();
+    const std::string shown = json::write_start(found.substr(0, kShownBytes), kShownBytes);
+    out_->push_back({"FieldValueTypeInvalid",
+                     "Invalid value: " + shown + ": " + path + " in body must be of type " +
+                         std::string(wanted) + ": " + shown,
+                     path});
+  }
+
+  // "PATH in body should TEXT"
+  void should(const Place& place, const json::Value& value, std::string_view text,
+              std::string_view limit = {}, std::string_view end = {}) {
+    if (!fail()) return;
+    const std::string path = place.text();
+    FieldErrors(*out_).invalid(
+        path, value,
+        (path + " in body should ").append(text).append(limit.substr(0, kShownBytes)).append(end));
+  }
+
+  void must(const Place& place, const std::string& text) {
+    if (fail()) FieldErrors(*out_).invalid(kNoField, "", json::write(place.text()) + " must " + text);
+  }
+
+  void check_details(const Node& node, const json::Value& value, const Place& place) {
+    const Details& details = *node.details;
+    if (!value.is_null()) check_alternatives(details, value, place);
+    if (value.is_string()) check_string(details, value, place);
+    if (value.is_number()) check_number(details, value, place);
+    if (value.is_array())
+      check_size(value.as_array().size(), details.min_items, details.max_items, " items", place);
+    if (!details.choices.empty()) check_choices(details.choices, value, place);
+    if (!value.is_object()) return;
+    check_size(value.as_object().size(), details.min_properties, details.max_properties, " properties",
+               place);
+    if (!spend(details.required.size())) return;
+    for (const std::string& name : details.required) {
+      if (value.find(name) == nullptr && fail()) FieldErrors(*out_).required(place.member(name).text());
+    }
+  }
+
+  void check_choices(const json::Array& choices, const json::Value& value, const Place& place) {
+    if (!spend(choices.size()) || std::find(choices.begin(), choices.end(), value) != choices.end() ||
+        !fail())
+      return;
+    std::string text = "Unsupported value: " + json::write_start(value, kShownBytes) + ": supported values: ";
+    for (const json::Value& choice : choices) {
+      if (text.size() > StatusCauses::kMaxTextBytes) break;
+      if (&choice != &choices.front()) text += ", ";
+      const std::string shown = json::write_start(choice, kShownBytes);
+      text += choice.is_string() ? shown : json::write(shown);
+    }
+    out_->push_back({"FieldValueNotSupported", std::move(text), place.text()});
+  }
+
+  void check_size(std::size_t size, std::optional<std::int64_t> least, std::optional<std::int64_t> most,
+                  std::string_view of, const Place& place) {
+    if (least && std::cmp_less(size, *least))
+      should(place, size, "have at least ", std::to_string(*least), of);
+    if (!most || std::cmp_less_equal(size, *most) || !fail()) return;
+    out_->push_back({"FieldValueTooMany",
+                     "Too many: " + std::to_string(size) + ": must have at most " + std::to_string(*most) +
+                         (*most == 1 ? " item" : " items"),
+                     place.text()});
+  }
+
+  void check_string(const Details& details, const json::Value& value, const Place& place) {
+    const std::string& text = value.as_string();
+    if (!spend(text.size() / 16)) return;
+    if (details.max_length && characters_of(text) > *details.max_length) {
+      if (fail()) {
+        out_->push_back({"FieldValueTooLong",
+                         "Too long: may not be more than " + std::to_string(*details.max_length) +
+                             (*details.max_length == 1 ? " byte" : " bytes"),
+                         place.text()});
+      }
+    } else if (details.min_length && characters_of(text) < *details.min_length) {
+      should(place, value, "be at least ", std::to_string(*details.min_length), " chars long");
+    } else if (const Pattern* pattern = details.pattern.get()) {
+      if (spend(text.size() * pattern->size() / 64) && !pattern->found_in(text))
+        should(place, value, "match '", pattern->text(), "'");
+    }
+    const FormatCheck has_format = find_format(details.format);
+    if (has_format != nullptr && !has_format(text)) wrong_type(place, details.format, text);
+  }
+
+  void check_number(const Details& details, const json::Value& value, const Place& place) {
+    // A long double holds every 64-bit integer exactly.
+    const long double number = value.type() == json::Type::kInt ? static_cast<long double>(value.as_int())
+                                                                : static_cast<long double>(value.as_double());
+    if (details.format == "int32" && (number < INT32_MIN || number > INT32_MAX) && fail()) {
+      FieldErrors(*out_).invalid(
+          kNoField, "", "Checked value must be of type integer with format int32 in " + place.text());
+    }
+    if (details.multiple_of) {
+      const long double times = *details.multiple_of > 0 ? number / *details.multiple_of : 0.5L;
+      if (std::fabs(times - std::round(times)) > 1e-9L)
+        should(place, value, "be a multiple of ", number_text(*details.multiple_of));
+    }
+    if (const auto least = details.minimum;
+        least && (details.exclusive_minimum ? number <= *least : number < *least))
+      should(place, value, details.exclusive_minimum ? "be greater than " : "be greater than or equal to ",
+             number_text(*least));
+    if (const auto most = details.maximum;
+        most && (details.exclusive_maximum ? number >= *most : number > *most))
+      should(place, value, details.exclusive_maximum ? "be less than " : "be less than or equal to ",
+             number_text(*most));
+  }
+
+  std::size_t failures_of(const Node& node, const json::Value& value, const Place& place) {
+    Checker trial(nullptr, steps_);
+    trial.check(node, value, nullptr, place);
+    return trial.failures_;
+  }
+
+  struct Tried {
+    std::size_t valid = 0;
+    const Node* nearest = nullptr;  // the alternative with the fewest errors
+  };
+  Tried try_each(const std::vector<Node>& nodes, const json::Value& value, const Place& place) {
+    Tried tried;
+    std::size_t fewest = SIZE_MAX;
+    for (const Node& node : nodes) {
+      if (!spend(1)) break;
+      const std::size_t failures = failures_of(node, value, place);
+      if (failures == 0) ++tried.valid;
+      if (failures < fewest) tried.nearest = &node;
+      fewest = std::min(fewest, failures);
+    }
+    return tried;
+  }
+
+  void check_alternatives(const Details& details, const json::Value& value, const Place& place) {
+    const auto explain = [&](const Tried& tried) {
+      if (out_ != nullptr && tried.nearest != nullptr) check(*tried.nearest, value, nullptr, place);
+    };
+    if (const Tried tried = try_each(details.any_of, value, place);
+        tried.nearest != nullptr && tried.valid == 0) {
+      must(place, "validate at least one schema (anyOf)");
+      explain(tried);
+    }
+    if (const Tried tried = try_each(details.one_of, value, place);
+        tried.nearest != nullptr && tried.valid != 1) {
+      must(place,
+           "validate one and only one schema (oneOf). Found " +
+               (tried.valid == 0 ? "none valid" : std::to_string(tried.valid) + " valid alternatives"));
+      explain(tried);
+    }
+    std::size_t valid = 0;
+    for (const Node& node : details.all_of) {
+      if (!spend(1)) return;
+      const std::size_t before = failures_;
+      check(node, value, nullptr, place);
+      if (failures_ == before) ++valid;
+    }
+    if (valid != details.all_of.size())
+      must(place, valid == 0 ? "validate all the schemas (allOf). None validated"
+                             : "validate all the schemas (allOf)");
+    if (details.negated != nullptr && failures_of(*details.negated, value, place) == 0)
+      must(place, "not validate the schema (not)");
+  }
+
+  void check_items(const Node& node, const json::Value& list, const json::Value* old, const Place& place) {
+    if (node.items == nullptr) return;
+    const std::size_t keys = node.list_type == ListType::kMap ? node.details->map_keys.size() : 1;
+    const std::size_t old_items = old != nullptr && old->is_array() ? old->as_array().size() : 0;
+    if (!spend((list.as_array().size() + old_items) * keys)) return;
+    const OldItems before(node, old);
+    TextMap<int> seen;
+    std::size_t index = 0;
+    for (const json::Value& item : list.as_array()) {
+      const Place here = place.element(index++);
+      check(*node.items, item, before.find(item), here);
+      if (node.list_type == ListType::kAtomic || ++seen[identity_of(node, item)] != 2 || !fail()) continue;
+      FieldErrors(*out_).duplicate(here.text(),
+                                   node.list_type == ListType::kMap ? keys_of(node, item) : item);
+    }
+  }
+
+  void check_members(const Node& node, const json::Value& object, const json::Value* old,
+                     const Place& place) {
+    if (!spend(object.as_object().size())) return;
+    if (node.embedded && out_ != nullptr) check_embedded(object, place, *out_);
+    for (const json::Member& member : object.as_object()) {
+      const Place here = place.member(member.first);
+      const Node* child = node.member(member.first);
+      if (child == nullptr) continue;
+      if (child != node.others.get() || !node.forbids_others)
+        check(*child, member.second, old == nullptr ? nullptr : old->find(member.first), here);
+      else if (fail())
+        FieldErrors(*out_).invalid(place.text(), member.first,
+                                   here.text() + " in body is a forbidden property");
+    }
+  }
+
+  StatusCauses* const out_;
+  std::size_t& steps_;
+  std::size_t failures_ = 0;
+};
+
+}  // namespace
+
+void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
+                 StatusCauses& out) {
+  std::size_t steps = 0;
+  Checker(&out, steps).check(schema, value, old, place);
+  if (steps > kMostSteps)
+    FieldErrors(out).forbidden(kNoField,
+                               "checking this object against its schema takes too long: make the "
+                               "object smaller, or the schema simpler");
+}
+
+OldItems::OldItems(const Node& list, const json::Value* old) : list_(list) {
+  if (list.list_type != ListType::kMap || old == nullptr || !old->is_array()) return;
+  for (const json::Value& item : old->as_array()) by_identity_.try_emplace(identity_of(list, item), &item);
+}
+
+const json::Value* OldItems::find(const json::Value& item) const {
+  if (by_identity_.empty()) return nullptr;
+  const auto found = by_identity_.find(identity_of(list_, item));
+  return found == by_identity_.end() ? nullptr : found->second;
+}
+
+}  // namespace coxswain::registry::custom

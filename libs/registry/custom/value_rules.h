@@ -1,0 +1,30 @@
+// Checks a value against the schema of a custom kind, with the messages of Kubernetes. Pure.
+#pragma once
+
+#include <string>
+
+#include "libs/api/meta/status.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/json.h"
+#include "libs/registry/custom/schema.h"
+#include "libs/registry/documents/place.h"
+
+namespace coxswain::registry::custom {
+
+// `old`: what is stored at this place; null: nothing. A part that has not changed is accepted, so that a
+// schema can become stricter while objects exist that break it ("ratcheting").
+void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
+                 api::StatusCauses& out);
+
+// Finds the earlier state of the items of a list. Only the items of a list of the type "map" have one.
+class OldItems {
+ public:
+  OldItems(const Node& list, const json::Value* old);
+  const json::Value* find(const json::Value& item) const;  // null: it is new
+
+ private:
+  const Node& list_;
+  TextMap<const json::Value*> by_identity_;
+};
+
+}  // namespace coxswain::registry::custom

@@ -1,0 +1,41 @@
+// Where a walk over a document stands: a list on the C++ stack, which becomes text only when there is
+// something to say. Text made on the way would cost its length at every value, and a client chooses the
+// length of keys.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "libs/common/json/json.h"
+
+namespace coxswain::registry {
+
+struct Place {
+  enum class Step : std::uint8_t { kRoot, kName, kIndex, kKey };
+
+  const Place* parent = nullptr;
+  Step step = Step::kRoot;
+  std::string_view name;  // kName, kKey
+  std::size_t index = 0;  // kIndex
+
+  Place member(std::string_view key) const { return {this, Step::kName, key}; }
+  Place element(std::size_t at) const { return {this, Step::kIndex, {}, at}; }
+  Place entry(std::string_view key) const { return {this, Step::kKey, key}; }
+
+  std::string text() const {
+    json::PathText out;
+    write(out);
+    return out.take();
+  }
+
+ private:
+  void write(json::PathText& out) const {
+    if (parent != nullptr) parent->write(out);
+    if (step == Step::kName) out.name(name);
+    if (step == Step::kIndex) out.index(index);
+    if (step == Step::kKey) out.key(name);
+  }
+};
+
+}  // namespace coxswain::registry

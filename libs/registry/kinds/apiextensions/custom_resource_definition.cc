@@ -1,0 +1,224 @@
+// CustomResourceDefinitions: kinds that users add. libs/registry/custom serves them.
+#include <algorithm>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/string_list.h"
+#include "libs/registry/custom/definition_status.h"
+#include "libs/registry/kinds/apiextensions/version_rules.h"
+#include "libs/registry/kinds/kind.h"
+#include "libs/registry/validation/webhook_client.h"
+
+namespace coxswain::registry {
+namespace {
+
+const json::Value& part_of(const json::Value& object, std::initializer_list<std::string_view> path) {
+  static const json::Value empty = json::Value::object();
+  const json::Value* found = object.find_path(path);
+  return found == nullptr ? empty : *found;
+}
+
+void default_object(json::Value& object) {
+  json::Value* spec = object.find("spec");
+  if (spec == nullptr) return;
+  if (!spec->get_bool("preserveUnknownFields")) spec->erase("preserveUnknownFields");
+  if (spec->find("conversion") == nullptr)
+    spec->set("conversion", json::Value::object({{"strategy", "None"}}));
+  if (json::Value* config = spec->find_path({"conversion", "webhook", "clientConfig"}))
+    default_webhook_client(*config);
+  json::Value* names = spec->find("names");
+  const std::string kind = names == nullptr ? "" : names->get_string("kind");
+  if (kind.empty()) return;
+  if (names->get_string("singular").empty()) names->set("singular", to_lower(kind));
+  if (names->get_string("listKind").empty()) names->set("listKind", kind + "List");
+}
+
+// Objects may be stored in each version that has ever been the storage version.
+void add_stored_version(json::Value& object) {
+  const json::Array& versions = json::list_at_path(object, {"spec", "versions"});
+  const auto storage = std::find_if(versions.begin(), versions.end(),
+                                    [](const json::Value& version) { return version.get_bool("storage"); });
+  if (storage == versions.end()) return;
+  const std::string name = storage->get_string("name");
+  if (!json::has_string(json::list_at_path(object, {"status", "storedVersions"}), name))
+    object["status"]["storedVersions"].push_back(name);
+}
+
+void prepare_create(const Context&, json::Value& object) {
+  object.set("status",
+             json::Value::object({{"acceptedNames", json::Value::object({{"plural", ""}, {"kind", ""}})}}));
+  add_stored_version(object);
+}
+
+void prepare_update(const Context&, const json::Value&, json::Value& object) { add_stored_version(object); }
+
+void check_names(const json::Value& names, const std::string& path, FieldErrors& errors) {
+  const auto label = [&](const std::string& at, const std::string& name, bool mixed_case) {
+    const api::NameErrors wrong = api::check_dns1035_label(mixed_case ? to_lower(name) : name);
+    if (wrong.empty()) return;
+    errors.invalid(
+        at, name, (mixed_case ? "may have mixed case, but should otherwise match: " : "") + join(wrong, ","));
+  };
+  for (const std::string key : {"plural", "singular", "kind", "listKind"}) {
+    if (const std::string name = names.get_string(key); !name.empty())
+      label(path + "." + key, name, key == "kind" || key == "listKind");
+  }
+  for (const std::string key : {"shortNames", "categories"}) {
+    std::size_t index = 0;
+    for (const std::string& name : json::strings_in(list_at(names, key)))
+      label(indexed(path + "." + key, index++), name, false);
+  }
+  if (const std::string kind = names.get_string("kind");
+      !kind.empty() && kind == names.get_string("listKind"))
+    errors.invalid(path + ".listKind", kind, "kind and listKind may not be the same");
+}
+
+void check_identity(const json::Value& object, FieldErrors& errors) {
+  const json::Value& spec = part_of(object, {"spec"});
+  const json::Value& names = part_of(spec, {"names"});
+  const std::string group = spec.get_string("group");
+  if (const std::string name = object.get_string_path({"metadata", "name"});
+      name != names.get_string("plural") + "." + group)
+    errors.invalid("metadata.name", name, "must be spec.names.plural+\".\"+spec.group");
+  if (group.empty())
+    errors.required("spec.group");
+  else if (const api::NameErrors wrong = api::check_dns1123_subdomain(group); !wrong.empty())
+    errors.invalid("spec.group", group, join(wrong, ","));
+  else if (group.find('.') == std::string::npos)
+    errors.invalid("spec.group", group, "should be a domain with at least one dot");
+  errors.one_of("spec.scope", spec.get_string("scope"), {"Cluster", "Namespaced"});
+  for (const std::string key : {"plural", "singular", "kind", "listKind"}) {
+    if (names.get_string(key).empty()) errors.required("spec.names." + key);
+  }
+  check_names(names, "spec.names", errors);
+  if (spec.get_bool("preserveUnknownFields")) {
+    errors.invalid("spec.preserveUnknownFields", true,
+                   "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in "
+                   "spec.versions[*].schema instead");
+  }
+}
+
+// The paths are those of Kubernetes' messages, which name the fields of an older version of this kind.
+void check_conversion(const json::Value& conversion, FieldErrors& errors) {
+  const std::string config_path = "spec.conversion.webhookClientConfig";
+  const std::string versions_path = "spec.conversion.conversionReviewVersions";
+  const std::string strategy = conversion.get_string("strategy");
+  errors.one_of("spec.conversion.strategy", strategy, {"None", "Webhook"});
+  const json::Value* config = conversion.find_path({"webhook", "clientConfig"});
+  const json::Array& versions = json::list_at_path(conversion, {"webhook", "conversionReviewVersions"});
+  if (strategy != "Webhook") {
+    const std::string why = "should not be set when strategy is not set to Webhook";
+    if (config != nullptr) errors.forbidden(config_path, why);
+    if (!versions.empty()) errors.forbidden(versions_path, why);
+    return;
+  }
+  if (config == nullptr)
+    errors.required(config_path, "required when strategy is set to Webhook");
+  else
+    validate_webhook_client(*config, config_path, errors);
+  if (versions.empty()) return errors.required(versions_path);
+  TextSet seen;
+  std::size_t index = 0;
+  for (const std::string& version : json::strings_in(versions)) {
+    const std::string at = indexed(versions_path, index++);
+    if (seen.insert(version).second)
+      errors.invalid_each(at, version, api::check_dns1035_label(version));
+    else
+      errors.invalid(at, version, "duplicate version");
+  }
+  if (!seen.contains("v1") && !seen.contains("v1beta1"))
+    errors.invalid(versions_path, versions, "must include at least one of v1, v1beta1");
+}
+
+void check_stored_versions(const json::Value& object, FieldErrors& errors) {
+  const json::Array& stored = json::list_at_path(object, {"status", "storedVersions"});
+  if (stored.empty())
+    return errors.invalid("status.storedVersions", nullptr, "must have at least one stored version");
+  TextSet versions;
+  for (const json::Value& version : json::list_at_path(object, {"spec", "versions"}))
+    versions.insert(version.get_string("name"));
+  std::size_t index = 0;
+  for (const std::string& name : json::strings_in(stored)) {
+    const std::string at = indexed("status.storedVersions", index++);
+    if (versions.contains(name)) continue;
+    errors.invalid(at, name,
+                   "missing from spec.versions; " + name +
+                       " was previously a storage version, and must remain in spec.versions until a storage "
+                       "migration ensures no data remains persisted in " +
+                       name + " and removes " + name + " from status.storedVersions");
+  }
+}
+
+void check_approval(const json::Value* old, const json::Value& object, FieldErrors& errors) {
+  const Approval approval = approval_of(object);
+  if (old != nullptr && approval_of(*old).state == approval.state) return;
+  const std::string path = keyed("metadata.annotations", std::string(kApprovalAnnotation));
+  if (approval.state == Approval::State::kMissing) errors.required(path, approval.message);
+  if (approval.state == Approval::State::kInvalid)
+    errors.invalid(path, part_of(object, {"metadata", "annotations", kApprovalAnnotation}), approval.message);
+}
+
+void check(const json::Value* old, const json::Value& object, Causes& out) {
+  FieldErrors errors(out);
+  check_identity(object, errors);
+  const json::Value& versions = part_of(object, {"spec", "versions"});
+  if (old == nullptr || !(part_of(*old, {"spec", "versions"}) == versions))
+    check_versions(json::list_at_path(object, {"spec", "versions"}), out);
+  check_conversion(part_of(object, {"spec", "conversion"}), errors);
+  check_stored_versions(object, errors);
+  check_approval(old, object, errors);
+}
+
+void validate_create(const Context&, const json::Value& object, Causes& out) { check(nullptr, object, out); }
+
+void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
+  check(&old, object, out);
+  FieldErrors errors(out);
+  const auto immutable = [&](const char* path, std::initializer_list<std::string_view> at) {
+    errors.immutable(path, old.find_path(at), object.find_path(at));
+  };
+  if (is_established(old)) {
+    immutable("spec.scope", {"spec", "scope"});
+    immutable("spec.names.kind", {"spec", "names", "kind"});
+  }
+  immutable("spec.group", {"spec", "group"});
+  immutable("spec.names.plural", {"spec", "names", "plural"});
+}
+
+void validate_status_update(const Context&, const json::Value&, const json::Value& object, Causes& out) {
+  FieldErrors errors(out);
+  check_names(part_of(object, {"status", "acceptedNames"}), "status.acceptedNames", errors);
+}
+
+// The first deletion only marks a definition. custom/definition_controller.h deletes its objects, and then
+// takes the finalizer off.
+bool may_be_removed(const json::Value& object) {
+  return object.find_path({"metadata", "deletionTimestamp"}) != nullptr;
+}
+
+void on_terminating(const Context& context, json::Value& object) {
+  if (!json::has_string(json::list_at_path(object, {"metadata", "finalizers"}), kCleanupFinalizer))
+    object["metadata"]["finalizers"].push_back(kCleanupFinalizer);
+  set_terminating(object["status"], "InstanceDeletionPending",
+                  "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon",
+                  context.now_unix_ms);
+}
+
+}  // namespace
+
+Kind apiextensions_custom_resource_definition() {
+  return {"apiextensions.k8s.io",
+          "CustomResourceDefinition",
+          {.has_generation = true,
+           .allow_unconditional_update = false,
+           .default_object = default_object,
+           .prepare_create = prepare_create,
+           .validate_create = validate_create,
+           .prepare_update = prepare_update,
+           .validate_update = validate_update,
+           .validate_status_update = validate_status_update,
+           .on_terminating = on_terminating,
+           .may_be_removed = may_be_removed}};
+}
+
+}  // namespace coxswain::registry

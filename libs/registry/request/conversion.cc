@@ -1,0 +1,95 @@
+#include "libs/registry/request/conversion.h"
+
+#include <memory>
+#include <utility>
+
+#include "libs/registry/custom/conversion_review.h"
+#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/read/list_writer.h"
+#include "libs/registry/request/fairness.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::size_t kReviewBytes =
+    512 * 1024;  // a long list is sent in several reviews, one after the other
+
+struct Conversion : std::enable_shared_from_this<Conversion> {
+  CallPtr call;
+  std::vector<store::EntryPtr> entries;
+  EntriesDone done;
+  std::size_t next = 0;
+  std::size_t made_bytes = 0;
+
+  // Of the review that is open.
+  std::string uid;
+  std::vector<std::size_t> places;
+  json::Array objects;
+  Result<json::Value> answer = json::Value();
+
+  const CustomKind& kind() const { return *custom_kind(*call->resource); }
+
+  void ask() {
+    places.clear();
+    objects.clear();
+    for (std::size_t bytes = 0; next < entries.size() && bytes < kReviewBytes; ++next) {
+      if (entries[next] == nullptr || !needs_conversion(*call, *entries[next])) continue;
+      api::ApiResult<json::Value> object = decode_stored(*entries[next]);
+      if (!object.ok()) return done(object.error());
+      bytes += entries[next]->value.size();
+      places.push_back(next);
+      objects.push_back(as_written(kind(), std::move(*object)));
+    }
+    if (objects.empty()) return done(std::move(entries));
+    uid = make_uuid(call->core.random);
+    send_conversion_review(*call, conversion_review(kind(), uid, objects),
+                           [self = shared_from_this()](Result<json::Value> result) {
+                             self->answer = std::move(result);
+                             go_on_in_turn(self->call, [self] { self->take_answer(); });
+                           });
+  }
+
+  void take_answer() {
+    const api::ApiResult<json::Array> converted = converted_objects(kind(), uid, objects, std::move(answer));
+    if (!converted.ok()) return done(converted.error());
+    for (std::size_t i = 0; i < places.size(); ++i) {
+      store::EntryPtr& entry = entries[places[i]];
+      const Encoded encoded = encode((*converted)[i]);
+      made_bytes += encoded.bytes.size();
+      entry = store::make_entry(entry->key, encoded.bytes, entry->create_revision, entry->mod_revision,
+                                entry->version, encoded.splice_at);
+    }
+    if (next < entries.size() && !call->exchange->hold_answer(made_bytes)) return done(no_room());
+    ask();
+  }
+};
+
+}  // namespace
+
+bool needs_conversion(const Call& call, const store::Entry& entry) {
+  const CustomKind* kind = custom_kind(*call.resource);
+  return kind != nullptr && kind->needs_webhook(entry.value);
+}
+
+void convert_entries(const CallPtr& call, std::vector<store::EntryPtr> entries, EntriesDone done) {
+  const auto conversion = std::make_shared<Conversion>();
+  conversion->call = call;
+  conversion->entries = std::move(entries);
+  conversion->done = std::move(done);
+  go_on_in_turn(call, [conversion] { conversion->ask(); });
+}
+
+json::Value as_written(const CustomKind& kind, json::Value stored) {
+  const CustomKind* written = kind.definition.find_version(stored.get_string("apiVersion"));
+  return written == nullptr ? std::move(stored) : written->served_form(std::move(stored));
+}
+
+void send_conversion_review(const Call& call, std::string review,
+                            std::function<void(Result<json::Value>)> done) {
+  const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
+  call.core.webhooks.call(
+      call.payer, {.client_config = config == nullptr ? json::Value() : *config, .body = std::move(review)},
+      std::move(done));
+}
+
+}  // namespace coxswain::registry

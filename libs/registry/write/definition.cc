@@ -1,0 +1,92 @@
+#include "libs/registry/write/definition.h"
+
+#include <utility>
+
+#include "libs/common/base/text_map.h"
+#include "libs/registry/custom/conversion_review.h"
+#include "libs/registry/custom/definition.h"
+#include "libs/registry/request/conversion.h"
+#include "libs/registry/request/definition.h"
+
+namespace coxswain::registry {
+namespace {
+
+// Reasons that no client sees.
+constexpr char kChanged[] = "DefinitionChanged";
+constexpr char kWaiting[] = "WaitingForConversion";
+
+Question question_for(const Call& call, std::string key, std::string uid, std::string review) {
+  return {std::move(key), [&call, uid = std::move(uid), review = std::move(review)](Question::Answer answer) {
+            send_conversion_review(call, review, [uid, answer](Result<json::Value> result) {
+              json::Value out = json::Value::object({{"uid", uid}});
+              if (result.ok()) {
+                out.set("review", std::move(*result));
+              } else {
+                out.set("code", static_cast<int>(result.error().code));
+                out.set("failure", result.error().message);
+              }
+              answer(std::move(out));
+            });
+          }};
+}
+
+api::ApiResult<json::Value> convert(Attempt& attempt, const CustomKind& to, json::Value object) {
+  std::string key = "conversion " + to.api_version + " " + std::to_string(hash_text(json::write(object)));
+  json::Array objects;
+  objects.push_back(std::move(object));
+  const auto known = attempt.remembered.answers.find(key);
+  if (known == attempt.remembered.answers.end()) {
+    const std::string uid = make_uuid(attempt.call.core.random);
+    attempt.questions.push_back(
+        question_for(attempt.call, std::move(key), uid, conversion_review(to, uid, objects)));
+    return api::Status(503, kWaiting, "the conversion webhook has not answered yet");
+  }
+  const json::Value& answer = known->second;
+  Result<json::Value> review =
+      make_error(static_cast<ErrorCode>(answer.get_int("code")), answer.get_string("failure"));
+  if (const json::Value* given = answer.find("review")) review = *given;
+  COX_ASSIGN_OR_RETURN(json::Array converted,
+                       converted_objects(to, answer.get_string("uid"), objects, std::move(review)));
+  return std::move(converted.front());
+}
+
+}  // namespace
+
+api::ApiResult<void> hold_definition(Attempt& attempt) {
+  const CustomKind* kind = custom_kind(attempt.resource());
+  if (kind == nullptr) return {};
+  if (!has_current_definition(attempt.call))
+    return api::Status(503, kChanged, "the CustomResourceDefinition has changed");
+  const DefinitionState state = attempt.call.catalogue->definition(kind->definition.name);
+  if (state.terminating && attempt.operation.action == Action::kCreate) {
+    return api::forbidden(attempt.call.group_resource(),
+                          attempt.operation.object.get_string_path({"metadata", "name"}),
+                          "create not allowed while custom resource definition is terminating");
+  }
+  attempt.txn.compares.push_back({std::string(kDefinitionPrefix) + kind->definition.name, state.revision});
+  return {};
+}
+
+bool is_definition_changed(const api::Status& status) { return status.reason == kChanged; }
+
+api::ApiResult<json::Value> convert_from_storage(Attempt& attempt, json::Value stored) {
+  const CustomKind* kind = custom_kind(attempt.resource());
+  if (kind == nullptr || kind->definition.webhook.is_null() ||
+      stored.get_string("apiVersion") == kind->api_version)
+    return served_form(attempt.resource(), attempt.strategy(), std::move(stored));
+  return convert(attempt, *kind, as_written(*kind, std::move(stored)));
+}
+
+api::ApiResult<void> convert_to_storage(Attempt& attempt) {
+  const CustomKind* kind = custom_kind(attempt.resource());
+  if (kind == nullptr || kind->definition.webhook.is_null()) return {};
+  const CustomKind& storage = kind->definition.storage_version();
+  // The last state of a removed object is only for watches, and each of them converts it to its own version.
+  if (kind == &storage || attempt.removes) return {};
+  COX_ASSIGN_OR_RETURN(attempt.converted, convert(attempt, storage, attempt.operation.object));
+  return {};
+}
+
+bool is_waiting_for_conversion(const api::Status& status) { return status.reason == kWaiting; }
+
+}  // namespace coxswain::registry

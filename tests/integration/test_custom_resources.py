@@ -1,0 +1,117 @@
+#!/usr/bin/env python3
+"""Custom resources at a real api-server: after a restart, with coxctl, and with a conversion webhook."""
+import base64
+import http.server
+import threading
+
+from server import *
+
+DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+V1, V2 = (f"/apis/example.com/{version}/namespaces/default/servers" for version in ("v1", "v2"))
+MERGE = {"Content-Type": "application/merge-patch+json"}
+
+
+def version(name, *fields):
+    properties = {field: {"type": "string", "description": f"The {field} of the server."} for field in fields}
+    return {"name": name, "served": True, "storage": name == "v1", "selectableFields": [{"jsonPath": "." + fields[0]}],
+            "additionalPrinterColumns": [{"name": "Where", "type": "string", "jsonPath": "." + fields[0]}],
+            "schema": {"openAPIV3Schema": {"type": "object", "properties": properties}}}
+
+
+def define(s, *versions, **more):
+    spec = {"group": "example.com", "scope": "Namespaced", "names": {"plural": "servers", "kind": "Server", "shortNames": ["srv"]},
+            "versions": versions, **more}
+    made = s.call("POST", DEFINITIONS, {"metadata": {"name": "servers.example.com"}, "spec": spec})
+    equal(made.status, 201, f"the definition: {made.json()}")
+    deadline = time.monotonic() + 60
+    while s.call("GET", V1).status != 200:
+        check(time.monotonic() < deadline, "the definition is never established")
+        time.sleep(0.01)
+
+
+def coxctl(s, *arguments, stdin=None):
+    done = subprocess.run([pathlib.Path(s.binary).with_name("coxctl"), *arguments], capture_output=True, text=True, input=stdin,
+                          timeout=60, env={**os.environ, "KUBECONFIG": str(s.data / "kubeconfig/admin.conf")})
+    equal(done.returncode, 0, f"coxctl {arguments}: {done.stderr}")
+    return done.stdout
+
+
+def test_coxctl_and_restart(s):
+    define(s, version("v1", "address"))
+    for address in ("a:1", "b:2"):
+        coxctl(s, "apply", "-f", "-", stdin=f"apiVersion: example.com/v1\nkind: Server\nmetadata: {{name: web}}\naddress: '{address}'\n")
+    s.stop(signal.SIGKILL)
+    s.start()
+    equal(coxctl(s, "get", "srv").split(), ["NAME", "WHERE", "web", "b:2"], "the table")
+    check("The address of the server." in coxctl(s, "explain", "servers.address"), "the description")
+    check("b:2" in coxctl(s, "describe", "server", "web"), "the described object")
+    coxctl(s, "delete", "crd", "servers.example.com")
+    equal(s.call("GET", V1).status, 404, "the kind after its deletion")
+
+
+class Converter(http.server.BaseHTTPRequestHandler):
+    """v1 has `address`, and v2 has `host` and `port`."""
+    protocol_version = "HTTP/1.1"
+    renames = False
+
+    def do_POST(self):
+        review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        request = review.pop("request")
+        for one in request["objects"]:
+            one["apiVersion"] = request["desiredAPIVersion"]
+            if "address" in one:
+                one["host"], one["port"] = one.pop("address").split(":")
+            else:
+                one["address"] = one.pop("host") + ":" + one.pop("port")
+            one["metadata"].update({"name": "other"} if Converter.renames else {"generation": 99})
+        review["response"] = {"uid": request["uid"], "result": {"status": "Success"}, "convertedObjects": request["objects"]}
+        body = json.dumps(review).encode()
+        self.send_response(200)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *arguments):
+        pass
+
+
+def start_converter(s):
+    """Returns the `conversion` of a definition. The server ends with the process."""
+    key, certificate = s.home / "converter.key", s.home / "converter.crt"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", key,
+                    "-out", certificate, "-subj", "/CN=converter", "-addext", "subjectAltName=IP:127.0.0.1"],
+                   check=True, capture_output=True)
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Converter)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certificate, key)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    config = {"url": f"https://127.0.0.1:{server.server_port}/convert", "caBundle": base64.b64encode(certificate.read_bytes()).decode()}
+    return {"strategy": "Webhook", "webhook": {"clientConfig": config, "conversionReviewVersions": ["v1"]}}
+
+
+def test_conversion_webhook(s):
+    define(s, version("v1", "address"), version("v2", "host", "port"), conversion=start_converter(s))
+    equal(s.call("POST", V1, {"metadata": {"name": "a"}, "address": "x:1"}).status, 201, "an object of the stored version")
+    watch = Watch(s, V2 + "?watch=true&fieldSelector=host%3Dx")
+    equal(watch.next()["object"]["port"], "1", "the first event")
+    made = s.call("POST", V2, {"metadata": {"name": "b", "finalizers": ["example.com/f"]}, "host": "y", "port": "2"}).json()
+    equal((made.get("host"), made["metadata"].get("generation")), ("y", 1), f"an object of the other version: {made}")
+    equal(s.call("GET", V1 + "/b").json()["address"], "y:2", "what is stored")
+    equal([one["port"] for one in s.call("GET", V2 + "?fieldSelector=host%3Dy").json()["items"]], ["2"], "a selected list")
+    equal(s.call("PATCH", V2 + "/a", {"host": "z"}, MERGE).json()["port"], "1", "a patch")
+    event = watch.next()
+    equal((event["type"], event["object"]["host"]), ("DELETED", "x"), "the object leaves the selector")
+    watch.close()
+    equal([one["host"] for one in s.call("DELETE", V2 + "?fieldSelector=host%3Dy").json()["items"]], ["y"], "the deleted collection")
+
+    Converter.renames = True
+    refused = s.call("PATCH", V2 + "/a", {"host": "w"}, MERGE)
+    check(refused.status == 500 and "must have the same name" in refused.json()["message"], refused.json())
+    equal(s.call("GET", V1 + "/a").json()["address"], "z:1", "nothing has changed")
+    metadata = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
+    equal(s.call("GET", V2, headers=metadata).status, 200, "metadata needs no webhook")
+
+
+main(globals())
