@@ -5444,47 +5444,54 @@ components:
         object: {x-any: raw-extension, x-required: true, x-protobuf: 2}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService:
       x-resource:
-        {group: apiregistration.k8s.io, version: v1, kind: APIService, plural: apiservices, singular: apiservice, scope: Cluster,
-         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: false,
+        {group: apiregistration.k8s.io, version: v1, kind: APIService, plural: apiservices, singular: apiservice, scope: Cluster, categories: [api-extensions],
+         verbs: [create, delete, deletecollection, get, list, patch, update, watch], subresources: [status], served: true,
          columns: [
            {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: Service, type: string},
+           {name: Available, type: string},
            {name: Age, type: string}]}
       type: object
+      description: "Lets another server serve one version of an API group. Its name is VERSION.GROUP."
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        spec: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec", x-protobuf: 2}
-        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus", x-protobuf: 3}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other metadata of the object."}
+        spec: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec", x-protobuf: 2, description: "Which group and version it is, and where its server is."}
+        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus", x-protobuf: 3, description: "Whether that server answers."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition:
       type: object
+      description: "One aspect of the state of an APIService."
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceConditionType", x-required: true, x-protobuf: 1}
-        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ConditionStatus", x-required: true, x-protobuf: 2}
-        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3}
-        reason: {type: string, x-protobuf: 4}
-        message: {type: string, x-protobuf: 5}
+        type: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceConditionType", x-required: true, x-protobuf: 1, description: "Which aspect it is, such as Available."}
+        status: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
+        lastTransitionTime: {type: string, format: date-time, x-protobuf: 3, description: "When the status changed last."}
+        reason: {type: string, x-protobuf: 4, description: "Why it has this status, in one word."}
+        message: {type: string, x-protobuf: 5, description: "Why it has this status, for people."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceConditionType:
       {type: string, x-values: [Available]}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec:
       type: object
+      description: "The group and version of an APIService, and its server."
       properties:
-        service: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference", x-pointer: true, x-protobuf: 1}
-        group: {type: string, x-protobuf: 2}
-        version: {type: string, x-protobuf: 3}
-        insecureSkipTLSVerify: {type: boolean, x-protobuf: 4}
-        caBundle: {type: string, format: byte, x-protobuf: 5}
-        groupPriorityMinimum: {type: integer, format: int32, x-required: true, x-protobuf: 7}
-        versionPriority: {type: integer, format: int32, x-required: true, x-protobuf: 8}
+        service: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference", x-pointer: true, x-protobuf: 1, description: "The Service of the server. Without it, the api-server serves the group itself."}
+        group: {type: string, x-protobuf: 2, description: "The name of the API group."}
+        version: {type: string, x-protobuf: 3, description: "The version, such as v1."}
+        insecureSkipTLSVerify: {type: boolean, x-protobuf: 4, description: "Whether any certificate of the server is accepted. Prefer caBundle."}
+        caBundle: {type: string, format: byte, x-protobuf: 5, description: "The certificates in PEM with which that of the server is checked. Without them, those of the system are used."}
+        groupPriorityMinimum: {type: integer, format: int32, x-required: true, x-protobuf: 7, description: "Groups with a higher number come first in discovery. A group has the highest number of its versions."}
+        versionPriority: {type: integer, format: int32, x-required: true, x-protobuf: 8, description: "Versions with a higher number come first in their group."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus:
       type: object
+      description: "The state of an APIService."
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Available says whether its server answers."}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ConditionStatus:
       {type: string, x-values: ["True", "False", Unknown]}
     io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference:
       type: object
+      description: "The Service behind an APIService."
       properties:
-        namespace: {type: string, x-protobuf: 1}
-        name: {type: string, x-protobuf: 2}
-        port: {type: integer, format: int32, x-pointer: true, x-protobuf: 3}
+        namespace: {type: string, x-protobuf: 1, description: "The namespace of the Service."}
+        name: {type: string, x-protobuf: 2, description: "The name of the Service."}
+        port: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "A port of the Service. The default is 443."}

@@ -6,6 +6,9 @@
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
+#include "libs/registry/aggregation/api_service_watch.h"
+#include "libs/registry/aggregation/authentication_map.h"
+#include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/authorization/role_watch.h"
 #include "libs/registry/custom/definition_watch.h"
 #include "libs/registry/request/body.h"
@@ -39,12 +42,15 @@ Registry::Registry(store::Store& store, Options options)
     return call(method, target, body, std::move(stop));
   };
   definition_watch_ = std::make_unique<DefinitionWatch>(core_->store, core_->catalogue, core_->clock, ask);
+  api_service_watch_ = std::make_unique<ApiServiceWatch>(*core_, ask);
   ServerEndpoints::Settings settings;
   settings.self = {core_->options.advertise_address, core_->options.advertise_port};
   settings.shared = core_->options.several_servers;
   settings.make_objects = make_objects_ = [this, ask](std::stop_token stop) {
     const KnownObjects known = core_->bootstrapped ? KnownObjects::kAsTheyAre : KnownObjects::kUpdated;
-    return make_system_objects(core_->options, ask, known, std::move(stop));
+    const Result<void> made = make_system_objects(core_->options, ask, known, stop);
+    if (made.ok()) keep_authentication_map(core_->extensions->front_proxy.ca_pem, ask, std::move(stop));
+    return made;
   };
   endpoints_ = std::make_unique<ServerEndpoints>(core_->store, core_->clock, ask, std::move(settings));
 }
@@ -56,6 +62,7 @@ Registry::~Registry() {
 
 void Registry::begin_shutdown() {
   core_->stopping = true;
+  api_service_watch_->stop();
   role_watch_->stop();
   definition_watch_->stop();
   endpoints_->stop();
@@ -120,6 +127,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
       if (made.ok()) made = make_objects_(stop);
       if (made.ok()) made = endpoints_->register_self(stop);
       if (made.ok()) made = role_watch_->read();
+      if (made.ok()) made = api_service_watch_->read();
       if (made.ok()) made = core_->account_tokens.load(core_->store);
       if (made.ok()) break;
       why = made.error().message;
@@ -137,10 +145,15 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
     sleep_for_ms(kRetryMs, stop);
   }
   core_->bootstrapped = true;
+  api_service_watch_->start();
   role_watch_->start();
   definition_watch_->start();
   endpoints_->start();
   return {};
+}
+
+void Registry::set_front_proxy(FrontProxy front_proxy) {
+  core_->extensions->front_proxy = std::move(front_proxy);
 }
 
 CurrentCatalogue& Registry::catalogue() { return core_->catalogue; }

@@ -41,6 +41,8 @@ struct Options {
 };
 
 struct Core;
+struct FrontProxy;  // aggregation/extension_apis.h
+class ApiServiceWatch;
 class CurrentCatalogue;
 class DefinitionWatch;
 class EventExpiry;
@@ -59,6 +61,9 @@ class Registry {
   // Answers on the calling thread, on the store's or on a worker; never blocks for long. Without gate()
   // before it, it decides the same.
   void handle(std::shared_ptr<http::Exchange> exchange);
+
+  // The client certificate for the servers of APIServices. Call it before bootstrap(), or not at all.
+  void set_front_proxy(FrontProxy front_proxy);
 
   // Creates the system namespaces, the Service `kubernetes` and its endpoints if they are missing, and
   // corrects them if they are wrong. Adds what this release has more to the default roles. Until then,
@@ -97,6 +102,7 @@ class Registry {
   std::unique_ptr<EventExpiry> event_expiry_;
   std::unique_ptr<RoleWatch> role_watch_;
   std::unique_ptr<DefinitionWatch> definition_watch_;
+  std::unique_ptr<ApiServiceWatch> api_service_watch_;
 };
 
 }  // namespace coxswain::registry

@@ -118,6 +118,10 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
   client.client = true;
   COX_ASSIGN_OR_RETURN(out.kubelet_client,
                        pki::ensure_certificate(dir, "apiserver-kubelet-client", out.ca, client, now));
+  client.common_name = pki::kFrontProxyUser;
+  client.organizations.clear();
+  COX_ASSIGN_OR_RETURN(out.front_proxy,
+                       pki::ensure_certificate(dir, "front-proxy-client", out.ca, client, now));
   if (options.member_id != 0) {
     pki::CertificateRequest member;
     member.common_name = store::member_name(options.member_id);

@@ -34,13 +34,14 @@ struct ServerCertificates {
   pki::KeyPair ca;
   pki::KeyPair serving;
   pki::KeyPair kubelet_client;
+  pki::KeyPair front_proxy;
   pki::KeyPair store_member;  // of a member
 };
 
 // D, D/pki and D/kubeconfig, for their owner alone.
 Result<void> make_data_dir(const std::string& data_dir);
 
-// What this server needs: D/pki/{ca,apiserver,apiserver-kubelet-client,store-member-N}.
+// What this server needs: D/pki/{ca,apiserver,apiserver-kubelet-client,front-proxy-client,store-member-N}.
 Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& options);
 
 // The kubeconfigs of the users that need this server:

@@ -18,6 +18,7 @@
 #include "libs/daemon/daemon.h"
 #include "libs/daemon/health.h"
 #include "libs/http/server.h"
+#include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/registry.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/store/env/env.h"
@@ -184,6 +185,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   registry_options.kubelet_client.ca_pem_path = certificates.ca.certificate_path;
   registry_options.kubelet_client.certificate_pem_path = certificates.kubelet_client.certificate_path;
   registry_options.kubelet_client.key_pem_path = certificates.kubelet_client.key_path;
+  COX_ASSIGN_OR_RETURN(const std::string ca_pem, read_file(certificates.ca.certificate_path));
 
   // The port may be any free one, and what is written into objects and kubeconfigs must be the real
   // one: listen first, then make the registry behind a gate.
@@ -215,6 +217,8 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_ASSIGN_OR_RETURN(const CertificateOptions users, certificate_options(real, advertise));
   COX_RETURN_IF_ERROR(ensure_users(users));
   registry = std::make_unique<registry::Registry>(*store, registry_options);
+  registry->set_front_proxy(
+      {certificates.front_proxy.certificate_path, certificates.front_proxy.key_path, ca_pem});
   gate.store(registry.get(), std::memory_order_release);
   const std::jthread renewal([&](const std::stop_token& stop) { renew_certificates(wanted, users, stop); });
   const Result<void> started = start_and_wait(options, *registry, advertise, *server, wait_for_stop);

@@ -32,7 +32,8 @@ api::Status unreachable(const std::string& why) {
 // The answer of the backend on its way to the client.
 class RelayedAnswer {
  public:
-  RelayedAnswer(BackendStream& stream, const Backend& backend) : stream_(stream), call_(stream.call) {
+  RelayedAnswer(BackendStream& stream, const Backend& backend)
+      : stream_(stream), call_(stream.call), may_redirect_(backend.may_redirect) {
     const std::string& url = backend.server.base_url;
     places_ = {.backend_host = url.substr(url.find("://") + 3),
                .client_host = std::string(http::find_header(call_->request().headers, "Host")),
@@ -68,6 +69,11 @@ class RelayedAnswer {
     if (!response.ok()) return respond_status(call_, unreachable(response.error().message));
     if (status_ < 200 || status_ > 599)
       return respond_status(call_, unreachable("its answer has no valid status"));
+    if (!may_redirect_ && status_ / 100 == 3 && !http::find_header(headers_, "Location").empty()) {
+      return respond_status(
+          call_,
+          api::Status(502, "", "the backend attempted to redirect this request, which is not permitted"));
+    }
     held_ += response->body;
     if (call_->request().method == "HEAD" && status_ != 204 && status_ != 304) {
       begin();  // a whole answer would say that the length is 0
@@ -88,6 +94,7 @@ class RelayedAnswer {
 
   BackendStream& stream_;
   const CallPtr& call_;
+  const bool may_redirect_;
   LinkPlaces places_;
   int status_ = 0;
   http::Headers headers_;
@@ -121,6 +128,7 @@ void pass_request(BackendStream& stream, const Backend& backend) {
   request.target = path + query_of(from);
   request.headers = headers_for_backend(from, upgrades);
   request.headers.emplace_back("X-Forwarded-Uri", backend.prefix + path);
+  request.headers.insert(request.headers.end(), backend.headers.begin(), backend.headers.end());
   request.body = std::move(call->exchange->mutable_request().body);
   request.timeout_ms = 0;  // it ends with its client
   if (upgrades) return pass_upgrade(stream, backend, std::move(request));

@@ -16,6 +16,10 @@ struct Backend {
   // The path of the API at which clients see the root of that server. Links and redirects are rewritten for
   // it.
   std::string prefix;
+  http::Headers headers;  // besides those of the client
+  // False for servers whose answers clients take for those of the API: they would follow with their
+  // credentials.
+  bool may_redirect = true;
 };
 
 // `find` runs on the thread of the request, so it may take its time.

@@ -8,6 +8,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
 #include "libs/common/metrics/metrics.h"
+#include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/custom/published_schema.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
@@ -127,6 +128,29 @@ DocumentCache::Document cached(const CallPtr& call, const std::string& key,
   });
 }
 
+// A list of groups, with those of APIServices. `only`: the result is this one group of it.
+DocumentCache::Document cached_groups(const CallPtr& call, const std::string& key,
+                                      const std::function<json::Value()>& make,
+                                      const std::string& only = {}) {
+  const auto make_all = [&](const ExtensionApis::Snapshot* extensions) {
+    json::Value list = make();
+    if (extensions != nullptr) add_to_discovery(extensions->apis, list);
+    if (only.empty()) return json::write(list) + "\n";
+    for (json::Value& group : list["groups"].as_array()) {
+      if (group.get_string("name") != only) continue;
+      group.set("kind", "APIGroup");
+      group.set("apiVersion", "v1");
+      return json::write(group) + "\n";
+    }
+    return std::string();
+  };
+  const std::shared_ptr<const ExtensionApis::Snapshot> extensions = call->core.extensions->get();
+  if (extensions == nullptr) return call->catalogue->documents().get(key, [&] { return make_all(nullptr); });
+  return call->core.extensions->documents(extensions, call->catalogue)->get(key, [&] {
+    return make_all(extensions.get());
+  });
+}
+
 void respond_document(const CallPtr& call, const DocumentCache::Document& document,
                       std::string content_type) {
   if (document.bytes == nullptr) return respond_status(call, api::page_not_found());
@@ -152,45 +176,37 @@ bool wants_aggregated(const http::Request& request) {
 
 bool handle_discovery(const CallPtr& call, std::string_view path) {
   const auto& served = call->catalogue->served();
-  const bool core = path == "/api";
-  if (core || path == "/apis") {
-    if (wants_aggregated(call->request())) {
-      respond_document(
-          call,
-          cached(call, std::string(path) + "#aggregated",
-                 [&] { return api::openapi::aggregated_discovery(served, core, describe_subresource); }),
-          "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
-      return true;
-    }
-    const std::string address =
-        call->core.options.advertise_address + ":" + std::to_string(call->core.options.advertise_port);
-    respond_document(call,
-                     cached(call, std::string(path),
-                            [&] {
-                              return core ? api::openapi::api_versions(address)
-                                          : api::openapi::api_group_list(served);
-                            }),
-                     "application/json");
-    return true;
-  }
-  std::vector<std::string> parts = split(path.substr(1), '/');
-  if (parts.size() == 2 && parts[0] == "api") {
+  const std::string key(path);
+  const std::vector<std::string> parts = split(path.substr(1), '/');
+  const bool core = parts[0] == "api";
+  if ((!core && parts[0] != "apis") || parts.size() > (core ? 2 : 3)) return false;
+  if (parts.size() == 1 && wants_aggregated(call->request())) {
+    const auto make = [&] { return api::openapi::aggregated_discovery(served, core, describe_subresource); };
     respond_document(
-        call,
-        cached(call, std::string(path),
-               [&] { return api::openapi::api_resource_list(served, "", parts[1], describe_subresource); }),
-        "application/json");
+        call, core ? cached(call, key + "#aggregated", make) : cached_groups(call, key + "#aggregated", make),
+        "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
     return true;
   }
-  if (parts[0] != "apis" || parts.size() < 2 || parts.size() > 3) return false;
-  respond_document(call,
-                   cached(call, std::string(path),
-                          [&] {
-                            return parts.size() == 2 ? api::openapi::api_group(served, parts[1])
-                                                     : api::openapi::api_resource_list(
-                                                           served, parts[1], parts[2], describe_subresource);
-                          }),
-                   "application/json");
+  DocumentCache::Document document;
+  if (core && parts.size() == 1) {
+    const Options& options = call->core.options;
+    document = cached(call, key, [&] {
+      return api::openapi::api_versions(options.advertise_address + ":" +
+                                        std::to_string(options.advertise_port));
+    });
+  } else if (core || parts.size() == 3) {
+    document = cached(call, key, [&] {
+      return api::openapi::api_resource_list(served, core ? "" : parts[1], parts.back(),
+                                             describe_subresource);
+    });
+  } else if (const auto extensions = call->core.extensions->get();
+             parts.size() == 2 && (extensions == nullptr || !extensions->has_group(parts[1]))) {
+    document = cached(call, key, [&] { return api::openapi::api_group(served, parts[1]); });
+  } else {
+    document = cached_groups(
+        call, key, [&] { return api::openapi::api_group_list(served); }, parts.size() == 2 ? parts[1] : "");
+  }
+  respond_document(call, document, "application/json");
   return true;
 }
 

@@ -41,6 +41,11 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head) {
     return api::forbidden(
         {}, "",
         "User \"" + user.name + "\" may only send requests to kubelets: use another client certificate");
+  if (user.name == pki::kFrontProxyUser)
+    return api::forbidden(
+        {}, "",
+        "User \"" + user.name +
+            "\" may only send requests to the servers of APIServices: use another client certificate");
   if (is_administrator(user)) return {};
   if (is_store_admin_path(head.path)) {
     return api::forbidden(

@@ -8,8 +8,7 @@ std::size_t max_body_bytes(const Call& call) {
   constexpr std::size_t kOptions = 64 * 1024;  // what reads and deletes may carry
   if (call.user.name.empty()) return 1024;     // health and version have no use for any
   const std::string& verb = call.info.verb;
-  const bool carries_object =
-      call.info.is_resource && (verb == "create" || verb == "update" || verb == "patch");
+  const bool carries_object = verb == "create" || verb == "update" || verb == "patch";
   return carries_object ? static_cast<std::size_t>(-1) : kOptions;
 }
 

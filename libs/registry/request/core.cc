@@ -1,5 +1,6 @@
 #include "libs/registry/request/core.h"
 
+#include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/read/parse_share.h"
 #include "libs/registry/write/admission.h"
 
@@ -12,6 +13,7 @@ Core::Core(store::Store& store_in, Options options_in)
       random(options.random == nullptr ? system_random() : *options.random),
       admission(admission_plugins(options.admission)),
       workers(options.workers),
-      parse_shares(std::make_shared<ParseShares>()) {}
+      parse_shares(std::make_shared<ParseShares>()),
+      extensions(std::make_shared<ExtensionApis>()) {}
 
 }  // namespace coxswain::registry

@@ -25,6 +25,7 @@
 
 namespace coxswain::registry {
 
+class ExtensionApis;
 class ParseShares;
 
 // Constant after construction but for the atomics; thread-safe.
@@ -53,6 +54,7 @@ struct Core {
   std::atomic<bool> stopping{false};                // readyz fails, watches end
   std::atomic<bool> bootstrapped{false};            // system objects exist
   const std::shared_ptr<ParseShares> parse_shares;  // of watches; see read/parse_share.h
+  const std::shared_ptr<ExtensionApis> extensions;  // see aggregation/extension_apis.h
 };
 
 }  // namespace coxswain::registry

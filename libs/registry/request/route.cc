@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "libs/registry/aggregation/extension_server.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/read/verbs.h"
@@ -59,14 +60,15 @@ Call::Handler find_object_handler(const Call& call) {
 
 }  // namespace
 
-api::ApiResult<void> find_route(Call& call, const http::Request&) {
+api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   if (!call.info.is_resource) {
-    call.handler = handle_nonresource;
+    if (!route_to_extension(call, head)) call.handler = handle_nonresource;
     return {};
   }
   if (!call.from_inside && !call.core.bootstrapped)
     return api::service_unavailable("the server is starting", 1);
   if (const api::ApiResult<void> found = find_target(call); !found.ok()) {
+    if (call.resource == nullptr && route_to_extension(call, head)) return {};
     if (found.error().code != 404 || !could_be_custom(call.info)) return found;
     call.handler = handle_unknown_kind;  // unless the store has a newer definition than the catalogue
     return {};

@@ -49,7 +49,9 @@ void validate_path(const std::string& text, const std::string& path, FieldErrors
   }
 }
 
-void validate_service(const json::Value& service, const std::string& path, FieldErrors& errors) {
+}  // namespace
+
+void validate_service_reference(const json::Value& service, const std::string& path, FieldErrors& errors) {
   for (const char* member : {"name", "namespace"}) {
     if (service.get_string(member).empty()) errors.required(path + "." + member);
   }
@@ -58,8 +60,6 @@ void validate_service(const json::Value& service, const std::string& path, Field
     errors.invalid(path + ".port", port, "port is not valid: " + join(wrong, ", "));
   validate_path(service.get_string("path"), path + ".path", errors);
 }
-
-}  // namespace
 
 void default_webhook_client(json::Value& client_config) {
   json::Value* service = client_config.find("service");
@@ -74,7 +74,7 @@ void validate_webhook_client(const json::Value& client_config, const std::string
   if (has_url == (service != nullptr))
     return errors.required(path, "exactly one of url or service is required");
   if (has_url) return validate_url(url->as_string(), path + ".url", errors);
-  validate_service(*service, path + ".service", errors);
+  validate_service_reference(*service, path + ".service", errors);
 }
 
 }  // namespace coxswain::registry

@@ -7,6 +7,9 @@
 
 namespace coxswain::registry {
 
+// A ServiceReference. APIServices have one, too.
+void validate_service_reference(const json::Value& service, const std::string& path, FieldErrors& errors);
+
 // A reference to a Service gets the port 443.
 void default_webhook_client(json::Value& client_config);
 void validate_webhook_client(const json::Value& client_config, const std::string& path, FieldErrors& errors);

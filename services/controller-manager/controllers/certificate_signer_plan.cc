@@ -16,11 +16,11 @@ constexpr std::int64_t kLongestSeconds = 365 * 24 * 3600;
 constexpr std::int64_t kBackdateMs = 5 * 60'000;  // for clocks that are behind
 
 // One CA signs all certificates of a cluster. With these names, a user could do more than any role allows:
-// ask kubelets as an api-server, or read the whole store as one of its members.
+// ask kubelets or the servers of APIServices as an api-server, or read the whole store as one of its members.
 bool is_reserved(const std::string& name) {
   return name == "system:masters" || name == "system:apiserver" || name == pki::kKubeletClientUser ||
-         name == pki::kKubeletClientGroup || name.starts_with("system:store-member") ||
-         name.find('\0') != std::string::npos;
+         name == pki::kKubeletClientGroup || name == pki::kFrontProxyUser ||
+         name.starts_with("system:store-member") || name.find('\0') != std::string::npos;
 }
 
 // These two return why the request is refused; empty: it is not.

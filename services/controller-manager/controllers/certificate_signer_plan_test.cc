@@ -25,6 +25,7 @@ TEST_CASE("each built-in signer signs only what it is for") {
       {client, {{"jane", "kube-apiserver-kubelet-client"}}, "client auth", "the subject has"},
       {client, {{"system:store-member:1"}}, "client auth", "the subject has"},
       {client, {{"system:apiserver"}}, "client auth", "the subject has"},
+      {client, {{"front-proxy-client"}}, "client auth", "the subject has"},
       {kubelet, {node, nodes}, "client auth,digital signature", ""},
       {kubelet, {node, nodes}, "client auth", "usages did not match"},
       {kubelet, {node, nodes, true}, "client auth,digital signature", "DNS subjectAltNames"},

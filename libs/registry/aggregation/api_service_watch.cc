@@ -1,0 +1,184 @@
+#include "libs/registry/aggregation/api_service_watch.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "libs/common/base/sleep.h"
+#include "libs/common/base/utf8.h"
+#include "libs/common/json/members.h"
+#include "libs/common/log/contain.h"
+#include "libs/registry/aggregation/extension_apis.h"
+#include "libs/registry/aggregation/extension_server.h"
+#include "libs/registry/backends/service_address.h"
+#include "libs/registry/custom/definition_status.h"
+#include "libs/registry/documents/conditions.h"
+#include "libs/registry/documents/incoming_object.h"
+#include "libs/registry/kinds/object_parts.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::string_view kPrefix = "/registry/apiregistration.k8s.io/apiservices/";
+constexpr std::int64_t kIdleMs = 60'000;                               // changes wake the thread before
+constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // between two checks
+constexpr std::int64_t kAnswerMs = 5'000;
+constexpr std::int64_t kPauseMs = 100;  // api-servers that disagree must not keep each other busy
+constexpr std::size_t kMostListBytes = 1024 * 1024;
+
+json::Value available(bool is_available, const char* reason, const std::string& message) {
+  return json::Value::object({{"type", "Available"},
+                              {"status", is_available ? "True" : "False"},
+                              {"reason", reason},
+                              {"message", utf8_repaired(message)}});
+}
+
+// Why the Service leads nowhere.
+json::Value condition_of_service(Core& core, const json::Value& reference, const std::string& why) {
+  const std::string ns = reference.get_string("namespace"), name = reference.get_string("name");
+  const Result<ParsedObjects::Pointer> service =
+      find_core_object(core.store, core.parsed_objects, "services", ns, name);
+  if (!service.ok()) return available(false, "ServiceAccessError", why);
+  if (*service == nullptr)
+    return available(false, "ServiceNotFound",
+                     "service/" + name + " in " + json::write(ns) + " is not present");
+  const bool has_port = name_of_service_port(**service, reference.get_int("port")).has_value();
+  return available(false, has_port ? "MissingEndpoints" : "ServicePortError", why);
+}
+
+Result<json::Value> read_resource_list(const http::ClientOptions& server, const json::Value& spec,
+                                       std::stop_token stop) {
+  COX_ASSIGN_OR_RETURN(const std::unique_ptr<http::Client> client, http::make_client(server));
+  http::ClientRequest request;
+  request.target = "/apis/" + spec.get_string("group") + "/" + spec.get_string("version");
+  request.headers = identity_headers({"system:kube-aggregator", {"system:masters"}});
+  request.headers.emplace_back("Accept", "application/json");
+  request.timeout_ms = kAnswerMs;
+  request.max_body_bytes = kMostListBytes;
+  COX_ASSIGN_OR_RETURN(const http::ClientResponse response, client->send(request, std::move(stop)));
+  if (response.status != 200)
+    return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
+  COX_ASSIGN_OR_RETURN(json::Value list, parse_json(response.body));
+  if (list.get_string("kind") != "APIResourceList" && list.find("resources") == nullptr)
+    return make_error(ErrorCode::kIo, "the answer is no APIResourceList");
+  return list;
+}
+
+}  // namespace
+
+Result<void> ApiServiceWatch::read() {
+  COX_ASSIGN_OR_RETURN(const store::RangeResult all, core_.store.range({.prefix = std::string(kPrefix)}));
+  std::map<std::string, Known> now;
+  for (const store::EntryPtr& entry : all.entries) {
+    const api::ApiResult<ParsedObjects::Pointer> object = core_.parsed_objects.get(*entry);
+    if (!object.ok()) continue;
+    const std::string key(entry->key);
+    const auto before = known_.find(key);
+    Known& known = now[key];
+    if (before != known_.end()) known = before->second;
+    // What is known of its server stays until the check, so that discovery does not flicker.
+    if (known.object != nullptr && !(spec_of(*known.object) == spec_of(**object))) known.due_ms = 0;
+    known.object = *object;
+  }
+  known_ = std::move(now);
+  publish();
+  return {};
+}
+
+void ApiServiceWatch::publish() const {
+  std::vector<ExtensionApi> apis;
+  for (const auto& [key, known] : known_) {
+    const json::Value& spec = spec_of(*known.object);
+    if (json::object_at(spec, "service") == nullptr || is_built_in_group(spec.get_string("group"))) continue;
+    apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.resources});
+  }
+  core_.extensions->publish(std::move(apis));
+}
+
+void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
+  const json::Value& spec = spec_of(*known.object);
+  const std::string group = spec.get_string("group");
+  const json::Value* service = json::object_at(spec, "service");
+  known.resources = nullptr;
+  if (service == nullptr) {
+    known.condition = available(true, "Local", "Local APIServices are always available");
+  } else if (is_built_in_group(group)) {
+    known.condition = available(false, "BuiltInGroup", "the api-server serves this group itself");
+  } else if (const Result<http::ClientOptions> server = client_of_extension(core_, spec); !server.ok()) {
+    known.condition = condition_of_service(core_, *service, server.error().message);
+  } else if (const Result<json::Value> list = read_resource_list(*server, spec, std::move(stop));
+             !list.ok()) {
+    known.condition =
+        available(false, "FailedDiscoveryCheck",
+                  "failing or missing response from " + server->base_url + ": " + list.error().message);
+  } else {
+    known.condition = available(true, "Passed", "all checks passed");
+    known.resources = resources_for_discovery(*list, group, spec.get_string("version"));
+  }
+  const bool is_available = known.condition.get_string("status") == "True";
+  known.due_ms = system_clock().now_ms() + (is_available ? kAvailableMs : kUnavailableMs);
+}
+
+// Messages have times and addresses in them, so another message alone is not worth a write. After a conflict,
+// the change of the object wakes the thread again.
+void ApiServiceWatch::report(const Known& known, std::stop_token stop) const {
+  json::Value condition = known.condition;
+  condition.set("lastTransitionTime", format_rfc3339(core_.clock.unix_ms()));
+  for (const json::Value& stored : json::list_at_path(*known.object, {"status", "conditions"})) {
+    const auto same = [&](const char* member) {
+      return stored.get_string(member) == condition.get_string(member);
+    };
+    if (same("type") && same("status") && same("reason")) return;
+  }
+  json::Value object = *known.object;
+  set_condition(object["status"], std::move(condition));
+  call_("PUT",
+        "/apis/apiregistration.k8s.io/v1/apiservices/" + object.get_string_path({"metadata", "name"}) +
+            "/status",
+        json::write(object), std::move(stop));
+}
+
+void ApiServiceWatch::start() {
+  if (!thread_.joinable()) thread_ = std::jthread([this](std::stop_token stop) { run(stop); });
+}
+
+void ApiServiceWatch::stop() {
+  if (!thread_.joinable()) return;
+  thread_.request_stop();
+  thread_.join();
+}
+
+// After the next change, the store wakes the thread.
+void ApiServiceWatch::arm() {
+  if (watcher_ == nullptr) {
+    if (auto opened = core_.store.watch(kPrefix, 0); opened.ok()) watcher_ = std::move(*opened);
+  }
+  if (watcher_ != nullptr && !watcher_->poll(256).ok()) watcher_.reset();
+  if (watcher_ == nullptr) return;
+  watcher_->arm([weak = std::weak_ptr<Wake>(wake_)] {
+    if (const std::shared_ptr<Wake> alive = weak.lock()) alive->wake();
+  });
+}
+
+void ApiServiceWatch::run(std::stop_token stop) {
+  while (!stop.stop_requested()) {
+    std::int64_t wait_ms = kUnavailableMs;
+    contain("APIServices", [&] {
+      arm();  // before read(), so that it misses no change
+      if (!read().ok()) return;
+      std::int64_t due_ms = system_clock().now_ms() + (watcher_ != nullptr ? kIdleMs : kUnavailableMs);
+      for (auto& [key, known] : known_) {
+        const bool is_due = known.due_ms <= system_clock().now_ms();
+        if (is_due) check(known, stop);
+        if (stop.stop_requested()) return;  // a check that was cancelled says nothing about the server
+        if (is_due) publish();
+        report(known, stop);
+        due_ms = std::min(due_ms, known.due_ms);
+      }
+      wait_ms = std::max<std::int64_t>(due_ms - system_clock().now_ms(), 0);
+    });
+    sleep_for_ms(kPauseMs, stop);
+    wake_->wait_ms(wait_ms, stop);
+  }
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,52 @@
+#include "libs/registry/aggregation/authentication_map.h"
+
+#include <string>
+
+#include "libs/common/pki/identities.h"
+
+namespace coxswain::registry {
+namespace {
+
+using json::Value;
+
+constexpr char kName[] = "extension-apiserver-authentication";
+
+// All users have certificates of this CA, so the list of allowed names is what protects the headers.
+Value content_of(const std::string& ca_pem) {
+  return Value::object({{"client-ca-file", ca_pem},
+                        {"requestheader-client-ca-file", ca_pem},
+                        {"requestheader-allowed-names", json::write(Value::array({pki::kFrontProxyUser}))},
+                        {"requestheader-username-headers", R"(["X-Remote-User"])"},
+                        {"requestheader-group-headers", R"(["X-Remote-Group"])"},
+                        {"requestheader-extra-headers-prefix", R"(["X-Remote-Extra-"])"}});
+}
+
+}  // namespace
+
+void keep_authentication_map(const std::string& ca_pem, const ServerEndpoints::Call& call,
+                             std::stop_token stop) {
+  if (ca_pem.empty()) return;
+  const std::string maps = "/api/v1/namespaces/kube-system/configmaps";
+  const Value content = content_of(ca_pem);
+  const Registry::Answer stored = call("GET", maps + "/" + kName, {}, stop);
+  if (stored.code == 404) {
+    const Value map = Value::object({{"metadata", Value::object({{"name", kName}})}, {"data", content}});
+    call("POST", maps, json::write(map), stop);
+  } else if (Result<Value> map = json::parse(stored.body);
+             stored.code == 200 && map.ok() && !((*map)["data"] == content)) {
+    map->set("data", content);
+    call("PUT", maps + "/" + kName, json::write(*map), stop);
+  }
+  const std::string roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/roles";
+  const std::string reader = std::string(kName) + "-reader";
+  if (call("GET", roles + "/" + reader, {}, stop).code != 404) return;
+  const Value rule = Value::object({{"apiGroups", Value::array({""})},
+                                    {"resources", Value::array({"configmaps"})},
+                                    {"resourceNames", Value::array({kName})},
+                                    {"verbs", Value::array({"get", "list", "watch"})}});
+  const Value role =
+      Value::object({{"metadata", Value::object({{"name", reader}})}, {"rules", Value::array({rule})}});
+  call("POST", roles, json::write(role), stop);
+}
+
+}  // namespace coxswain::registry

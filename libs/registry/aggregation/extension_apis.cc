@@ -1,0 +1,135 @@
+#include "libs/registry/aggregation/extension_apis.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/members.h"
+#include "libs/common/json/string_list.h"
+
+namespace coxswain::registry {
+namespace {
+
+using json::Value;
+
+Value strings_at(const Value& object, std::string_view member) {
+  return json::list_of_strings(json::strings_in(json::list_at(object, member)));
+}
+
+Value response_kind(const Value& resource, const std::string& group, const std::string& version) {
+  const std::string own_version = resource.get_string("version");
+  return Value::object({{"group", own_version.empty() ? group : resource.get_string("group")},
+                        {"version", own_version.empty() ? version : own_version},
+                        {"kind", resource.get_string("kind")}});
+}
+
+Value& group_in(json::Array& groups, const std::string& name, bool is_aggregated) {
+  for (Value& group : groups) {
+    if ((is_aggregated ? group.get_string_path({"metadata", "name"}) : group.get_string("name")) == name)
+      return group;
+  }
+  Value named = Value::object({{"name", name}});
+  return groups.emplace_back(is_aggregated ? Value::object({{"metadata", std::move(named)}})
+                                           : std::move(named));
+}
+
+}  // namespace
+
+Value resources_for_discovery(const Value& list, const std::string& group, const std::string& version) {
+  json::Array out;
+  TextMap<std::size_t> places;  // in `out`, by name
+  for (const Value& resource : json::list_at(list, "resources")) {
+    const std::string name = resource.get_string("name");
+    const std::size_t slash = name.find('/');
+    if (name.empty() || slash == 0) continue;
+    const auto [place, is_new] = places.try_emplace(name.substr(0, slash), out.size());
+    // Some servers have a subresource without its resource.
+    if (is_new) {
+      out.push_back(Value::object({{"resource", place->first},
+                                   {"responseKind", Value::object()},
+                                   {"scope", resource.get_bool("namespaced") ? "Namespaced" : "Cluster"},
+                                   {"singularResource", ""},
+                                   {"verbs", Value::array()}}));
+    }
+    Value& entry = out[place->second];
+    Value& described =
+        slash == std::string::npos
+            ? entry
+            : entry["subresources"].push_back(Value::object({{"subresource", name.substr(slash + 1)}}));
+    described.set("responseKind", response_kind(resource, group, version));
+    described.set("verbs", strings_at(resource, "verbs"));
+    if (slash != std::string::npos) continue;
+    entry.set("singularResource", resource.get_string("singularName"));
+    for (const char* member : {"shortNames", "categories"}) {
+      if (!json::list_at(resource, member).empty()) entry.set(member, strings_at(resource, member));
+    }
+  }
+  return out;
+}
+
+void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
+  const bool is_aggregated = document.get_string("kind") == "APIGroupDiscoveryList";
+  json::Array& groups = document[is_aggregated ? "items" : "groups"].as_array();
+  for (const ExtensionApi& api : apis) {
+    Value& group = group_in(groups, api.group, is_aggregated);
+    const json::Array& known = json::list_at(group, "versions");
+    const auto is_same = [&](const Value& one) { return one.get_string("version") == api.version; };
+    if (std::any_of(known.begin(), known.end(), is_same)) continue;  // that of a custom resource
+    Value version = Value::object({{"version", api.version}});
+    if (is_aggregated) {
+      if (!api.resources.is_null()) version.set("resources", api.resources);
+      version.set("freshness", api.resources.is_null() ? "Stale" : "Current");
+    } else {
+      version.set("groupVersion", api.group + "/" + api.version);
+      if (group.find("preferredVersion") == nullptr) group.set("preferredVersion", version);
+    }
+    group["versions"].push_back(std::move(version));
+  }
+}
+
+const ExtensionApi* ExtensionApis::Snapshot::find(std::string_view group, std::string_view version) const {
+  for (const ExtensionApi& api : apis) {
+    if (api.group == group && api.version == version) return &api;
+  }
+  return nullptr;
+}
+
+bool ExtensionApis::Snapshot::has_group(std::string_view group) const {
+  return std::any_of(apis.begin(), apis.end(), [&](const ExtensionApi& api) { return api.group == group; });
+}
+
+std::shared_ptr<const ExtensionApis::Snapshot> ExtensionApis::get() const {
+  const std::lock_guard lock(mutex_);
+  return snapshot_;
+}
+
+void ExtensionApis::publish(std::vector<ExtensionApi> apis) {
+  // A group has the highest priority of its versions.
+  TextMap<std::int64_t> of_group;
+  for (const ExtensionApi& api : apis)
+    of_group[api.group] = std::max(of_group[api.group], api.spec.get_int("groupPriorityMinimum"));
+  const auto rank = [&](const ExtensionApi& api) {
+    return std::tuple(-of_group[api.group], std::string_view(api.group), -api.spec.get_int("versionPriority"),
+                      std::string_view(api.version));
+  };
+  std::sort(apis.begin(), apis.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
+  const std::lock_guard lock(mutex_);
+  if (snapshot_ != nullptr && snapshot_->apis == apis) return;
+  snapshot_ = apis.empty() ? nullptr : std::make_shared<const Snapshot>(Snapshot{std::move(apis)});
+  documents_ = nullptr;
+}
+
+std::shared_ptr<DocumentCache> ExtensionApis::documents(const std::shared_ptr<const Snapshot>& snapshot,
+                                                        const std::shared_ptr<const Catalogue>& catalogue) {
+  const std::lock_guard lock(mutex_);
+  if (documents_ == nullptr || documents_snapshot_.lock() != snapshot ||
+      documents_catalogue_.lock() != catalogue) {
+    documents_ = std::make_shared<DocumentCache>();
+    documents_snapshot_ = snapshot;
+    documents_catalogue_ = catalogue;
+  }
+  return documents_;
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,65 @@
+// The versions of API groups that other servers serve (APIService), as this api-server knows them.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/registry/catalogue/catalogue.h"
+
+namespace coxswain::registry {
+
+struct ExtensionApi {
+  std::string group;
+  std::string version;
+  json::Value spec;       // of its APIService
+  json::Value resources;  // in the form of aggregated discovery; null: its server does not answer
+
+  bool operator==(const ExtensionApi&) const = default;
+};
+
+// The members of an APIResourceList in the form of aggregated discovery. It copies only what is known and has
+// the right type: one malformed member would break discovery for all clients. Pure.
+json::Value resources_for_discovery(const json::Value& list, const std::string& group,
+                                    const std::string& version);
+
+// Adds to an APIGroupList or APIGroupDiscoveryList. `apis` are in the order of their priorities. Pure.
+void add_to_discovery(const std::vector<ExtensionApi>& apis, json::Value& document);
+
+// The files of a client certificate, and the CA that has signed it.
+struct FrontProxy {
+  std::string certificate_path;
+  std::string key_path;
+  std::string ca_pem;
+};
+
+// Thread-safe.
+class ExtensionApis {
+ public:
+  FrontProxy front_proxy;  // constant when the first request is served
+
+  struct Snapshot {
+    std::vector<ExtensionApi> apis;  // in the order of their priorities
+    const ExtensionApi* find(std::string_view group, std::string_view version) const;
+    bool has_group(std::string_view group) const;
+  };
+  // Null: there are none.
+  std::shared_ptr<const Snapshot> get() const;
+  void publish(std::vector<ExtensionApi> apis);
+
+  // For the discovery documents that are made of exactly these two.
+  std::shared_ptr<DocumentCache> documents(const std::shared_ptr<const Snapshot>& snapshot,
+                                           const std::shared_ptr<const Catalogue>& catalogue);
+
+ private:
+  mutable std::mutex mutex_;
+  // Guarded by mutex_.
+  std::shared_ptr<const Snapshot> snapshot_;
+  std::shared_ptr<DocumentCache> documents_;
+  std::weak_ptr<const Snapshot> documents_snapshot_;
+  std::weak_ptr<const Catalogue> documents_catalogue_;
+};
+
+}  // namespace coxswain::registry

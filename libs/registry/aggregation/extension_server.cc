@@ -1,0 +1,75 @@
+#include "libs/registry/aggregation/extension_server.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libs/common/base/strings.h"
+#include "libs/registry/aggregation/extension_apis.h"
+#include "libs/registry/backends/relay.h"
+#include "libs/registry/backends/service_address.h"
+
+namespace coxswain::registry {
+namespace {
+
+// The spec of the APIService for /apis/GROUP/VERSION and the paths below it; null: there is none.
+json::Value spec_for(const Core& core, const std::string& path) {
+  const std::shared_ptr<const ExtensionApis::Snapshot> snapshot = core.extensions->get();
+  if (snapshot == nullptr || !path.starts_with("/apis/")) return nullptr;
+  const std::vector<std::string> parts = split(path, '/');
+  if (parts.size() < 4) return nullptr;
+  // The server must not read another request out of the path than the one that the roles have allowed.
+  for (std::size_t i = 4; i < parts.size(); ++i) {
+    const std::string part = url_decode(parts[i]).value_or(".");
+    const bool is_inner = i + 1 < parts.size();
+    if (part == "." || part == ".." || part.find_first_of("/#") != std::string::npos ||
+        (part.empty() && is_inner))
+      return nullptr;
+  }
+  const ExtensionApi* api = snapshot->find(parts[2], parts[3]);
+  return api == nullptr ? json::Value() : api->spec;
+}
+
+api::ApiResult<Backend> find_backend(const Call& call) {
+  const json::Value spec = spec_for(call.core, call.request().path);
+  if (spec.is_null()) return api::page_not_found();
+  Result<http::ClientOptions> server = client_of_extension(call.core, spec);
+  if (!server.ok())
+    return api::service_unavailable("error trying to reach service: " + server.error().message);
+  return Backend{.server = *std::move(server),
+                 .path = call.request().path,
+                 .headers = identity_headers(call.user),
+                 .may_redirect = false};
+}
+
+void handle(const CallPtr& call) { relay(call, find_backend); }
+
+}  // namespace
+
+Result<http::ClientOptions> client_of_extension(Core& core, const json::Value& spec) {
+  const json::Value* service = spec.find("service");
+  if (service == nullptr) return make_error(ErrorCode::kUnavailable, "the APIService names no Service");
+  COX_ASSIGN_OR_RETURN(http::ClientOptions client,
+                       client_of_service(core.store, core.parsed_objects, *service, core.random.next()));
+  client.ca_pem = base64_decode(spec.get_string("caBundle")).value_or("");
+  client.insecure_skip_verify = spec.get_bool("insecureSkipTLSVerify");
+  client.certificate_pem_path = core.extensions->front_proxy.certificate_path;
+  client.key_pem_path = core.extensions->front_proxy.key_path;
+  return client;
+}
+
+http::Headers identity_headers(const UserInfo& user) {
+  http::Headers headers = {{"X-Remote-User", user.name}};
+  for (const std::string& group : user.groups) headers.emplace_back("X-Remote-Group", group);
+  return headers;
+}
+
+bool route_to_extension(Call& call, const http::Request& head) {
+  if (spec_for(call.core, head.path).is_null()) return false;
+  call.handler = handle;
+  call.info.is_resource = false;  // the steps that follow are for objects in this store
+  return true;
+}
+
+}  // namespace coxswain::registry

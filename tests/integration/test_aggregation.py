@@ -1,0 +1,81 @@
+"""APIServices: other servers serve a part of the API."""
+from backends import *
+
+API_SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices"
+DEFAULT = "/api/v1/namespaces/default"
+THINGS = "/apis/example.com/v1/namespaces/default/things"
+AGGREGATED = {"Accept": "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"}
+
+
+def serve(request):
+    if request.path == "/apis/example.com/v1":
+        request.reply({"kind": "APIResourceList", "resources": [
+            {"name": "things/status", "namespaced": True, "kind": "Thing", "verbs": ["get"]},
+            {"name": "things", "namespaced": True, "kind": "Thing", "verbs": ["list", 1], "shortNames": ["th"]}, 7]})
+    elif request.path.endswith("/moved"):
+        request.reply(b"", 302, {"Location": "https://169.254.169.254/"})
+    else:
+        request.reply({"client": request.client_name(), "user": request.headers.get_all("X-Remote-User"), "size": len(request.body),
+                       "groups": request.headers.get_all("X-Remote-Group"), "token": request.headers["Authorization"]})
+
+
+def add_api(s, group, **more):
+    created(s, API_SERVICES, {"metadata": {"name": f"v1.{group}"}, "spec": {
+        "group": group, "version": "v1", "groupPriorityMinimum": 100, "versionPriority": 10, **more}})
+
+
+def wait_for_reason(s, group, reason):
+    wait_until(f"{group} has the reason {reason}", 60,
+               lambda: s.call("GET", f"{API_SERVICES}/v1.{group}").json()["status"]["conditions"][0]["reason"] == reason, 0.02)
+
+
+def discovered(s):
+    groups = s.call("GET", "/apis", None, AGGREGATED).json()["items"]
+    return [version for group in groups if group["metadata"]["name"] == "example.com" for version in group["versions"]]
+
+
+def test_a_server_serves_its_group(s):
+    trust = s.call("GET", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication").json()["data"]
+    server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"),
+                     client_ca=trust["requestheader-client-ca-file"])
+    add_api(s, "example.com", service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+    wait_for_reason(s, "example.com", "ServiceNotFound")
+    equal((discovered(s), s.call("GET", THINGS).status), ([{"version": "v1", "freshness": "Stale"}], 503), "without its server")
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    wait_for_reason(s, "example.com", "Passed")
+    [version] = discovered(s)
+    [things] = version["resources"]
+    equal((version["freshness"], things["resource"], things["verbs"], things["shortNames"], things["subresources"][0]["subresource"]),
+          ("Current", "things", ["list"], ["th"], "status"), "aggregated discovery")
+    equal(s.call("GET", "/apis").json()["groups"][-1]["preferredVersion"]["groupVersion"], "example.com/v1", "the list of groups")
+    equal(s.call("GET", "/apis/example.com").json()["kind"], "APIGroup", "the group")
+    equal(s.call("GET", "/apis/example.com/v1").json()["kind"], "APIResourceList", "the version")
+
+    reader = user(s, "reader", {"apiGroups": ["example.com"], "resources": ["things"], "verbs": ["list", "get"]})
+    forged = {"X-Remote-User": "admin", "X-Remote-Group": "system:masters", "Authorization": "Bearer secret", "Accept": "a/b"}
+    equal(s.call("GET", THINGS, None, forged, reader).json(),
+          {"client": json.loads(trust["requestheader-allowed-names"])[0], "user": ["reader"], "groups": ["system:authenticated"],
+           "token": None, "size": 0}, "the identity")
+    equal(s.call("POST", THINGS, {}, context=reader).status, 403, "what the roles do not allow")
+    equal(s.call("GET", f"{THINGS}/..%2Fothers", context=reader).status, 404, "a path that could mean something else")
+    equal(s.call("POST", THINGS, "x" * 200_000).json()["size"], 200_000, "a body")
+    equal(s.call("GET", f"{THINGS}/moved").status, 502, "a redirect")
+    equal(s.call("GET", "/apis", context=s.tls("front-proxy-client")).status, 403, "the front proxy as a user")
+
+    s.call("DELETE", f"{API_SERVICES}/v1.example.com")
+    wait_until("the group is gone", 30, lambda: discovered(s) == [] and s.call("GET", THINGS).status == 404, 0.02)
+
+
+def test_only_a_trusted_server_and_no_built_in_group(s):
+    server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:other"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    service = {"namespace": "default", "name": "server", "port": server.port}
+    add_api(s, "example.com", service=service, caBundle=ca_bundle(s))
+    add_api(s, "apps", service=service, insecureSkipTLSVerify=True)
+    add_api(s, "local.example.com")
+    for group, reason in (("example.com", "FailedDiscoveryCheck"), ("apps", "BuiltInGroup"), ("local.example.com", "Local")):
+        wait_for_reason(s, group, reason)
+    equal((s.call("GET", THINGS).status, s.call("GET", "/apis/apps/v1/things").status), (503, 404), "requests")
+
+
+main(globals())
