@@ -77,11 +77,14 @@ def test_an_added_container_is_treated_like_the_others(s):
     sidecar = {"name": "sidecar", "image": "i", "unknown": 1, "resources": {"requests": {"cpu": "1"}}}
     hooks.add("mutating", "m", lambda r: changes(("/spec/containers/-", sidecar)), rule("pods", "CREATE"))
     hooks.add("validating", "v", lambda r: None, rule("pods", "CREATE"))
-    pod = created(s, PODS, {**POD, "metadata": {"generateName": "p-"}})
+    pod = created(s, f"{PODS}?fieldManager=test", {**POD, "metadata": {"generateName": "p-"}})
     first, added = pod["spec"]["containers"]
     equal((added["terminationMessagePolicy"], added.get("unknown")), ("File", None), "defaults and unknown fields")
     equal((added["volumeMounts"], len(pod["spec"]["volumes"])), (first["volumeMounts"], 1), "the token")
     equal(pod["status"]["qosClass"], "Burstable", "the QoS class")
+    [manager] = pod["metadata"]["managedFields"]
+    equal(([*manager["fieldsV1"]["f:spec"]["f:containers"]], "f:volumes" in manager["fieldsV1"]["f:spec"]), (['k:{"name":"c"}'], False),
+          "what the client owns")
     mutating, validating = hooks.take()
     equal(({"name", "uid", "creationTimestamp"} & mutating["object"]["metadata"].keys(), mutating.get("name")), (set(), None),
           "what the server adds later")

@@ -134,9 +134,9 @@ bool same_annotations(const json::Value& a, const json::Value& b) {
   return (before == nullptr ? none : *before) == (now == nullptr ? none : *now);
 }
 
-}  // namespace
+// --- the step --------------------------------------------------------------------------------------
 
-api::ApiResult<void> set_defaults(Attempt& attempt) {
+api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   if (attempt.rules == Rules::kOwn) return {};
   json::Value& object = attempt.operation.object;
   COX_RETURN_IF_ERROR(take_managed_fields(attempt));
@@ -146,15 +146,21 @@ api::ApiResult<void> set_defaults(Attempt& attempt) {
   apply_defaults(attempt.resource(), attempt.strategy(), object);
   // A manager owns the defaults, but not what the server adds to a new object, nor what it may not change.
   if (attempt.operation.action == Action::kCreate) {
-    record_manager(attempt);
+    if (is_from_client) record_manager(attempt);
     complete_new(attempt);
   } else {
     COX_RETURN_IF_ERROR(complete_changed(attempt));
-    record_manager(attempt);
+    if (is_from_client) record_manager(attempt);
   }
   add_zero_structs(*attempt.resource().type, object);
   return {};
 }
+
+}  // namespace
+
+api::ApiResult<void> set_defaults(Attempt& attempt) { return fill_in(attempt, true); }
+
+api::ApiResult<void> set_defaults_again(Attempt& attempt) { return fill_in(attempt, false); }
 
 void count_generation(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();

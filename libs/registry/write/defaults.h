@@ -9,6 +9,10 @@ namespace coxswain::registry {
 // may not change, as they are stored. Then the kind's prepare functions.
 api::ApiResult<void> set_defaults(Attempt& attempt);
 
+// The same after a webhook or a policy has changed the object. The manager of the request does not own what
+// they or the server have added.
+api::ApiResult<void> set_defaults_again(Attempt& attempt);
+
 // metadata.generation counts the changes of the specification. Call it when the object is complete.
 void count_generation(Attempt& attempt);
 

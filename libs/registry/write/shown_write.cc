@@ -114,7 +114,7 @@ api::ApiResult<void> ShownWrite::take_changes() {
   } else if (const auto take_over = attempt_.call.subresource->take_over) {
     take_over(attempt_.resource(), request_.changed, attempt_.operation.object);
   }
-  return set_defaults(attempt_);
+  return set_defaults_again(attempt_);
 }
 
 void ShownWrite::show_again() {
