@@ -660,22 +660,11 @@ TEST_CASE("events expire") {
 TEST_CASE("what is not served says so") {
   Cluster cluster;
   cluster.json("POST", kPods, 201, kPod);
-  for (const char* subresource : {"resize"}) {
-    INFO(subresource);
-    const json::Value status = cluster.json("POST", kPods + "/p/" + subresource, 404);
-    CHECK(status.get_string("kind") == "Status");
-    CHECK(status.get_string("reason") == "NotFound");
-  }
+  CHECK(cluster.json("POST", kPods + "/p/unknown", 404).get_string("reason") == "NotFound");
   for (const char* subresource :
        {"exec?command=ls", "attach", "portforward"})  // a request without an upgrade
     CHECK(cluster.json("POST", kPods + "/p/" + subresource, 400).get_string("message") ==
           "Upgrade request required");
-  const json::Value discovery = cluster.json("GET", "/api/v1", 200);
-  for (const json::Value& resource : discovery.find("resources")->as_array()) {
-    const std::string name = resource.get_string("name");
-    INFO(name);
-    CHECK(name.find("/resize") == std::string::npos);
-  }
 }
 
 TEST_CASE("pods that name what does not exist are refused, and a new namespace is ready for pods") {
@@ -739,22 +728,6 @@ TEST_CASE("only what has no default is missing in an empty object") {
   CHECK(fields(kPods, R"({"metadata":{"name":"p"}})") == std::vector<std::string>{"spec.containers"});
   CHECK(fields(kDeployments, R"({"metadata":{"name":"d"},"spec":{"selector":{"matchLabels":{"a":"b"}}}})") ==
         std::vector<std::string>{"spec.template.metadata.labels", "spec.template.spec.containers"});
-}
-
-TEST_CASE("there are no custom resources yet: their list is empty, and writes say why") {
-  Cluster cluster;
-  const std::string target = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-  const json::Value list = cluster.json("GET", target, 200);
-  CHECK(list.get_string("kind") == "CustomResourceDefinitionList");
-  CHECK(list.find("items")->as_array().empty());
-  CHECK(
-      http::find_header(cluster.send("GET", target)->headers(), "Warning").find("no custom resources yet") !=
-      std::string_view::npos);
-  cluster.json("GET", target + "/a.example.com", 404);
-  const json::Value refused = cluster.json("POST", target, 405, R"({"metadata":{"name":"a.example.com"}})");
-  CHECK(refused.get_string("message") ==
-        "create is not supported on resources of kind \"customresourcedefinitions.apiextensions.k8s.io\": "
-        "custom resources are not built yet in this release of Coxswain");
 }
 
 TEST_CASE("a Service cannot take the api-servers' address and port") {

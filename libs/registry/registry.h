@@ -41,7 +41,10 @@ struct Options {
 };
 
 struct Core;
+struct FrontProxy;  // aggregation/extension_apis.h
+class ApiServiceWatch;
 class CurrentCatalogue;
+class DefinitionWatch;
 class EventExpiry;
 class RoleWatch;
 class ServerEndpoints;
@@ -61,13 +64,16 @@ class Registry {
   // For http::ServerOptions::on_own_error.
   void note_transport_error(int status);
 
+  // The client certificate for the servers of APIServices. Call it before bootstrap(), or not at all.
+  void set_front_proxy(FrontProxy front_proxy);
+
   // Creates the system namespaces, the Service `kubernetes` and its endpoints if they are missing, and
   // corrects them if they are wrong. Adds what this release has more to the default roles. Until then,
   // requests for objects get 503. Other servers may do the same at the same time. Waits for a store that does
   // not serve yet, and logs the reason every 5 s. kCancelled: `stop` was requested. Call it once.
   Result<void> bootstrap(std::stop_token stop = {});
 
-  // One in-process request as the system itself; waits for the answer.
+  // One in-process request as the system itself; waits for the answer. A PATCH is a merge patch.
   struct Answer {
     int code = 0;
     std::string body;
@@ -97,6 +103,8 @@ class Registry {
   std::unique_ptr<ServerEndpoints> endpoints_;
   std::unique_ptr<EventExpiry> event_expiry_;
   std::unique_ptr<RoleWatch> role_watch_;
+  std::unique_ptr<DefinitionWatch> definition_watch_;
+  std::unique_ptr<ApiServiceWatch> api_service_watch_;
 };
 
 }  // namespace coxswain::registry

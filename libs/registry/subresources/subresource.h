@@ -40,9 +40,10 @@ struct Subresource {
   // all.
   std::string_view writes;
   // What the answer shows of the stored object; null: the object itself.
-  json::Value (*present)(const json::Value& served) = nullptr;
+  json::Value (*present)(const api::schema::Resource& resource, const json::Value& served) = nullptr;
   // The other way: puts into `object` what a webhook has changed in the result of `present`.
-  void (*take_over)(const json::Value& presented, json::Value& object) = nullptr;
+  void (*take_over)(const api::schema::Resource& resource, const json::Value& presented,
+                    json::Value& object) = nullptr;
 };
 
 // Null: there is none.
@@ -54,9 +55,5 @@ Call::Handler find_handler(const Subresource& subresource, std::string_view verb
 // What discovery says of it.
 api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& resource,
                                                    std::string_view name);
-
-// Whether Kubernetes has this subresource, and Coxswain has no file for it yet. Its clients, such as
-// `kubectl patch --subresource=resize`, are told so instead of getting "not found".
-bool is_unbuilt_subresource(std::string_view resource, std::string_view name);
 
 }  // namespace coxswain::registry
