@@ -49,7 +49,7 @@ const ServedKind* find_kind_in(const std::vector<ServedKind>& kinds, std::string
 // All kinds of Kubernetes, also those that the server does not have.
 std::vector<ServedKind> kinds_of_kubernetes() {
   std::vector<ServedKind> kinds;
-  for (const api::schema::Resource& resource : api::schema::catalogue().resources) {
+  for (const api::schema::Resource& resource : api::schema::tables().resources) {
     ServedKind kind;
     kind.group = resource.group;
     kind.version = resource.version;

@@ -11,12 +11,12 @@
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/network/pod_network.h"
-#include "services/kubelet/node/api_cluster.h"
 #include "services/kubelet/node/claims.h"
 #include "services/kubelet/node/kernel_limits.h"
 #include "services/kubelet/node/new_containers.h"
 #include "services/kubelet/node/node_agent.h"
 #include "services/kubelet/node/other_nodes.h"
+#include "services/kubelet/node/pod_api_client.h"
 #include "services/kubelet/pods/pod_manager.h"
 #include "services/kubelet/pods/start_pods.h"
 #include "services/kubelet/runtime/docker/docker_bridge.h"
@@ -92,8 +92,8 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   };
   options.limit = [&](const ObservedContainer& running) { limit_memory(running, *runtime); };
   PodManager* manager = nullptr;
-  ApiCluster cluster(*client, flags.node_name,
-                     [&](const std::string& ns) { manager->references_changed(ns); });
+  PodApiClient cluster(*client, flags.node_name,
+                       [&](const std::string& ns) { manager->references_changed(ns); });
   PodManager pods(*runtime, cluster, volumes, options);
   manager = &pods;
 

@@ -71,8 +71,8 @@ class SchemaWriter {
     out += "constinit const Type* const kTypePointers[] = {";
     for (std::size_t i = 0; i < catalogue_.schemas.size(); ++i) out += "&kTypes[" + std::to_string(i) + "], ";
     out +=
-        "};\n\nconstinit const Catalogue kCatalogue = {kTypePointers, kResources};\n\n}  // namespace\n\n"
-        "const Catalogue& catalogue() { return kCatalogue; }\n\n}  // namespace coxswain::api::schema\n";
+        "};\n\nconstinit const Tables kTables = {kTypePointers, kResources};\n\n}  // namespace\n\n"
+        "const Tables& tables() { return kTables; }\n\n}  // namespace coxswain::api::schema\n";
     return out;
   }
 

@@ -146,7 +146,7 @@ bool is_preferred(std::string_view a, std::string_view b) { return rank_of(a) < 
 
 Resources served_resources() {
   Resources out;
-  for (const Resource& resource : schema::catalogue().resources) {
+  for (const Resource& resource : schema::tables().resources) {
     if (resource.served) out.push_back(&resource);
   }
   return out;

@@ -12,21 +12,21 @@ const Field* Type::find(std::string_view json_name) const {
 }
 
 const Type* find_type(std::string_view openapi_name) {
-  const auto types = catalogue().types;
+  const auto types = tables().types;
   const auto at = std::lower_bound(types.begin(), types.end(), openapi_name,
                                    [](const Type* type, std::string_view name) { return type->name < name; });
   return at != types.end() && (*at)->name == openapi_name ? *at : nullptr;
 }
 
 const Resource* find_resource(std::string_view group, std::string_view version, std::string_view plural) {
-  for (const Resource& resource : catalogue().resources) {
+  for (const Resource& resource : tables().resources) {
     if (resource.plural == plural && resource.group == group && resource.version == version) return &resource;
   }
   return nullptr;
 }
 
 const Resource* find_kind(std::string_view group, std::string_view version, std::string_view kind) {
-  for (const Resource& resource : catalogue().resources) {
+  for (const Resource& resource : tables().resources) {
     if (resource.kind == kind && resource.group == group && resource.version == version) return &resource;
   }
   return nullptr;

@@ -104,12 +104,12 @@ struct Resource {
   const Type* type = nullptr;
 };
 
-struct Catalogue {
+struct Tables {
   std::span<const Type* const> types;   // sorted by name
   std::span<const Resource> resources;  // sorted by group, version, plural
 };
 
-const Catalogue& catalogue();
+const Tables& tables();
 const Type* find_type(std::string_view openapi_name);
 const Resource* find_resource(std::string_view group, std::string_view version, std::string_view plural);
 const Resource* find_kind(std::string_view group, std::string_view version, std::string_view kind);

@@ -38,7 +38,7 @@ bool contains(std::span<const std::string_view> list, std::string_view item) {
 }  // namespace
 
 TEST_CASE("types are sorted by name, found by it, and index their own fields") {
-  const auto types = catalogue().types;
+  const auto types = tables().types;
   CHECK(types.size() > 500);
   for (std::size_t i = 0; i < types.size(); ++i) {
     const Type& type = *types[i];
@@ -53,7 +53,7 @@ TEST_CASE("types are sorted by name, found by it, and index their own fields") {
 }
 
 TEST_CASE("fields that hold a type say which, and it is in the catalogue") {
-  for (const Type* type : catalogue().types) {
+  for (const Type* type : tables().types) {
     for (const Field& field : type->fields) {
       INFO(where(*type, field));
       CHECK((field.type != nullptr) == needs_type(field));
@@ -64,7 +64,7 @@ TEST_CASE("fields that hold a type say which, and it is in the catalogue") {
 }
 
 TEST_CASE("merge keys and list keys are fields of the element") {
-  for (const Type* type : catalogue().types) {
+  for (const Type* type : tables().types) {
     for (const Field& field : type->fields) {
       INFO(where(*type, field));
       CHECK((field.list_type == ListType::kMap) == !field.list_map_keys.empty());
@@ -78,7 +78,7 @@ TEST_CASE("merge keys and list keys are fields of the element") {
 }
 
 TEST_CASE("a protobuf number stands once in its message") {
-  for (const Type* type : catalogue().types) {
+  for (const Type* type : tables().types) {
     std::set<std::pair<std::int32_t, std::int32_t>> seen;
     for (const Field& field : type->fields) {
       INFO(where(*type, field));
@@ -95,7 +95,7 @@ TEST_CASE("a protobuf number stands once in its message") {
 }
 
 TEST_CASE("resources are sorted, found, and complete enough to be served") {
-  const auto resources = catalogue().resources;
+  const auto resources = tables().resources;
   CHECK(resources.size() == 69);
   for (std::size_t i = 0; i < resources.size(); ++i) {
     const Resource& resource = resources[i];
@@ -140,7 +140,7 @@ TEST_CASE("what has behaviour behind it is served") {
                                           "coordination.k8s.io/leases",
                                           "authentication.k8s.io/selfsubjectreviews"};
   std::set<std::string> served;
-  for (const Resource& resource : catalogue().resources) {
+  for (const Resource& resource : tables().resources) {
     if (resource.served) served.insert(std::string(resource.group) + "/" + std::string(resource.plural));
   }
   for (const std::string& name : expected) {
@@ -156,7 +156,7 @@ TEST_CASE("what has behaviour behind it is served") {
 TEST_CASE("every field that a served kind reaches has a description") {
   std::set<const Type*> reached;
   std::vector<const Type*> todo;
-  for (const Resource& resource : catalogue().resources) {
+  for (const Resource& resource : tables().resources) {
     if (resource.served) todo.push_back(resource.type);
   }
   while (!todo.empty()) {

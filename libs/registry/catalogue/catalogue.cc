@@ -29,7 +29,7 @@ Catalogue::Catalogue(std::vector<CatalogueEntry> entries, DefinitionStates defin
 const std::shared_ptr<const Catalogue>& Catalogue::built_in() {
   static const std::shared_ptr<const Catalogue> catalogue = [] {
     std::vector<CatalogueEntry> entries;
-    for (const api::schema::Resource& resource : api::schema::catalogue().resources)
+    for (const api::schema::Resource& resource : api::schema::tables().resources)
       entries.push_back(
           {&resource, &find_strategy(resource.group, resource.kind, resource.version), nullptr});
     return std::make_shared<const Catalogue>(std::move(entries));

@@ -135,7 +135,7 @@ bool is_established(const json::Value& definition) {
 }
 
 bool is_built_in_group(std::string_view group) {
-  const auto resources = api::schema::catalogue().resources;
+  const auto resources = api::schema::tables().resources;
   return std::any_of(resources.begin(), resources.end(),
                      [group](const api::schema::Resource& resource) { return resource.group == group; });
 }

@@ -48,7 +48,7 @@ std::size_t default_bytes(const schema::Type& type) {
 std::size_t known_default_bytes(const schema::Type& type) {
   static const std::unordered_map<const schema::Type*, std::size_t> known = [] {
     std::unordered_map<const schema::Type*, std::size_t> bytes;
-    for (const schema::Type* each : schema::catalogue().types) bytes.emplace(each, default_bytes(*each));
+    for (const schema::Type* each : schema::tables().types) bytes.emplace(each, default_bytes(*each));
     return bytes;
   }();
   const auto found = known.find(&type);

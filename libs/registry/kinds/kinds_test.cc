@@ -32,7 +32,7 @@ TEST_CASE("strategies complete bare documents by themselves") {
   const ClusterSettings settings;
   Context context;
   context.settings = &settings;
-  for (const api::schema::Resource& kind : api::schema::catalogue().resources) {
+  for (const api::schema::Resource& kind : api::schema::tables().resources) {
     if (!kind.served) continue;
     const Strategy& strategy = find_strategy(kind.group, kind.kind, kind.version);
     for (const char* document : documents) {
@@ -107,7 +107,7 @@ void for_each_repeated(const api::schema::Type& type, Fields& path, bool repeate
 }  // namespace
 
 TEST_CASE("kinds say how many members their defaults add to structs of which there may be many") {
-  for (const api::schema::Resource& kind : api::schema::catalogue().resources) {
+  for (const api::schema::Resource& kind : api::schema::tables().resources) {
     const Strategy& strategy = find_strategy(kind.group, kind.kind, kind.version);
     if (!kind.served || strategy.default_object == nullptr) continue;
     Fields path;
@@ -171,7 +171,7 @@ TEST_CASE("docs/compatibility.md lists the kinds that are served") {
     }
   }
   std::set<std::string> served;
-  for (const api::schema::Resource& resource : api::schema::catalogue().resources) {
+  for (const api::schema::Resource& resource : api::schema::tables().resources) {
     if (resource.served) served.emplace(resource.kind);
   }
   CHECK(listed == served);

@@ -317,7 +317,7 @@ std::string file_name_of(std::string_view kind) {
 }  // namespace
 
 TEST_CASE("a kind that has rules has cases for them") {
-  for (const api::schema::Resource& resource : api::schema::catalogue().resources) {
+  for (const api::schema::Resource& resource : api::schema::tables().resources) {
     if (!resource.served ||
         find_strategy(resource.group, resource.kind, resource.version).validate_create == nullptr) {
       continue;

@@ -57,7 +57,7 @@ std::int64_t pause_ms(std::int64_t took_ms) { return std::max(kRetryMs, rest_ms(
 
 PodActions::PodActions(const Parts& parts)
     : runtime_(parts.runtime),
-      cluster_(parts.cluster),
+      pod_api_(parts.pod_api),
       volumes_(parts.volumes),
       options_(parts.options),
       entries_(parts.entries),
@@ -65,7 +65,7 @@ PodActions::PodActions(const Parts& parts)
       room_(parts.room),
       statuses_(parts.statuses),
       prober_(parts.prober),
-      images_(std::make_unique<PodImages>(runtime_, cluster_, entries_, health_, *options_.clock)),
+      images_(std::make_unique<PodImages>(runtime_, pod_api_, entries_, health_, *options_.clock)),
       hooks_(kHooksAtOnce) {}
 
 PodActions::~PodActions() = default;
@@ -151,7 +151,7 @@ bool PodActions::prepare_volumes(PodEntry& entry) {
     return true;
   }
   entry.volumes_are_old = false;
-  auto made = volumes_.prepare(*entry.pod, facts(entry), cluster_.objects());
+  auto made = volumes_.prepare(*entry.pod, facts(entry), pod_api_.objects());
   const std::int64_t ended = system_clock().now_ms();
   entry.volumes_rest_until_ms = ended + rest_ms(ended - began, kMostVolumesRestMs);
   if (made.ok()) {
@@ -166,7 +166,7 @@ bool PodActions::prepare_volumes(PodEntry& entry) {
     look_at_tokens_later(entry, ended);
     return true;
   }
-  cluster_.event(*entry.pod, "", true, "FailedMount", made.error().message);
+  pod_api_.event(*entry.pod, "", true, "FailedMount", made.error().message);
   entry.memory.volumes = {ImageStep::kUnknown, "FailedMount", made.error().message,
                           now_ms() + pause_ms(ended - began)};
   return true;
@@ -176,7 +176,7 @@ bool PodActions::prepare_volumes(PodEntry& entry) {
 Result<std::string> PodActions::runtime_handler(const v1::Pod& pod) {
   const std::string name = pod.spec.runtimeClassName.value_or("");
   if (name.empty()) return std::string();
-  const std::optional<std::string> handler = cluster_.objects().runtime_handler(name);
+  const std::optional<std::string> handler = pod_api_.objects().runtime_handler(name);
   if (!handler) return make_error(ErrorCode::kNotFound, "RuntimeClass \"" + name + "\" not found");
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> known, runtime_.handlers());
   if (std::find(known.begin(), known.end(), *handler) != known.end()) return *handler;
@@ -190,7 +190,7 @@ Result<std::string> PodActions::runtime_handler(const v1::Pod& pod) {
 
 bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
   // Users want to know why all containers of a pod have started again, for example after a reboot.
-  if (!action.message.empty()) cluster_.event(*entry.pod, "", false, "SandboxChanged", action.message);
+  if (!action.message.empty()) pod_api_.event(*entry.pod, "", false, "SandboxChanged", action.message);
   Error problem;
   {
     const std::lock_guard lock(mutex_);
@@ -218,7 +218,7 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
     return true;
   }
   health_.failed(made.error());
-  cluster_.event(*entry.pod, "", true, "FailedCreatePodSandBox",
+  pod_api_.event(*entry.pod, "", true, "FailedCreatePodSandBox",
                  "Failed to create pod sandbox: " + made.error().message);
   entry.memory.sandbox = {ImageStep::kUnknown, "FailedCreatePodSandBox", made.error().message,
                           now_ms() + (problem.message.empty() ? kRetryMs : kShortRetryMs * 5)};
@@ -281,7 +281,7 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
                                           read_file("/etc/hosts").value_or("")),
                                resolv_conf(*entry.pod, options_.dns)));
   COX_ASSIGN_OR_RETURN(request.environment,
-                       make_environment(*entry.pod, c, facts(entry), cluster_.objects()));
+                       make_environment(*entry.pod, c, facts(entry), pod_api_.objects()));
   COX_RETURN_IF_ERROR(mount_images(entry, c.name));
   COX_ASSIGN_OR_RETURN(request.mounts, volumes_.mounts(*entry.pod, c, request.environment));
   COX_ASSIGN_OR_RETURN(request.termination_message_path,
@@ -310,7 +310,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
     auto spec = make_spec(entry, *c, action);
     if (!spec.ok()) {
       health_.failed(spec.error());
-      cluster_.event(*entry.pod, c->name, true, "Failed", "Error: " + spec.error().message);
+      pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + spec.error().message);
       entry.start_failed(c->name, "CreateContainerConfigError", spec.error().message,
                          now_ms() + pause_ms(system_clock().now_ms() - began));
       return true;
@@ -318,13 +318,13 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
     auto made = runtime_.create(*spec);
     if (!made.ok()) {
       health_.failed(made.error());
-      cluster_.event(*entry.pod, c->name, true, "Failed", "Error: " + made.error().message);
+      pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + made.error().message);
       entry.start_failed(c->name, "CreateContainerError", made.error().message, now_ms() + kRetryMs);
       entry.memory.notes[c->name].image = ImageStep::kUnknown;
       return true;
     }
     id = *made;
-    cluster_.event(*entry.pod, c->name, false, "Created", "Created container: " + c->name);
+    pod_api_.event(*entry.pod, c->name, false, "Created", "Created container: " + c->name);
   }
   auto started = runtime_.start(id);
   auto seen = inspect(id);
@@ -336,7 +336,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
   entry.memory.notes.erase(c->name);
   if (!started.ok()) {
     health_.failed(started.error());
-    cluster_.event(*entry.pod, c->name, true, "Failed", "Error: " + started.error().message);
+    pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + started.error().message);
     if (seen->state == RunState::kCreated) {
       entry.start_failed(c->name, "RunContainerError", started.error().message, now_ms() + kRetryMs);
     } else {
@@ -346,7 +346,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
     return true;
   }
   observe(entry, *std::move(seen));
-  cluster_.event(*entry.pod, c->name, false, "Started", "Started container " + c->name);
+  pod_api_.event(*entry.pod, c->name, false, "Started", "Started container " + c->name);
   if (c->lifecycle && c->lifecycle->postStart) post_start(entry, *c, id);
   return true;
 }
@@ -359,13 +359,13 @@ bool PodActions::resize_container(PodEntry& entry, const Action& action) {
   if (resized.ok()) {
     entry.memory.old_sizes.erase(old);
     if (entry.memory.old_sizes.empty())
-      cluster_.event(*entry.pod, "", false, "ResizeCompleted", "Pod resize completed");
+      pod_api_.event(*entry.pod, "", false, "ResizeCompleted", "Pod resize completed");
     return true;
   }
   health_.failed(resized.error());
   const std::string message = "cannot resize container " + c->name + ": " +
                               std::string(utf8_start(resized.error().message, kLogMessageBytes));
-  if (old->second.failure.reason.empty()) cluster_.event(*entry.pod, c->name, true, "ResizeError", message);
+  if (old->second.failure.reason.empty()) pod_api_.event(*entry.pod, c->name, true, "ResizeError", message);
   old->second.failure = {ImageStep::kUnknown, "Error", message, now_ms() + kRetryMs};
   return true;
 }
@@ -380,7 +380,7 @@ void PodActions::post_start(PodEntry& entry, const v1::Container& c, const std::
     const ProbeOutcome outcome = run_hook(runtime_, id, container, hook, ip, kHookTimeoutMs, stop);
     if (stop.stop_requested()) return;
     if (!outcome.success)
-      cluster_.event(*pod, container.name, true, "FailedPostStartHook",
+      pod_api_.event(*pod, container.name, true, "FailedPostStartHook",
                      "PostStartHook failed: " + outcome.message);
     entries_.post(uid, [id, success = outcome.success](PodEntry& e) {
       const auto state = e.memory.post_start.find(id);
@@ -402,7 +402,7 @@ bool PodActions::begin_kill(PodEntry& entry, const Action& action) {
   kill.grace_ms = action.grace_ms;
   if (action.restart) entry.memory.to_restart.insert(action.id);
   if (action.ends_pod && !entry.memory.ending_since_ms) entry.memory.ending_since_ms = now_ms();
-  cluster_.event(*entry.pod, action.container, false, "Killing",
+  pod_api_.event(*entry.pod, action.container, false, "Killing",
                  action.message == "Stopping container" || action.message.empty()
                      ? "Stopping container " + action.container
                      : action.message);
@@ -417,7 +417,7 @@ bool PodActions::begin_kill(PodEntry& entry, const Action& action) {
     const auto outcome = run_hook(runtime_, id, container, hook, ip, grace_ms, stop);
     if (stop.stop_requested()) return;
     if (!outcome.success) {
-      cluster_.event(*pod, container.name, true, "FailedPreStopHook",
+      pod_api_.event(*pod, container.name, true, "FailedPreStopHook",
                      "PreStopHook failed: " + outcome.message);
     }
     entries_.post(uid, [id](PodEntry& e) {
@@ -504,7 +504,7 @@ bool PodActions::delete_object(PodEntry& entry) {
     return true;  // a removal failed
   if (entry.memory.removed) return false;
   room_.release(entry.pod->metadata.uid);  // before the scheduler hears of it, and sends another pod
-  auto deleted = cluster_.delete_pod(*entry.pod);
+  auto deleted = pod_api_.delete_pod(*entry.pod);
   if (deleted.ok()) {
     entry.memory.object_deleted = true;
     return false;
@@ -586,7 +586,7 @@ void PodActions::container_ended(PodEntry& entry, ObservedContainer& c) {
   if (entry.pod && find_container(*entry.pod, c.name, &init) && !ending) {
     if (starts_again(*entry.pod, *spec, init, c, entry.memory) &&
         backoff_left_ms(*spec, c, options_.clock->unix_ms()) > 0) {
-      cluster_.event(*entry.pod, c.name, true, "BackOff",
+      pod_api_.event(*entry.pod, c.name, true, "BackOff",
                      "Back-off restarting failed container " + c.name + " in pod " +
                          entry.pod->metadata.name + "_" + entry.pod->metadata.namespace_ + "(" +
                          entry.pod->metadata.uid + ")");

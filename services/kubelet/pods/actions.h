@@ -8,10 +8,10 @@
 
 #include "services/kubelet/core/container_spec.h"
 #include "services/kubelet/core/plan.h"
-#include "services/kubelet/pods/cluster.h"
 #include "services/kubelet/pods/lanes.h"
 #include "services/kubelet/pods/node_room.h"
 #include "services/kubelet/pods/options.h"
+#include "services/kubelet/pods/pod_api.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/pods/prober.h"
 #include "services/kubelet/pods/runtime_health.h"
@@ -28,7 +28,7 @@ class PodActions {
  public:
   struct Parts {
     Runtime& runtime;
-    Cluster& cluster;
+    PodApi& pod_api;
     VolumeManager& volumes;
     const PodManagerOptions& options;
     PodEntries& entries;
@@ -73,7 +73,7 @@ class PodActions {
   std::int64_t now_ms() const { return options_.clock->now_ms(); }
 
   Runtime& runtime_;
-  Cluster& cluster_;
+  PodApi& pod_api_;
   VolumeManager& volumes_;
   const PodManagerOptions& options_;
   PodEntries& entries_;

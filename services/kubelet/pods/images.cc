@@ -29,10 +29,10 @@ bool wants_other_image(const PodEntry& entry, const std::string& container, cons
 
 }  // namespace
 
-PodImages::PodImages(Runtime& runtime, Cluster& cluster, PodEntries& entries, RuntimeHealth& health,
+PodImages::PodImages(Runtime& runtime, PodApi& pod_api, PodEntries& entries, RuntimeHealth& health,
                      const Clock& clock)
     : runtime_(runtime),
-      cluster_(cluster),
+      pod_api_(pod_api),
       entries_(entries),
       health_(health),
       clock_(clock),
@@ -43,8 +43,8 @@ void PodImages::ensure(PodEntry& entry, const v1::Container& c) {
     const std::string message = "Failed to apply default image tag \"" + c.image +
                                 "\": couldn't parse image name \"" + c.image + "\": " + problem;
     if (entry.memory.notes[c.name].reason != "InvalidImageName") {
-      cluster_.event(*entry.pod, c.name, true, "InspectFailed", message);
-      cluster_.event(*entry.pod, c.name, true, "Failed", "Error: InvalidImageName");
+      pod_api_.event(*entry.pod, c.name, true, "InspectFailed", message);
+      pod_api_.event(*entry.pod, c.name, true, "Failed", "Error: InvalidImageName");
     }
     entry.start_failed(c.name, "InvalidImageName", message, now_ms() + kRetryMs);
     return;
@@ -67,7 +67,7 @@ void PodImages::ensure(PodEntry& entry, const v1::Container& c) {
     note.image = ImageStep::kPresent;
     note.image_digest = api::image_digest(c.image, (*image)->names);
     if (!entry.observed.latest(c.name)) {
-      cluster_.event(*entry.pod, c.name, false, "Pulled",
+      pod_api_.event(*entry.pod, c.name, false, "Pulled",
                      "Container image \"" + c.image + "\" already present on machine");
     }
     return;
@@ -76,8 +76,8 @@ void PodImages::ensure(PodEntry& entry, const v1::Container& c) {
     const std::string message =
         "Container image \"" + c.image + "\" is not present with pull policy of Never";
     if (entry.memory.notes[c.name].reason != "ErrImageNeverPull") {
-      cluster_.event(*entry.pod, c.name, true, "ErrImageNeverPull", message);
-      cluster_.event(*entry.pod, c.name, true, "Failed", "Error: ErrImageNeverPull");
+      pod_api_.event(*entry.pod, c.name, true, "ErrImageNeverPull", message);
+      pod_api_.event(*entry.pod, c.name, true, "Failed", "Error: ErrImageNeverPull");
     }
     entry.start_failed(c.name, "ErrImageNeverPull", message, now_ms() + kRetryMs);
     return;
@@ -97,11 +97,11 @@ void PodImages::start_pull(PodEntry& entry, const v1::Container& c) {
       entry.start_failed(c.name, "ImagePullBackOff",
                          "Back-off pulling image \"" + c.image + "\": " + it->second.message,
                          now_ms() + left);
-      cluster_.event(*entry.pod, c.name, false, "BackOff", "Back-off pulling image \"" + c.image + "\"");
+      pod_api_.event(*entry.pod, c.name, false, "BackOff", "Back-off pulling image \"" + c.image + "\"");
       return;
     }
   }
-  cluster_.event(*entry.pod, c.name, false, "Pulling", "Pulling image \"" + c.image + "\"");
+  pod_api_.event(*entry.pod, c.name, false, "Pulling", "Pulling image \"" + c.image + "\"");
   entry.memory.notes[c.name].image = ImageStep::kPulling;
   pulling_.run(uid, [this, pod = entry.pod, name = c.name, image = c.image](const std::stop_token& stop) {
     pull(*pod, name, image, stop);
@@ -126,7 +126,7 @@ void PodImages::pull(const v1::Pod& pod, const std::string& name, const std::str
       const std::lock_guard lock(mutex_);
       pulls_.erase(key);
     }
-    cluster_.event(pod, name, false, "Pulled",
+    pod_api_.event(pod, name, false, "Pulled",
                    "Successfully pulled image \"" + image + "\" in " + std::to_string(ended - began) + "ms");
     const auto found = runtime_.find_image(image);
     const std::string digest =
@@ -149,8 +149,8 @@ void PodImages::pull(const v1::Pod& pod, const std::string& name, const std::str
     b.failed_ms = ended;
     b.message = why;
   }
-  cluster_.event(pod, name, true, "Failed", "Failed to pull image \"" + image + "\": " + why);
-  cluster_.event(pod, name, true, "Failed", "Error: ErrImagePull");
+  pod_api_.event(pod, name, true, "Failed", "Failed to pull image \"" + image + "\": " + why);
+  pod_api_.event(pod, name, true, "Failed", "Error: ErrImagePull");
   entries_.post(uid, [name, image, message, ended](PodEntry& e) {
     if (wants_other_image(e, name, image)) return;
     e.memory.notes[name] = {ImageStep::kUnknown, "ErrImagePull", message, ended + kFailedPullRestMs};
@@ -159,7 +159,7 @@ void PodImages::pull(const v1::Pod& pod, const std::string& name, const std::str
 
 // The pod's credentials for an image, best first. A pod may name one Secret many times.
 std::vector<Credentials> PodImages::image_credentials(const v1::Pod& pod, const std::string& image) {
-  const ObjectSource objects = cluster_.objects();
+  const ObjectSource objects = pod_api_.objects();
   std::vector<std::shared_ptr<const v1::Secret>> secrets;  // `configs` points into them
   std::vector<std::string_view> configs;
   std::set<std::string_view> names;
@@ -167,7 +167,7 @@ std::vector<Credentials> PodImages::image_credentials(const v1::Pod& pod, const 
   for (const auto& ref : pod.spec.imagePullSecrets) {
     if (!names.insert(ref.name).second) continue;
     if (bytes > kMostPullSecretBytes) {
-      cluster_.event(
+      pod_api_.event(
           pod, "", true, "FailedToRetrieveImagePullSecret",
           "The imagePullSecret \"" + ref.name +
               "\" and all later ones are ignored, because the earlier ones already have more than " +

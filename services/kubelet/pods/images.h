@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "libs/common/base/clock.h"
-#include "services/kubelet/pods/cluster.h"
 #include "services/kubelet/pods/lanes.h"
+#include "services/kubelet/pods/pod_api.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/pods/runtime_health.h"
 #include "services/kubelet/runtime/runtime.h"
@@ -19,7 +19,7 @@ namespace coxswain::kubelet {
 // Thread-safe as long as one pod is used by one thread at a time.
 class PodImages {
  public:
-  PodImages(Runtime& runtime, Cluster& cluster, PodEntries& entries, RuntimeHealth& health,
+  PodImages(Runtime& runtime, PodApi& pod_api, PodEntries& entries, RuntimeHealth& health,
             const Clock& clock);
 
   // Looks for the image, and begins to pull it if the pull policy says so. The note of the container
@@ -43,7 +43,7 @@ class PodImages {
   std::int64_t now_ms() const { return clock_.now_ms(); }
 
   Runtime& runtime_;
-  Cluster& cluster_;
+  PodApi& pod_api_;
   PodEntries& entries_;
   RuntimeHealth& health_;
   const Clock& clock_;

@@ -75,7 +75,7 @@ TEST_CASE("images: a pull ends with its pod, and nothing of it is remembered") {
   Pulls pulls;
   SharedManualClock clock;
   WatchedRuntime runtime(clock);
-  FakeCluster cluster;
+  FakePodApi cluster;
   PodEntries entries;
   RuntimeHealth health;
   PodImages images(runtime, cluster, entries, health, clock);

@@ -85,12 +85,12 @@ void NodeRoom::resize(PodEntry& entry) {
       allocatable.ok() ? change(pod, *allocatable) : PendingResize{"Deferred", allocatable.error().message};
   if (why) {
     if (!memory.pending_resize || memory.pending_resize->reason != why->reason)
-      cluster_.event(pod, "", true, "Resize" + why->reason,
+      pod_api_.event(pod, "", true, "Resize" + why->reason,
                      "Pod resize " + why->reason + ": " + why->message);
     memory.pending_resize = why;
     return;
   }
-  cluster_.event(pod, "", false, "ResizeStarted", "Pod resize started");
+  pod_api_.event(pod, "", false, "ResizeStarted", "Pod resize started");
   note_old_sizes(*entry.pod, pod, entry.observed, false, memory);
   memory.volumes_ready = false;  // the downward API may show the size
   entry.set_pod(entry.resized, pod);
@@ -153,16 +153,16 @@ std::optional<Ended> NodeRoom::judge(const v1::Pod& pod, const v1::Node& node) {
   if (!why) why = lacks_app_armor(pod, options_.node.app_armor);
   if (!why) why = take(pod, node);
   if (!why) {
-    const std::string lost = lost_host_port(pod, cluster_.objects().services());
-    if (!lost.empty()) cluster_.event(pod, "", true, "HostPortTaken", lost);
+    const std::string lost = lost_host_port(pod, pod_api_.objects().services());
+    if (!lost.empty()) pod_api_.event(pod, "", true, "HostPortTaken", lost);
     return std::nullopt;
   }
-  cluster_.event(pod, "", true, why->reason, why->message);
+  pod_api_.event(pod, "", true, why->reason, why->message);
   return Ended{why->reason, "Pod was rejected: " + why->message};
 }
 
 Result<v1::Node> NodeRoom::node() {
-  auto node = cluster_.node();
+  auto node = pod_api_.node();
   if (!node.ok())
     return make_error(ErrorCode::kUnavailable, "cannot read the Node object: " + node.error().message);
   for (const auto& [name, amount] : options_.allocatable) node->status.allocatable[name] = amount;

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "services/kubelet/core/admission.h"
-#include "services/kubelet/pods/cluster.h"
 #include "services/kubelet/pods/options.h"
+#include "services/kubelet/pods/pod_api.h"
 #include "services/kubelet/pods/pod_entries.h"
 
 namespace coxswain::kubelet {
@@ -18,8 +18,8 @@ namespace coxswain::kubelet {
 // says that it is over, or until it is deleted.
 class NodeRoom {
  public:
-  NodeRoom(Cluster& cluster, PodEntries& entries, const PodManagerOptions& options)
-      : cluster_(cluster), entries_(entries), options_(options) {}
+  NodeRoom(PodApi& pod_api, PodEntries& entries, const PodManagerOptions& options)
+      : pod_api_(pod_api), entries_(entries), options_(options) {}
 
   // Call it once, before the workers start. `running`: the uids of pods that have containers.
   Result<void> admit_known(const std::set<std::string>& running);
@@ -41,7 +41,7 @@ class NodeRoom {
   Result<v1::Node> node();
   Result<api::Resources> allocatable();
 
-  Cluster& cluster_;
+  PodApi& pod_api_;
   PodEntries& entries_;
   const PodManagerOptions& options_;
   std::mutex mutex_;

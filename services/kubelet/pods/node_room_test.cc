@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "libs/common/json/json.h"
-#include "services/kubelet/pods/fake_cluster.h"
+#include "services/kubelet/pods/fake_pod_api.h"
 #include "services/kubelet/pods/pod_manager.h"
 #include "services/kubelet/runtime/fake_runtime.h"
 
@@ -97,7 +97,7 @@ struct SmallNode {
 
   std::filesystem::path root;
   FakeRuntime runtime{system_clock()};
-  FakeCluster cluster;
+  FakePodApi cluster;
   std::unique_ptr<VolumeManager> volumes;
   std::vector<std::shared_ptr<v1::Pod>> pods;
   std::unique_ptr<PodManager> manager;

@@ -49,12 +49,12 @@ Result<std::string> reported_run(Runtime& runtime, const v1::Pod& pod, const std
 
 }  // namespace
 
-PodManager::PodManager(Runtime& runtime, Cluster& cluster, VolumeManager& volumes, PodManagerOptions options)
+PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes, PodManagerOptions options)
     : runtime_(runtime),
-      cluster_(cluster),
+      pod_api_(pod_api),
       options_(std::move(options)),
-      room_(cluster, entries_, options_),
-      statuses_(cluster),
+      room_(pod_api, entries_, options_),
+      statuses_(pod_api),
       prober_(
           runtime,
           [this](const std::string& uid, const std::string& id, ProbeVerdict verdict) {
@@ -63,11 +63,11 @@ PodManager::PodManager(Runtime& runtime, Cluster& cluster, VolumeManager& volume
           [this](const std::string& uid, const std::string& container, const std::string& kind,
                  const std::string& message) {
             if (const auto pod = entries_.pod(uid))
-              cluster_.event(*pod, container, true, "Unhealthy", kind + " probe failed: " + message);
+              pod_api_.event(*pod, container, true, "Unhealthy", kind + " probe failed: " + message);
           }),
       disk_guard_(volumes,
                   [this](const std::string& uid, const std::string& message) { evict(uid, message); }),
-      actions_({runtime, cluster, volumes, options_, entries_, health_, room_, statuses_, prober_}),
+      actions_({runtime, pod_api, volumes, options_, entries_, health_, room_, statuses_, prober_}),
       leftovers_(runtime, volumes, entries_, health_, options_.most_remains_bytes) {}
 
 PodManager::~PodManager() { stop(); }
@@ -108,7 +108,7 @@ void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
     }
     // New ones may name other objects.
     if (e.watching && e.pod->spec.ephemeralContainers.size() != pod->spec.ephemeralContainers.size()) {
-      cluster_.unwatch_references(pod->metadata.uid);
+      pod_api_.unwatch_references(pod->metadata.uid);
       e.watching = false;
     }
     // The notes about an image do not apply to a new image. A pod has only a few pulls at a time, so an
@@ -236,7 +236,7 @@ void PodManager::sync(const std::string& uid) {
     room_.resize(*entry);
     if (!entry->watching && entry->memory.admitted) {  // a pod that is refused costs nothing more
       entry->watching = true;
-      cluster_.watch_references(*entry->pod);
+      pod_api_.watch_references(*entry->pod);
     }
     const std::int64_t now = options_.clock->now_ms();
     const Plan plan = make_plan(*entry->pod, entry->observed, entry->memory, {now, unix_ms()});
@@ -260,7 +260,7 @@ void PodManager::sync(const std::string& uid) {
 }
 
 void PodManager::forget(const std::string& uid) {
-  cluster_.unwatch_references(uid);
+  pod_api_.unwatch_references(uid);
   statuses_.forget(uid);
   actions_.forget(uid);
   disk_guard_.end(uid);
@@ -363,7 +363,7 @@ void PodManager::evict(const std::string& uid, const std::string& message) {
     if (!e.pod || e.memory.ended || e.memory.removed || is_critical(*e.pod)) return;
     if (is_over(e.pod->status) && !e.observed.any_running()) return;  // its volumes are about to go
     e.memory.ended = Ended{"Evicted", message};
-    cluster_.event(*e.pod, "", true, "Evicted", message);
+    pod_api_.event(*e.pod, "", true, "Evicted", message);
   });
 }
 

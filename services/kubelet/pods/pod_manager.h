@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "services/kubelet/pods/actions.h"
-#include "services/kubelet/pods/cluster.h"
 #include "services/kubelet/pods/disk_guard.h"
 #include "services/kubelet/pods/leftovers.h"
 #include "services/kubelet/pods/node_room.h"
 #include "services/kubelet/pods/options.h"
+#include "services/kubelet/pods/pod_api.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/pods/prober.h"
 #include "services/kubelet/pods/runtime_health.h"
@@ -28,7 +28,7 @@ namespace coxswain::kubelet {
 
 class PodManager {
  public:
-  PodManager(Runtime& runtime, Cluster& cluster, VolumeManager& volumes, PodManagerOptions options);
+  PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes, PodManagerOptions options);
   ~PodManager();
 
   // Adopts what runs, then starts the threads. Call when the runtime answers and the pods of the API are
@@ -68,7 +68,7 @@ class PodManager {
   std::int64_t unix_ms() const { return options_.clock->unix_ms(); }
 
   Runtime& runtime_;
-  Cluster& cluster_;
+  PodApi& pod_api_;
   const PodManagerOptions options_;
   RuntimeHealth health_;
   PodEntries entries_;

@@ -87,7 +87,7 @@ void StatusWriter::loop(std::stop_token stop) {
     }
     const Item item = items_[uid];
     lock.unlock();
-    const auto written = cluster_.write_status(*item.pod, item.status);
+    const auto written = pod_api_.write_status(*item.pod, item.status);
     lock.lock();
     const auto it = items_.find(uid);
     if (it == items_.end()) continue;

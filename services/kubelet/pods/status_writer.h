@@ -9,13 +9,13 @@
 #include <string>
 #include <thread>
 
-#include "services/kubelet/pods/cluster.h"
+#include "services/kubelet/pods/pod_api.h"
 
 namespace coxswain::kubelet {
 
 class StatusWriter {
  public:
-  explicit StatusWriter(Cluster& cluster) : cluster_(cluster) {}
+  explicit StatusWriter(PodApi& pod_api) : pod_api_(pod_api) {}
   ~StatusWriter() { stop(); }
   void start();
   void stop();  // first sends what is queued, until a request fails
@@ -37,7 +37,7 @@ class StatusWriter {
   std::string next() const;  // the uid of the pod to write now; "": none
   void loop(std::stop_token stop);
 
-  Cluster& cluster_;
+  PodApi& pod_api_;
   mutable std::mutex mutex_;
   std::condition_variable_any changed_;
   std::map<std::string, Item> items_;  // by uid; guarded by mutex_

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "services/kubelet/pods/fake_cluster.h"
+#include "services/kubelet/pods/fake_pod_api.h"
 
 using namespace coxswain;
 using namespace coxswain::kubelet;
@@ -24,7 +24,7 @@ v1::PodStatus status_with(const std::string& message) {
 }
 
 // While it takes a status of the pod "0", that pod already has the next one.
-class RestlessPod : public FakeCluster {
+class RestlessPod : public FakePodApi {
  public:
   api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
     order += pod.metadata.uid;

@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "libs/common/json/json.h"
-#include "services/kubelet/pods/fake_cluster.h"
+#include "services/kubelet/pods/fake_pod_api.h"
 #include "services/kubelet/pods/pod_manager.h"
 #include "services/kubelet/runtime/fake_runtime.h"
 
@@ -165,7 +165,7 @@ struct Node {
   std::size_t most_remains_bytes = kMostRemainsBytes;
   SharedManualClock clock;
   WatchedRuntime runtime{clock};
-  FakeCluster cluster;
+  FakePodApi cluster;
   std::unique_ptr<VolumeManager> volumes;
   std::shared_ptr<v1::Pod> pod;
   std::unique_ptr<PodManager> manager;

@@ -19,7 +19,7 @@
 #include "libs/common/pki/pki.h"
 #include "libs/http/client.h"
 #include "libs/http/tunnel.h"
-#include "services/kubelet/pods/fake_cluster.h"
+#include "services/kubelet/pods/fake_pod_api.h"
 #include "services/kubelet/runtime/fake_runtime.h"
 
 using namespace coxswain;
@@ -79,7 +79,7 @@ struct Served {
   const std::string dir = make_dir();
   const std::int64_t now = system_clock().unix_ms();
   const pki::KeyPair ca = pki::ensure_ca(dir, now).value();
-  FakeCluster cluster;
+  FakePodApi cluster;
   VolumeManager volumes{dir};
   PodManager pods;
   std::unique_ptr<KubeletServer> server;

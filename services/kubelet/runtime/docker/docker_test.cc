@@ -22,7 +22,7 @@
 #include "libs/common/json/json.h"
 #include "services/kubelet/network/pod_network.h"
 #include "services/kubelet/node/machine.h"
-#include "services/kubelet/pods/fake_cluster.h"
+#include "services/kubelet/pods/fake_pod_api.h"
 #include "services/kubelet/pods/pod_manager.h"
 #include "services/kubelet/runtime/docker/docker_bridge.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
@@ -116,7 +116,7 @@ struct Node {
     return false;
   }
   std::filesystem::path root;
-  FakeCluster cluster;
+  FakePodApi cluster;
   std::unique_ptr<Runtime> runtime;
   std::unique_ptr<VolumeManager> volumes;
   std::unique_ptr<PodManager> manager;

@@ -10,9 +10,9 @@
 
 namespace coxswain::kubelet {
 
-class Cluster {
+class PodApi {
  public:
-  virtual ~Cluster() = default;
+  virtual ~PodApi() = default;
   // Replaces the pod's status; blocks for the answer. NotFound and Conflict (another uid): the pod is gone.
   virtual api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) = 0;
   // Grace 0 with the uid as precondition. Ok when it is gone already.

@@ -1,4 +1,4 @@
-#include "services/kubelet/node/api_cluster.h"
+#include "services/kubelet/node/pod_api_client.h"
 
 #include "services/kubelet/core/pod_state.h"
 #include "services/kubelet/node/claims.h"
@@ -37,8 +37,8 @@ constexpr const char* kOwned[] = {"observedGeneration",
 
 }  // namespace
 
-ApiCluster::ApiCluster(client::ApiClient& client, const std::string& node_name,
-                       std::function<void(const std::string& ns)> references_changed)
+PodApiClient::PodApiClient(client::ApiClient& client, const std::string& node_name,
+                           std::function<void(const std::string& ns)> references_changed)
     : client_(client),
       node_name_(node_name),
       events_(client, "kubelet", node_name),
@@ -48,21 +48,21 @@ ApiCluster::ApiCluster(client::ApiClient& client, const std::string& node_name,
       runtime_classes_(client, [](const std::string&) {}),
       tokens_(client) {}
 
-void ApiCluster::start() {
+void PodApiClient::start() {
   services_.start();
   config_maps_.start();
   secrets_.start();
   runtime_classes_.start();
 }
 
-void ApiCluster::stop() {
+void PodApiClient::stop() {
   services_.stop();
   config_maps_.stop();
   secrets_.stop();
   runtime_classes_.stop();
 }
 
-api::ApiResult<void> ApiCluster::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
+api::ApiResult<void> PodApiClient::write_status(const v1::Pod& pod, const v1::PodStatus& status) {
   const json::Value full = to_json(status);
   json::Value owned = json::Value::object();
   for (const char* name : kOwned) {
@@ -77,7 +77,7 @@ api::ApiResult<void> ApiCluster::write_status(const v1::Pod& pod, const v1::PodS
   return {};
 }
 
-api::ApiResult<void> ApiCluster::delete_pod(const v1::Pod& pod) {
+api::ApiResult<void> PodApiClient::delete_pod(const v1::Pod& pod) {
   client::DeleteOptions options;
   options.grace_period_seconds = 0;
   options.precondition_uid = pod.metadata.uid;
@@ -86,16 +86,16 @@ api::ApiResult<void> ApiCluster::delete_pod(const v1::Pod& pod) {
   return removed;
 }
 
-api::ApiResult<v1::Node> ApiCluster::node() { return client_.get<v1::Node>("", node_name_); }
+api::ApiResult<v1::Node> PodApiClient::node() { return client_.get<v1::Node>("", node_name_); }
 
-void ApiCluster::event(const v1::Pod& pod, const std::string& container, bool warning,
-                       const std::string& reason, const std::string& message) {
+void PodApiClient::event(const v1::Pod& pod, const std::string& container, bool warning,
+                         const std::string& reason, const std::string& message) {
   events_.record({client::ref_to(pod, field_path(pod, container)),
                   warning ? client::EventType::kWarning : client::EventType::kNormal, reason,
                   message.substr(0, kEventMessageBytes)});
 }
 
-ObjectSource ApiCluster::objects() {
+ObjectSource PodApiClient::objects() {
   ObjectSource out;
   out.config_map = [this](const std::string& ns, const std::string& name) {
     return config_maps_.get(ns, name);
@@ -115,7 +115,7 @@ ObjectSource ApiCluster::objects() {
   return out;
 }
 
-void ApiCluster::watch_references(const v1::Pod& pod) {
+void PodApiClient::watch_references(const v1::Pod& pod) {
   const PodReferences refs = references_of(pod);
   config_maps_.add(pod.metadata.namespace_, refs.config_maps, pod.metadata.uid);
   secrets_.add(pod.metadata.namespace_, refs.secrets, pod.metadata.uid);
@@ -123,7 +123,7 @@ void ApiCluster::watch_references(const v1::Pod& pod) {
     runtime_classes_.add("", {name}, pod.metadata.uid);
 }
 
-void ApiCluster::unwatch_references(const std::string& pod_uid) {
+void PodApiClient::unwatch_references(const std::string& pod_uid) {
   config_maps_.remove(pod_uid);
   secrets_.remove(pod_uid);
   runtime_classes_.remove(pod_uid);

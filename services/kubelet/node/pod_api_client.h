@@ -1,4 +1,4 @@
-// Cluster over libs/client: statuses as merge patches, events, and copies of the objects that pods name.
+// PodApi over libs/client: statuses as merge patches, events, and copies of the objects that pods name.
 #pragma once
 
 #include <functional>
@@ -10,16 +10,16 @@
 #include "libs/client/informer.h"
 #include "services/kubelet/node/referenced_objects.h"
 #include "services/kubelet/node/token_source.h"
-#include "services/kubelet/pods/cluster.h"
+#include "services/kubelet/pods/pod_api.h"
 
 namespace coxswain::kubelet {
 
-class ApiCluster : public Cluster {
+class PodApiClient : public PodApi {
  public:
   // `references_changed` is called from any thread.
-  ApiCluster(client::ApiClient& client, const std::string& node_name,
-             std::function<void(const std::string& ns)> references_changed);
-  ~ApiCluster() override { stop(); }
+  PodApiClient(client::ApiClient& client, const std::string& node_name,
+               std::function<void(const std::string& ns)> references_changed);
+  ~PodApiClient() override { stop(); }
   void start();  // keeps Services and referenced objects fresh
   void stop();
 

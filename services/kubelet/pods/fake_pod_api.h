@@ -1,4 +1,4 @@
-// A Cluster in memory, for tests.
+// A PodApi in memory, for tests.
 #pragma once
 
 #include <atomic>
@@ -11,11 +11,11 @@
 #include <thread>
 #include <vector>
 
-#include "services/kubelet/pods/cluster.h"
+#include "services/kubelet/pods/pod_api.h"
 
 namespace coxswain::kubelet {
 
-class FakeCluster : public Cluster {
+class FakePodApi : public PodApi {
  public:
   api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
     const std::lock_guard lock(mutex_);
