@@ -2,7 +2,7 @@
 // tools/apigen. Documents on the server are checked, defaulted, patched, printed and decoded from
 // protobuf by walking it; there is no per-kind code below the strategies.
 //
-// Everything here is constant data with static lifetime; thread-safe.
+// The generated tables are constant data with static lifetime; thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -102,6 +102,7 @@ struct Resource {
   bool served = false;             // x-resource.served: has behaviour behind it
   std::string_view storage_group;  // kinds with two groups share a store prefix (events)
   const Type* type = nullptr;
+  bool custom = false;  // a CustomResourceDefinition has made it, while the api-server runs
 };
 
 struct Tables {

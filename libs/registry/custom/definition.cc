@@ -157,6 +157,7 @@ CustomKind::CustomKind(const Definition& of, const json::Value& settings_in)
   categories = of.categories;
   namespaced = of.namespaced;
   verbs = kVerbs;
+  custom = true;
   subresources = subresources_;
   field_selectors = field_selectors_;
   columns = columns_;
@@ -232,7 +233,7 @@ json::Array CustomKind::table_cells(const json::Value& object, std::int64_t now_
 }
 
 const CustomKind* custom_kind(const api::schema::Resource& resource) {
-  return resource.verbs.data() == kVerbs ? static_cast<const CustomKind*>(&resource) : nullptr;
+  return resource.custom ? static_cast<const CustomKind*>(&resource) : nullptr;
 }
 
 Definition::Definition(store::EntryPtr stored, const json::Value& object)
