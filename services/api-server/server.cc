@@ -145,6 +145,31 @@ Result<CertificateOptions> certificate_options(const ServerOptions& options, con
   return out;
 }
 
+// Until `gate` has a registry, requests get 503.
+Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
+                                             const ServerCertificates& certificates,
+                                             const std::atomic<registry::Registry*>& gate) {
+  http::ServerOptions edge;
+  edge.address = options.bind_address;
+  edge.port = options.port;
+  edge.io_threads = options.io_threads;
+  edge.tls = {certificates.serving.certificate_path, certificates.serving.key_path,
+              certificates.ca.certificate_path, false};
+  edge.on_own_error = [&gate](int status) {
+    if (registry::Registry* ready = gate.load(std::memory_order_acquire)) ready->note_transport_error(status);
+  };
+  return http::serve(
+      edge,
+      [&gate](std::shared_ptr<http::Exchange> exchange) {
+        gate.load(std::memory_order_acquire)->handle(std::move(exchange));
+      },
+      [&gate](http::Request& head) -> http::Verdict {
+        registry::Registry* ready = gate.load(std::memory_order_acquire);
+        if (ready != nullptr) return ready->gate(head);
+        return {http::Response{503, {{"Retry-After", "1"}}, {http::Chunk::literal("starting\n")}}};
+      });
+}
+
 }  // namespace
 
 Result<void> issue_cluster(const ServerOptions& options) {
@@ -193,27 +218,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   registry_options.advertise_port = options.port;
   std::unique_ptr<registry::Registry> registry;
   std::atomic<registry::Registry*> gate{nullptr};
-  http::ServerOptions edge;
-  edge.address = options.bind_address;
-  edge.port = options.port;
-  edge.io_threads = options.io_threads;
-  edge.tls = {certificates.serving.certificate_path, certificates.serving.key_path,
-              certificates.ca.certificate_path, false};
-  edge.on_own_error = [&gate](int status) {
-    if (registry::Registry* ready = gate.load(std::memory_order_acquire)) ready->note_transport_error(status);
-  };
-  COX_ASSIGN_OR_RETURN(
-      std::unique_ptr<http::Server> server,
-      http::serve(
-          edge,
-          [&gate](std::shared_ptr<http::Exchange> exchange) {
-            gate.load(std::memory_order_acquire)->handle(std::move(exchange));
-          },
-          [&gate](http::Request& head) -> http::Verdict {
-            registry::Registry* ready = gate.load(std::memory_order_acquire);
-            if (ready != nullptr) return ready->gate(head);
-            return {http::Response{503, {{"Retry-After", "1"}}, {http::Chunk::literal("starting\n")}}};
-          }));
+  COX_ASSIGN_OR_RETURN(std::unique_ptr<http::Server> server, listen(options, certificates, gate));
   registry_options.advertise_port = server->port();
   // Only now, when this server has its store and its port, may kubeconfigs name it.
   ServerOptions real = options;

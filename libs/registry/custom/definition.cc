@@ -20,7 +20,6 @@
 namespace coxswain::registry {
 namespace {
 
-// All custom kinds refer to this list, and no other kind does. custom_kind() recognizes them by that.
 constexpr std::string_view kVerbs[] = {"delete", "deletecollection", "get",    "list",
                                        "patch",  "create",           "update", "watch"};
 
