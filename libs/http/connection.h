@@ -82,9 +82,9 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   void read_on(const ExchangeImpl& exchange);
   void write(ExchangeImpl& exchange, std::vector<Chunk> chunks);
   void end(ExchangeImpl& exchange);
+  void report_own_error(int status) const;  // see ServerOptions::on_own_error
   // Closes if `exchange` is the current one.
   void abort(const ExchangeImpl& exchange) noexcept {
-    void report_own_error(int status) const;  // see ServerOptions::on_own_error
     if (exchange_.get() == &exchange) close();
   }
 
