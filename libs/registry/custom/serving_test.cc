@@ -5,6 +5,9 @@
 #include <thread>
 
 #include "libs/common/json/members.h"
+#include "libs/registry/custom/definition.h"
+#include "libs/registry/request/chain.h"
+#include "libs/registry/request/fairness.h"
 #include "libs/registry/test_cluster.h"
 
 namespace coxswain::registry {
@@ -197,6 +200,25 @@ TEST_CASE("a changed schema holds for the next request, also for stored objects,
   const auto again = shop.watch(kShirts);
   CHECK_THAT(again->body(), Contains(wanted));
   again->close();
+}
+
+TEST_CASE("small definitions and custom objects are written on a worker") {
+  Shop shop;
+  const Result<store::EntryPtr> entry =
+      shop.store->get(std::string(kDefinitionPrefix) + "shirts.example.com");
+  REQUIRE(entry.ok());
+  const Definition shirts(*entry, shop.ask("GET", kDefinition, 200));
+  Options options;
+  options.authenticate = false;
+  Core core(*shop.store, options);
+  core.bootstrapped = true;
+  http::Request request = make_request("POST", kDefinitions, "{}");
+  Call call(core);
+  REQUIRE(pass_head(call, request).ok());
+  call.exchange = std::make_shared<LocalExchange>(std::move(request));
+  CHECK(bytes_to_parse(call) > std::size_t{1'000'000});
+  call.resource = &shirts.storage_version();
+  CHECK(bytes_to_parse(call) > std::size_t{1'000'000});
 }
 
 TEST_CASE("a definition goes after its objects") {

@@ -121,6 +121,10 @@ std::size_t bytes_to_parse(const Call& call) {
   }
   if (verb == "deletecollection" || !http::find_header(request.headers, "Content-Encoding").empty())
     return kUnknown;
+  // The patterns, rules and defaults of a schema can take seconds for a small body.
+  const bool runs_schema =
+      custom_kind(*call.resource) != nullptr || call.resource->group == "apiextensions.k8s.io";
+  if (runs_schema && verb != "delete") return kUnknown;
   return plus(request.body.size(), call.info.name.empty() ? 0 : stored_bytes(call, call.key()));
 }
 
