@@ -162,19 +162,28 @@ class Rules {
         keeps != nullptr && *keeps == json::Value(false))
       errors_.invalid(place.member(kKeepsUnknown).text(), false, "must be true or undefined");
     const std::string pattern = schema.get_string("pattern");
-    if (pattern.empty() || good_patterns_.contains(pattern)) return;
-    // A short pattern can take milliseconds to compile, and megabytes to keep.
-    constexpr std::size_t kMostPatterns = 1'000;
-    if (++patterns_ > kMostPatterns)
-      return errors_.forbidden(place.member("pattern").text(),
-                               "a schema may have at most 1000 different patterns");
-    const Result<Regex> regex = Regex::compile(pattern);
-    if (regex.ok()) {
-      good_patterns_.insert(pattern);
-      return;
+    if (!pattern.empty()) check_pattern(pattern, place.member("pattern"));
+  }
+
+  // A short pattern can take milliseconds to compile, and a megabyte to keep. Each place that has it compiles
+  // it again when it is used, so each place counts.
+  void check_pattern(const std::string& pattern, const Place& place) {
+    constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 100;
+    if (size_of_patterns_ > kMostSize) return;  // that has been reported
+    auto known = good_patterns_.find(pattern);
+    if (known == good_patterns_.end()) {
+      if (++patterns_ > kMostPatterns)
+        return errors_.forbidden(place.text(), "a schema may have at most 1000 different patterns");
+      const Result<Regex> regex = Regex::compile(pattern);
+      if (!regex.ok()) {
+        return errors_.invalid(place.text(), pattern,
+                               "must be a valid regular expression, but isn't: " + regex.error().message);
+      }
+      known = good_patterns_.emplace(pattern, regex->size()).first;
     }
-    errors_.invalid(place.member("pattern").text(), pattern,
-                    "must be a valid regular expression, but isn't: " + regex.error().message);
+    size_of_patterns_ += kSizeOfPlace + known->second;
+    if (size_of_patterns_ > kMostSize)
+      errors_.forbidden(place.text(), "the patterns of this schema need too much memory: use fewer of them");
   }
 
   // `key` of `schema` must be `wanted`.
@@ -353,8 +362,9 @@ class Rules {
 
   api::StatusCauses& out_;
   FieldErrors errors_;
-  TextSet good_patterns_;
+  TextMap<std::size_t> good_patterns_;  // with their sizes
   std::size_t patterns_ = 0;
+  std::size_t size_of_patterns_ = 0;
 };
 
 }  // namespace

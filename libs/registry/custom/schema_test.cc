@@ -261,6 +261,17 @@ TEST_CASE("a schema cannot make a small object cost much") {
   expect(causes, "takes too long");
 }
 
+TEST_CASE("a pattern counts at each place that has it") {
+  for (const int places : {100, 3'000}) {
+    std::string all = "{}";
+    for (int i = 0; i < places; ++i) all += ",{'pattern':'a{1000}'}";
+    const json::Value schema = with_field("{'type':'string','allOf':[" + all + "]}");
+    api::StatusCauses causes;
+    check_root_schema(schema, compile(schema), false, Place(), causes);
+    expect(causes, places == 100 ? "" : "the patterns of this schema need too much memory");
+  }
+}
+
 TEST_CASE("formats of strings") {
   struct Case {
     const char *format, *good, *bad;
