@@ -301,6 +301,9 @@ class Rules {
       if (name.is_string()) required.insert(name.as_string());
     }
     const Place properties = of_items.member("properties");
+    // Server-side apply names each item by its keys and their defaults, even if the item is `{}`.
+    constexpr std::size_t kMostKeyBytes = 256;
+    std::size_t key_bytes = 0;
     for (const json::Value& key : json::list_at(schema, kMapKeys)) {
       if (!key.is_string()) continue;
       const json::Value* property = properties_of(items).find(key.as_string());
@@ -311,6 +314,8 @@ class Rules {
             is_new ? "entries must all be names of item properties" : "must not contain duplicate entries");
         continue;
       }
+      key_bytes += json::write(key).size();
+      if (const json::Value* fallback = property->find("default")) key_bytes += json::write(*fallback).size();
       const Place at = properties.entry(key.as_string());
       if (is_among(property->get_string("type"), {"array", "object"})) {
         errors_.invalid(at.member("type").text(), "object",
@@ -325,6 +330,10 @@ class Rules {
         errors_.forbidden(at.member("nullable").text(),
                           "this property is in x-kubernetes-list-map-keys, so it cannot be nullable");
       }
+    }
+    if (key_bytes > kMostKeyBytes) {
+      errors_.forbidden(place.member(kMapKeys).text(),
+                        "the names of the keys and their defaults may have at most 256 bytes together");
     }
   }
 

@@ -272,6 +272,16 @@ TEST_CASE("a pattern counts at each place that has it") {
   }
 }
 
+TEST_CASE("the keys of a list and their defaults are short") {
+  const json::Value schema = with_field(
+      "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['k'],"
+      "'items':{'type':'object','properties':{'k':{'type':'string','default':'" +
+      std::string(300, 'x') + "'}}}}");
+  api::StatusCauses causes;
+  check_root_schema(schema, compile(schema), false, Place(), causes);
+  expect(causes, "at most 256 bytes together");
+}
+
 TEST_CASE("formats of strings") {
   struct Case {
     const char *format, *good, *bad;
