@@ -278,8 +278,14 @@ class Runner {
     const cel::Input inputs[] = {{.document = &value}, {.document = old}};
     cel::Evaluation evaluation(inputs, budget_);
     const Result<json::Value> result = skipped ? json::Value(true) : evaluation.run(*rule.program);
-    if (result.ok() && !(*result == json::Value(true)))
-      report(rule, message_of(rule, evaluation), value, !compares && change.is_none(), place);
+    if (result.ok() && !(*result == json::Value(true))) {
+      // A message can be long, and a rule can fail a million times: only texts that are kept are made.
+      const bool only_warns = !compares && change.is_none();
+      if (only_warns ? warnings_.size() < api::StatusCauses::kMax : !out_.full())
+        report(rule, message_of(rule, evaluation), value, only_warns, place);
+      else if (!only_warns)
+        out_.count_one();
+    }
     // A rule such as `true` costs nothing in CEL, but takes time, too.
     const std::uint64_t cost = std::max<std::uint64_t>(evaluation.cost(), 1);
     stopped_ = cost > budget_;
@@ -290,7 +296,9 @@ class Runner {
     if (result.ok()) return;
     const std::string& why = result.error().message;
     stopped_ = result.error().code == ErrorCode::kResourceExhausted;
-    if (stopped_)
+    if (out_.full())
+      out_.count_one();
+    else if (stopped_)
       error("'" + why +
             "': no further validation rules will be run due to call cost exceeds limit for rule: " +
             rule.name());
@@ -314,7 +322,6 @@ class Runner {
 
   void report(const Rule& rule, const std::string& message, const json::Value& value, bool only_warns,
               const Place& place) {
-    if (only_warns && warnings_.size() >= api::StatusCauses::kMax) return;
     api::StatusCauses warning;
     FieldErrors errors(only_warns ? warning : out_);
     const std::string path = path_of(place, rule.field);

@@ -282,6 +282,23 @@ TEST_CASE("the keys of a list and their defaults are short") {
   expect(causes, "at most 256 bytes together");
 }
 
+// With a copy of the message for each item, this takes minutes.
+TEST_CASE("the message of a rule is only made for errors that are shown") {
+  constexpr std::size_t kItems = 200'000;
+  for (const char* rule : {"self > 0", "1 / self > 0"}) {
+    const json::Value schema = with_field(
+        std::string("{'type':'array','items':{'type':'integer','x-kubernetes-validations':[{'rule':'") +
+        rule + "','message':'" + std::string(3'000'000, 'x') + "'}]}}");
+    const Node root = compile(schema);
+    json::Value object = json::Value::object();
+    object.set("a", json::Value(json::Array(kItems, json::Value(0))));
+    api::StatusCauses causes;
+    std::vector<std::string> warnings;
+    CelRules(schema, root).check(object, nullptr, causes, warnings);
+    CHECK(causes.total() == kItems);
+  }
+}
+
 TEST_CASE("formats of strings") {
   struct Case {
     const char *format, *good, *bad;
