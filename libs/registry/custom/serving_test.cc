@@ -221,6 +221,16 @@ TEST_CASE("small definitions and custom objects are written on a worker") {
   CHECK(bytes_to_parse(call) > std::size_t{1'000'000});
 }
 
+TEST_CASE("a table has a limited number of columns") {
+  Shop shop;
+  std::string body = definition("shoes", "'kind':'Shoe'");
+  const std::string list = "'additionalPrinterColumns':[";
+  for (int i = 0; i < 100; ++i)
+    body.insert(body.find(list) + list.size(), "{'name':'A','type':'string','jsonPath':'.spec'},");
+  CHECK_THAT(shop.ask("POST", kDefinitions, 422, body).get_string("message"),
+             Contains("must have at most 100 items"));
+}
+
 TEST_CASE("a definition goes after its objects") {
   Shop shop;
   shop.ask("POST", kShirts, 201, "{'metadata':{'name':'free'}}");

@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::size_t kMostSelectableFields = 8;
 constexpr std::size_t kMostVersions = 100;  // each of them is a kind in discovery and OpenAPI
+constexpr std::size_t kMostColumns = 100;   // each of them can show 16 KiB of each object
 
 // Kubernetes checks a part that all versions have in common once, and its messages call it `spec.NAME`.
 struct Part {
@@ -178,6 +179,7 @@ void check_versions(const json::Array& versions, api::StatusCauses& out) {
     std::size_t index = 0;
     for (const json::Value& column : list_at(versions[i], "additionalPrinterColumns"))
       check_column(column, indexed(columns.path(i), index++), errors);
+    if (index > kMostColumns) errors.too_many(columns.path(i), index, kMostColumns);
   }
 }
 
