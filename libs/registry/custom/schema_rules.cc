@@ -162,19 +162,28 @@ class Rules {
         keeps != nullptr && *keeps == json::Value(false))
       errors_.invalid(place.member(kKeepsUnknown).text(), false, "must be true or undefined");
     const std::string pattern = schema.get_string("pattern");
-    if (pattern.empty() || good_patterns_.contains(pattern)) return;
-    // A short pattern can take milliseconds to compile, and megabytes to keep.
-    constexpr std::size_t kMostPatterns = 1'000;
-    if (++patterns_ > kMostPatterns)
-      return errors_.forbidden(place.member("pattern").text(),
-                               "a schema may have at most 1000 different patterns");
-    const Result<Regex> regex = Regex::compile(pattern);
-    if (regex.ok()) {
-      good_patterns_.insert(pattern);
-      return;
+    if (!pattern.empty()) check_pattern(pattern, place.member("pattern"));
+  }
+
+  // A short pattern can take milliseconds to compile, and a megabyte to keep. Each place that has it compiles
+  // it again when it is used, so each place counts.
+  void check_pattern(const std::string& pattern, const Place& place) {
+    constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 100;
+    if (size_of_patterns_ > kMostSize) return;  // that has been reported
+    auto known = good_patterns_.find(pattern);
+    if (known == good_patterns_.end()) {
+      if (++patterns_ > kMostPatterns)
+        return errors_.forbidden(place.text(), "a schema may have at most 1000 different patterns");
+      const Result<Regex> regex = Regex::compile(pattern);
+      if (!regex.ok()) {
+        return errors_.invalid(place.text(), pattern,
+                               "must be a valid regular expression, but isn't: " + regex.error().message);
+      }
+      known = good_patterns_.emplace(pattern, regex->size()).first;
     }
-    errors_.invalid(place.member("pattern").text(), pattern,
-                    "must be a valid regular expression, but isn't: " + regex.error().message);
+    size_of_patterns_ += kSizeOfPlace + known->second;
+    if (size_of_patterns_ > kMostSize)
+      errors_.forbidden(place.text(), "the patterns of this schema need too much memory: use fewer of them");
   }
 
   // `key` of `schema` must be `wanted`.
@@ -292,6 +301,9 @@ class Rules {
       if (name.is_string()) required.insert(name.as_string());
     }
     const Place properties = of_items.member("properties");
+    // Server-side apply names each item by its keys and their defaults, even if the item is `{}`.
+    constexpr std::size_t kMostKeyBytes = 256;
+    std::size_t key_bytes = 0;
     for (const json::Value& key : json::list_at(schema, kMapKeys)) {
       if (!key.is_string()) continue;
       const json::Value* property = properties_of(items).find(key.as_string());
@@ -302,6 +314,8 @@ class Rules {
             is_new ? "entries must all be names of item properties" : "must not contain duplicate entries");
         continue;
       }
+      key_bytes += json::write(key).size();
+      if (const json::Value* fallback = property->find("default")) key_bytes += json::write(*fallback).size();
       const Place at = properties.entry(key.as_string());
       if (is_among(property->get_string("type"), {"array", "object"})) {
         errors_.invalid(at.member("type").text(), "object",
@@ -316,6 +330,10 @@ class Rules {
         errors_.forbidden(at.member("nullable").text(),
                           "this property is in x-kubernetes-list-map-keys, so it cannot be nullable");
       }
+    }
+    if (key_bytes > kMostKeyBytes) {
+      errors_.forbidden(place.member(kMapKeys).text(),
+                        "the names of the keys and their defaults may have at most 256 bytes together");
     }
   }
 
@@ -353,8 +371,9 @@ class Rules {
 
   api::StatusCauses& out_;
   FieldErrors errors_;
-  TextSet good_patterns_;
+  TextMap<std::size_t> good_patterns_;  // with their sizes
   std::size_t patterns_ = 0;
+  std::size_t size_of_patterns_ = 0;
 };
 
 }  // namespace

@@ -261,6 +261,44 @@ TEST_CASE("a schema cannot make a small object cost much") {
   expect(causes, "takes too long");
 }
 
+TEST_CASE("a pattern counts at each place that has it") {
+  for (const int places : {100, 3'000}) {
+    std::string all = "{}";
+    for (int i = 0; i < places; ++i) all += ",{'pattern':'a{1000}'}";
+    const json::Value schema = with_field("{'type':'string','allOf':[" + all + "]}");
+    api::StatusCauses causes;
+    check_root_schema(schema, compile(schema), false, Place(), causes);
+    expect(causes, places == 100 ? "" : "the patterns of this schema need too much memory");
+  }
+}
+
+TEST_CASE("the keys of a list and their defaults are short") {
+  const json::Value schema = with_field(
+      "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['k'],"
+      "'items':{'type':'object','properties':{'k':{'type':'string','default':'" +
+      std::string(300, 'x') + "'}}}}");
+  api::StatusCauses causes;
+  check_root_schema(schema, compile(schema), false, Place(), causes);
+  expect(causes, "at most 256 bytes together");
+}
+
+// With a copy of the message for each item, this takes minutes.
+TEST_CASE("the message of a rule is only made for errors that are shown") {
+  constexpr std::size_t kItems = 200'000;
+  for (const char* rule : {"self > 0", "1 / self > 0"}) {
+    const json::Value schema = with_field(
+        std::string("{'type':'array','items':{'type':'integer','x-kubernetes-validations':[{'rule':'") +
+        rule + "','message':'" + std::string(3'000'000, 'x') + "'}]}}");
+    const Node root = compile(schema);
+    json::Value object = json::Value::object();
+    object.set("a", json::Value(json::Array(kItems, json::Value(0))));
+    api::StatusCauses causes;
+    std::vector<std::string> warnings;
+    CelRules(schema, root).check(object, nullptr, causes, warnings);
+    CHECK(causes.total() == kItems);
+  }
+}
+
 TEST_CASE("formats of strings") {
   struct Case {
     const char *format, *good, *bad;
