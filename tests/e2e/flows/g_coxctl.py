@@ -1,4 +1,5 @@
 """coxctl: the same answers as kubectl for what it does."""
+import re
 import subprocess
 
 from cluster import check, wait_until
@@ -13,6 +14,15 @@ def coxctl(c, *arguments, ok=True, stdin=None):
         check(done.returncode == 0, f"coxctl {' '.join(arguments)}: {done.stderr}")
         return done.stdout
     return done
+
+
+def kubectl_get(c, *arguments):
+    """kubectl hides managedFields, as coxctl does, only since 1.21. So for an older one they are cut out of the YAML or JSON."""
+    text = c.kubectl("get", *arguments)
+    if c.kubectl_minor >= 21:
+        return text
+    text = re.sub(r"^  managedFields:\n(?:  [- ] .*\n)+", "", text, flags=re.M)
+    return re.sub(r'^ {8}"managedFields": \[\n(?: {9}.*\n)+ {8}\],\n', "", text, flags=re.M)
 
 
 def test_apply_is_idempotent_and_merges(c):
@@ -38,7 +48,7 @@ def test_tables_equal_kubectls(c):
                    lambda t=target: coxctl(c, "get", *t) == c.kubectl("get", *t))
     for target in (["deployment", "web", "-o", "yaml"], ["service", "web", "-o", "json"], ["deployment", "web", "-o", "custom-columns=N:.metadata.name"]):
         wait_until(f"coxctl get {' '.join(target)} prints what kubectl prints", 10,
-                   lambda t=target: coxctl(c, "get", *t, "-n", NS) == c.kubectl("get", *t, "-n", NS))
+                   lambda t=target: coxctl(c, "get", *t, "-n", NS) == kubectl_get(c, *t, "-n", NS))
     check(coxctl(c, "apply", "-f", "-", stdin=c.kubectl("get", "service", "web", "-n", NS, "-o", "yaml")).count("configured") == 1, "kubectl's YAML")
     before = coxctl(c, "--kubeconfig", str(c.home / "kubeconfig/admin.conf"), "-n", NS, "get", "pods", "-o", "name")
     check(before == coxctl(c, "get", "pods", "-n", NS, "-o", "name") != "", f"flags before the command: {before}")
