@@ -66,7 +66,7 @@ Result<void> PodNetwork::set_up(const std::string& pod_cidr) {
     forwarding_.emplace(std::move(forwarding));
     COX_RETURN_IF_ERROR(update_host_ports());
   }
-  bridge_.accept_traffic(kBridge);
+  bridge_.accept_traffic(kBridge, options_.cluster_cidr);
   return {};
 }
 
@@ -95,7 +95,8 @@ void PodNetwork::keep() {
     const auto restored = forwarding_->keep();
     lock.unlock();
     if (!restored.ok()) warn(restored.error());
-    if (++kept_ % kAcceptEvery == 0 || (restored.ok() && *restored)) bridge_.accept_traffic(kBridge);
+    if (++kept_ % kAcceptEvery == 0 || (restored.ok() && *restored))
+      bridge_.accept_traffic(kBridge, options_.cluster_cidr);
   }
   if (!ports_) return;
   if (const auto kept = ports_->keep(); !kept.ok()) warn(kept.error());

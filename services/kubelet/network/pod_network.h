@@ -32,7 +32,8 @@ class Bridge {
   // Ok when it is there already; one with other addresses is replaced.
   virtual Result<void> make(const BridgeSpec& spec) = 0;
   // The runtime may have packet rules that drop what is sent to pods or by them: accepts it there.
-  virtual void accept_traffic(const std::string& name) = 0;
+  // `cluster_cidr`: the addresses of the pods of all nodes.
+  virtual void accept_traffic(const std::string& name, const std::string& cluster_cidr) = 0;
 };
 
 struct PodNetworkOptions {

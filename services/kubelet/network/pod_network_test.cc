@@ -16,7 +16,7 @@ class CarelessRuntime : public Bridge {
     ++asked;
     return {};
   }
-  void accept_traffic(const std::string&) override {}
+  void accept_traffic(const std::string&, const std::string&) override {}
   int asked = 0;
 };
 

@@ -62,12 +62,16 @@ class DockerBridge : public Bridge {
   // comes from pods is left to Docker, which lets them out, but not into the networks of other containers.
   // Only answers may go there, and what was sent to a port that a container publishes on this machine: Docker
   // accepts that in its chain DOCKER, but first drops all that comes from another one of its networks.
-  void accept_traffic(const std::string& name) override {
+  //
+  // A client of a node port may get a pod of another node. Its packets then never touch the bridge.
+  void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
     const char* bridge = name.c_str();
     in_docker_user(
         "-D", {"-i", bridge, "-j", "ACCEPT"});  // earlier releases let pods into all of Docker's networks
     for (const IptablesRule& rule :
          {IptablesRule{"-i", bridge, "-m", "conntrack", "--ctstate", "DNAT", "-j", "DOCKER"},
+          IptablesRule{"-m", "conntrack", "--ctstate", "DNAT", "--ctreplsrc", cluster_cidr.c_str(), "-j",
+                       "ACCEPT"},
           IptablesRule{"-o", bridge, "-j", "ACCEPT"},
           IptablesRule{"-i", bridge, "-m", "conntrack", "--ctstate", "RELATED,ESTABLISHED", "-j",
                        "ACCEPT"}}) {

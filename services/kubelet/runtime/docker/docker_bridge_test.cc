@@ -51,12 +51,34 @@ TEST_CASE("pods reach only published ports of containers in other Docker network
   if (!forwarding.ok()) FAIL(forwarding.error().message);
   const auto bridge = make_docker_bridge("/no/socket", "test");
   REQUIRE(bridge.ok());
-  (*bridge)->accept_traffic("cox0");
+  (*bridge)->accept_traffic("cox0", "10.244.0.0/16");
   CHECK_FALSE(reaches(pod.process(), container.process(), "172.18.0.2"));
   CHECK_FALSE(connects(pod.process(), container.process(), "172.18.0.2"));
   CHECK(connects(pod.process(), container.process(), "172.18.0.2", "10.244.3.1"));
   CHECK(connects(container.process(), pod.process(), "10.244.3.5"));
   shell("iptables -F && iptables -X && iptables -t nat -F PREROUTING && ip addr del 10.244.3.1/24 dev cox0");
+}
+
+TEST_CASE("a node port leads to the pods of other nodes, although Docker forwards nothing") {
+  if (!own_network()) return;
+  const Pod client("veth3", "02:42:c0:00:02:02", "192.0.2.2"),
+      remote("veth4", "02:42:0a:f4:09:02", "10.244.9.2");
+  const auto inside = [](const Pod& who) { return "nsenter -t " + std::to_string(who.process()) + " -n "; };
+  REQUIRE(shell(
+      "echo 1 >/proc/sys/net/ipv4/ip_forward && ip link set veth3 nomaster && ip link set veth4 nomaster && "
+      "ip addr add 192.0.2.1/24 dev veth3 && ip addr add 10.244.9.1/24 dev veth4 && " +
+      inside(client) + "ip route add default via 192.0.2.1 && " + inside(remote) +
+      "ip route add default via 10.244.9.1"));
+  REQUIRE(
+      shell("iptables -N DOCKER && iptables -N DOCKER-USER && iptables -A FORWARD -j DOCKER-USER && "
+            "iptables -A FORWARD -j DROP && "
+            "iptables -t nat -A PREROUTING -d 192.0.2.1 -p tcp --dport 7002 -j DNAT --to 10.244.9.2"));
+  const auto bridge = make_docker_bridge("/no/socket", "test");
+  REQUIRE(bridge.ok());
+  (*bridge)->accept_traffic("cox0", "10.244.0.0/16");
+  CHECK(connects(client.process(), remote.process(), "10.244.9.2", "192.0.2.1"));
+  CHECK_FALSE(reaches(client.process(), remote.process(), "10.244.9.2"));  // the node is no router
+  shell("iptables -F && iptables -X && iptables -t nat -F PREROUTING");
 }
 
 // From Docker 28 on, they are dropped otherwise. Docker 27 does not know the mode, and drops nothing.
