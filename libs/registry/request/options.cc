@@ -1,9 +1,24 @@
 #include "libs/registry/request/options.h"
 
+#include "libs/common/base/strings.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
+namespace {
+
+// A review is an answer and is not stored, so it has no columns.
+std::optional<Output> negotiate_without_table(std::string_view accept) {
+  std::optional<Output> output = negotiate(accept);
+  if (!output || output->shape != Output::Shape::kTable) return output;
+  for (const std::string& alternative : split(accept, ',')) {
+    output = negotiate(alternative);
+    if (output && output->shape != Output::Shape::kTable) return output;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 bool wants_pretty(const http::Request& head) {
   if (head.has_query("pretty")) return query_bool(head, "pretty");
@@ -16,7 +31,9 @@ api::ApiResult<void> read_options(Call& call, const http::Request& head) {
   const bool is_object =
       call.subresource == nullptr || !(call.subresource->streams || call.subresource->leaves_http);
   if (is_object) {
-    const std::optional<Output> output = negotiate(http::find_header(head.headers, "Accept"));
+    const std::string_view accept = http::find_header(head.headers, "Accept");
+    const bool is_review = call.subresource != nullptr && call.subresource->name.empty();
+    const std::optional<Output> output = is_review ? negotiate_without_table(accept) : negotiate(accept);
     if (!output) return api::not_acceptable(std::string(kSupportedMediaTypes));
     const bool pretty = call.output.pretty;
     call.output = *output;

@@ -46,3 +46,16 @@ TEST_CASE("discovery describes subresources as Kubernetes does") {
   }
   CHECK(found == expected.size());
 }
+
+TEST_CASE("a review cannot be shown as a table") {
+  Cluster cluster;
+  const auto review = [&](const std::string& accept) {
+    return cluster.send("POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+                        R"({"spec":{"nonResourceAttributes":{"path":"/","verb":"get"}}})", "application/json",
+                        {{"Accept", accept}});
+  };
+  const std::string table = "application/json;as=Table;v=v1;g=meta.k8s.io";
+  CHECK(review(table)->status() == 406);
+  CHECK_THAT(review(table + ",application/json")->body(),
+             Catch::Contains(R"("kind":"SelfSubjectAccessReview")"));
+}

@@ -146,6 +146,25 @@ Result<void> update_object(const ServerEndpoints::Call& call, const std::string&
   return {};
 }
 
+// The ServiceCIDR `kubernetes` tells clients the range of the addresses of Services. Its range cannot change,
+// so an api-server that starts with another one replaces it.
+Result<void> make_service_cidr(const ServerEndpoints::Call& call, const std::string& range,
+                               KnownObjects known, std::stop_token stop) {
+  const std::string collection = "/apis/networking.k8s.io/v1/servicecidrs";
+  const json::Value object =
+      json::Value::object({{"apiVersion", "networking.k8s.io/v1"},
+                           {"kind", "ServiceCIDR"},
+                           {"metadata", json::Value::object({{"name", "kubernetes"}})},
+                           {"spec", json::Value::object({{"cidrs", json::Value::array({range})}})}});
+  COX_ASSIGN_OR_RETURN(std::string stored, make_object(call, collection, object, stop));
+  if (stored.empty() || known == KnownObjects::kAsTheyAre) return {};
+  const auto replace = [](const json::Value& old, const json::Value& wanted) -> std::optional<json::Value> {
+    if (old.find("spec") != nullptr && *old.find("spec") == *wanted.find("spec")) return std::nullopt;
+    return wanted;
+  };
+  return update_object(call, collection, object, replace, std::move(stored), stop);
+}
+
 struct SystemObject {
   const CatalogueEntry* kind = nullptr;
   json::Value document;
@@ -179,6 +198,7 @@ std::vector<std::string> vital_keys() {
                                    "/claims/clusterip/"};  // written with a Service only
   keys.insert(keys.end(), std::begin(kServerObjectKeys), std::end(kServerObjectKeys));
   keys.emplace_back("/registry/discovery.k8s.io/endpointslices/default/kubernetes-");  // for each other port
+  keys.emplace_back("/registry/networking.k8s.io/servicecidrs/kubernetes");
   const Catalogue& catalogue = *Catalogue::built_in();
   for (const SystemObject& object : system_objects(catalogue)) {
     const std::string name = object.document.get_string_path({"metadata", "name"});
@@ -210,6 +230,10 @@ Result<void> make_system_objects(const Options& options, const ServerEndpoints::
     if (!made.ok() && made.error().code == ErrorCode::kUnavailable) return made;
     if (result.ok()) result = made;
   }
+  const Result<void> told =
+      make_service_cidr(call, ipv4_text(range.network) + "/" + std::to_string(range.length), known, stop);
+  if (!told.ok() && told.error().code == ErrorCode::kUnavailable) return told;
+  if (result.ok()) result = told;
   // The last one: it is also repaired.
   const json::Value service = kubernetes_service(ipv4_text(range.network + 1), options.advertise_port);
   const Result<std::string> made = make_object(call, "/api/v1/namespaces/default/services", service, stop);

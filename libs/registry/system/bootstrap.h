@@ -1,5 +1,5 @@
 // What every cluster has from its first moment: the system objects of its kinds (Strategy::system_objects),
-// and the Service `kubernetes`, through which pods reach the API.
+// the ServiceCIDR `kubernetes`, and the Service `kubernetes`, through which pods reach the API.
 #pragma once
 
 #include <stop_token>

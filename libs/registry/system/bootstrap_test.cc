@@ -419,3 +419,19 @@ TEST_CASE("a store without a quorum is waited for, and resources are refused mea
     store.fail_barriers("closing");
   }
 }
+
+TEST_CASE("the ServiceCIDR kubernetes has the range of the api-server that started last") {
+  Cluster cluster;
+  const auto ranges = [&] {
+    return text(cluster.json("GET", "/apis/networking.k8s.io/v1/servicecidrs/kubernetes", 200),
+                {"spec", "cidrs"});
+  };
+  CHECK(ranges() == R"(["10.96.0.0/16"])");
+  Options options;
+  options.settings.service_cluster_ip_range = "10.32.0.0/16";
+  cluster.registry.reset();
+  options.authenticate = false;
+  cluster.registry = std::make_unique<Registry>(*cluster.store, options);
+  REQUIRE(cluster.registry->bootstrap().ok());
+  CHECK(ranges() == R"(["10.32.0.0/16"])");
+}
