@@ -23,11 +23,13 @@ json::Value to_json(const TokenClaims& claims) {
   json::Value about = json::Value::object(
       {{"namespace", claims.ns}, {"serviceaccount", named(claims.account, claims.account_uid)}});
   if (!claims.pod.empty()) about.set("pod", named(claims.pod, claims.pod_uid));
+  if (!claims.node.empty()) about.set("node", named(claims.node, claims.node_uid));
   const auto issued = static_cast<long long>(claims.issued_s);
   return json::Value::object({{"aud", json::list_of_strings(claims.audiences)},
                               {"exp", static_cast<long long>(claims.expires_s)},
                               {"iat", issued},
                               {"iss", kTokenIssuer},
+                              {"jti", claims.id},
                               {kPrivateClaim, std::move(about)},
                               {"nbf", issued},
                               {"sub", account_user_name(claims.ns, claims.account)}});
@@ -44,6 +46,9 @@ std::optional<TokenClaims> parse_claims(std::string_view text) {
   out.account_uid = value->get_string_path({kPrivateClaim, "serviceaccount", "uid"});
   out.pod = value->get_string_path({kPrivateClaim, "pod", "name"});
   out.pod_uid = value->get_string_path({kPrivateClaim, "pod", "uid"});
+  out.node = value->get_string_path({kPrivateClaim, "node", "name"});
+  out.node_uid = value->get_string_path({kPrivateClaim, "node", "uid"});
+  out.id = value->get_string("jti");
   out.audiences = json::strings_in(json::list_at(*value, "aud"));
   out.issued_s = value->get_int("iat");
   out.expires_s = value->get_int("exp");

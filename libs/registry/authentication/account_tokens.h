@@ -24,7 +24,9 @@ inline constexpr const char* kTokenIssuer = "https://kubernetes.default.svc.clus
 
 struct TokenClaims {
   std::string ns, account, account_uid;
-  std::string pod, pod_uid;  // the token is valid while this pod exists; "": it has no pod
+  std::string pod, pod_uid;    // the token is valid while this pod exists; "": it has no pod
+  std::string node, node_uid;  // of the pod, when the token was made; they only inform
+  std::string id;              // of this token; "": an earlier release has made it
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
 };

@@ -57,9 +57,9 @@ TEST_CASE("a token is good as long as its ServiceAccount and its pod are there")
   forged[free.size() / 2] ^= 1;
   CHECK(cluster.ask(forged) == 401);
 
-  const json::Value review =
-      cluster.json("POST", "/apis/authentication.k8s.io/v1/tokenreviews", 201,
-                   R"({"spec":{"token":")" + foreign + R"(","audiences":["vault","x"]}})");
+  json::Value review = cluster.json("POST", "/apis/authentication.k8s.io/v1/tokenreviews", 201,
+                                    R"({"spec":{"token":")" + foreign + R"(","audiences":["vault","x"]}})");
+  for (const char* varying : {"uid", "extra"}) review["status"]["user"].erase(varying);
   CHECK(
       json::write(*review.find("status")) ==
       R"({"authenticated":true,"user":{"username":"system:serviceaccount:default:robot","groups":)"
@@ -171,4 +171,36 @@ TEST_CASE("new pods get the files of their ServiceAccount, unless they turn this
                R"({"metadata":{"name":"plain"},"automountServiceAccountToken":false})");
   CHECK_FALSE(mounts("c", R"("serviceAccountName":"plain",)"));
   CHECK(mounts("d", R"("serviceAccountName":"plain","automountServiceAccountToken":true,)"));
+}
+
+TEST_CASE("a TokenReview names the token, its pod and its node") {
+  TokenCluster cluster;
+  const auto make = [&](const std::string& collection, const std::string& object) {
+    return cluster.json("POST", collection, 201, object).get_string_path({"metadata", "uid"});
+  };
+  const std::string account = make(kAccounts, R"({"metadata":{"name":"robot"}})");
+  const std::string node = make("/api/v1/nodes", R"({"metadata":{"name":"n"}})");
+  const std::string pod = make(kPods, R"({"metadata":{"name":"p"},
+    "spec":{"nodeName":"n","serviceAccountName":"robot","containers":[{"name":"c","image":"i"}]}})");
+  const auto user_of_new_token = [&] {
+    const std::string token =
+        cluster.token(R"({"boundObjectRef":{"kind":"Pod","apiVersion":"v1","name":"p"}})");
+    return *cluster
+                .json("POST", "/apis/authentication.k8s.io/v1/tokenreviews", 201,
+                      R"({"spec":{"token":")" + token + "\"}}")
+                .find_path({"status", "user"});
+  };
+  const auto extra = [](const json::Value& user, const std::string& key) {
+    const json::Value* values = user.find_path({"extra", "authentication.kubernetes.io/" + key});
+    REQUIRE(values != nullptr);
+    return values->as_array().at(0).as_string();
+  };
+  const json::Value user = user_of_new_token();
+  CHECK(user.get_string("uid") == account);
+  CHECK(extra(user, "pod-name") == "p");
+  CHECK(extra(user, "pod-uid") == pod);
+  CHECK(extra(user, "node-name") == "n");
+  CHECK(extra(user, "node-uid") == node);
+  CHECK(extra(user, "credential-id").starts_with("JTI="));
+  CHECK(extra(user, "credential-id") != extra(user_of_new_token(), "credential-id"));
 }

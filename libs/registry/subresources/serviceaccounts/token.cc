@@ -45,6 +45,10 @@ api::ApiResult<void> bind(const Call& call, const json::Value* to, TokenClaims& 
   if (node && pod.get_string_path({"spec", "nodeName"}) != *node)
     return api::forbidden({"", "serviceaccounts"}, call.info.name,
                           "node requested token bound to a pod scheduled on a different node");
+  claims.node = pod.get_string_path({"spec", "nodeName"});
+  if (claims.node.empty()) return {};
+  const Result<store::EntryPtr> stored = call.core.store.get("/registry/core/nodes/" + claims.node);
+  if (stored.ok()) claims.node_uid = uid_text((*stored)->value);
   return {};
 }
 
@@ -53,6 +57,7 @@ api::ApiResult<json::Value> make(const Call& call) {
                        read_side_body(call, "io.k8s.api.authentication.v1.TokenRequest"));
   COX_ASSIGN_OR_RETURN(const json::Value account, find_object(call, "serviceaccounts", call.info.name));
   TokenClaims claims;
+  claims.id = make_uuid(call.core.random);
   claims.ns = call.info.ns;
   claims.account = call.info.name;
   claims.account_uid = account.get_string_path({"metadata", "uid"});

@@ -13,6 +13,22 @@ namespace {
 
 constexpr std::size_t kMostAudiences = 100;  // each is compared with all audiences of the token
 
+json::Value describe(const UserInfo& user, const TokenClaims& claims) {
+  json::Value extra = json::Value::object();
+  const auto add = [&](const std::string& key, const std::string& value) {
+    if (!value.empty()) extra.set("authentication.kubernetes.io/" + key, json::Value::array({value}));
+  };
+  add("credential-id", claims.id.empty() ? "" : "JTI=" + claims.id);
+  add("node-name", claims.node);
+  add("node-uid", claims.node_uid);
+  add("pod-name", claims.pod);
+  add("pod-uid", claims.pod_uid);
+  return json::Value::object({{"username", user.name},
+                              {"uid", claims.account_uid},
+                              {"groups", json::list_of_strings(user.groups)},
+                              {"extra", std::move(extra)}});
+}
+
 void handle(const CallPtr& call) {
   api::ApiResult<json::Value> review = read_side_body(*call, "io.k8s.api.authentication.v1.TokenReview");
   if (!review.ok()) return respond_status(call, review.error());
@@ -27,12 +43,11 @@ void handle(const CallPtr& call) {
   if (audiences.empty()) audiences = {kTokenIssuer};
   const std::string token = review->get_string_path({"spec", "token"});
   json::Value status = json::Value::object({{"authenticated", false}});
-  if (const std::optional<TokenUser> known = user_of_token(call->core, token, audiences)) {
-    status = json::Value::object(
-        {{"authenticated", true},
-         {"user", json::Value::object({{"username", known->user.name},
-                                       {"groups", json::list_of_strings(known->user.groups)}})},
-         {"audiences", json::list_of_strings(known->audiences)}});
+  const auto claims = call->core.account_tokens.verify(token, call->now_unix_ms / 1000);
+  if (const auto known = claims ? user_of_token(call->core, token, audiences) : std::nullopt) {
+    status = json::Value::object({{"authenticated", true},
+                                  {"user", describe(known->user, *claims)},
+                                  {"audiences", json::list_of_strings(known->audiences)}});
   }
   review->set("kind", "TokenReview");
   review->set("apiVersion", "authentication.k8s.io/v1");
