@@ -32,14 +32,16 @@ TEST_CASE("a pod sends with its own addresses only") {
   PodPorts& ports = **opened;
   const Pod victim("veth1", "02:42:0a:f4:00:05", "10.244.0.5"),
       thief("veth2", "02:42:0a:f4:00:06", "10.244.0.6");
-  // The frames below are learned from a port that belongs to no pod.
-  thief.send(kNodeMac + "0200000000aa" + "88b5");
-  thief.send(
-      "0180c200000e"
-      "0200000000bb"
-      "88cc");
-  CHECK(bridge_knows("02:00:00:00:00:aa"));
-  CHECK(bridge_knows("02:00:00:00:00:bb"));
+  // The frames below are learned from a port that belongs to no pod. The kernel enables a new port of a
+  // bridge a moment after its link is up, and drops frames until then.
+  const auto learns_both = [&] {
+    thief.send(kNodeMac + "0200000000aa" + "88b5");
+    thief.send(std::string("0180c200000e") + "0200000000bb" + "88cc");
+    return bridge_knows("02:00:00:00:00:aa") && bridge_knows("02:00:00:00:00:bb");
+  };
+  bool learned = false;
+  for (int attempt = 0; attempt < 300 && !(learned = learns_both()); ++attempt) shell("sleep 0.1");
+  CHECK(learned);
   for (const auto& [pod, last] : {std::pair{&victim, "5"}, {&thief, "6"}}) {
     const auto bound = ports.bind(pod->process(), "02:42:0a:f4:00:0" + std::string(last),
                                   "10.244.0." + std::string(last) + "/24");
