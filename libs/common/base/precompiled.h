@@ -1,6 +1,6 @@
 // The headers that nearly every file includes. The compiler reads them once for all of them (cmake/functions.cmake,
 // coxswain_precompile), which saves a third of the time that a typical file takes. Files still include what they
-// use: a build without this header is part of CI.
+// use, because `./dev fuzz` builds without this header.
 #pragma once
 
 #include <algorithm>
