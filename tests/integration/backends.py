@@ -9,7 +9,7 @@ POD_IP = "10.244.0.5"
 
 
 def start_in_own_network(s):
-    """There, POD_IP leads to the servers of the test, although it is no address of the api-server's machine."""
+    """There, POD_IP leads to the servers of the test, although the api-server's machine does not have it."""
     if ctypes.CDLL(None, use_errno=True).unshare(0x40000000) != 0:  # CLONE_NEWNET
         raise Skipped("a network namespace needs root")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)

@@ -231,7 +231,7 @@ void merge_value(const Shape& shape, const json::Value& wanted, json::Value& liv
       live.as_object().reserve(live.as_object().size() + members.size());
     for (const auto& [name, value] : wanted.as_object()) {
       const Shape inner = shape.member(name);
-      // `annotations: {}` is no change of an object that has none.
+      // `annotations: {}` does not change an object without annotations.
       if (inner.as_in_go(&value) != nullptr || live.find(name) != nullptr)
         merge_value(inner, value, live[name]);
     }

@@ -57,7 +57,7 @@ json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry&
 json::Value describe_request(const AdmissionRequest& request, const CatalogueEntry& version);
 
 // Replaces the object by `wanted`, which was made from object_as(). Drops unknown fields and fills in
-// defaults. 500: it is no object of the kind.
+// defaults. 500: it is not a valid object of the kind.
 api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
                                    const json::Value& wanted);
 
