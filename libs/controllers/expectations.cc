@@ -2,21 +2,27 @@
 
 namespace coxswain::controllers {
 namespace {
+
 constexpr std::int64_t kLapseMs = 300'000;
+
+// Makes the entry ready for one more expectation. Those that have lapsed would never be met.
+template <typename Entry>
+Entry& renewed(Entry& entry, std::int64_t now_ms) {
+  if (now_ms - entry.since_ms > kLapseMs) entry = {};
+  entry.since_ms = now_ms;
+  return entry;
 }
+
+}  // namespace
 
 void Expectations::expect_creations(const std::string& key, int count, std::int64_t now_ms) {
   std::lock_guard lock(mutex_);
-  Entry& entry = entries_[key];
-  entry.creations += count;
-  entry.since_ms = now_ms;
+  renewed(entries_[key], now_ms).creations += count;
 }
 
 void Expectations::expect_deletion(const std::string& key, const std::string& uid, std::int64_t now_ms) {
   std::lock_guard lock(mutex_);
-  Entry& entry = entries_[key];
-  entry.deletions.insert(uid);
-  entry.since_ms = now_ms;
+  renewed(entries_[key], now_ms).deletions.insert(uid);
 }
 
 void Expectations::creation_observed(const std::string& key) {

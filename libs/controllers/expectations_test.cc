@@ -21,5 +21,14 @@ TEST_CASE("expectations hold until seen, and lapse") {
   CHECK(expectations.satisfied("k", 300'011));
 }
 
+TEST_CASE("expectations that have lapsed do not count with later ones") {
+  Expectations expectations;
+  expectations.expect_creations("k", 1, 0);
+  expectations.expect_deletion("k", "u", 0);
+  expectations.expect_creations("k", 1, 400'000);
+  expectations.creation_observed("k");
+  CHECK(expectations.satisfied("k", 400'001));
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

@@ -1,6 +1,9 @@
 #include "services/controller-manager/test_cluster.h"
 
+#include <algorithm>
 #include <atomic>
+#include <condition_variable>
+#include <mutex>
 #include <stop_token>
 #include <vector>
 
@@ -14,6 +17,25 @@
 
 namespace coxswain::controllers {
 namespace {
+
+// See TestCluster::hold().
+class Gate {
+ public:
+  void hold(std::string text) {
+    const std::lock_guard lock(mutex_);
+    held_ = std::move(text);
+    changed_.notify_all();
+  }
+  void pass(const http::ClientRequest& request) {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [&] { return held_.empty() || request.target.find(held_) == std::string::npos; });
+  }
+
+ private:
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::string held_;  // guarded by mutex_; empty: all requests pass
+};
 
 std::shared_ptr<registry::LocalExchange> begin(registry::Registry& registry,
                                                const http::ClientRequest& sent) {
@@ -60,17 +82,22 @@ class TestCluster::Parts {
  public:
   registry::Cluster api;
   std::atomic<std::size_t> answered_bytes{0};
-  client::ApiClient client{
-      std::make_shared<client::FakeTransport>(
-          [this](const http::ClientRequest& r) {
-            auto answered = answer(*api.registry, r);
-            if (answered.ok()) answered_bytes += answered->body.size();
-            return answered;
-          },
-          [this](const http::ClientRequest& r, const http::Client::OnData& on_data, std::stop_token stop) {
-            return stream(*api.registry, r, on_data, stop);
-          }),
-      {}};
+  Gate gate;
+  const std::shared_ptr<client::FakeTransport> transport = std::make_shared<client::FakeTransport>(
+      [this](const http::ClientRequest& r) {
+        gate.pass(r);
+        auto answered = answer(*api.registry, r);
+        if (answered.ok()) answered_bytes += answered->body.size();
+        return answered;
+      },
+      [this](const http::ClientRequest& r, const http::Client::OnData& on_data, std::stop_token stop) {
+        const auto when_open = [&](std::string_view data) {
+          gate.pass(r);
+          return on_data(data);
+        };
+        return stream(*api.registry, r, when_open, stop);
+      });
+  client::ApiClient client{transport, {}};
   client::InformerSet informers{client};
   client::EventRecorder events{client, "test"};
   const Settings settings;
@@ -80,9 +107,23 @@ class TestCluster::Parts {
 
 TestCluster::TestCluster() : parts_(std::make_unique<Parts>()), api{*parts_} {}
 
-TestCluster::~TestCluster() {
+TestCluster::~TestCluster() { stop(); }
+
+void TestCluster::stop() {
+  release();
   parts_->informers.stop();
   for (auto& loop : parts_->loops) loop->stop();
+}
+
+void TestCluster::hold(std::string text) { parts_->gate.hold(std::move(text)); }
+void TestCluster::release() { parts_->gate.hold(""); }
+
+std::size_t TestCluster::requests(std::string_view text) const {
+  const std::vector<http::ClientRequest> all = parts_->transport->requests();
+  return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [&](const http::ClientRequest& r) {
+    return r.target.find("?watch=") == std::string::npos &&
+           (r.method + " " + r.target).find(text) != std::string::npos;
+  }));
 }
 
 void TestCluster::run(std::string_view controller) {

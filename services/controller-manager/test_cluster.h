@@ -31,7 +31,13 @@ class TestCluster {
   ~TestCluster();
 
   void run(std::string_view controller);
+  void stop();                         // waits until the controllers have finished what they are doing
   std::size_t answered_bytes() const;  // to controllers, without watches
+  // How many requests of controllers have `text` in their "METHOD TARGET", without watches.
+  std::size_t requests(std::string_view text) const;
+  // Until release(), requests and events of watches wait if they have `text` in their target.
+  void hold(std::string text);
+  void release();
   static constexpr std::string_view kAll = "*";
 
   class Answer {

@@ -1,10 +1,12 @@
 // Publishes the addresses behind every Service that has a selector: EndpointSlices for kube-proxy and
 // DNS, and the legacy Endpoints object with the same content.
+#include <functional>
 #include <mutex>
 
 #include "libs/api/rules/service_of.h"
 #include "libs/client/event_recorder.h"
 #include "libs/controllers/builder.h"
+#include "libs/controllers/expectations.h"
 #include "libs/controllers/turn.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/endpoints_changed_pods.h"
@@ -20,17 +22,24 @@ using api::core::v1::Node;
 constexpr const char* kApiService = "default/kubernetes";
 constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by";
 
-// The EndpointSlices of Services that have one manager's label.
+// The EndpointSlices of Services that have one manager's label. Make it before the controller watches slices:
+// it must know of a new slice before the Service is reconciled because of it.
 class Slices {
  public:
   Slices(Context& context, std::string_view manager)
       : client_(context.client),
         clock_(context.clock),
         slices_(context.informers.get<EndpointSlice>().lister()),
-        manager_(manager) {}
-  std::vector<EndpointSlice> of(const std::string& service) const;
+        manager_(manager) {
+    context.informers.get<EndpointSlice>().add_handler([this](const client::Change<EndpointSlice>& change) {
+      if (change.type != client::ChangeType::kAdded || !manages(*change.object)) return;
+      for (const std::string& service : service_of(*change.object)) expectations_.creation_observed(service);
+    });
+  }
+  // `plan` gets the slices that the Service has.
+  ReconcileResult update(const std::string& service,
+                         const std::function<SlicePlan(const std::vector<EndpointSlice>&)>& plan);
   ReconcileResult remove_all(const std::string& service);
-  ReconcileResult write(const std::string& service, const SlicePlan& plan);
 
   // How long the endpoints of a Service that were just written have to wait; 0: they may be written now.
   std::int64_t wait_ms(const std::string& service) {
@@ -43,10 +52,15 @@ class Slices {
   }
 
  private:
+  bool manages(const EndpointSlice& slice) const;
+  std::vector<EndpointSlice> of(const std::string& service) const;
+  ReconcileResult write(const std::string& service, const SlicePlan& plan);
+
   client::ApiClient& client_;
   Clock& clock_;
   const client::Lister<EndpointSlice>& slices_;
   const std::string_view manager_;
+  Expectations expectations_;
   std::mutex mutex_;
   WritePace pace_;  // guarded by mutex_
 };
@@ -112,17 +126,32 @@ std::map<std::string, std::string> ServiceEndpoints::zones(const std::vector<Pod
   return out;
 }
 
+bool Slices::manages(const EndpointSlice& slice) const {
+  const auto manager = slice.metadata.labels.find(kManagedByLabel);
+  return manager != slice.metadata.labels.end() && manager->second == manager_;
+}
+
 std::vector<EndpointSlice> Slices::of(const std::string& service) const {
   std::vector<EndpointSlice> out;
   for (const auto& slice : slices_.by_index(service_of, service)) {
-    const auto manager = slice->metadata.labels.find(kManagedByLabel);
-    if (manager != slice->metadata.labels.end() && manager->second == manager_) out.push_back(*slice);
+    if (manages(*slice)) out.push_back(*slice);
   }
   return out;
 }
 
+ReconcileResult Slices::update(const std::string& service,
+                               const std::function<SlicePlan(const std::vector<EndpointSlice>&)>& plan) {
+  // Slices have generated names, so the server would accept a second one with the same endpoints. The event
+  // of the missing slice starts the next round; the timer is for an event that never comes.
+  constexpr std::int64_t kLookAgainMs = 10'000;
+  if (!expectations_.satisfied(service, clock_.now_ms())) return Requeue::after(kLookAgainMs);
+  expectations_.forget(service);
+  return write(service, plan(of(service)));
+}
+
 // The Service is gone, or is no longer ours to publish.
 ReconcileResult Slices::remove_all(const std::string& service) {
+  expectations_.forget(service);
   const Turn turn(clock_);
   for (const auto& slice : of(service)) {
     if (turn.over()) return Requeue::after(0);
@@ -147,9 +176,12 @@ ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan)
     if (!done.ok()) return std::move(done).error();
   }
   for (const auto& slice : plan.create) {
+    expectations_.expect_creations(service, 1, clock_.now_ms());
     auto done = client_.create(slice);
     wrote(service, slice.endpoints.size());
-    if (!done.ok()) return std::move(done).error();
+    if (done.ok()) continue;
+    expectations_.creation_observed(service);
+    return std::move(done).error();
   }
   for (const auto& name : plan.remove) {
     if (turn.over()) return Requeue::after(0);
@@ -194,7 +226,8 @@ ReconcileResult ServiceEndpoints::publish(const Service& service) {
              "different numbers than the other pods do. Use numbers as targetPort, or fewer ports"});
   }
   const std::string key = client::key_of(service);
-  ReconcileResult written = slices_.write(key, plan_slices(service, groups, slices_.of(key)));
+  ReconcileResult written =
+      slices_.update(key, [&](const auto& existing) { return plan_slices(service, groups, existing); });
   if (!written.ok()) return written;
   const ReconcileResult legacy = write_legacy(service, plan_subsets(service, groups));
   return legacy.ok() ? written : legacy;
@@ -204,7 +237,7 @@ ReconcileResult ServiceEndpoints::publish(const Service& service) {
 ReconcileResult retry_of(ReconcileResult result) {
   if (result.ok()) return result;
   if (client::is_namespace_terminating(result.error())) return Requeue::none();
-  // A slice that we just wrote may not be in the cache: a conflict or a vanished slice means look again.
+  // The informer may still show a slice that is gone, or not yet show Endpoints that were just created.
   if (client::is_not_found(result.error()) || client::is_already_exists(result.error()))
     return Requeue::after(100);
   return result;
@@ -239,7 +272,8 @@ ReconcileResult Mirror::reconcile(const std::string& key) {
                       service->spec.type != "ExternalName" && endpoints && wants_mirror(*endpoints);
   if (!wanted) return slices_.remove_all(key);
   if (const std::int64_t wait_ms = slices_.wait_ms(key); wait_ms > 0) return Requeue::after(wait_ms);
-  return retry_of(slices_.write(key, plan_mirror(*endpoints, slices_.of(key))));
+  return retry_of(
+      slices_.update(key, [&](const auto& existing) { return plan_mirror(*endpoints, existing); }));
 }
 
 std::vector<std::string> same_name(const Endpoints& endpoints) { return {client::key_of(endpoints)}; }

@@ -14,6 +14,16 @@ void make_service(TestCluster& cluster, const std::string& app) {
                        R"("},"ports":[{"port":80}]}})");
 }
 
+void make_ready_pod(TestCluster& cluster, const std::string& name, const std::string& app) {
+  cluster.api.json("POST", kNamespace + "pods", 201,
+                   R"({"metadata":{"name":")" + name + R"(","labels":{"app":")" + app +
+                       R"("}},"spec":{"nodeName":"n","containers":[{"name":"c","image":"i"}]}})");
+  cluster.api.json("PATCH", kNamespace + "pods/" + name + "/status", 200,
+                   R"({"status":{"phase":"Running","podIP":"10.0.0.9","podIPs":[{"ip":"10.0.0.9"}],)"
+                   R"("conditions":[{"type":"Ready","status":"True"}]}})",
+                   kMerge);
+}
+
 void set_app(TestCluster& cluster, const std::string& pod, const std::string& app) {
   cluster.api.json("PATCH", kNamespace + "pods/" + pod, 200,
                    R"({"metadata":{"labels":{"app":")" + app + R"("}}})", kMerge);
@@ -40,13 +50,7 @@ std::set<std::string> addresses(TestCluster& cluster, const std::string& service
 TEST_CASE("the endpoints of Services follow the labels of a pod") {
   TestCluster cluster;
   for (const char* app : {"a", "b", "c"}) make_service(cluster, app);
-  cluster.api.json("POST", kNamespace + "pods", 201,
-                   R"({"metadata":{"name":"p","labels":{"app":"a"}},)"
-                   R"("spec":{"nodeName":"n","containers":[{"name":"c","image":"i"}]}})");
-  cluster.api.json("PATCH", kNamespace + "pods/p/status", 200,
-                   R"({"status":{"phase":"Running","podIP":"10.0.0.9","podIPs":[{"ip":"10.0.0.9"}],)"
-                   R"("conditions":[{"type":"Ready","status":"True"}]}})",
-                   kMerge);
+  make_ready_pod(cluster, "p", "a");
   cluster.run("endpoints");
   const auto only = [&](const std::string& wanted) {
     return eventually([&] {
@@ -67,6 +71,28 @@ TEST_CASE("the endpoints of Services follow the labels of a pod") {
   CHECK(only("c"));
   cluster.api.json("DELETE", kNamespace + "pods/p?gracePeriodSeconds=0", 200);
   CHECK(only("no Service"));
+}
+
+TEST_CASE("a Service gets no second EndpointSlice while the informer does not show the first one") {
+  TestCluster cluster;
+  const auto slices = [&] {
+    const std::string of_service =
+        "/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Da";
+    return cluster.api.json("GET", of_service, 200).find("items")->as_array();
+  };
+  cluster.hold("/endpointslices?watch");
+  cluster.run("endpoints");
+  make_service(cluster, "a");
+  REQUIRE(eventually([&] { return addresses(cluster, "a").empty(); }));
+  make_ready_pod(cluster, "p", "a");
+  // Each round writes the Endpoints last.
+  REQUIRE(eventually([&] { return addresses(cluster, "a").contains("10.0.0.9"); }));
+  CHECK(slices().size() == 1);
+  cluster.release();
+  CHECK(eventually([&] {
+    const json::Array now = slices();
+    return now.size() == 1 && json::write(now.front()).find("10.0.0.9") != std::string::npos;
+  }));
 }
 
 }  // namespace coxswain::controllers
