@@ -406,20 +406,33 @@ TEST_CASE("election: times from the command line") {
   }
 }
 
-TEST_CASE(
-    "election: a leader notices its loss before another process may take the lease, however the server "
-    "hangs") {
-  const LeaderElectionOptions defaults;
-  auto transport = std::make_shared<FakeTransport>([](const auto&) { return answer_of(500, "{}"); });
-  ApiClient client(transport, {});
-  LeaderElector elector(client, {.name = "l"});
-  CHECK_FALSE(elector.try_acquire_or_renew());
-  // The last attempt starts before the deadline and is two calls; after it there is no leader.
-  const std::int64_t longest_call_ms = transport->requests().at(0).timeout_ms;
-  CHECK(defaults.renew_deadline_ms + 2 * longest_call_ms < defaults.lease_duration_ms);
-  // Restarted in place (same pid), it is the same candidate and need not wait for its own lease.
-  LeaderElector again(client, {.name = "l"});
-  CHECK(again.identity() == elector.identity());
+TEST_CASE("election: a leader keeps its lease at a slow server, and gives it up in time at a silent one") {
+  LeaseServer server;
+  ManualClock clock;
+  const LeaderElectionOptions options{.name = "l", .identity = "a"};
+  int writes = 0;
+  std::int64_t written_ms = 0;
+  const auto answer = [&](const http::ClientRequest& request) -> Result<http::ClientResponse> {
+    const std::int64_t asked_ms = clock.now_ms();
+    const std::int64_t takes_ms = writes == 0 ? 0 : writes < 5 ? 2'000 : 3'600'000;
+    clock.advance_ms(std::min(takes_ms, request.timeout_ms));
+    if (takes_ms > request.timeout_ms) return make_error(ErrorCode::kDeadlineExceeded, "no answer");
+    if (request.method != "GET") {
+      ++writes;
+      written_ms = asked_ms;
+    }
+    return server(request);
+  };
+  ApiClient client(std::make_shared<FakeTransport>(answer), {});
+  const auto lead = [](std::stop_token leading) { sleep_for_ms(3'600'000, std::move(leading)); };
+  CHECK_FALSE(LeaderElector(client, options, clock).run({}, lead));
+  CHECK(writes == 5);
+  CHECK(clock.now_ms() - written_ms <= options.lease_duration_ms - options.retry_period_ms);
+}
+
+TEST_CASE("election: a process that has restarted in place is the same candidate") {
+  ApiClient client(std::make_shared<FakeTransport>([](const auto&) { return answer_of(500, "{}"); }), {});
+  CHECK(LeaderElector(client, {.name = "l"}).identity() == LeaderElector(client, {.name = "l"}).identity());
 }
 
 }  // namespace

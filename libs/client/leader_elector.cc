@@ -6,12 +6,14 @@
 #include <cstdlib>
 #include <string_view>
 #include <thread>
+#include <utility>
 
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
 #include "libs/common/metrics/metrics.h"
+#include "libs/http/async_client.h"
 
 namespace coxswain::client {
 namespace {
@@ -40,6 +42,35 @@ Result<std::int64_t> positive_duration_ms(const char* flag, const std::string& t
   return make_error(ErrorCode::kInvalidArgument,
                     std::string(flag) + " must be a duration like 10s, not '" + text + "'");
 }
+
+// The calls of one attempt. Each one gets all the time that is left, and ends when `stop` is requested.
+class AttemptTransport final : public http::AsyncClient {
+ public:
+  AttemptTransport(http::AsyncClient& transport, Clock& clock, std::int64_t until_ms, std::stop_token stop)
+      : transport_(transport), clock_(clock), until_ms_(until_ms), stop_(std::move(stop)) {}
+
+  Result<http::ClientResponse> send(const http::ClientRequest& request, std::stop_token) override {
+    http::ClientRequest limited = request;
+    limited.timeout_ms = until_ms_ - clock_.now_ms();
+    if (limited.timeout_ms <= 0)
+      return make_error(ErrorCode::kDeadlineExceeded, "the renew deadline is over");
+    return transport_.send(limited, stop_);
+  }
+  Result<http::ClientResponse> stream(const http::ClientRequest& request, OnHeaders on_headers,
+                                      OnData on_data, std::stop_token stop) override {
+    return transport_.stream(request, std::move(on_headers), std::move(on_data), std::move(stop));
+  }
+  void begin(http::CallLoop& loop, http::ClientRequest request, OnData on_data, OnDone on_done,
+             std::stop_token stop) override {
+    transport_.begin(loop, std::move(request), std::move(on_data), std::move(on_done), std::move(stop));
+  }
+
+ private:
+  http::AsyncClient& transport_;
+  Clock& clock_;
+  const std::int64_t until_ms_;
+  const std::stop_token stop_;
+};
 
 }  // namespace
 
@@ -82,9 +113,7 @@ Result<LeaderElectionOptions> leader_election_options(std::string lease, const L
 }
 
 LeaderElector::LeaderElector(ApiClient& client, LeaderElectionOptions options, Clock& clock)
-    : client_(client.transport(), {.timeout_ms = std::max<std::int64_t>(1, options.retry_period_ms)}),
-      options_(std::move(options)),
-      clock_(clock) {
+    : transport_(client.transport()), options_(std::move(options)), clock_(clock) {
   if (options_.identity.empty()) options_.identity = default_identity();
 }
 
@@ -116,8 +145,16 @@ json::Value LeaderElector::write(const Record& record, const json::Value& lease)
   return out;
 }
 
-bool LeaderElector::try_acquire_or_renew() {
-  auto lease = client_.get_json(kLeases, options_.ns, options_.name);
+bool LeaderElector::try_acquire_or_renew(std::stop_token stop) {
+  return try_until(clock_.now_ms() + options_.renew_deadline_ms, std::move(stop));
+}
+
+// A leader reads first, too. When its api-server hangs, a read goes on to another one, and a write cannot
+// (failover.h).
+bool LeaderElector::try_until(std::int64_t until_ms, std::stop_token stop) {
+  ApiClient client(std::make_shared<AttemptTransport>(*transport_, clock_, until_ms, stop), {});
+  auto lease = client.get_json(kLeases, options_.ns, options_.name);
+  if (stop.stop_requested()) return false;
   if (!lease.ok() && !is_not_found(lease.error())) {
     log_warning("cannot read the lease", {{"lease", options_.name}, {"error", lease.error().message}});
     return false;
@@ -139,14 +176,16 @@ bool LeaderElector::try_acquire_or_renew() {
   wanted.transitions = current.transitions + (exists && !ours ? 1 : 0);
   json::Value body = write(wanted, exists ? *lease : json::Value());
   // The resourceVersion in the body makes this a compare-and-swap: two candidates cannot both win.
-  auto written = exists ? client_.update_json(kLeases, options_.ns, options_.name, std::move(body))
-                        : client_.create_json(kLeases, options_.ns, std::move(body));
+  const std::int64_t sent_ms = clock_.now_ms();
+  auto written = exists ? client.update_json(kLeases, options_.ns, options_.name, std::move(body))
+                        : client.create_json(kLeases, options_.ns, std::move(body));
   if (!written.ok()) {
-    if (!is_conflict(written.error()) && !is_already_exists(written.error())) {
+    if (!is_conflict(written.error()) && !is_already_exists(written.error()) && !stop.stop_requested()) {
       log_warning("cannot write the lease", {{"lease", options_.name}, {"error", written.error().message}});
     }
     return false;
   }
+  renewed_ms_ = sent_ms;  // the write may have happened at the very start of the call
   observed_ = wanted;
   observed_ms_ = clock_.now_ms();
   return true;
@@ -166,42 +205,50 @@ std::int64_t LeaderElector::retry_after_ms() const {
 }
 
 void LeaderElector::release() {
-  auto lease = client_.get_json(kLeases, options_.ns, options_.name);
-  if (!lease.ok()) return;
-  Record record = read(*lease);
-  if (record.holder != options_.identity) return;
-  record.holder.clear();
-  record.duration_seconds = 1;
-  record.renew_time = format_rfc3339_micro(clock_.unix_ms());
-  static_cast<void>(client_.update_json(kLeases, options_.ns, options_.name, write(record, *lease)));
+  ApiClient client(transport_, {.timeout_ms = options_.retry_period_ms});  // the process wants to end
+  // A renewal that was cancelled may still arrive, and then the first write is a conflict.
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    auto lease = client.get_json(kLeases, options_.ns, options_.name);
+    if (!lease.ok()) return;
+    Record record = read(*lease);
+    if (record.holder != options_.identity) return;
+    record.holder.clear();
+    record.duration_seconds = 1;
+    record.renew_time = format_rfc3339_micro(clock_.unix_ms());
+    const auto written = client.update_json(kLeases, options_.ns, options_.name, write(record, *lease));
+    if (written.ok() || !is_conflict(written.error())) return;
+  }
+}
+
+bool LeaderElector::keep_renewing(const std::stop_token& stop) {
+  std::int64_t due_ms = renewed_ms_ + options_.retry_period_ms;
+  while (sleep_for_ms(std::max<std::int64_t>(due_ms - clock_.now_ms(), 0), stop)) {
+    const std::int64_t until_ms = renewed_ms_ + options_.retry_period_ms + options_.renew_deadline_ms;
+    const std::int64_t began_ms = clock_.now_ms();
+    if (began_ms >= until_ms) return false;
+    if (try_until(until_ms, stop)) {
+      due_ms = renewed_ms_ + options_.retry_period_ms;
+    } else if (observed_.holder != options_.identity && !observed_.holder.empty()) {
+      return false;
+    } else {
+      due_ms = std::min(began_ms + options_.retry_period_ms, until_ms);
+    }
+  }
+  return true;
 }
 
 bool LeaderElector::run(std::stop_token stop, const std::function<void(std::stop_token)>& lead) {
-  std::int64_t renewed_ms = clock_.now_ms();
-  while (!try_acquire_or_renew()) {
+  while (!try_acquire_or_renew(stop)) {
     if (!sleep_for_ms(retry_after_ms(), stop)) return true;
-    renewed_ms = clock_.now_ms();
   }
   log_info("became leader", {{"lease", options_.name}, {"identity", options_.identity}});
   std::stop_source leading;
   std::stop_callback forward(stop, [&leading] { leading.request_stop(); });
   std::atomic<bool> lost{false};
   std::jthread renewer([&](std::stop_token done) {
-    // Counted from before the call: the write may have happened at its very start. An attempt is two calls of
-    // one retry period at most, so the loss is noticed at the latest
-    // deadline + 2 retry periods after the last renewal, before another process may take the lease.
-    while (sleep_for_ms(options_.retry_period_ms, done)) {
-      const std::int64_t started_ms = clock_.now_ms();
-      const bool late = started_ms - renewed_ms > options_.renew_deadline_ms;
-      if (!late && try_acquire_or_renew()) {
-        renewed_ms = started_ms;
-      } else if (late || clock_.now_ms() - renewed_ms > options_.renew_deadline_ms ||
-                 (observed_.holder != options_.identity && !observed_.holder.empty())) {
-        lost.store(true);
-        leading.request_stop();
-        return;
-      }
-    }
+    if (keep_renewing(done)) return;
+    lost.store(true);
+    leading.request_stop();
   });
   leads_.store(true);
   lead(leading.get_token());

@@ -2,8 +2,11 @@
 // Coxswain's and upstream's components can take part in the same election.
 //
 // With the default times, a dead leader is replaced within 15 s. A candidate sees the last renewal at most
-// one retry period late, waits for the lease duration, and then needs two calls of at most one retry period
-// each: 1.5 + 10 + 2 * 1.5. Flags can set upstream's 15 s, 10 s and 2 s.
+// one retry period late, waits for the lease duration, and then needs two calls. Flags can set upstream's 15
+// s, 10 s and 2 s.
+//
+// A renewal is due one retry period after the last one, and has the whole renew deadline, as in client-go. So
+// a leader stops 1.5 + 6 s after its last renewal at the latest, before another candidate may take the lease.
 //
 // Clocks of candidates are never compared: a candidate measures, on its own monotonic clock, how long
 // the record has not changed.
@@ -12,6 +15,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -60,7 +64,7 @@ class LeaderElector {
   bool run(std::stop_token stop, const std::function<void(std::stop_token)>& lead);
 
   // One attempt to take or renew; true while this candidate holds the lease. For run() and tests.
-  bool try_acquire_or_renew();
+  bool try_acquire_or_renew(std::stop_token stop = {});
   void release();
   // Whether this candidate leads, as Prometheus text. Any thread.
   void write_metrics(std::string& out) const;
@@ -75,6 +79,10 @@ class LeaderElector {
     std::int64_t transitions = 0;
     bool operator==(const Record&) const = default;
   };
+  // The same attempt, which fails when the clock reaches `until_ms`.
+  bool try_until(std::int64_t until_ms, std::stop_token stop);
+  // Renews the lease until `stop` is requested. False: it is lost.
+  bool keep_renewing(const std::stop_token& stop);
   // The time left on the holder's lease, as observed here. <= 0: the lease may be taken.
   std::int64_t lease_left_ms() const;
   // How long a candidate waits before its next attempt: no longer than the lease still lasts.
@@ -82,12 +90,14 @@ class LeaderElector {
   static Record read(const json::Value& lease);
   json::Value write(const Record& record, const json::Value& lease) const;
 
-  ApiClient client_;  // a separate client, whose calls time out after the retry period; see run()
+  const std::shared_ptr<http::AsyncClient> transport_;  // without the client's limit of requests
   LeaderElectionOptions options_;
   Clock& clock_;
   std::atomic<bool> leads_{false};
-  Record observed_;  // used by one thread at a time
+  // Used by one thread at a time:
+  Record observed_;
   std::optional<std::int64_t> observed_ms_;
+  std::int64_t renewed_ms_ = 0;  // when the last successful write was sent
 };
 
 }  // namespace coxswain::client
