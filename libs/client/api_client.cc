@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::string_view kMetadataOnly =
     "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
-constexpr unsigned kMaxLoops = 4;                          // threads for all watches of a client
+constexpr unsigned kMaxLoops = 4;                             // threads for all watches of a client
+constexpr int kNewConnections = 4, kKeptConnections = 1'000;  // of each of these threads
 constexpr std::string_view kNoAnswer = "ConnectionError";  // Status::reason when there was no answer at all
 
 Status from_transport(const Error& error) {
@@ -301,6 +302,9 @@ http::CallLoop& ApiClient::shared_loop() {
   const std::lock_guard lock(mutex_);
   if (loops_.size() < std::min(kMaxLoops, std::thread::hardware_concurrency()) || loops_.empty()) {
     loops_.push_back(std::make_unique<http::CallLoop>());
+    // Otherwise the request for a Lease would wait behind the handshakes of a hundred informers that start.
+    loops_.back()->limit_new_connections(kNewConnections);
+    loops_.back()->keep_connections(kKeptConnections);  // for the calls that wait for their turn
     return *loops_.back();
   }
   return *loops_[next_loop_++ % loops_.size()];

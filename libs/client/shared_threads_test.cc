@@ -1,10 +1,17 @@
 // Many informers at a real server: what they cost, and that they do not wait for each other.
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <iterator>
 #include <map>
 #include <mutex>
 #include <set>
+#include <vector>
 #include <catch2/catch.hpp>
 
 #include "libs/client/api_client.h"
@@ -117,6 +124,63 @@ TEST_CASE("100 informers have 100 connections at most, and share a few threads")
     return std::all_of(all.begin(), all.end(), [](auto* informer) { return informer->lister().size() == 2; });
   }));
   informers.stop();
+}
+
+// Takes connections, and never answers their TLS handshakes.
+class SilentServer {
+ public:
+  SilentServer() {
+    address_.sin_family = AF_INET;
+    address_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    socklen_t size = sizeof address_;
+    REQUIRE(::bind(listener_, reinterpret_cast<sockaddr*>(&address_), size) == 0);
+    REQUIRE(::getsockname(listener_, reinterpret_cast<sockaddr*>(&address_), &size) == 0);
+    REQUIRE(::listen(listener_, 128) == 0);
+  }
+  ~SilentServer() {
+    close_connections();
+    ::close(listener_);
+  }
+
+  std::string url() const { return "https://127.0.0.1:" + std::to_string(ntohs(address_.sin_port)); }
+  std::size_t connections() {
+    for (int taken = 0; (taken = ::accept(listener_, nullptr, nullptr)) >= 0;) taken_.push_back(taken);
+    return taken_.size();
+  }
+  void close_connections() {
+    for (const int taken : taken_) ::close(taken);
+    taken_.clear();
+  }
+
+ private:
+  const int listener_ = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  sockaddr_in address_{};
+  std::vector<int> taken_;
+};
+
+TEST_CASE("100 informers open a few connections at a time") {
+  SilentServer server;
+  http::ClientOptions options;
+  options.base_url = server.url();
+  options.insecure_skip_verify = true;
+  options.connect_timeout_ms = 3'600'000;
+  std::atomic<int> passed{0};
+  ApiClient client(http::make_async_client(options).value(), {.timeout_ms = 3'600'000});
+  InformerSet informers(client);
+  // An informer that has failed does not try again during this test.
+  for (int i = 0; i < 100; ++i)
+    informers.get<Thing>({.ns = "n" + std::to_string(i), .backoff_min_ms = 3'600'000});
+  informers.start();
+  // The threads of the informers run these tasks when all informers have begun their calls.
+  for (int i = 0; i < 4; ++i) {
+    http::CallLoop& loop = client.shared_loop();
+    loop.post([&] { loop.post_after(10, [&] { ++passed; }); });
+  }
+  REQUIRE(eventually([&] { return passed == 4 && server.connections() > 0; }));
+  CHECK(server.connections() <= 16);
+  server.close_connections();
+  CHECK(eventually([&] { return server.connections() > 0; }));
+  informers.stop();  // also those that still wait for their turn
 }
 
 TEST_CASE("an informer whose server stalls does not hold others, nor its own end") {

@@ -27,6 +27,9 @@ class CallLoop {
   void post_after(std::int64_t ms, Task task);
   // How many connections stay open for later calls. Without it: four for each call that is running.
   void keep_connections(int count);
+  // How many calls may set up their connections at the same time. The others wait for their turn, and their
+  // time-outs begin with it. For a loop whose calls all go to one server, where TLS handshakes are expensive.
+  void limit_new_connections(int count);
 
   // For clients, on this thread only. `easy_handle` is one of libcurl, `done` gets its CURLcode.
   void add(void* easy_handle, std::function<void(int code)> done);

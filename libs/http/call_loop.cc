@@ -6,11 +6,14 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <cstdint>
+#include <deque>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <thread>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "libs/common/base/check.h"
@@ -58,23 +61,60 @@ class CallLoop::Impl {
     post_at(0, [this, count] { curl_multi_setopt(multi_, CURLMOPT_MAXCONNECTS, count); });
   }
 
+  void limit_new_connections(std::size_t count) {
+    post_at(0, [this, count] { most_connecting_ = count; });
+  }
+
   void add(CURL* handle, std::function<void(int)> done) {
-    calls_.emplace(handle, std::move(done));
-    const CURLMcode added = curl_multi_add_handle(multi_, handle);
-    // Its answer comes later, as that of every call.
-    if (added != CURLM_OK) post_at(0, [this, handle] { finish(handle, CURLE_OUT_OF_MEMORY); });
+    calls_.emplace(handle, Call{*this, std::move(done)});
+    waiting_.push_back(handle);
+    start_waiting_calls();
   }
 
   void finish(CURL* handle, CURLcode code) {
     const auto call = calls_.find(handle);
     if (call == calls_.end()) return;
-    const std::function<void(int)> done = std::move(call->second);
+    const std::function<void(int)> done = std::move(call->second.done);
+    call->second.stop_connecting();
     calls_.erase(call);
+    std::erase(waiting_, handle);
     curl_multi_remove_handle(multi_, handle);
+    curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, nullptr);
     done(code);
   }
 
  private:
+  struct Call {
+    Impl& loop;
+    std::function<void(int)> done;
+    bool is_connecting = false;
+
+    void stop_connecting() {
+      if (std::exchange(is_connecting, false)) --loop.connecting_;
+    }
+  };
+
+  void start_waiting_calls() {
+    while (!waiting_.empty() && connecting_ < most_connecting_) {
+      CURL* const handle = waiting_.front();
+      waiting_.pop_front();
+      Call& call = calls_.at(handle);
+      call.is_connecting = true;
+      ++connecting_;
+      curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, on_connected);
+      curl_easy_setopt(handle, CURLOPT_PREREQDATA, &call);
+      const CURLMcode added = curl_multi_add_handle(multi_, handle);
+      // Its answer comes later, as that of every call.
+      if (added != CURLM_OK) post_at(0, [this, handle] { finish(handle, CURLE_OUT_OF_MEMORY); });
+    }
+  }
+
+  // libcurl calls it before it sends the request, also over a connection that was open already.
+  static int on_connected(void* call, char*, char*, int, int) {
+    static_cast<Call*>(call)->stop_connecting();
+    return CURL_PREREQFUNC_OK;
+  }
+
   static CURLM* make_multi() {
     curl_global_init(CURL_GLOBAL_DEFAULT);  // does nothing after the first time
     return curl_multi_init();
@@ -146,6 +186,7 @@ class CallLoop::Impl {
         finish_ended();
       }
       run_due_tasks();
+      start_waiting_calls();
     }
   }
 
@@ -175,7 +216,10 @@ class CallLoop::Impl {
   std::mutex mutex_;
   std::multimap<std::int64_t, Task> tasks_;  // guarded by mutex_; by the time when they are due
   // Of the thread only:
-  std::unordered_map<CURL*, std::function<void(int)>> calls_;
+  std::unordered_map<CURL*, Call> calls_;
+  std::deque<CURL*> waiting_;  // calls that libcurl does not have yet
+  std::size_t connecting_ = 0;
+  std::size_t most_connecting_ = SIZE_MAX;
   std::optional<std::int64_t> curl_due_ms_;
   std::thread thread_;  // last: it uses the others
 };
@@ -187,6 +231,9 @@ void CallLoop::post_after(std::int64_t ms, Task task) {
   impl_->post_at(system_clock().now_ms() + ms, std::move(task));
 }
 void CallLoop::keep_connections(int count) { impl_->keep_connections(count); }
+void CallLoop::limit_new_connections(int count) {
+  impl_->limit_new_connections(static_cast<std::size_t>(count));
+}
 void CallLoop::add(void* easy_handle, std::function<void(int code)> done) {
   impl_->add(easy_handle, std::move(done));
 }
