@@ -4,6 +4,7 @@
 
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/documents/table.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/list_writer.h"
 #include "libs/registry/request/conversion.h"
@@ -15,6 +16,16 @@
 namespace coxswain::registry {
 namespace {
 
+bool wants_metadata(const Call& call) { return call.output.shape == Output::Shape::kPartial; }
+
+json::Value list_head(const Call& call, store::Revision revision) {
+  const bool partial = wants_metadata(call);
+  return json::Value::object(
+      {{"kind", partial ? std::string_view("PartialObjectMetadataList") : call.resource->list_kind},
+       {"apiVersion", partial ? std::string("meta.k8s.io/v1") : api_version(*call.resource)},
+       {"metadata", json::Value::object({{"resourceVersion", std::to_string(revision)}})}});
+}
+
 struct Sweep : std::enable_shared_from_this<Sweep> {
   // `key_bytes`: what the keys take meanwhile.
   Sweep(CallPtr c, const DeleteOptions& o, store::Revision revision, std::vector<std::string> keys,
@@ -22,12 +33,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
       : call(std::move(c)),
         options(o),
         victims(std::move(keys)),
-        deleted(*call->exchange, call->output,
-                json::Value::object(
-                    {{"kind", call->resource->list_kind},
-                     {"apiVersion", api_version(*call->resource)},
-                     {"metadata", json::Value::object({{"resourceVersion", std::to_string(revision)}})}}),
-                "items", key_bytes) {}
+        deleted(*call->exchange, call->output, list_head(*call, revision), "items", key_bytes) {}
   const CallPtr call;
   const DeleteOptions options;
   // Keys only: the objects may be replaced before their turn comes, and then they would stay in memory.
@@ -94,6 +100,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
       }
       object = served_form(*call->resource, *call->strategy, std::move(*stored));
     }
+    if (wants_metadata(*call)) object = partial_metadata(object);
     if (deleted.add(std::move(object))) return true;
     api::Status refused = no_room();
     refused.message =
