@@ -1,9 +1,16 @@
 // Empties a namespace that is being deleted, says what holds it up, then lets it go.
 #include <algorithm>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <span>
+#include <utility>
 
 #include "api/types/core_v1.h"
 #include "libs/controllers/builder.h"
 #include "libs/controllers/conditions.h"
+#include "libs/controllers/own_writes.h"
+#include "libs/controllers/pod_view.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/namespace_content.h"
 
@@ -32,32 +39,82 @@ std::int64_t pause_ms(std::int64_t counted_ms, std::int64_t least_ms) {
   return std::clamp(kTimes * counted_ms, least_ms, kMostMs);
 }
 
+// It changes whenever a pod of a namespace changes or goes away.
+struct PodsSeen {
+  std::size_t count = 0;
+  std::int64_t newest_version = 0;
+  bool operator==(const PodsSeen&) const = default;
+};
+
+// What earlier rounds have found out about a namespace. It only saves requests, so it may be lost.
+struct Progress {
+  std::string uid;
+  EmptyResources known_empty = {};
+  // What the informer showed before the last round, if that round could only wait for deleted pods.
+  std::optional<PodsSeen> waits_for = {};
+  std::int64_t pause_ms = 0;  // after the last round
+};
+
 class Namespaces {
  public:
   explicit Namespaces(Context& context)
-      : context_(context), namespaces_(context.informers.get<Namespace>().lister()) {}
+      : context_(context),
+        namespaces_(context.informers.get<Namespace>().lister()),
+        pods_(context.informers.get<PodView>().lister()) {}
 
   ReconcileResult reconcile(const std::string& name) {
-    const auto ns = namespaces_.get("", name);
-    if (!ns || !ns->metadata.deletionTimestamp) return Requeue::none();
-    const auto resources = client::discover_deletable(context_.client);
-    if (!resources.ok()) {
-      NamespaceContent unknown;
-      unknown.discovery_failure = resources.error().message;
-      if (!client::is_connection_error(resources.error())) static_cast<void>(write_conditions(*ns, unknown));
-      return resources.error();
+    Progress progress = take_progress(name);
+    const auto shown = namespaces_.get("", name);
+    if (!shown || !shown->metadata.deletionTimestamp) return Requeue::none();
+    if (progress.uid != shown->metadata.uid) progress = {shown->metadata.uid};
+    const PodsSeen pods = pods_in(name);
+    ReconcileResult result = Requeue::after(progress.pause_ms);
+    if (pods.count == 0 || progress.waits_for != pods) result = run_round(name, pods, progress);
+    // An api-server that did not answer may come back with the objects of a snapshot.
+    if (result.ok() || !client::is_connection_error(result.error())) {
+      const std::lock_guard lock(mutex_);
+      progress_[name] = std::move(progress);
     }
-    const NamespaceContent content = empty_namespace(context_.client, name, *resources, context_.clock);
+    return result;
+  }
+
+ private:
+  Progress take_progress(const std::string& name) {
+    const std::lock_guard lock(mutex_);
+    auto found = progress_.extract(name);
+    return found ? std::move(found.mapped()) : Progress();
+  }
+
+  PodsSeen pods_in(const std::string& name) const {
+    PodsSeen seen;
+    for (const PodPointer& pod : pods_.list(name)) {
+      ++seen.count;
+      seen.newest_version = std::max(seen.newest_version, version_number(pod->metadata.resourceVersion));
+    }
+    return seen;
+  }
+
+  ReconcileResult run_round(const std::string& name, const PodsSeen& pods, Progress& progress) {
+    progress.waits_for.reset();
+    // The informer may be behind: the namespace may be gone, and a new one may have its name.
+    const auto ns = context_.client.get<Namespace>("", name);
+    if (!ns.ok()) return ignore_not_found(ns.error());
+    if (ns->metadata.uid != progress.uid || !ns->metadata.deletionTimestamp) return Requeue::none();
+    const auto discover = [this] { return client::discover_deletable(context_.client); };
+    const NamespaceContent content =
+        empty_namespace(context_.client, name, discover, progress.known_empty, context_.clock);
     if (content.unfinished && content.failures.empty())
       return Requeue::after(0);  // behind the other namespaces
     if (content.empty()) return finalize(*ns);
     auto status = write_conditions(*ns, content);
     if (!status.ok()) return ignore_not_found(status.error());
+    if (!content.discovery_failure.empty()) return api::service_unavailable(content.discovery_failure);
     if (content.unfinished) return Requeue::after(500);  // what can be deleted goes on
-    return Requeue::after(pause_ms(content.listed_ms, content.finalizers.empty() ? 500 : 2'000));
+    if (content.waits_for_pods && content.failures.empty()) progress.waits_for = pods;
+    progress.pause_ms = pause_ms(content.listed_ms, content.finalizers.empty() ? 500 : 2'000);
+    return Requeue::after(progress.pause_ms);
   }
 
- private:
   ReconcileResult finalize(const Namespace& ns) {
     Namespace update = ns;
     std::erase(update.spec.finalizers, "kubernetes");
@@ -99,7 +156,9 @@ class Namespaces {
                                                    count_text(content.finalizers, " in ") +
                                                    (content.more_finalizers ? ", and others" : ""))};
     auto conditions = ns.status.conditions;
-    for (const auto& one : wanted) set_condition(conditions, one, context_.clock.unix_ms());
+    // The first two are about discovery, which has not been asked while there are pods.
+    for (const auto& one : std::span(wanted).subspan(content.waits_for_pods ? 2 : 0))
+      set_condition(conditions, one, context_.clock.unix_ms());
     auto list = json::Value::array();
     for (const auto& one : conditions) list.push_back(to_json(one));
     auto before = json::Value::array();
@@ -115,14 +174,18 @@ class Namespaces {
 
   Context& context_;
   const client::Lister<Namespace>& namespaces_;
+  const client::Lister<PodView>& pods_;
+  std::mutex mutex_;
+  std::map<std::string, Progress> progress_;  // by name; guarded by mutex_
 };
 
 }  // namespace
 
+// A round makes its requests one after the other, and mostly waits for them. So there are many workers.
 std::unique_ptr<Loop> make_namespace(Context& context) {
   return build_controller<Namespaces>(
              context,
-             {.name = "namespace", .workers = 2, .queue = {.backoff_min_ms = 100, .backoff_max_ms = 10'000}})
+             {.name = "namespace", .workers = 8, .queue = {.backoff_min_ms = 100, .backoff_max_ms = 10'000}})
       .reconciles<Namespace>()
       .loop();
 }

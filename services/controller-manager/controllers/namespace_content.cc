@@ -46,19 +46,33 @@ struct Left {
 };
 
 constexpr std::int64_t kMostRemovingMs = 2'000;
+constexpr std::int64_t kPageObjects = 200;  // each worker may have a page in memory
+constexpr std::string_view kMetadataList =
+    "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
+
+const json::Value& metadata_of(const json::Value& item) {
+  static const json::Value none = json::Value::object();
+  const json::Value* metadata = json::object_at(item, "metadata");
+  return metadata == nullptr ? none : *metadata;
+}
+
+bool is_being_deleted(const json::Value& item) {
+  return metadata_of(item).find("deletionTimestamp") != nullptr;
+}
 
 // One round of deletions in a namespace. Its turn begins with the first deletion, because listing the
 // remaining objects may take longer than a turn.
 struct Round {
   client::ApiClient& client;
   const std::string& ns;
+  EmptyResources& known_empty;
   Clock& clock;
   NamespaceContent content = {};
   std::optional<Turn> turn = {};
   std::int64_t removing_since_ms = 0;
 
   // False: the turn is over.
-  bool remove(const client::ServedKind& resource, const json::Value& metadata, const std::string& label) {
+  bool may_remove() {
     if (!turn) {
       turn.emplace(clock);
       removing_since_ms = clock.now_ms();
@@ -67,29 +81,41 @@ struct Round {
     // took.
     content.unfinished =
         turn->over() && clock.now_ms() - removing_since_ms >= std::min(content.listed_ms, kMostRemovingMs);
-    if (content.unfinished) return false;
+    return !content.unfinished;
+  }
+
+  void remove(const client::ServedKind& resource, const json::Value& metadata, const std::string& label) {
     client::DeleteOptions options;
     options.propagation_policy = "Background";
     options.precondition_uid = metadata.get_string("uid");
     const auto removed = client.remove_json(resource.info(), ns, metadata.get_string("name"), options);
     if (!removed.ok() && !client::is_not_found(removed.error()))
       add_failure(label, removed.error().message, content);
-    return true;
   }
 
-  // Calls `look` with the metadata of each object, until it returns false.
+  // Deletes the objects of a resource with one request if `page` has all of them, which bounds its time.
+  // False: they must be deleted one by one. That also finds those that can go when the server refuses one of
+  // them.
+  bool remove_collection(const client::ServedKind& resource, const client::ListPage& page) {
+    const auto is_alive = [](const json::Value& item) { return !is_being_deleted(item); };
+    if (!page.continue_token.empty() || !resource.has_verb("deletecollection") ||
+        std::count_if(page.items.begin(), page.items.end(), is_alive) < 2 || !may_remove())
+      return false;
+    return client
+        .raw("DELETE", resource.info().path(ns) + "?propagationPolicy=Background", {}, {}, kMetadataList)
+        .ok();
+  }
+
+  // Calls `look` with each page of the metadata of the objects, until it returns false.
   api::ApiResult<void> list(const client::ServedKind& resource,
-                            const std::function<bool(const json::Value&)>& look) {
-    client::ListOptions options{.metadata_only = true};
+                            const std::function<bool(const client::ListPage&)>& look) {
+    client::ListOptions options{.limit = kPageObjects, .metadata_only = true};
     do {
       const std::int64_t began_ms = clock.now_ms();
       const auto page = client.list_page(resource.info(), ns, options);
       content.listed_ms += clock.now_ms() - began_ms;
       if (!page.ok()) return page.error();
-      for (const json::Value& item : page->items) {
-        const json::Value* metadata = item.find("metadata");
-        if (metadata != nullptr && !look(*metadata)) return {};
-      }
+      if (!look(*page)) return {};
       options.continue_token = page->continue_token;
     } while (!options.continue_token.empty());
     return {};
@@ -97,45 +123,52 @@ struct Round {
 
   void empty(const client::ServedKind& resource) {
     const std::string label = resource.plural + "." + resource.group;
+    if (content.unfinished || known_empty.contains(label)) return;
     Left left;
-    bool removed = false;
-    api::ApiResult<void> listed = list(resource, [&](const json::Value& metadata) {
-      if (metadata.find("deletionTimestamp") != nullptr) {
-        left.count(metadata);
-        return true;
+    bool removed = false, is_first_page = true;
+    api::ApiResult<void> listed = list(resource, [&](const client::ListPage& page) {
+      if (std::exchange(is_first_page, false) && remove_collection(resource, page)) return removed = true;
+      for (const json::Value& item : page.items) {
+        if (is_being_deleted(item)) {
+          left.count(metadata_of(item));
+          continue;
+        }
+        if (!may_remove()) return false;
+        removed = true;
+        remove(resource, metadata_of(item), label);
       }
-      removed = true;
-      return remove(resource, metadata, label);
+      return true;
     });
     // Most objects are gone at once: what is still there is what has to be waited for.
     if (listed.ok() && removed && !content.unfinished) {
       left = {};
-      listed = list(resource, [&](const json::Value& metadata) {
-        left.count(metadata);
+      listed = list(resource, [&](const client::ListPage& page) {
+        for (const json::Value& item : page.items) left.count(metadata_of(item));
         return true;
       });
     }
     if (!listed.ok()) add_failure(label, listed.error().message, content);
+    if (listed.ok() && !content.unfinished && left.objects == 0) known_empty.insert(label);
     left.add_to(content, label);
   }
 };
 
-bool is_pods(const client::ServedKind& resource) {
-  return resource.group.empty() && resource.plural == "pods";
-}
-
 }  // namespace
 
-NamespaceContent empty_namespace(client::ApiClient& client, const std::string& ns,
-                                 const std::vector<client::ServedKind>& resources, Clock& clock) {
-  Round round{client, ns, clock};
-  for (const bool pods : {true, false}) {
-    for (const client::ServedKind& resource : resources) {
-      // Two groups serve events over one storage: one of them is enough.
-      if (!resource.namespaced || resource.group == "events.k8s.io") continue;
-      if (is_pods(resource) == pods && !round.content.unfinished) round.empty(resource);
-    }
-    if (!round.content.empty()) break;
+NamespaceContent empty_namespace(client::ApiClient& client, const std::string& ns, const Discover& discover,
+                                 EmptyResources& known_empty, Clock& clock) {
+  Round round{client, ns, known_empty, clock};
+  round.empty({.version = "v1", .kind = "Pod", .plural = "pods", .verbs = {"deletecollection"}});
+  round.content.waits_for_pods = !round.content.empty();
+  if (round.content.waits_for_pods) return std::move(round.content);
+  const auto resources = discover();
+  if (!resources.ok()) {
+    round.content.discovery_failure = resources.error().message;
+    return std::move(round.content);
+  }
+  for (const client::ServedKind& resource : *resources) {
+    // Two groups serve events over one storage: one of them is enough.
+    if (resource.namespaced && resource.group != "events.k8s.io") round.empty(resource);
   }
   return std::move(round.content);
 }

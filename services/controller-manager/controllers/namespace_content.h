@@ -2,7 +2,9 @@
 // that a pod keeps its configuration, secrets and network rules while it shuts down.
 #pragma once
 
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +23,7 @@ struct NamespaceContent {
   bool more_finalizers = false;
   std::vector<std::string> failures;
   std::size_t more_failures = 0;
+  bool waits_for_pods = false;  // the other kinds were not looked at
   std::string discovery_failure;
   bool unfinished = false;     // there is more to delete, and the turn is over
   std::int64_t listed_ms = 0;  // how long it took to see what is there
@@ -29,7 +32,13 @@ struct NamespaceContent {
   }
 };
 
-NamespaceContent empty_namespace(client::ApiClient& client, const std::string& ns,
-                                 const std::vector<client::ServedKind>& resources, Clock& clock);
+// The resources of which a namespace has no objects, such as "pods.". No object can be created in a namespace
+// that is being deleted, so they need not be listed again.
+using EmptyResources = std::set<std::string>;
+using Discover = std::function<api::ApiResult<std::vector<client::ServedKind>>()>;
+
+// One round. It calls `discover` only when the pods are gone, and adds to `known_empty`.
+NamespaceContent empty_namespace(client::ApiClient& client, const std::string& ns, const Discover& discover,
+                                 EmptyResources& known_empty, Clock& clock);
 
 }  // namespace coxswain::controllers

@@ -7,10 +7,23 @@
 namespace coxswain::controllers {
 namespace {
 
+client::ServedKind served(const char* group, const char* kind, const char* plural, bool namespaced = true) {
+  return {.group = group, .version = "v1", .kind = kind, .plural = plural, .namespaced = namespaced};
+}
+const std::vector<client::ServedKind> kServed = {
+    served("", "ConfigMap", "configmaps"), served("", "Pod", "pods"),
+    served("apps", "Deployment", "deployments"), served("", "Node", "nodes", false)};
+
 // One namespace whose objects have a name and maybe a finalizer.
 struct Place {
   std::map<std::string, std::map<std::string, std::string>> objects;  // plural -> name -> finalizer
   std::string broken;                                                 // a plural that cannot be listed
+  EmptyResources known_empty = {};
+
+  NamespaceContent run_round(client::ApiClient& client, Clock& clock) {
+    return empty_namespace(
+        client, "ns", [] { return kServed; }, known_empty, clock);
+  }
 
   Result<http::ClientResponse> answer(const http::ClientRequest& request) {
     const std::string path = request.target.substr(0, request.target.find('?'));
@@ -18,6 +31,7 @@ struct Place {
     const std::size_t slash = rest.find('/');
     auto& all = objects[rest.substr(0, slash)];
     if (request.method == "DELETE") {
+      if (slash == std::string::npos) return client::answer_of(403, "{}");  // of the collection
       const std::string name = rest.substr(slash + 1);
       if (all.at(name).empty()) all.erase(name);
       return client::answer_of(200, "{}");
@@ -37,13 +51,6 @@ struct Place {
   }
 };
 
-client::ServedKind served(const char* group, const char* kind, const char* plural, bool namespaced = true) {
-  return {.group = group, .version = "v1", .kind = kind, .plural = plural, .namespaced = namespaced};
-}
-const std::vector<client::ServedKind> kServed = {
-    served("", "ConfigMap", "configmaps"), served("", "Pod", "pods"),
-    served("apps", "Deployment", "deployments"), served("", "Node", "nodes", false)};
-
 ManualClock stopped;  // turns are endless
 
 TEST_CASE("a namespace loses its pods first, and the rest when they are gone") {
@@ -51,12 +58,12 @@ TEST_CASE("a namespace loses its pods first, and the rest when they are gone") {
   client::ApiClient client(
       std::make_shared<client::FakeTransport>([&](const auto& request) { return place.answer(request); }),
       {});
-  NamespaceContent content = empty_namespace(client, "ns", kServed, stopped);
+  NamespaceContent content = place.run_round(client, stopped);
   CHECK(content.remaining == std::map<std::string, int>{{"pods.", 1}});
   CHECK(content.finalizers == std::map<std::string, int>{{"x.io/hold", 1}});
   CHECK(place.objects["configmaps"].size() == 1);
   place.objects["pods"]["held"].clear();  // its finalizer is taken off
-  content = empty_namespace(client, "ns", kServed, stopped);
+  content = place.run_round(client, stopped);
   CHECK(content.empty());
   CHECK(place.objects["pods"].empty());
   CHECK(place.objects["configmaps"].empty());
@@ -69,7 +76,7 @@ TEST_CASE("what a namespace keeps of its finalizers does not grow with them") {
   client::ApiClient client(
       std::make_shared<client::FakeTransport>([&](const auto& request) { return place.answer(request); }),
       {});
-  const NamespaceContent content = empty_namespace(client, "ns", kServed, stopped);
+  const NamespaceContent content = place.run_round(client, stopped);
   CHECK(content.remaining == std::map<std::string, int>{{"pods.", 1'000}});
   CHECK(content.finalizers.size() == NamespaceContent::kMaxFinalizers);
   CHECK(content.finalizers.at("x.io/0") == 2);
@@ -81,7 +88,7 @@ TEST_CASE("while it is unknown whether pods are left, nothing else is deleted") 
   client::ApiClient client(
       std::make_shared<client::FakeTransport>([&](const auto& request) { return place.answer(request); }),
       {});
-  const NamespaceContent content = empty_namespace(client, "ns", kServed, stopped);
+  const NamespaceContent content = place.run_round(client, stopped);
   CHECK(content.failures.size() == 1);
   CHECK(place.objects["configmaps"].size() == 1);
 }
@@ -95,12 +102,12 @@ TEST_CASE("a namespace with very many objects is emptied in several turns") {
                              return place.answer(request);
                            }),
                            {});
-  NamespaceContent content = empty_namespace(client, "ns", kServed, clock);
+  NamespaceContent content = place.run_round(client, clock);
   CHECK(content.unfinished);
   CHECK_FALSE(content.empty());
   CHECK(place.objects["pods"].size() > 50);
   int turns = 1;
-  for (; content.unfinished; ++turns) content = empty_namespace(client, "ns", kServed, clock);
+  for (; content.unfinished; ++turns) content = place.run_round(client, clock);
   CHECK(turns < 20);
   CHECK(content.empty());
   CHECK(place.objects["pods"].empty());
@@ -116,7 +123,7 @@ TEST_CASE("a namespace whose lists take long is emptied all the same") {
                              return place.answer(request);
                            }),
                            {});
-  for (int turns = 0; turns < 10; ++turns) empty_namespace(client, "ns", kServed, clock);
+  for (int turns = 0; turns < 10; ++turns) place.run_round(client, clock);
   CHECK(place.objects["pods"].size() == 1);
 }
 
