@@ -15,6 +15,7 @@
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
 #include "libs/common/log/log.h"
+#include "libs/controllers/deletion.h"
 #include "libs/controllers/turn.h"
 #include "services/controller-manager/context.h"
 #include "services/controller-manager/controllers/garbage_collector_graph.h"
@@ -472,12 +473,8 @@ ReconcileResult Collector::reconcile(const std::string& key, std::size_t most_ow
     case Verdict::Action::kDelete:
       break;
   }
-  client::DeleteOptions options;
-  options.propagation_policy = verdict.policy;
-  options.precondition_uid = uid;
-  options.precondition_resource_version = object.resource_version;
-  auto removed =
-      context_.client.remove_json(resource_of(object.resource).info(), object.ns, object.name, options);
+  auto removed = remove_if_unchanged(context_.client, resource_of(object.resource).info(),
+                                     {object.ns, object.name, uid, object.resource_version}, verdict.policy);
   if (!removed.ok()) return ignore_not_found(removed.error());
   return Requeue::none();
 }

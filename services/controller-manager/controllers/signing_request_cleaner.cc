@@ -1,6 +1,7 @@
 // Deletes CertificateSigningRequests an hour after their outcome, and after a day if they have none.
 #include "libs/common/log/log.h"
 #include "libs/controllers/builder.h"
+#include "libs/controllers/deletion.h"
 #include "libs/controllers/meta_view.h"
 #include "services/controller-manager/context.h"
 
@@ -43,11 +44,7 @@ class SigningRequestCleaner {
     if (!request || request->metadata.deleting) return Requeue::none();
     const std::int64_t left_ms = request->due_ms - context_.clock.unix_ms();
     if (left_ms > 0) return Requeue::after(left_ms);
-    client::DeleteOptions options;
-    options.precondition_uid = request->metadata.uid;
-    options.precondition_resource_version = request->metadata.resourceVersion;
-    const auto removed =
-        context_.client.remove_json(client::resource_of<RequestEnd>(), "", request->metadata.name, options);
+    const auto removed = remove_if_unchanged(context_.client, *request);
     if (!removed.ok()) return ignore_not_found(removed.error());
     log_info("old CertificateSigningRequest deleted", {{"name", key}});
     return Requeue::none();

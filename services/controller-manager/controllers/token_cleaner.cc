@@ -2,6 +2,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/controllers/builder.h"
+#include "libs/controllers/deletion.h"
 #include "libs/controllers/meta_view.h"
 #include "services/controller-manager/context.h"
 
@@ -43,11 +44,7 @@ class TokenCleaner {
       return Requeue::after(expires_ms - now_ms);
     }
     // A token that was just prolonged has another version, and stays.
-    client::DeleteOptions options;
-    options.precondition_uid = token->metadata.uid;
-    options.precondition_resource_version = token->metadata.resourceVersion;
-    const auto removed = context_.client.remove_json(
-        client::resource_of<BootstrapToken>(), token->metadata.namespace_, token->metadata.name, options);
+    const auto removed = remove_if_unchanged(context_.client, *token);
     if (!removed.ok()) return ignore_not_found(removed.error());
     log_info("expired bootstrap token deleted", {{"secret", key}});
     return Requeue::none();

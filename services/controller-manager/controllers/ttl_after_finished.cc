@@ -4,6 +4,7 @@
 #include "api/types/batch_v1.h"
 #include "libs/common/log/log.h"
 #include "libs/controllers/builder.h"
+#include "libs/controllers/deletion.h"
 #include "services/controller-manager/context.h"
 
 namespace coxswain::controllers {
@@ -28,12 +29,7 @@ class FinishedJobs {
     const std::int64_t left_ms = due_ms - context_.clock.unix_ms();
     if (left_ms > 0) return Requeue::after(left_ms);
     // A Job whose time was just prolonged has another version, and stays.
-    client::DeleteOptions options;
-    options.propagation_policy = "Foreground";
-    options.precondition_uid = job->metadata.uid;
-    options.precondition_resource_version = job->metadata.resourceVersion;
-    const auto removed = context_.client.remove_json(client::resource_of<Job>(), job->metadata.namespace_,
-                                                     job->metadata.name, options);
+    const auto removed = remove_if_unchanged(context_.client, *job, "Foreground");
     if (!removed.ok()) return ignore_not_found(removed.error());
     log_info("finished Job deleted", {{"job", key}});
     return Requeue::none();

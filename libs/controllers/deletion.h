@@ -1,0 +1,26 @@
+// Deletes an object because of what an informer has shown of it.
+#pragma once
+
+#include <string_view>
+
+#include "libs/client/finalizers.h"
+
+namespace coxswain::controllers {
+
+// It is a Conflict when the object has changed since it was read, or was replaced by another one with its
+// name: the reason to delete it may be gone, and the informer will enqueue it again. Without a
+// `propagation_policy`, the default of the kind applies.
+api::ApiResult<void> remove_if_unchanged(client::ApiClient& client, const client::ResourceInfo& kind,
+                                         const client::ObjectVersion& object,
+                                         std::string_view propagation_policy = {});
+
+template <typename T>
+api::ApiResult<void> remove_if_unchanged(client::ApiClient& client, const T& object,
+                                         std::string_view propagation_policy = {}) {
+  const auto& metadata = object.metadata;
+  return remove_if_unchanged(client, client::resource_of<T>(),
+                             {metadata.namespace_, metadata.name, metadata.uid, metadata.resourceVersion},
+                             propagation_policy);
+}
+
+}  // namespace coxswain::controllers
