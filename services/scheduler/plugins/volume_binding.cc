@@ -4,9 +4,9 @@
 
 #include "libs/api/rules/local_volume.h"
 #include "libs/api/rules/node_affinity.h"
-#include "libs/api/rules/storage_class.h"
 #include "libs/common/json/json.h"
 #include "services/scheduler/plugin.h"
+#include "services/scheduler/plugins/volume_claim.h"
 
 namespace coxswain::scheduler {
 namespace {
@@ -14,22 +14,6 @@ namespace {
 constexpr std::int64_t kBindingMs = 600'000;  // for a volume, as in Kubernetes
 
 // What the plugin needs to know of the objects.
-struct Claim {
-  static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolumeClaim",
-                                    kPlural = "persistentvolumeclaims";
-  static constexpr bool kNamespaced = true;
-  std::string volume, storage_class, selected_node;
-  bool is_bound = false, is_deleted = false;
-};
-
-void from_json(const json::Value& value, Claim& claim) {
-  claim.volume = value.get_string_path({"spec", "volumeName"});
-  claim.storage_class = api::storage_class_of(value);
-  claim.selected_node = value.get_string_path({"metadata", "annotations", api::kSelectedNode});
-  claim.is_bound = value.get_string_path({"status", "phase"}) == "Bound";
-  claim.is_deleted = value.find_path({"metadata", "deletionTimestamp"}) != nullptr;
-}
-
 struct Volume {
   static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolume",
                                     kPlural = "persistentvolumes";
@@ -67,8 +51,8 @@ void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
   if (!claims.names.empty()) info.details.add(std::move(claims));
 }
 
-const Claim* find_claim(const Cluster& cluster, const PodInfo& pod, const std::string& name) {
-  return cluster.object<Claim>(pod.ns + "/" + name);
+const VolumeClaim* find_claim(const Cluster& cluster, const PodInfo& pod, const std::string& name) {
+  return cluster.object<VolumeClaim>(pod.ns + "/" + name);
 }
 
 Prepared pre_filter(const PodInfo& pod, const Cluster& cluster) {
@@ -76,7 +60,7 @@ Prepared pre_filter(const PodInfo& pod, const Cluster& cluster) {
   if (claims == nullptr) return {.skip = true};
   Prepared out;
   for (const std::string& name : claims->names) {
-    const Claim* claim = find_claim(cluster, pod, name);
+    const VolumeClaim* claim = find_claim(cluster, pod, name);
     if (claim == nullptr) return {.fits_nowhere = "persistentvolumeclaim \"" + name + "\" not found"};
     if (claim->is_deleted) return {.fits_nowhere = "persistentvolumeclaim \"" + name + "\" is being deleted"};
     if (claim->is_bound) continue;
@@ -96,7 +80,7 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
   const auto* claims = attempt.pod.details.find<ClaimNames>();
   if (claims == nullptr) return;
   for (const std::string& name : claims->names) {
-    const Claim* claim = find_claim(attempt.cluster, attempt.pod, name);
+    const VolumeClaim* claim = find_claim(attempt.cluster, attempt.pod, name);
     if (claim == nullptr || !claim->is_bound) continue;
     const Volume* volume = attempt.cluster.object<Volume>(claim->volume);
     if (volume == nullptr)
@@ -115,7 +99,7 @@ Answer pre_bind(const AssumedPod& assumed) {
   if (claims == nullptr) return {};
   Answer out;
   for (const std::string& name : claims->names) {
-    const Claim* claim = find_claim(assumed.cluster, assumed.pod, name);
+    const VolumeClaim* claim = find_claim(assumed.cluster, assumed.pod, name);
     if (claim == nullptr) return {.refused = "persistentvolumeclaim \"" + name + "\" not found"};
     if (claim->is_bound) continue;
     out.wait_ms = kBindingMs;
@@ -135,7 +119,7 @@ Answer pre_bind(const AssumedPod& assumed) {
 Plugin volume_binding() {
   return {.name = "VolumeBinding",
           .order = 110,
-          .kinds = {kind_of<Claim>(), kind_of<Volume>(), kind_of<Class>()},
+          .kinds = {kind_of<VolumeClaim>(), kind_of<Volume>(), kind_of<Class>()},
           .read_pod = read_pod,
           .retry_on = kNodeAdded | kNodeLabels | kObject,
           .pre_filter = pre_filter,

@@ -1,25 +1,11 @@
 // Only one pod in the whole cluster may use a PersistentVolumeClaim with the access mode ReadWriteOncePod.
 #include <algorithm>
 
-#include "libs/common/json/json.h"
 #include "services/scheduler/plugin.h"
+#include "services/scheduler/plugins/volume_claim.h"
 
 namespace coxswain::scheduler {
 namespace {
-
-struct ClaimAccess {
-  static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolumeClaim",
-                                    kPlural = "persistentvolumeclaims";
-  static constexpr bool kNamespaced = true;
-  bool is_exclusive = false;
-};
-
-void from_json(const json::Value& value, ClaimAccess& claim) {
-  const json::Value* modes = value.find_path({"spec", "accessModes"});
-  if (modes == nullptr || !modes->is_array()) return;
-  for (const json::Value& mode : modes->as_array())
-    claim.is_exclusive = claim.is_exclusive || mode == json::Value("ReadWriteOncePod");
-}
 
 struct UsedClaims {
   std::set<std::string> names;
@@ -50,7 +36,7 @@ Prepared pre_filter(const PodInfo& pod, const Cluster& cluster) {
   if (claims == nullptr) return {.skip = true};
   Rivals rivals;
   for (const std::string& name : claims->names) {
-    const auto* claim = cluster.object<ClaimAccess>(pod.ns + "/" + name);
+    const auto* claim = cluster.object<VolumeClaim>(pod.ns + "/" + name);
     if (claim != nullptr && claim->is_exclusive) rivals.exclusive.insert(name);
   }
   if (rivals.exclusive.empty()) return {.skip = true};
@@ -81,7 +67,7 @@ bool change_helps(const PodInfo& pod, const Change& change) {
 Plugin volume_restrictions() {
   return {.name = "VolumeRestrictions",
           .order = 90,
-          .kinds = {kind_of<ClaimAccess>()},
+          .kinds = {kind_of<VolumeClaim>()},
           .read_pod = read_pod,
           .retry_on = kPodRemoved | kObject,
           .change_helps = change_helps,

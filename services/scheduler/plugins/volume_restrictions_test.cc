@@ -1,3 +1,6 @@
+#include <map>
+#include <typeinfo>
+
 #include "services/scheduler/test_objects.h"
 
 namespace coxswain::scheduler {
@@ -38,6 +41,17 @@ TEST_CASE("VolumeRestrictions: only one pod uses a claim with ReadWriteOncePod")
     CHECK(accepted_by(second, cluster) == row.nodes);
     cluster.remove_pod(row.namespace_of_first + "/first");
     CHECK(accepted_by(second, cluster) == "ab");
+  }
+}
+
+TEST_CASE("plugins that read the same kind share one type for it, and so one watch") {
+  std::map<std::string_view, const std::type_info*> types;
+  for (const Plugin& plugin : plugins()) {
+    for (const Kind& kind : plugin.kinds) {
+      CAPTURE(plugin.name, kind.kind);
+      const bool is_same = *types.try_emplace(kind.kind, kind.type).first->second == *kind.type;
+      CHECK(is_same);
+    }
   }
 }
 

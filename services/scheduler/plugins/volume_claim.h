@@ -1,0 +1,21 @@
+// What the plugins read of a PersistentVolumeClaim. They share the type, and so one watch.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "libs/common/json/json.h"
+
+namespace coxswain::scheduler {
+
+struct VolumeClaim {
+  static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolumeClaim",
+                                    kPlural = "persistentvolumeclaims";
+  static constexpr bool kNamespaced = true;
+  std::string volume, storage_class, selected_node;
+  bool is_bound = false, is_deleted = false;
+  bool is_exclusive = false;  // ReadWriteOncePod
+};
+void from_json(const json::Value& value, VolumeClaim& claim);
+
+}  // namespace coxswain::scheduler
