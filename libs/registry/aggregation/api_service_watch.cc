@@ -1,12 +1,11 @@
 #include "libs/registry/aggregation/api_service_watch.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
-#include "libs/common/base/sleep.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
-#include "libs/common/log/contain.h"
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/aggregation/extension_server.h"
 #include "libs/registry/backends/service_address.h"
@@ -19,7 +18,6 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::string_view kPrefix = "/registry/apiregistration.k8s.io/apiservices/";
-constexpr std::int64_t kIdleMs = 60'000;                               // changes wake the thread before
 constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // between two checks
 constexpr std::int64_t kAnswerMs = 5'000;
 constexpr std::int64_t kPauseMs = 100;  // api-servers that disagree must not keep each other busy
@@ -64,6 +62,11 @@ Result<json::Value> read_resource_list(const http::ClientOptions& server, const 
 }
 
 }  // namespace
+
+ApiServiceWatch::ApiServiceWatch(Core& core, ServerEndpoints::Call call)
+    : core_(core),
+      call_(std::move(call)),
+      follower_(core.store, kPrefix, [this](const std::stop_token& stop) { return look(stop); }) {}
 
 Result<void> ApiServiceWatch::read() {
   COX_ASSIGN_OR_RETURN(const store::RangeResult all, core_.store.range({.prefix = std::string(kPrefix)}));
@@ -137,48 +140,23 @@ void ApiServiceWatch::report(const Known& known, std::stop_token stop) const {
         json::write(object), std::move(stop));
 }
 
-void ApiServiceWatch::start() {
-  if (!thread_.joinable()) thread_ = std::jthread([this](std::stop_token stop) { run(stop); });
-}
-
-void ApiServiceWatch::stop() {
-  if (!thread_.joinable()) return;
-  thread_.request_stop();
-  thread_.join();
-}
-
-// After the next change, the store wakes the thread.
-void ApiServiceWatch::arm() {
-  if (watcher_ == nullptr) {
-    if (auto opened = core_.store.watch(kPrefix, 0); opened.ok()) watcher_ = std::move(*opened);
+Result<PrefixFollower::Next> ApiServiceWatch::look(const std::stop_token& stop) {
+  COX_RETURN_IF_ERROR(read());
+  PrefixFollower::Next next{.earliest_ms = kPauseMs};
+  std::int64_t due_ms = system_clock().now_ms() + next.latest_ms;
+  for (auto& [key, known] : known_) {
+    const bool is_due = known.due_ms <= system_clock().now_ms();
+    if (is_due) check(known, stop);
+    if (stop.stop_requested()) {  // a check that was cancelled says nothing about the server
+      known.due_ms = 0;
+      return next;
+    }
+    if (is_due) publish();
+    report(known, stop);
+    due_ms = std::min(due_ms, known.due_ms);
   }
-  if (watcher_ != nullptr && !watcher_->poll(256).ok()) watcher_.reset();
-  if (watcher_ == nullptr) return;
-  watcher_->arm([weak = std::weak_ptr<Wake>(wake_)] {
-    if (const std::shared_ptr<Wake> alive = weak.lock()) alive->wake();
-  });
-}
-
-void ApiServiceWatch::run(std::stop_token stop) {
-  while (!stop.stop_requested()) {
-    std::int64_t wait_ms = kUnavailableMs;
-    contain("APIServices", [&] {
-      arm();  // before read(), so that it misses no change
-      if (!read().ok()) return;
-      std::int64_t due_ms = system_clock().now_ms() + (watcher_ != nullptr ? kIdleMs : kUnavailableMs);
-      for (auto& [key, known] : known_) {
-        const bool is_due = known.due_ms <= system_clock().now_ms();
-        if (is_due) check(known, stop);
-        if (stop.stop_requested()) return;  // a check that was cancelled says nothing about the server
-        if (is_due) publish();
-        report(known, stop);
-        due_ms = std::min(due_ms, known.due_ms);
-      }
-      wait_ms = std::max<std::int64_t>(due_ms - system_clock().now_ms(), 0);
-    });
-    sleep_for_ms(kPauseMs, stop);
-    wake_->wait_ms(wait_ms, stop);
-  }
+  next.latest_ms = due_ms - system_clock().now_ms();
+  return next;
 }
 
 }  // namespace coxswain::registry

@@ -2,14 +2,10 @@
 // them.
 #pragma once
 
-#include <memory>
-#include <stop_token>
-#include <thread>
-
 #include "libs/common/base/result.h"
 #include "libs/common/base/text_map.h"
 #include "libs/registry/authorization/role_bindings.h"
-#include "libs/registry/system/wake.h"
+#include "libs/registry/system/prefix_follower.h"
 #include "libs/store/store.h"
 
 namespace coxswain::registry {
@@ -17,24 +13,20 @@ namespace coxswain::registry {
 class RoleWatch {
  public:
   // Both outlive it.
-  RoleWatch(store::Store& store, RoleBindings& roles) : store_(store), roles_(roles) {}
-  ~RoleWatch() { stop(); }
+  RoleWatch(store::Store& store, RoleBindings& roles);
 
   // Reads all that has changed. Before the first request is served, and not after start().
   Result<void> read();
-  void start();
-  void stop();
+  void start() { follower_.start(); }
+  void stop() { follower_.stop(); }
 
  private:
-  void run(std::stop_token stop);
-  void arm();
+  Result<PrefixFollower::Next> look();
 
   store::Store& store_;
   RoleBindings& roles_;
-  const std::shared_ptr<Wake> wake_ = std::make_shared<Wake>();
-  std::unique_ptr<store::Watcher> watcher_;
   TextMap<store::Revision> known_;  // by the key in the store
-  std::jthread thread_;
+  PrefixFollower follower_;         // last: its thread uses the others
 };
 
 }  // namespace coxswain::registry

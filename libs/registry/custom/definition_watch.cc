@@ -5,16 +5,12 @@
 #include <utility>
 
 #include "libs/common/json/members.h"
-#include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 #include "libs/registry/custom/definition_status.h"
 #include "libs/registry/documents/stored_object.h"
 
 namespace coxswain::registry {
 namespace {
-
-constexpr std::int64_t kLookEveryMs = 60'000;  // changes wake the thread before
-constexpr std::int64_t kRetryMs = 250;
 
 // Users can write the status, too, so it is not enough that it says Established.
 bool can_be_served(const json::Value& object) {
@@ -48,7 +44,10 @@ std::shared_ptr<const KnownDefinition> load(const store::EntryPtr& entry, const 
 
 DefinitionWatch::DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock,
                                  DefinitionController::Call call)
-    : store_(store), catalogue_(catalogue), controller_(store, clock, std::move(call)) {}
+    : store_(store),
+      catalogue_(catalogue),
+      controller_(store, clock, std::move(call)),
+      follower_(store, kDefinitionPrefix, [this](const std::stop_token&) { return look(); }) {}
 
 Result<void> DefinitionWatch::read() {
   COX_ASSIGN_OR_RETURN(const store::RangeResult all,
@@ -103,42 +102,17 @@ void DefinitionWatch::publish() {
   catalogue_.publish(std::make_shared<const Catalogue>(std::move(entries), std::move(states)));
 }
 
-void DefinitionWatch::start() {
-  if (!thread_.joinable()) thread_ = std::jthread([this](std::stop_token stop) { run(stop); });
-}
-
 void DefinitionWatch::stop() {
-  if (!thread_.joinable()) return;
-  thread_.request_stop();
-  thread_.join();
+  follower_.stop();
   controller_.stop();
 }
 
-// After the next change, the store wakes the thread.
-void DefinitionWatch::arm() {
-  if (watcher_ != nullptr && !watcher_->poll(256).ok()) watcher_.reset();
-  if (watcher_ == nullptr) {
-    if (auto opened = store_.watch(kDefinitionPrefix, 0); opened.ok()) watcher_ = std::move(*opened);
-  }
-  if (watcher_ == nullptr) return;
-  watcher_->arm([weak = std::weak_ptr<Wake>(wake_)] {
-    if (const std::shared_ptr<Wake> alive = weak.lock()) alive->wake();
-  });
-}
-
-void DefinitionWatch::run(std::stop_token stop) {
-  while (!stop.stop_requested()) {
-    bool done = false;
-    contain("watch of definitions", [&] {
-      arm();  // before read(), so that it misses no change
-      if (!read().ok()) return;
-      KnownDefinitions all;
-      for (const auto& [name, known] : known_) all.push_back(known);
-      controller_.set(std::move(all));
-      done = true;
-    });
-    wake_->wait_ms(done && watcher_ != nullptr ? kLookEveryMs : kRetryMs, stop);
-  }
+Result<PrefixFollower::Next> DefinitionWatch::look() {
+  COX_RETURN_IF_ERROR(read());
+  KnownDefinitions all;
+  for (const auto& [name, known] : known_) all.push_back(known);
+  controller_.set(std::move(all));
+  return PrefixFollower::Next{};
 }
 
 }  // namespace coxswain::registry

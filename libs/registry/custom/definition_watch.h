@@ -4,14 +4,12 @@
 
 #include <map>
 #include <memory>
-#include <stop_token>
 #include <string>
-#include <thread>
 
 #include "libs/common/base/result.h"
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/custom/definition_controller.h"
-#include "libs/registry/system/wake.h"
+#include "libs/registry/system/prefix_follower.h"
 #include "libs/store/store.h"
 
 namespace coxswain::registry {
@@ -21,26 +19,22 @@ class DefinitionWatch {
   // The store, the catalogue and the clock outlive it.
   DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock,
                   DefinitionController::Call call);
-  ~DefinitionWatch() { stop(); }
 
   // Publishes a catalogue if a definition has changed. Before the first request is served, and not after
   // start().
   Result<void> read();
-  void start();
+  void start() { follower_.start(); }
   void stop();
 
  private:
-  void run(std::stop_token stop);
-  void arm();
+  Result<PrefixFollower::Next> look();
   void publish();
 
   store::Store& store_;
   CurrentCatalogue& catalogue_;
   DefinitionController controller_;
-  const std::shared_ptr<Wake> wake_ = std::make_shared<Wake>();
-  std::unique_ptr<store::Watcher> watcher_;
   std::map<std::string, std::shared_ptr<const KnownDefinition>> known_;  // by name
-  std::jthread thread_;
+  PrefixFollower follower_;                                              // last: its thread uses the others
 };
 
 }  // namespace coxswain::registry

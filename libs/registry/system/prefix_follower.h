@@ -1,0 +1,48 @@
+// A thread that keeps something in this api-server equal to a part of the store, also when another api-server
+// changes that part.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <stop_token>
+#include <string_view>
+#include <thread>
+
+#include "libs/common/base/result.h"
+#include "libs/registry/system/wake.h"
+#include "libs/store/store.h"
+
+namespace coxswain::registry {
+
+class PrefixFollower {
+ public:
+  // When the next look follows.
+  struct Next {
+    std::int64_t earliest_ms = 0;     // after a change
+    std::int64_t latest_ms = 60'000;  // without a change
+  };
+  // Reads the keys with the prefix. It runs at the start and after each change, and soon again after an error
+  // or an exception.
+  using Look = std::function<Result<Next>(const std::stop_token& stop)>;
+
+  // The store and the text of the prefix outlive it.
+  PrefixFollower(store::Store& store, std::string_view prefix, Look look);
+
+  // From one thread at a time. It may be started again after stop(). Its destructor stops it, too.
+  void start();
+  void stop();
+
+ private:
+  void run(const std::stop_token& stop);
+  bool arm();
+
+  store::Store& store_;
+  const std::string_view prefix_;
+  const Look look_;
+  const std::shared_ptr<Wake> wake_ = std::make_shared<Wake>();
+  std::unique_ptr<store::Watcher> watcher_;
+  std::jthread thread_;  // last: it uses the others
+};
+
+}  // namespace coxswain::registry
