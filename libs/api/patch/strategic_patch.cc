@@ -1,10 +1,10 @@
 #include <algorithm>
-#include <cmath>
 #include <cstdint>
 #include <map>
 #include <set>
 
 #include "libs/api/patch/patch.h"
+#include "libs/common/json/identity.h"
 
 namespace coxswain::api {
 namespace {
@@ -69,41 +69,11 @@ bool clean(json::Value& value) {
   return true;
 }
 
-// A text that equal values share: the order of members and the form of numbers do not matter.
-void write_identity(const json::Value& value, std::string& out) {
-  if (value.is_array()) {
-    out += '[';
-    for (const json::Value& item : value.as_array()) {
-      write_identity(item, out);
-      out += ',';
-    }
-    out += ']';
-  } else if (value.is_object()) {
-    std::vector<const json::Member*> members;
-    for (const json::Member& member : value.as_object()) members.push_back(&member);
-    std::sort(members.begin(), members.end(),
-              [](const auto* a, const auto* b) { return a->first < b->first; });
-    out += '{';
-    for (const json::Member* member : members) {
-      json::write_string(member->first, out);
-      write_identity(member->second, out);
-    }
-    out += '}';
-  } else if (value.is_number()) {
-    // 1 and 1.0 are equal; large integers are more exact than doubles.
-    constexpr double kExact = 9007199254740992;  // 2^53
-    const double number = value.as_double();
-    json::write_to(std::abs(number) < kExact ? json::Value(number) : value, out);
-  } else {
-    json::write_to(value, out);
-  }
-}
-
 // What names an element: its merge key, or all of it when there is none. Empty: it has no merge key.
 std::string identity(const json::Value& item, std::string_view key) {
   const json::Value* value = key.empty() ? &item : item.find(key);
   std::string text;
-  if (value != nullptr) write_identity(*value, text);
+  if (value != nullptr) json::write_identity(*value, text);
   return text;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/json/identity.h"
 #include "libs/registry/custom/formats.h"
 #include "libs/registry/validation/validation.h"
 
@@ -55,29 +56,6 @@ std::string number_text(double number) {
   return {text, std::to_chars(text, text + sizeof text, number).ptr};
 }
 
-// Equal values have the same text, whatever the order of their members is.
-void write_sorted(const json::Value& value, std::string& out) {
-  if (value.is_array()) {
-    out += '[';
-    for (const json::Value& item : value.as_array()) write_sorted(item, out);
-    out += ']';
-  } else if (value.is_object()) {
-    std::vector<const json::Member*> members;
-    for (const json::Member& member : value.as_object()) members.push_back(&member);
-    std::sort(members.begin(), members.end(),
-              [](const auto* a, const auto* b) { return a->first < b->first; });
-    out += '{';
-    for (const json::Member* member : members) {
-      json::write_string(member->first, out);
-      write_sorted(member->second, out);
-    }
-    out += '}';
-  } else {
-    json::write_to(value, out);
-    out += ',';
-  }
-}
-
 json::Value keys_of(const Node& list, const json::Value& item) {
   json::Value keys = json::Value::object();
   for (const std::string& key : list.details->map_keys) {
@@ -90,9 +68,9 @@ json::Value keys_of(const Node& list, const json::Value& item) {
 std::string identity_of(const Node& list, const json::Value& item) {
   std::string text;
   if (list.list_type == ListType::kMap)
-    write_sorted(keys_of(list, item), text);
+    json::write_identity(keys_of(list, item), text);
   else
-    write_sorted(item, text);
+    json::write_identity(item, text);
   return text;
 }
 
