@@ -2,9 +2,9 @@
 // what may change.
 #include "libs/registry/kinds/core/pod_resize_rules.h"
 #include "libs/registry/read/verbs.h"
+#include "libs/registry/subresources/own_rules.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/validation.h"
-#include "libs/registry/write/verbs.h"
 
 namespace coxswain::registry {
 namespace {
@@ -23,14 +23,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   validate_pod_resize(*old.find("spec"), *object.find("spec"), errors);
 }
 
-void handle_write(const CallPtr& call) {
-  Strategy rules = *call->strategy;
-  rules.prepare_update = keep_all_others;
-  rules.validate_update = validate_update;
-  call->set_strategy(std::move(rules));
-  if (call->info.verb == "patch") return handle_patch(call);
-  handle_update(call);
-}
+void handle_write(const CallPtr& call) { write_with_rules(call, keep_all_others, validate_update); }
 
 }  // namespace
 
