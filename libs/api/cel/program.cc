@@ -70,8 +70,9 @@ bool Program::uses(std::size_t place) const { return compiled_->variables.contai
 std::uint64_t Program::max_cost() const { return compiled_->max_cost; }
 
 std::size_t Program::bytes() const {
-  return sizeof(Compiled) + compiled_->arena.bytes() + 2048 * compiled_->patterns.size() +
-         16 * compiled_->pattern_size;
+  constexpr std::size_t kBytesOfPattern = 16 * 1024, kBytesOfStep = 32;  // with the caches that searches fill
+  return sizeof(Compiled) + compiled_->arena.bytes() + kBytesOfPattern * compiled_->patterns.size() +
+         kBytesOfStep * compiled_->pattern_size;
 }
 
 }  // namespace coxswain::api::cel

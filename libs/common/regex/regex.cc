@@ -2,18 +2,34 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <string>
 
 namespace coxswain {
 namespace {
 
-constexpr int kMaxBytes = 1 << 20;
+// Searches fill all the memory that a pattern may take, with a cache. So a pattern gets the least of these
+// steps that it fits into.
+constexpr int kLeastBytes = 16 << 10, kMaxBytes = 1 << 20, kStep = 4;
+// RE2 reads the whole pattern before it looks at its memory. A class such as \pL takes 5 KB then, also in a
+// part that it drops later.
+constexpr std::size_t kMaxTextBytes = 64 << 10, kMaxUnicodeClasses = 100, kSizeOfUnicodeClass = 500;
 constexpr std::size_t kMaxQuotedBytes = 256;
 
-re2::RE2::Options options() {
+std::size_t unicode_classes_in(std::string_view pattern) {
+  std::size_t count = 0;
+  for (std::size_t i = 0; i + 1 < pattern.size(); ++i) {
+    if (pattern[i] != '\\') continue;
+    ++i;
+    if (pattern[i] == 'p' || pattern[i] == 'P') ++count;
+  }
+  return count;
+}
+
+re2::RE2::Options options(int bytes) {
   re2::RE2::Options made;
   made.set_log_errors(false);
-  made.set_max_mem(kMaxBytes);
+  made.set_max_mem(bytes);
   made.set_never_capture(true);
   return made;
 }
@@ -52,22 +68,34 @@ const char* reason_of(re2::RE2::ErrorCode code) {
   }
 }
 
+Error refusal(re2::RE2::ErrorCode code, std::string_view part) {
+  return make_error(ErrorCode::kInvalidArgument, std::string("error parsing regexp: ") + reason_of(code) +
+                                                     ": `" + std::string(part.substr(0, kMaxQuotedBytes)) +
+                                                     "`");
+}
+
 }  // namespace
 
 struct Regex::Compiled {
-  explicit Compiled(std::string_view pattern)
-      : re(re2::StringPiece(pattern.data(), pattern.size()), options()) {}
+  Compiled(std::string_view pattern, int bytes, std::size_t unicode_classes)
+      : re(re2::StringPiece(pattern.data(), pattern.size()), options(bytes)),
+        least_size(unicode_classes * kSizeOfUnicodeClass) {}
   re2::RE2 re;
+  const std::size_t least_size;
 };
 
 Result<Regex> Regex::compile(std::string_view pattern) {
-  Regex made;
-  made.compiled_ = std::make_shared<const Compiled>(pattern);
-  const re2::RE2& re = made.compiled_->re;
-  if (re.ok()) return made;
-  return make_error(ErrorCode::kInvalidArgument, std::string("error parsing regexp: ") +
-                                                     reason_of(re.error_code()) + ": `" +
-                                                     re.error_arg().substr(0, kMaxQuotedBytes) + "`");
+  const std::size_t classes = unicode_classes_in(pattern);
+  if (pattern.size() > kMaxTextBytes || classes > kMaxUnicodeClasses)
+    return refusal(re2::RE2::ErrorPatternTooLarge, pattern);
+  for (int bytes = kLeastBytes;; bytes *= kStep) {
+    Regex made;
+    made.compiled_ = std::make_shared<const Compiled>(pattern, bytes, classes);
+    const re2::RE2& re = made.compiled_->re;
+    if (re.ok()) return made;
+    if (re.error_code() != re2::RE2::ErrorPatternTooLarge || bytes >= kMaxBytes)
+      return refusal(re.error_code(), re.error_arg());
+  }
 }
 
 bool Regex::search(std::string_view text) const {
@@ -83,6 +111,8 @@ std::string_view Regex::find(std::string_view text, std::size_t from) const {
   return {found.data(), found.size()};
 }
 
-std::size_t Regex::size() const { return static_cast<std::size_t>(compiled_->re.ProgramSize()); }
+std::size_t Regex::size() const {
+  return std::max(static_cast<std::size_t>(compiled_->re.ProgramSize()), compiled_->least_size);
+}
 
 }  // namespace coxswain

@@ -25,5 +25,28 @@ TEST_CASE("a wrong regular expression gets the message of Go") {
   CHECK(Regex::compile("a{1001}").error().message == "error parsing regexp: invalid repeat count: `{1001}`");
 }
 
+TEST_CASE("a pattern that is costly to read is refused or has a large size, also if it matches little") {
+  const auto repeated = [](const std::string& part, int times) {
+    std::string text;
+    while (times-- > 0) text += part;
+    return Regex::compile(text);
+  };
+  CHECK(repeated("\\pL{0}", 100)->size() >= 50'000);
+  CHECK_FALSE(repeated("\\PL{0}", 101).ok());
+  CHECK(repeated("\\\\p", 101).ok());
+  CHECK_FALSE(repeated("a{0}", 20'000).ok());
+}
+
+// Such searches need more than the memory of their pattern, or a second program that reads backwards.
+TEST_CASE("patterns of all sizes find their match in a long text") {
+  for (const std::size_t times : {10, 300, 700, 1000}) {
+    const std::string wanted = "x" + std::string(times, 'a') + "y";
+    const std::string text = std::string(20'000, 'a') + wanted + "a";
+    const Regex regex = *Regex::compile("[wx][ab]{" + std::to_string(times) + "}y");
+    CHECK(regex.search(text));
+    CHECK(regex.find(text) == wanted);
+  }
+}
+
 }  // namespace
 }  // namespace coxswain
