@@ -16,7 +16,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!schema.ok() || !old.ok()) return 0;
   const custom::Node root = custom::compile(*schema);
   api::StatusCauses of_schema, causes;
-  custom::check_root_schema(*schema, root, false, Place(), of_schema);
+  custom::DefinitionCost checked, served;
+  custom::check_root_schema(*schema, root, false, Place(), checked, of_schema);
 
   json::Value object = *old;
   custom::prune(root, object);
@@ -24,6 +25,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   custom::set_defaults(root, object, 1 << 20);
   custom::check_value(root, object, &*old, Place(), causes);
   std::vector<std::string> warnings;
-  if (of_schema.empty()) custom::CelRules(*schema, root).check(object, &*old, causes, warnings);
+  if (of_schema.empty()) custom::CelRules(*schema, root, served).check(object, &*old, causes, warnings);
   return 0;
 }

@@ -114,4 +114,20 @@ def test_conversion_webhook(s):
     equal(s.call("GET", V2, headers=metadata).status, 200, "metadata needs no webhook")
 
 
+def test_limits_hold_for_all_versions_together(s):
+    def check_versions(count, field):
+        versions = [{"name": f"v{n + 1}", "served": True, "storage": n == 0,
+                     "schema": {"openAPIV3Schema": {"type": "object", "properties": {"a": field(n)}}}} for n in range(count)]
+        return s.call("POST", DEFINITIONS + "?dryRun=All", {"metadata": {"name": "servers.example.com"}, "spec": {
+            "group": "example.com", "scope": "Cluster", "names": {"plural": "servers", "kind": "Server"}, "versions": versions}})
+
+    rules = {"type": "string", "maxLength": 1, "x-kubernetes-validations": [{"rule": "self.matches('" + "a{1000}" * 40 + "')"}]}
+    patterns = {"type": "string", "allOf": [{"pattern": "a{1000}"}] * 100}
+    for field, refusal in ((rules, "need more than 32 MiB"), (patterns, "need too much memory")):
+        equal(check_versions(3, lambda n: field).status, 201, "a few versions")
+        for what, make in (("equal", lambda n: field), ("different", lambda n: {**field, "title": str(n)})):
+            answer = check_versions(100, make)
+            equal((answer.status, refusal in answer.body.decode()), (422, True), f"100 {what} versions")
+
+
 main(globals())

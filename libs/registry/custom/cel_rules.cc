@@ -9,6 +9,7 @@
 #include "libs/api/cel/cel.h"
 #include "libs/api/cel/schema_types.h"
 #include "libs/common/base/strings.h"
+#include "libs/registry/custom/definition_cost.h"
 #include "libs/registry/custom/value_rules.h"
 #include "libs/registry/validation/field_errors.h"
 
@@ -21,7 +22,8 @@ namespace cel = api::cel;
 constexpr std::uint64_t kMostRuleCost = 10'000'000, kMostSchemaCost = 100'000'000;
 constexpr std::size_t kMostMessageBytes = 5 * 1024;
 constexpr std::uint64_t kRequestBytes = 3 * 1024 * 1024;
-constexpr std::size_t kMostProgramBytes = 32u << 20;  // of all rules of a schema
+constexpr std::size_t kMostProgramBytes = 32u << 20;  // of all rules of a definition
+constexpr std::size_t kBytesOfRule = 512;             // beside its program
 constexpr std::size_t kOldSelf = 1;                   // its place among the inputs
 
 struct Rule {
@@ -75,7 +77,8 @@ struct Scope {
 
 class Compiler {
  public:
-  explicit Compiler(api::StatusCauses& out) : errors_(out) {}
+  Compiler(DefinitionCost& cost, api::StatusCauses& out)
+      : bytes_(cost.program_bytes), copies_(cost.copies), errors_(out) {}
 
   CelRules::Compiled compile(const json::Value& schema, const Node& root, const Place& place) {
     walk(schema, root, {.is_root = true}, place);
@@ -95,6 +98,7 @@ class Compiler {
     for (const json::Value& settings : json::list_at(schema, "x-kubernetes-validations")) {
       compiled_.by_node[&node].push_back(compile_rule(
           settings, schema, node, scope, place.member("x-kubernetes-validations").element(index++)));
+      if (bytes_ > kMostProgramBytes) break;  // this rule has no program, and refuses all values
     }
     for (const Node& property : node.properties) {
       walk(*schema.find_path({"properties", property.name}), property,
@@ -135,12 +139,17 @@ class Compiler {
     const auto error = [](std::string why) {
       return make_error(ErrorCode::kInvalidArgument, std::move(why));
     };
-    if (bytes_ > kMostProgramBytes) return error("the rules of this schema need more than 32 MiB of memory");
+    constexpr char kTooLarge[] =
+        "the rules of all versions of this definition need more than 32 MiB of memory";
+    if (bytes_ > kMostProgramBytes) return error(kTooLarge);
     const bool is_rule = key == "rule";
     Result<cel::Program> program = cel::Program::compile(settings.get_string(key), environment);
+    // A failure takes time, too. Only as many are compiled as an answer shows.
+    bytes_ += program.ok() ? copies_ * (kBytesOfRule + program->bytes())
+                           : kMostProgramBytes / api::StatusCauses::kMax;
     if (!program.ok())
       return error((is_rule ? "" : key + " ") + "compilation failed: " + program.error().message);
-    bytes_ += program->bytes();
+    if (bytes_ > kMostProgramBytes) return error(kTooLarge);
     if (program->result_type()->kind != (is_rule ? cel::Kind::kBool : cel::Kind::kString))
       return error(is_rule ? "cel expression must evaluate to a bool"
                            : "messageExpression must evaluate to a string");
@@ -200,11 +209,12 @@ class Compiler {
     return rule;
   }
 
+  std::size_t& bytes_;
+  const std::size_t copies_;
   FieldErrors errors_;
   cel::SchemaTypes types_;
   CelRules::Compiled compiled_;
   std::uint64_t total_cost_ = 0;
-  std::size_t bytes_ = 0;
 };
 
 // The nearest value that has an earlier state: a value itself, or the list that it is in.
@@ -221,8 +231,11 @@ struct Change {
 
 class Runner {
  public:
-  Runner(const CelRules::Compiled& rules, api::StatusCauses& out, std::vector<std::string>& warnings)
-      : rules_(rules), out_(out), warnings_(warnings) {}
+  Runner(const CelRules::Compiled& rules, api::StatusCauses& out, std::vector<std::string>& warnings,
+         std::uint64_t spent = 0)
+      : rules_(rules), out_(out), warnings_(warnings), budget_(cel::kObjectBudget - spent) {}
+
+  std::uint64_t spent() const { return cel::kObjectBudget - budget_; }
 
   void walk(const Node& node, const json::Value& value, const json::Value* old, Change& above,
             const Place& place) {
@@ -342,7 +355,7 @@ class Runner {
   const CelRules::Compiled& rules_;
   api::StatusCauses& out_;
   std::vector<std::string>& warnings_;
-  std::uint64_t budget_ = cel::kObjectBudget;
+  std::uint64_t budget_;
   bool stopped_ = false;
 };
 
@@ -355,11 +368,11 @@ bool breaks_promise(const api::StatusCause& cause) {
 
 }  // namespace
 
-CelRules::CelRules(const json::Value& schema, const Node& root) : root_(root) {
+CelRules::CelRules(const json::Value& schema, const Node& root, DefinitionCost& cost) : root_(root) {
   if (!root.has_rules) return;
   api::StatusCauses told_when_it_was_written;
-  compiled_ =
-      std::make_shared<const Compiled>(Compiler(told_when_it_was_written).compile(schema, root, Place()));
+  compiled_ = std::make_shared<const Compiled>(
+      Compiler(cost, told_when_it_was_written).compile(schema, root, Place()));
 }
 
 void CelRules::check(const json::Value& object, const json::Value* old, api::StatusCauses& out,
@@ -375,11 +388,14 @@ void CelRules::check(const json::Value& object, const json::Value* old, api::Sta
   Runner(*compiled_, out, warnings).walk(root_, object, old, none, Place());
 }
 
-void check_cel_rules(const json::Value& schema, const Node& root, const Place& place,
+void check_cel_rules(const json::Value& schema, const Node& root, const Place& place, DefinitionCost& cost,
                      api::StatusCauses& out) {
-  const CelRules::Compiled compiled = Compiler(out).compile(schema, root, place);
+  const CelRules::Compiled compiled = Compiler(cost, out).compile(schema, root, place);
+  if (!out.empty()) return;
   std::vector<std::string> warnings;
-  if (out.empty()) Runner(compiled, out, warnings).walk_defaults(root, place);
+  Runner runner(compiled, out, warnings, cost.cost_for_defaults);
+  runner.walk_defaults(root, place);
+  cost.cost_for_defaults = runner.spent();
 }
 
 }  // namespace coxswain::registry::custom

@@ -13,11 +13,13 @@
 
 namespace coxswain::registry::custom {
 
+struct DefinitionCost;
+
 class CelRules {
  public:
   // `root` is the compiled `schema`, and must stay where it is. A rule that does not compile refuses every
   // object that it applies to.
-  CelRules(const json::Value& schema, const Node& root);
+  CelRules(const json::Value& schema, const Node& root, DefinitionCost& cost);
 
   // Appends a cause for each rule that `object` breaks. `old`: null when it is new. A broken rule is only a
   // warning when its value has not changed, unless the rule compares the two.
@@ -33,6 +35,7 @@ class CelRules {
 
 // For a definition that is written: its rules must compile, must not be able to cost too much, and must
 // accept the defaults. `schema` is structural, and stands at `place`.
-void check_cel_rules(const json::Value& schema, const Node& root, const Place& place, api::StatusCauses& out);
+void check_cel_rules(const json::Value& schema, const Node& root, const Place& place, DefinitionCost& cost,
+                     api::StatusCauses& out);
 
 }  // namespace coxswain::registry::custom

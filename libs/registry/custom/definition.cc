@@ -12,6 +12,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/members.h"
+#include "libs/registry/custom/definition_cost.h"
 #include "libs/registry/custom/pruning.h"
 #include "libs/registry/custom/value_rules.h"
 #include "libs/registry/documents/incoming_object.h"
@@ -125,13 +126,13 @@ void bring_into_shape(const custom::Node& schema, json::Value& object) {
 
 }  // namespace
 
-CustomKind::CustomKind(const Definition& of, const json::Value& settings_in)
+CustomKind::CustomKind(const Definition& of, const json::Value& settings_in, custom::DefinitionCost& cost)
     : definition(of),
       settings(without_schema(settings_in)),
       schema(custom::compile(value_at(settings_in, {"schema", "openAPIV3Schema"}))),
       api_version(api::join_api_version(of.group, text_at(settings, "name"))),
       has_status(settings.find_path({"subresources", "status"}) != nullptr),
-      rules_(value_at(settings_in, {"schema", "openAPIV3Schema"}), schema),
+      rules_(value_at(settings_in, {"schema", "openAPIV3Schema"}), schema, cost),
       type_name_(type_name_of(of, text_at(settings, "name"))),
       type_(object_type(type_name_)) {
   if (has_status) subresources_.emplace_back("status");
@@ -248,8 +249,9 @@ Definition::Definition(store::EntryPtr stored, const json::Value& object)
                                                                                 : entry->mod_revision),
       short_names(texts_at(names, "shortNames")),
       categories(texts_at(names, "categories")) {
+  custom::DefinitionCost cost;
   for (const json::Value& settings : json::list_at_path(object, {"spec", "versions"})) {
-    const CustomKind& added = versions_.emplace_back(*this, settings);
+    const CustomKind& added = versions_.emplace_back(*this, settings, cost);
     if (storage_ == nullptr || settings.get_bool("storage")) storage_ = &added;
   }
   for (CustomKind& kind : versions_) {

@@ -38,7 +38,7 @@ struct ScalePaths {
 class CustomKind : public api::schema::Resource {
  public:
   // `settings`: the element of spec.versions.
-  CustomKind(const Definition& of, const json::Value& settings);
+  CustomKind(const Definition& of, const json::Value& settings, custom::DefinitionCost& cost);
 
   // Whether clients of this version get exactly these bytes. If not, the object was written in another
   // version or with an earlier schema.

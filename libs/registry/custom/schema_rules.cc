@@ -75,7 +75,7 @@ struct Scope {
 
 class Rules {
  public:
-  explicit Rules(api::StatusCauses& out) : out_(out), errors_(out) {}
+  Rules(DefinitionCost& cost, api::StatusCauses& out) : cost_(cost), out_(out), errors_(out) {}
 
   // A schema that says what a field is.
   void check_field(const json::Value& schema, const Scope& scope, const Place& place) {
@@ -133,7 +133,7 @@ class Rules {
         errors_.invalid(at.text(), *value, "must not have unknown fields");
       if (!pruned.unreadable.empty())
         errors_.invalid(at.text(), *value, "must result in valid metadata: " + pruned.unreadable);
-      check_value(node, *value, nullptr, at, out_);
+      check_value(node, *value, nullptr, at, cost_.steps_for_defaults, out_);
     }
     if (!node.has_defaults || !out_.empty()) return;
     for (const Node& property : node.properties) {
@@ -166,24 +166,29 @@ class Rules {
   }
 
   // A short pattern can take milliseconds to compile, and a megabyte to keep. Each place that has it compiles
-  // it again when it is used, so each place counts.
+  // it again when it is used, so each place counts. Even the smallest one may take 16 KiB then.
   void check_pattern(const std::string& pattern, const Place& place) {
-    constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 100;
-    if (size_of_patterns_ > kMostSize) return;  // that has been reported
-    auto known = good_patterns_.find(pattern);
-    if (known == good_patterns_.end()) {
-      if (++patterns_ > kMostPatterns)
-        return errors_.forbidden(place.text(), "a schema may have at most 1000 different patterns");
+    constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 400;
+    constexpr std::size_t kSizeOfWrongOne = 50'000;  // it may have failed because it is too large
+    if (cost_.size_of_patterns > kMostSize) return;  // an error has been reported
+    auto known = cost_.good_patterns.find(pattern);
+    if (known == cost_.good_patterns.end()) {
+      if (++cost_.different_patterns > kMostPatterns)
+        return errors_.forbidden(place.text(), "a definition may have at most 1000 different patterns");
       const Result<Regex> regex = Regex::compile(pattern);
       if (!regex.ok()) {
+        cost_.size_of_patterns += kSizeOfWrongOne;
         return errors_.invalid(place.text(), pattern,
                                "must be a valid regular expression, but isn't: " + regex.error().message);
       }
-      known = good_patterns_.emplace(pattern, regex->size()).first;
+      known = cost_.good_patterns.emplace(pattern, regex->size()).first;
     }
-    size_of_patterns_ += kSizeOfPlace + known->second;
-    if (size_of_patterns_ > kMostSize)
-      errors_.forbidden(place.text(), "the patterns of this schema need too much memory: use fewer of them");
+    cost_.size_of_patterns += cost_.copies * (kSizeOfPlace + known->second);
+    if (cost_.size_of_patterns > kMostSize) {
+      errors_.forbidden(
+          place.text(),
+          "the patterns of all versions of this definition need too much memory: use fewer of them");
+    }
   }
 
   // `key` of `schema` must be `wanted`.
@@ -369,17 +374,15 @@ class Rules {
     }
   }
 
+  DefinitionCost& cost_;
   api::StatusCauses& out_;
   FieldErrors errors_;
-  TextMap<std::size_t> good_patterns_;  // with their sizes
-  std::size_t patterns_ = 0;
-  std::size_t size_of_patterns_ = 0;
 };
 
 }  // namespace
 
 void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status, const Place& place,
-                       api::StatusCauses& out) {
+                       DefinitionCost& cost, api::StatusCauses& out) {
   FieldErrors errors(out);
   // The status is checked alone, so no rule at the root may relate it to the rest.
   if (has_status && !sets_only(schema, {"description",  "type",
@@ -402,13 +405,13 @@ void check_root_schema(const json::Value& schema, const Node& compiled, bool has
   }
   if (compiled.nullable)
     errors.forbidden(place.member("nullable").text(), "nullable cannot be true at the root");
-  Rules rules(out);
+  Rules rules(cost, out);
   rules.check_field(schema, {}, place);
   for_each_alternative(schema, place, [&](const json::Value& each, const Place& at) {
     rules.check_complete(each, &compiled, place, at);
   });
   if (out.empty()) rules.check_defaults(compiled, false, place);
-  if (out.empty()) check_cel_rules(schema, compiled, place, out);
+  if (out.empty()) check_cel_rules(schema, compiled, place, cost, out);
 }
 
 }  // namespace coxswain::registry::custom

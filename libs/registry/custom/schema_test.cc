@@ -90,7 +90,8 @@ TEST_CASE("schemas must be structural") {
     INFO(field);
     const json::Value schema = with_field(field);
     api::StatusCauses causes;
-    check_root_schema(schema, compile(schema), false, Place(), causes);
+    DefinitionCost cost;
+    check_root_schema(schema, compile(schema), false, Place(), cost, causes);
     expect(causes, wanted);
   }
 }
@@ -113,7 +114,8 @@ TEST_CASE("the root of a schema has rules of its own") {
     INFO(text);
     const json::Value schema = parsed(text);
     api::StatusCauses causes;
-    check_root_schema(schema, compile(schema), true, Place(), causes);
+    DefinitionCost cost;
+    check_root_schema(schema, compile(schema), true, Place(), cost, causes);
     expect(causes, wanted);
   }
 }
@@ -199,7 +201,8 @@ TEST_CASE("rules in CEL") {
     api::StatusCauses causes;
     std::vector<std::string> warnings;
     check_value(root, object, nullptr, Place(), causes);
-    CelRules(schema, root).check(object, each.old.empty() ? nullptr : &old, causes, warnings);
+    DefinitionCost of_rules;
+    CelRules(schema, root, of_rules).check(object, each.old.empty() ? nullptr : &old, causes, warnings);
     expect(causes, each.wanted);
     CHECK(warnings.size() == each.warnings);
   }
@@ -267,9 +270,41 @@ TEST_CASE("a pattern counts at each place that has it") {
     for (int i = 0; i < places; ++i) all += ",{'pattern':'a{1000}'}";
     const json::Value schema = with_field("{'type':'string','allOf':[" + all + "]}");
     api::StatusCauses causes;
-    check_root_schema(schema, compile(schema), false, Place(), causes);
-    expect(causes, places == 100 ? "" : "the patterns of this schema need too much memory");
+    DefinitionCost cost;
+    check_root_schema(schema, compile(schema), false, Place(), cost, causes);
+    expect(causes,
+           places == 100 ? "" : "the patterns of all versions of this definition need too much memory");
   }
+}
+
+TEST_CASE("the defaults of all versions share the limits of one object") {
+  const std::string text = "'" + std::string(10'000, 'b') + "'";
+  const std::pair<std::string, std::string> cases[] = {
+      {"'not':{'pattern':'a{1000}a{1000}a{1000}a{1000}'}", "takes too long"},
+      {"'x-kubernetes-validations':[{'rule':'!self.matches(\\'" + std::string(3'000, 'a') + "\\')'}]",
+       "running out of cost budget"}};
+  for (const auto& [check, refusal] : cases) {
+    const json::Value schema =
+        with_field("{'type':'string','maxLength':10000,'default':" + text + "," + check + "}");
+    DefinitionCost cost;
+    api::StatusCauses causes;
+    for (int version = 1; version <= 20; ++version) {
+      check_root_schema(schema, compile(schema), false, Place(), cost, causes);
+      if (version == 10) expect(causes, "");
+    }
+    expect(causes, refusal);
+  }
+}
+
+TEST_CASE("a stored definition compiles no more rules than a new one may have") {
+  const json::Value schema =
+      with_field("{'type':'integer','x-kubernetes-validations':[{'rule':'self > 0'}]}");
+  const Node root = compile(schema);
+  DefinitionCost cost{.program_bytes = 32u << 20};
+  api::StatusCauses causes;
+  std::vector<std::string> warnings;
+  CelRules(schema, root, cost).check(parsed("{'a':1}"), nullptr, causes, warnings);
+  expect(causes, "need more than 32 MiB");
 }
 
 TEST_CASE("the keys of a list and their defaults are short") {
@@ -278,7 +313,8 @@ TEST_CASE("the keys of a list and their defaults are short") {
       "'items':{'type':'object','properties':{'k':{'type':'string','default':'" +
       std::string(300, 'x') + "'}}}}");
   api::StatusCauses causes;
-  check_root_schema(schema, compile(schema), false, Place(), causes);
+  DefinitionCost cost;
+  check_root_schema(schema, compile(schema), false, Place(), cost, causes);
   expect(causes, "at most 256 bytes together");
 }
 
@@ -294,7 +330,8 @@ TEST_CASE("the message of a rule is only made for errors that are shown") {
     object.set("a", json::Value(json::Array(kItems, json::Value(0))));
     api::StatusCauses causes;
     std::vector<std::string> warnings;
-    CelRules(schema, root).check(object, nullptr, causes, warnings);
+    DefinitionCost of_rules;
+    CelRules(schema, root, of_rules).check(object, nullptr, causes, warnings);
     CHECK(causes.total() == kItems);
   }
 }

@@ -343,6 +343,11 @@ class Checker {
 void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
                  StatusCauses& out) {
   std::size_t steps = 0;
+  check_value(schema, value, old, place, steps, out);
+}
+
+void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
+                 std::size_t& steps, StatusCauses& out) {
   Checker(&out, steps).check(schema, value, old, place);
   if (steps > kMostSteps)
     FieldErrors(out).forbidden(kNoField,

@@ -1,6 +1,7 @@
 // Checks a value against the schema of a custom kind, with the messages of Kubernetes. Pure.
 #pragma once
 
+#include <cstddef>
 #include <string>
 
 #include "libs/api/meta/status.h"
@@ -15,6 +16,9 @@ namespace coxswain::registry::custom {
 // schema can become stricter while objects exist that break it ("ratcheting").
 void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
                  api::StatusCauses& out);
+// The same for several values that share one limit: it adds to `steps`.
+void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
+                 std::size_t& steps, api::StatusCauses& out);
 
 // Finds the earlier state of the items of a list. Only the items of a list of the type "map" have one.
 class OldItems {

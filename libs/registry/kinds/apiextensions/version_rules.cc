@@ -11,8 +11,9 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostSelectableFields = 8;
-constexpr std::size_t kMostVersions = 100;  // each of them is a kind in discovery and OpenAPI
-constexpr std::size_t kMostColumns = 100;   // each of them can show 16 KiB of each object
+constexpr std::size_t kMostVersions = 100;         // each of them is a kind in discovery and OpenAPI
+constexpr std::size_t kMostColumns = 100;          // each of them can show 16 KiB of each object
+constexpr std::size_t kMostAlternatives = 20'000;  // each of them takes 40 times its size in memory
 
 // Kubernetes checks a part that all versions have in common once, and its messages call it `spec.NAME`.
 struct Part {
@@ -134,13 +135,32 @@ void check_names(const json::Array& versions, FieldErrors& errors) {
     errors.invalid("spec.versions", shown, "must have exactly one version marked as storage version");
 }
 
+std::size_t alternatives_in(const json::Value& value) {
+  std::size_t count = 0;
+  if (value.is_array()) {
+    for (const json::Value& item : value.as_array()) count += alternatives_in(item);
+  } else if (value.is_object()) {
+    for (const auto& [key, member] : value.as_object()) {
+      if (member.is_array() && (key == "allOf" || key == "anyOf" || key == "oneOf"))
+        count += member.as_array().size();
+      count += alternatives_in(member);
+    }
+  }
+  return count;
+}
+
 void check_schemas(const json::Array& versions, api::StatusCauses& out) {
   FieldErrors errors(out);
+  std::size_t alternatives = 0;
+  for (const json::Value& version : versions) alternatives += alternatives_in(version);
+  if (alternatives > kMostAlternatives)
+    return errors.forbidden("spec.versions", "may have at most 20000 schemas in allOf, anyOf and oneOf");
   const Part schemas(versions, "schema", "validation"),
       fields(versions, "selectableFields", "selectableFields");
   const auto has_status = [](const json::Value& version) {
     return version.find_path({"subresources", "status"}) != nullptr;
   };
+  custom::DefinitionCost cost{.copies = schemas.shared ? versions.size() : 1};
   for (std::size_t i = 0; i < versions.size(); ++i) {
     const json::Value* schema = versions[i].find_path({"schema", "openAPIV3Schema"});
     if (schema == nullptr) {
@@ -152,7 +172,7 @@ void check_schemas(const json::Array& versions, api::StatusCauses& out) {
       const std::string path = schemas.path(i) + ".openAPIV3Schema";
       const bool status = schemas.shared ? std::any_of(versions.begin(), versions.end(), has_status)
                                          : has_status(versions[i]);
-      custom::check_root_schema(*schema, compiled, status, Place().member(path), out);
+      custom::check_root_schema(*schema, compiled, status, Place().member(path), cost, out);
     }
     if (fields.is_checked_in(i) || !schemas.shared)
       check_selectable_fields(list_at(versions[i], "selectableFields"), compiled, fields.path(i), errors);
