@@ -104,6 +104,24 @@ def test_expensive_expressions_run_to_their_limit(s):
     refused(s.put_map("large", {"n": "2000000"}), 422, "actual cost limit exceeded")
 
 
+def test_the_parameters_of_a_binding_share_one_budget(s):
+    """Each run costs 900,000: the search for a pattern costs a tenth of the text times a quarter of the pattern."""
+    expensive = f"!params.data.text.matches('{'a' * 3600}')"
+    reference = {"paramRef": {"selector": {"matchLabels": {"rule": "yes"}}, "parameterNotFoundAction": "Allow"}}
+    created(s, POLICIES, policy("p", "secrets", expensive, paramKind=CONFIG_MAP, failurePolicy="Ignore"))
+    bind(s, "p", **reference)
+    mutate(s, "m", "podtemplates", "Object{}", paramKind=CONFIG_MAP, failurePolicy="Ignore",
+           matchConditions=[{"name": "c", "expression": expensive}])
+    patch(s, f"{ADMISSION}/mutatingadmissionpolicybindings/m", {"spec": reference})
+    writes = (("secrets", {}), ("podtemplates", {"template": {"spec": POD["spec"]}}))
+    for numbers, code in ((range(5), 201), (range(5, 20), 403)):
+        for n in numbers:
+            created(s, MAPS, {"metadata": {"name": f"m{n}", "labels": {"rule": "yes"}}, "data": {"text": "b" * 10_000}})
+        for resource, body in writes:
+            answer = s.call("POST", f"{DEFAULT}/{resource}", {"metadata": {"generateName": "a"}, **body})
+            equal((answer.status, b"select fewer parameters" in answer.body), (code, code == 403), f"{resource}: {answer.body[:400]}")
+
+
 def test_types_are_checked_when_the_spec_changes(s):
     wrong = {"expression": "object.spec.replicas > '1'", "messageExpression": "string(params.spec)"}
     status = created(s, POLICIES, policy("p", "", wrong, matchConstraints=matching("deployments", "apps"), paramKind=CONFIG_MAP))["status"]

@@ -53,6 +53,7 @@ Result<json::Value> mutated(PolicyWork& work, const AdmissionRequest& request, c
   run.start(api::cel::kObjectBudget);
   COX_ASSIGN_OR_RETURN(const json::Value change, run.run(invocation.compiled->mutations[index]));
   json::Value object = object_as(request, *invocation.version);
+  work.count_copies(object, 4);  // it is also patched, compared and given its defaults
   if (json::list_at(invocation.spec(), "mutations")[index].get_string("patchType") == "JSONPatch")
     return patched(change, object);
   return applied(change, std::move(object), request, *invocation.version);
@@ -90,6 +91,7 @@ api::ApiResult<void> mutate(Surroundings& surroundings, AdmissionRequest& reques
   PolicyWork work(surroundings);
   for (const Invocation& invocation : find_invocations(surroundings, request, "mutatingadmissionpolicies",
                                                        "mutatingadmissionpolicybindings")) {
+    COX_RETURN_IF_ERROR(work.check_budget(request, invocation));
     COX_RETURN_IF_ERROR(invoke(work, request, invocation));
     if (work.starts_again) break;
   }

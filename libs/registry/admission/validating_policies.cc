@@ -96,6 +96,7 @@ api::ApiResult<void> validate(Surroundings& surroundings, const AdmissionRequest
     const auto has_action = [&](std::string_view action) {
       return json::has_string(json::list_at_path(*invocation.binding, {"spec", "validationActions"}), action);
     };
+    COX_RETURN_IF_ERROR(work.check_budget(request, invocation));
     const std::vector<Violation> violations = violations_of(work, request, invocation);
     if (work.starts_again) return {};
     for (const Violation& violation : violations) {

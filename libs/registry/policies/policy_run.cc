@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
@@ -17,7 +18,34 @@ constexpr std::size_t kMaxShownSourceBytes = 2048;
 
 Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
 
+std::uint64_t cost_of_copy(const json::Value& value) {
+  constexpr std::size_t kBytesPerCost = 100;
+  std::uint64_t cost = 1;
+  if (value.is_string()) cost += value.as_string().size() / kBytesPerCost;
+  if (value.is_array()) {
+    for (const json::Value& item : value.as_array()) cost += cost_of_copy(item);
+  }
+  if (value.is_object()) {
+    for (const auto& [key, member] : value.as_object())
+      cost += key.size() / kBytesPerCost + cost_of_copy(member);
+  }
+  return cost;
+}
+
 }  // namespace
+
+api::ApiResult<void> PolicyWork::check_budget(const AdmissionRequest& request, const Invocation& invocation) {
+  if (std::exchange(binding_, invocation.binding) != invocation.binding) cost_before_binding_ = cost;
+  if (invocation.params == nullptr || cost - cost_before_binding_ <= cel::kObjectBudget) return {};
+  return forbidden_request(
+      request,
+      "policy " + invocation.names() +
+          " has run out of its cost budget: select fewer parameters, or make its expressions simpler");
+}
+
+void PolicyWork::count_copies(const json::Value& value, std::uint64_t copies) {
+  cost += copies * cost_of_copy(value);
+}
 
 PolicyRun::PolicyRun(PolicyWork& work, const AdmissionRequest& request, const CatalogueEntry& version,
                      const CompiledPolicy& policy, const json::Value* params)
@@ -34,6 +62,7 @@ PolicyRun::PolicyRun(PolicyWork& work, const AdmissionRequest& request, const Ca
   }
   if (policy.uses[kRequestInput])
     inputs_[kRequestInput].document = &(description_ = describe_request(request, version));
+  for (const json::Value* copy : {&object_, &old_, &description_}) work.count_copies(*copy, 1);
   const api::schema::Resource& resource = *request.entry->resource;
   if (policy.uses[kNamespaceInput] && resource.namespaced) {
     inputs_[kNamespaceInput].document = work.surroundings.find("", "namespaces", "", request.ns);

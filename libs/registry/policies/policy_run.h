@@ -8,6 +8,7 @@
 #include "libs/registry/admission/request.h"
 #include "libs/registry/admission/server.h"
 #include "libs/registry/policies/compiled_policy.h"
+#include "libs/registry/policies/invocations.h"
 
 namespace coxswain::registry {
 
@@ -18,6 +19,17 @@ struct PolicyWork {
   Surroundings& surroundings;
   std::uint64_t cost = 0;
   bool starts_again = false;
+
+  // Call it before each run of a binding. All its parameters share one budget, because the users of a
+  // namespace may be able to make many. The error is for the client whatever the failurePolicy is: else such
+  // users could keep the policy from running with the parameters of an administrator.
+  api::ApiResult<void> check_budget(const AdmissionRequest& request, const Invocation& invocation);
+  // Counts the time for copying a value this often.
+  void count_copies(const json::Value& value, std::uint64_t copies);
+
+ private:
+  const json::Value* binding_ = nullptr;  // that runs now
+  std::uint64_t cost_before_binding_ = 0;
 };
 
 class PolicyRun {
