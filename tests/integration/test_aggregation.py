@@ -78,4 +78,24 @@ def test_only_a_trusted_server_and_no_built_in_group(s):
     equal((s.call("GET", THINGS).status, s.call("GET", "/apis/apps/v1/things").status), (503, 404), "requests")
 
 
+def test_requests_through_proxies_leave_the_places_of_apiservices_free(s):
+    server = Backend(serve, certificate=issue(s, "/CN=server", "DNS:server.default.svc"))
+    created(s, f"{DEFAULT}/services", {"metadata": {"name": "server"}, "spec": {"type": "ExternalName", "externalName": "localhost"}})
+    add_api(s, "example.com", service={"namespace": "default", "name": "server", "port": server.port}, caBundle=ca_bundle(s))
+    wait_for_reason(s, "example.com", "Passed")
+
+    def begin_and_wait(request):
+        request.wfile.write(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n")
+        request.rfile.read()
+
+    kubelet = Backend(begin_and_wait, certificate=issue(s, "/O=system:nodes/CN=system:node:n", "DNS:n"))
+    created(s, "/api/v1/nodes", {"metadata": {"name": "n"}, "status": {
+        "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}], "daemonEndpoints": {"kubeletEndpoint": {"Port": kubelet.port}}}})
+    held = [Watch(s, "/api/v1/nodes/n/proxy/") for _ in range(128)]
+    equal(s.call("GET", "/api/v1/nodes/n/proxy/").status, 429, "one more request through a proxy")
+    equal(s.call("GET", THINGS).status, 200, "a request to the APIService")
+    for stream in held:
+        stream.close()
+
+
 main(globals())

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libs/registry/catalogue/catalogue.h"
+#include "libs/registry/request/user_places.h"
 
 namespace coxswain::registry {
 
@@ -39,6 +40,9 @@ struct FrontProxy {
 class ExtensionApis {
  public:
   FrontProxy front_proxy;  // constant when the first request is served
+  // Not those of the proxies, which users of pods can hold as long as they like: namespaces are not deleted,
+  // and pods not scaled, while an APIService cannot be reached.
+  UserPlaces places{512, 128};
 
   struct Snapshot {
     std::vector<ExtensionApi> apis;  // in the order of their priorities

@@ -43,7 +43,7 @@ api::ApiResult<Backend> find_backend(const Call& call) {
                  .may_redirect = false};
 }
 
-void handle(const CallPtr& call) { relay(call, find_backend); }
+void handle(const CallPtr& call) { relay(call, call->core.extensions->places, find_backend); }
 
 }  // namespace
 

@@ -142,7 +142,8 @@ void pass_request(BackendStream& stream, const Backend& backend) {
 
 }  // namespace
 
-void relay(const CallPtr& call, std::function<api::ApiResult<Backend>(const Call&)> find) {
+void relay(const CallPtr& call, UserPlaces& places,
+           std::function<api::ApiResult<Backend>(const Call&)> find) {
   const http::Request& request = call->request();
   // Browsers let each page open a WebSocket to any site.
   if (!http::find_header(request.headers, "Upgrade").empty() && http::websocket::is_foreign_page(request)) {
@@ -151,7 +152,7 @@ void relay(const CallPtr& call, std::function<api::ApiResult<Backend>(const Call
         api::forbidden(call->group_resource(), call->info.name,
                        "a web page of another site may not open a connection with a client certificate"));
   }
-  UserPlaces::Place place = call->core.relay_places.take(call->payer);
+  UserPlaces::Place place = places.take(call->payer);
   if (place == nullptr) {
     return respond_status(
         call,

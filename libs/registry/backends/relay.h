@@ -7,6 +7,7 @@
 
 #include "libs/http/client.h"
 #include "libs/registry/request/call.h"
+#include "libs/registry/request/user_places.h"
 
 namespace coxswain::registry {
 
@@ -22,7 +23,8 @@ struct Backend {
   bool may_redirect = true;
 };
 
-// `find` runs on the thread of the request, so it may take its time.
-void relay(const CallPtr& call, std::function<api::ApiResult<Backend>(const Call&)> find);
+// The request holds one of `places` until it ends. `find` runs on the thread of the request, so it may take
+// its time.
+void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult<Backend>(const Call&)> find);
 
 }  // namespace coxswain::registry

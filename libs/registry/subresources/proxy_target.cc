@@ -97,7 +97,7 @@ api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const 
 }
 
 void relay_to(const CallPtr& call, FindServer find) {
-  relay(call, [find](const Call& asked) -> api::ApiResult<Backend> {
+  relay(call, call->core.relay_places, [find](const Call& asked) -> api::ApiResult<Backend> {
     const RequestInfo& info = asked.info;
     const std::optional<ProxyName> named = split_proxy_name(info.name);
     if (!named) {
