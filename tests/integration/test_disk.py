@@ -28,6 +28,14 @@ def fill_disk(s):
             pass
 
 
+def delete(s, path):
+    """Like the clients of Kubernetes, it repeats the request when the server says so: earlier deletions free their room later."""
+    deadline = time.monotonic() + 60
+    while (answer := s.call("DELETE", path)).status == 429 and time.monotonic() < deadline:
+        time.sleep(int(answer.headers["Retry-After"]))
+    return answer
+
+
 @starts_itself
 def test_disk_full_and_room_again(s):
     small_disk(s)
@@ -89,7 +97,7 @@ def test_full_disk_can_be_emptied(s):
             s.stop(signal.SIGKILL)
             s.start()
         for name in mine:
-            answer = s.call("DELETE", f"{MAPS}/{name}")
+            answer = delete(s, f"{MAPS}/{name}")
             equal(answer.status, 200, f"step {step}: {name} is deleted ({answer.body[:300]})")
     (s.home / "ballast").unlink()
     wait_until("new data is taken again", 30, lambda: s.put_map("after", {"v": "x" * 100_000}).status == 201)

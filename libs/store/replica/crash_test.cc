@@ -376,6 +376,26 @@ TEST_CASE("a full disk makes the store read-only, with a reason, until there is 
   give_room(machine, *store, last);
 }
 
+// The api-server answers 429 with Retry-After to an error that begins with these words, and 507 to others.
+TEST_CASE("a deletion that finds the log full is told to try again") {
+  Machine machine(6);
+  const auto store = machine.boot().value();
+  machine.env.set_space(9000);
+  const std::string value(1000, 'x');
+  for (int i = 0; i < 100 && store->txn_wait({{}, {put("a", value)}}).ok();) ++i;
+  const auto must_retry = [&](const Txn& txn) {
+    const Result<TxnResult> result = store->txn_wait(txn);
+    REQUIRE_FALSE(result.ok());
+    CHECK(result.error().code == ErrorCode::kResourceExhausted);
+    CHECK_THAT(result.error().message, Catch::Contains("the log cannot grow"));
+    return result.error().message.starts_with("too many writes");
+  };
+  const std::string large(20'000, 'x');
+  CHECK(must_retry({{}, {remove("a", large)}}));
+  CHECK(must_retry({{}, {put("a", large)}, true}));
+  CHECK_FALSE(must_retry({{}, {put("b", large)}}));
+}
+
 TEST_CASE("a start on a full disk serves what there is, and writes as soon as there is room") {
   Machine machine(7);
   machine.checkpoint_log_bytes = 1 << 20;  // the state has nothing: all comes from the log

@@ -38,6 +38,21 @@ std::vector<std::string> with_own_keys(std::vector<std::string> vital) {
   return vital;
 }
 
+// A deletion first takes room, for its final state. Room comes back later, when RocksDB has merged its files,
+// and during that merge the log may find none. So a deletion is told to try again, as when a queue is full.
+Store::TxnDone with_retry_for_room(Store::TxnDone done) {
+  return [done = std::move(done)](Result<TxnResult> result) {
+    if (result.ok() || result.error().code != ErrorCode::kResourceExhausted ||
+        result.error().message.starts_with("too many writes") ||
+        result.error().message.starts_with("database space exceeded"))
+      return done(std::move(result));
+    done(make_error(
+        ErrorCode::kResourceExhausted,
+        "too many writes for the room that is left; retry later, when earlier deletions have freed theirs: " +
+            result.error().message));
+  };
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Store>> open_replica(ReplicaOptions options) {
@@ -136,6 +151,9 @@ void Replica::txn(Txn txn, TxnDone done) {
     done(std::move(valid).error());
     return;
   }
+  const auto is_delete = [](const Op& op) { return op.type == Op::Type::kDelete; };
+  if (txn.deletes || std::any_of(txn.ops.begin(), txn.ops.end(), is_delete))
+    done = with_retry_for_room(std::move(done));
   enqueue({encode_txn(txn), std::move(done), txn.deletes});
 }
 
