@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "libs/common/json/json.h"
+#include "libs/common/regex/regex.h"
 #include "libs/registry/authorization/role_bindings.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
@@ -29,24 +30,8 @@ Usage measure_row(const Row& row, std::size_t bytes, std::size_t* body_bytes) {
   return measure(work.run);
 }
 
-}  // namespace
-
-TEST_CASE("the counters see quadratic work") {
-  const auto quadratic = [](int n) {
-    return measure([n] {
-      std::vector<std::string> texts;
-      for (int i = 0; i < n; ++i) {
-        std::string text = "0123456789" + std::to_string(10'000 + i);
-        if (std::find(texts.begin(), texts.end(), text) == texts.end()) texts.push_back(text);
-      }
-    });
-  };
-  CHECK(quadratic(2000).operations > 3 * quadratic(1000).operations);
-  CHECK(measure([] { std::string(1'000'000, 'x').size(); }).peak_bytes > 900'000);
-}
-
-TEST_CASE("work and memory grow with the body, and no faster") {
-  for (const Row& row : rows()) {
+void check_growth(const std::vector<Row>& all) {
+  for (const Row& row : all) {
     std::size_t body = 0;
     const Usage once = measure_row(row, kFirst, &body);
     const Usage twice = measure_row(row, 2 * kFirst, &body);
@@ -64,6 +49,35 @@ TEST_CASE("work and memory grow with the body, and no faster") {
     CHECK(static_cast<double>(largest.operations) <
           static_cast<double>(four_times.operations) * 16 * 1.5);  // 3 MiB are 16 times as much
   }
+}
+
+}  // namespace
+
+TEST_CASE("the counters see quadratic work") {
+  const auto quadratic = [](int n) {
+    return measure([n] {
+      std::vector<std::string> texts;
+      for (int i = 0; i < n; ++i) {
+        std::string text = "0123456789" + std::to_string(10'000 + i);
+        if (std::find(texts.begin(), texts.end(), text) == texts.end()) texts.push_back(text);
+      }
+    });
+  };
+  CHECK(quadratic(2000).operations > 3 * quadratic(1000).operations);
+  CHECK(measure([] { std::string(1'000'000, 'x').size(); }).peak_bytes > 900'000);
+}
+
+TEST_CASE("work and memory grow with the body, and no faster") { check_growth(rows()); }
+TEST_CASE("the same holds for custom resources") { check_growth(custom_resource_rows()); }
+TEST_CASE("the same holds for binary protocols") { check_growth(frame_rows()); }
+
+TEST_CASE("searches do not make a small pattern large") {
+  std::string text;
+  for (std::uint64_t state = 1; text.size() < 20'000;) {
+    state = state * 6364136223846793005u + 1;
+    text += state >> 63 ? 'a' : 'b';
+  }
+  CHECK(measure([&] { (void)coxswain::Regex::compile("a[ab]{20}c")->search(text); }).peak_bytes < 32 * 1024);
 }
 
 // Each event of a watch is compared with its selector on a thread that serves all clients.

@@ -1,0 +1,82 @@
+// The small parsers for texts in headers and objects, and for the answers of other servers. All of them get
+// each input.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "libs/api/rules/cidr.h"
+#include "libs/api/rules/cron_schedule.h"
+#include "libs/api/rules/job_indexes.h"
+#include "libs/api/rules/json_path.h"
+#include "libs/common/base/check.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/pki/signing_request.h"
+#include "libs/common/regex/regex.h"
+#include "libs/http/gzip.h"
+#include "libs/registry/admission/webhook.h"
+#include "libs/registry/aggregation/extension_apis.h"
+#include "libs/registry/authentication/account_tokens.h"
+#include "libs/registry/custom/formats.h"
+#include "libs/registry/request/media.h"
+#include "libs/store/open.h"
+#include "tests/fuzz/grow.h"
+
+namespace {
+
+using namespace coxswain;  // NOLINT
+
+void read_field(const std::string& text) {
+  if (const auto range = api::parse_cidr(text)) {
+    const auto again = api::parse_cidr(range->to_string());
+    COX_CHECK(again && again->contains(*range));
+  }
+  if (const auto indexes = api::parse_job_indexes(text, 100'000); indexes.ok() && !indexes->empty()) {
+    const auto again = api::parse_job_indexes(api::write_job_indexes(*indexes), 100'000);
+    COX_CHECK(again.ok() && api::count_job_indexes(*again) == api::count_job_indexes(*indexes));
+  }
+  (void)api::parse_cron_schedule(text);
+  static const json::Value document = *json::parse(R"({"a":[{"b":"c","d":1},[2,null]],"e.f":true})");
+  (void)api::find_json_path(text, document, 10'000);
+  if (const Result<Regex> regex = Regex::compile(text); regex.ok())
+    COX_CHECK(regex->search("aab 1.2") == (regex->find("aab 1.2").data() != nullptr));
+  for (const char* format :
+       {"date-time", "date", "duration", "byte", "uri", "email", "hostname", "ipv6", "cidr", "mac", "uuid",
+        "isbn", "creditcard", "hexcolor", "rgbcolor", "k8s-short-name"})
+    (void)registry::custom::find_format(format)(text);
+  (void)pki::check_signing_request(text);
+  (void)pki::check_certificates(text);
+}
+
+// No text is a token of this cluster, and none are the claims of one.
+void read_token(const std::string& text) {
+  static registry::AccountTokens tokens;
+  static const bool loaded = tokens.load(**store::open_memory_store()).ok();
+  COX_CHECK(loaded && tokens.verify(text, 0) == nullptr);
+  COX_CHECK(tokens.verify("e30." + base64url_encode(text) + "." + std::string(86, 'A'), 0) == nullptr);
+}
+
+void read_answer(const std::string& text) {
+  const Result<json::Value> answer = json::parse(text);
+  if (!answer.ok()) return;
+  (void)registry::resources_for_discovery(*answer, "a.b", "v1");
+  const json::Value settings = json::Value::object({{"name", "a.b"}});
+  for (const char* version : {"v1", "v1beta1"}) {
+    const auto verdict = registry::read_verdict({settings, settings, true}, version, "u", *answer);
+    if (verdict.ok() && verdict->denial) COX_CHECK(verdict->denial->code >= 400);
+  }
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string_view input(reinterpret_cast<const char*>(data), size);
+  constexpr std::size_t kMostUnpacked = 1 << 20;
+  if (const auto plain = http::gunzip(input, kMostUnpacked); plain.ok())
+    COX_CHECK(plain->size() <= kMostUnpacked);
+  const std::string text = grow(input);
+  (void)registry::negotiate(text);
+  read_field(text);
+  read_token(text);
+  read_answer(text);
+  return 0;
+}

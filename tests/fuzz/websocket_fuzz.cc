@@ -1,0 +1,41 @@
+// What the client of a WebSocket sends. The reader must see the same however the bytes are divided. The first
+// byte chooses the size of the pieces.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "libs/common/base/check.h"
+#include "libs/http/websocket.h"
+
+namespace {
+
+namespace websocket = coxswain::http::websocket;
+
+std::string transcript(std::string_view bytes, std::size_t piece) {
+  websocket::FrameReader reader;
+  std::string seen;
+  const websocket::FrameReader::OnControl on_control = [&](websocket::Opcode opcode,
+                                                           const std::string& payload) {
+    COX_CHECK(payload.size() <= 125);
+    seen += "<" + std::to_string(static_cast<int>(opcode)) + " " + payload + ">";
+  };
+  const websocket::FrameReader::OnMessage on_message = [&](std::string_view part, bool begins) {
+    COX_CHECK(!part.empty());  // the kubelet reads the first byte of a message without a check
+    seen.append(begins ? "<message>" : "").append(part);
+  };
+  for (std::size_t at = 0; at < bytes.size(); at += piece) {
+    if (const auto fed = reader.feed(bytes.substr(at, piece), on_control, on_message); !fed.ok())
+      return seen + fed.error().message;
+  }
+  return seen;
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  if (size == 0) return 0;
+  const std::string_view bytes(reinterpret_cast<const char*>(data + 1), size - 1);
+  COX_CHECK(transcript(bytes, size) == transcript(bytes, 1u + data[0]));
+  return 0;
+}
