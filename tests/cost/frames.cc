@@ -14,7 +14,7 @@
 namespace coxswain::cost {
 namespace {
 
-using namespace std::string_literals;
+using std::string_literals::operator""s;
 
 std::string big_endian(std::size_t number, int size) {
   std::string out;
