@@ -6,6 +6,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/compact_text.h"
+#include "libs/common/json/escapes.h"
 
 namespace coxswain::api::apply {
 namespace {
@@ -212,10 +213,7 @@ std::optional<std::string> set_of_json(const json::Value& fields) {
   return out.take();
 }
 
-bool needs_escapes(std::string_view text) {
-  return std::any_of(text.begin(), text.end(),
-                     [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; });
-}
+bool needs_escapes(std::string_view text) { return json::bytes_before_escape(text) != text.size(); }
 
 std::string escaped(std::string_view text) {
   if (!needs_escapes(text)) return std::string(text);

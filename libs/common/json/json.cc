@@ -13,6 +13,18 @@
 
 #include "libs/common/base/text_map.h"
 #include "libs/common/base/utf8.h"
+#include "libs/common/json/escapes.h"
+
+// RapidJSON calls this function to copy the part of a string that has no escapes. Its own version for a
+// MemoryStream does nothing, and the parser then takes one byte at a time.
+template <>
+template <>
+inline void rapidjson::Reader::ScanCopyUnescapedString(MemoryStream& in, StackStream<char>& out) {
+  const std::size_t bytes = coxswain::json::bytes_before_escape({in.src_, in.end_});
+  if (bytes == 0) return;
+  std::memcpy(out.Push(static_cast<SizeType>(bytes)), in.src_, bytes);
+  in.src_ += bytes;
+}
 
 namespace coxswain::json {
 
@@ -103,9 +115,8 @@ Value* Object::find(std::string_view key) {
 const Value* Object::find(std::string_view key) const { return const_cast<Object*>(this)->find(key); }
 
 Value& Object::set(std::string_view key, Value value) {
-  Value& slot = (*this)[key];
-  slot = std::move(value);
-  return slot;
+  if (Value* found = find(key)) return *found = std::move(value);
+  return append(std::string(key), std::move(value));
 }
 
 Value& Object::operator[](std::string_view key) {
@@ -242,6 +253,7 @@ Value Value::object() { return Value(Object()); }
 
 Value Value::object(std::initializer_list<std::pair<std::string_view, Value>> members) {
   Object object;
+  object.reserve(std::bit_ceil(members.size()));  // callers often add more
   for (const auto& [key, value] : members) object.set(key, value);
   return Value(std::move(object));
 }
@@ -373,6 +385,9 @@ bool operator==(const Value& a, const Value& b) {
 
 namespace {
 
+// Stacks have room for so many levels from the start, so that they do not grow for most documents.
+constexpr std::size_t kUsualDepth = 8;
+
 // The number of members or elements of every container of a text, in the order in which they open: the parser
 // gives each exactly the room that it needs. Vectors that grow by doubling would take up to three times as
 // much, and the time to move their elements. What is no JSON gives numbers that mean nothing, but never
@@ -380,6 +395,8 @@ namespace {
 class ContainerSizes {
  public:
   explicit ContainerSizes(std::string_view text) : text_(text) {
+    open_.reserve(kUsualDepth);
+    sizes_.reserve(4 * kUsualDepth);
     for (std::size_t at = 0; at < text.size(); ++at) {
       const char c = text[at];
       if (c == ',') {
@@ -438,7 +455,9 @@ class ContainerSizes {
 // Builds a Value from RapidJSON's SAX events with an explicit stack, so depth costs no C++ stack.
 class Builder {
  public:
-  Builder(std::string_view text, const ParseOptions& options) : options_(options), sizes_(text) {}
+  Builder(std::string_view text, const ParseOptions& options) : options_(options), sizes_(text) {
+    stack_.reserve(kUsualDepth);
+  }
 
   bool Null() { return add(Value()); }
   bool Bool(bool b) { return add(Value(b)); }
@@ -456,7 +475,7 @@ class Builder {
   }
   bool RawNumber(const char*, rapidjson::SizeType, bool) { return false; }
   bool String(const char* text, rapidjson::SizeType size, bool) {
-    return add(Value(std::string(text, size)));
+    return add(Value(std::string_view(text, size)));
   }
   bool StartObject() {
     Object object;
@@ -489,7 +508,7 @@ class Builder {
   // For the container that opens: never for more values than will be taken.
   std::size_t room() { return std::min(sizes_.next(), options_.max_values - values_); }
 
-  bool open(Value value) {
+  bool open(Value&& value) {
     if (stack_.size() >= static_cast<std::size_t>(options_.max_depth)) {
       failure_ = "exceeded max depth of " + std::to_string(options_.max_depth);
       return false;
@@ -505,7 +524,7 @@ class Builder {
     return place(std::move(done));
   }
 
-  bool add(Value value) { return count() && place(std::move(value)); }
+  bool add(Value&& value) { return count() && place(std::move(value)); }
 
   bool count() {
     if (++values_ <= options_.max_values) return true;
@@ -513,7 +532,7 @@ class Builder {
     return false;
   }
 
-  bool place(Value value) {
+  bool place(Value&& value) {
     if (stack_.empty()) {
       root_ = std::move(value);
       return true;
@@ -568,8 +587,7 @@ class StringStream {  // RapidJSON output stream over std::string
   const std::size_t max_bytes_;
 };
 
-template <typename Writer>
-void emit(const Value& value, Writer& writer) {
+void emit(const Value& value, rapidjson::PrettyWriter<StringStream>& writer) {
   switch (value.type()) {
     case Type::kNull:
       writer.Null();
@@ -684,12 +702,6 @@ Result<Value> parse(std::string_view text, const ParseOptions& options) {
   return builder.take();
 }
 
-void write_to(const Value& value, std::string& out) {
-  StringStream stream(out);
-  rapidjson::Writer<StringStream> writer(stream);
-  emit(value, writer);
-}
-
 int depth(const Value& value) {
   int deepest = 0;
   if (value.is_array()) {
@@ -702,49 +714,6 @@ int depth(const Value& value) {
   return deepest + 1;
 }
 
-namespace {
-
-void append_start(const Value& value, std::size_t max_bytes, std::string& out) {
-  if (value.is_string()) {
-    write_string(utf8_start(value.as_string(), max_bytes), out);
-  } else if (value.is_array()) {
-    out += '[';
-    for (const Value& item : value.as_array()) {
-      if (out.size() > max_bytes) break;
-      if (out.back() != '[') out += ',';
-      append_start(item, max_bytes, out);
-    }
-    out += ']';
-  } else if (value.is_object()) {
-    out += '{';
-    for (const Member& member : value.as_object()) {
-      if (out.size() > max_bytes) break;
-      if (out.back() != '{') out += ',';
-      write_string(utf8_start(member.first, max_bytes), out);
-      out += ':';
-      append_start(member.second, max_bytes, out);
-    }
-    out += '}';
-  } else {
-    write_to(value, out);
-  }
-}
-
-}  // namespace
-
-std::string write_start(const Value& value, std::size_t max_bytes) {
-  std::string out;
-  append_start(value, max_bytes, out);
-  if (out.size() <= max_bytes) return out;
-  return std::string(utf8_start(out, max_bytes)) + "...";
-}
-
-std::string write(const Value& value) {
-  std::string out;
-  write_to(value, out);
-  return out;
-}
-
 std::string write_pretty(const Value& value) {
   // Deep in a document the spaces in front of a value are many times its size. What gets that long is written
   // without them.
@@ -755,12 +724,6 @@ std::string write_pretty(const Value& value) {
   writer.SetIndent(' ', 2);
   emit(value, writer);
   return out.size() < kMaxBytes ? out : write(value);
-}
-
-void write_string(std::string_view text, std::string& out) {
-  StringStream stream(out);
-  rapidjson::Writer<StringStream> writer(stream);
-  writer.String(text.data(), static_cast<rapidjson::SizeType>(text.size()));
 }
 
 }  // namespace coxswain::json

@@ -26,6 +26,28 @@ TEST_CASE("parse and write keep order, integers and text") {
   }
 }
 
+TEST_CASE("every byte of a string is written and read correctly, wherever it stands") {
+  constexpr std::size_t kBytes = 19;  // strings are searched in words of eight bytes, and then byte by byte
+  for (int byte = 0; byte < 256; ++byte) {
+    for (std::size_t at = 0; at < kBytes; ++at) {
+      CAPTURE(byte, at);
+      std::string text(kBytes, 'a');
+      text[at] = static_cast<char>(byte);
+      const std::string written = json::write(text);
+      REQUIRE(written == json::write_pretty(text));  // which RapidJSON writes
+      if (byte >= 0x80) continue;
+      const auto parsed = json::parse(written);
+      REQUIRE((parsed.ok() && *parsed == Value(text)));
+      if (byte >= 0x20) continue;
+      const auto unescaped = json::parse('"' + text + '"');
+      REQUIRE_FALSE(unescaped.ok());
+      REQUIRE(unescaped.error().message.ends_with("(at byte " + std::to_string(at + 1) + ")"));
+    }
+  }
+  CHECK(json::write(Value::array({static_cast<long>(INT64_MIN), "\"\\\x1f\x1f"})) ==
+        R"([-9223372036854775808,"\"\\\u001F\u001F"])");
+}
+
 TEST_CASE("malformed text is refused with a position") {
   for (const char* text : {"", "{", "{\"a\":}", "[1,]", "nul", "{\"a\":1}x", "\"\xff\"", "01", "+1",
                            "{'a':1}", "\"\\x\"", "2e308", "-1e999"}) {
