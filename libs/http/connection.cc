@@ -21,7 +21,7 @@ constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socke
 constexpr std::size_t kMostPongs = 1024;        // above so many pieces not sent yet, pings get no answer
 constexpr int kMostIdleWakeUps = 16;
 
-std::string http_date() {
+const std::string& http_date() {
   const std::time_t now = static_cast<std::time_t>(system_clock().unix_ms() / 1000);
   thread_local std::time_t cached_at = 0;
   thread_local std::string cached;
@@ -40,6 +40,12 @@ std::string http_date() {
 bool has_left(int socket) {
   pollfd seen{socket, POLLRDHUP, 0};
   return ::poll(&seen, 1, 0) > 0;
+}
+
+// While a socket is corked, the kernel sends only full packets.
+void set_corked(int socket, bool corked) {
+  const int value = corked ? 1 : 0;
+  setsockopt(socket, IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
 }
 
 }  // namespace
@@ -432,19 +438,26 @@ std::string Connection::head(int status, const Headers& headers, std::int64_t co
                              bool chunked) const {
   const bool keep =
       reader_.keep_alive() && !close_after_flush_ && !loop_.draining.load(std::memory_order_relaxed);
-  std::string text = "HTTP/1.1 " + std::to_string(status) + " " + reason_phrase(status) + "\r\n";
-  for (const auto& [name, value] : headers) text += name + ": " + value + "\r\n";
-  text += "Date: " + http_date() + "\r\n";
+  std::string text;
+  text.reserve(256);
+  text.append("HTTP/1.1 ")
+      .append(std::to_string(status))
+      .append(" ")
+      .append(reason_phrase(status))
+      .append("\r\n");
+  const auto add = [&text](std::string_view name, std::string_view value) {
+    text.append(name).append(": ").append(value).append("\r\n");
+  };
+  for (const auto& [name, value] : headers) add(name, value);
+  add("Date", http_date());
   if (chunked)
-    text += "Transfer-Encoding: chunked\r\n";
+    add("Transfer-Encoding", "chunked");
   else if (content_length >= 0)
-    text += "Content-Length: " + std::to_string(content_length) + "\r\n";
-  if (status == 101) return text + "\r\n";  // the handshake says what becomes of the connection
-  if (!keep)
-    text += "Connection: close\r\n";
-  else if (reader_.http_1_0())
-    text += "Connection: keep-alive\r\n";
-  return text + "\r\n";
+    add("Content-Length", std::to_string(content_length));
+  // With 101, the handshake says what becomes of the connection.
+  if (status != 101 && (!keep || reader_.http_1_0())) add("Connection", keep ? "keep-alive" : "close");
+  text += "\r\n";
+  return text;
 }
 
 void Connection::respond(ExchangeImpl& exchange, Response response) {
@@ -586,7 +599,10 @@ bool Connection::write_batch() {
       if (batch_.capacity() < loop_.joined.capacity()) batch_.swap(loop_.joined);
       while (!out_.empty() && batch_.size() < kBatchBytes &&
              out_.front().bytes.size() - out_offset_ < kJoinBelow) {
-        batch_.append(out_.front().bytes.substr(out_offset_));
+        const std::string_view part = out_.front().bytes.substr(out_offset_, kBatchBytes - batch_.size());
+        batch_.append(part);
+        out_offset_ += part.size();
+        if (out_offset_ < out_.front().bytes.size()) break;
         out_.pop_front();
         out_offset_ = 0;
       }
@@ -628,14 +644,18 @@ bool Connection::write_batch() {
 // True when all is written. False: blocked or closed.
 bool Connection::flush() {
   if (write_blocked_) return false;
-  while (!out_.empty() || batch_offset_ < batch_.size()) {
-    if (!write_batch()) {
-      if (closed_) return false;
-      write_blocked_ = true;
-      if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // else the time runs already
-        set_deadline(std::max(longest_pause_ms_, loop_.options.write_stall_timeout_ms));
-      return false;
-    }
+  // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
+  const bool corks = unsent_bytes_ > kBatchBytes;
+  if (corks) set_corked(socket_.native_handle(), true);
+  bool written = true;
+  while (written && (!out_.empty() || batch_offset_ < batch_.size())) written = write_batch();
+  if (corks && !closed_) set_corked(socket_.native_handle(), false);
+  if (!written) {
+    if (closed_) return false;
+    write_blocked_ = true;
+    if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // else the time runs already
+      set_deadline(std::max(longest_pause_ms_, loop_.options.write_stall_timeout_ms));
+    return false;
   }
   batch_.clear();
   batch_offset_ = 0;

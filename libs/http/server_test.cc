@@ -24,9 +24,21 @@ using namespace coxswain::http;
 
 namespace {
 
+// Pieces of many sizes: the server joins the small ones, and sends the large ones as they are.
+std::vector<Chunk> pieces() {
+  std::vector<Chunk> chunks;
+  for (std::size_t i = 0; i < 200; ++i) {
+    std::string piece;
+    while (piece.size() < i * 997 % 17'000) piece += std::to_string(i + piece.size());
+    chunks.push_back(Chunk::of(std::move(piece)));
+  }
+  return chunks;
+}
+
 void handle(std::shared_ptr<Exchange> exchange) {
   const Request& request = exchange->request();
   if (request.path == "/drop") return;
+  if (request.path == "/pieces") return exchange->respond({200, {}, pieces()});
   if (request.path == "/stream") {
     exchange->begin(200, {{"Content-Type", "text/plain"}});
     std::thread([exchange] {
@@ -86,6 +98,17 @@ TEST_CASE("requests and answers, many on one connection") {
     CHECK(answer->status == 200);
     CHECK(answer->body == "POST /a/b x y " + request.body);
   }
+}
+
+TEST_CASE("an answer of many pieces arrives whole") {
+  Fixture f;
+  std::string whole;
+  for (const Chunk& piece : pieces()) whole += piece.bytes;
+  ClientRequest request;
+  request.target = "/pieces";
+  const auto answer = f.client->send(request);
+  REQUIRE(answer.ok());
+  CHECK((answer->body == whole));  // the parentheses keep the text out of the report
 }
 
 TEST_CASE("a path is sent as it is: dots do not make another object of it") {
