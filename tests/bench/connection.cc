@@ -108,21 +108,27 @@ int Connection::request(std::string_view bytes, std::string* body, std::size_t* 
   }
   const int status = std::atoi(buffer_.c_str() + 9);
   const long length = content_length(std::string_view(buffer_).substr(0, end));
+  // A body that the caller does not want is only counted. Keeping a large list would measure this client.
+  constexpr std::string_view kLastChunk = "\r\n0\r\n\r\n";
+  std::size_t dropped = 0;
+  const auto read_more = [&] {
+    if (body == nullptr && buffer_.size() > kLastChunk.size()) {
+      dropped += buffer_.size() - kLastChunk.size();
+      buffer_.erase(0, buffer_.size() - kLastChunk.size());
+    }
+    if (!fill()) die("the server closed the connection");
+  };
   std::size_t total = end + 4;
   if (length >= 0) {
     total += static_cast<std::size_t>(length);
-    while (buffer_.size() < total) {
-      if (!fill()) die("the server closed the connection");
-    }
+    while (dropped + buffer_.size() < total) read_more();
   } else {
-    while (!buffer_.ends_with("\r\n0\r\n\r\n")) {
-      if (!fill()) die("the server closed the connection");
-    }
-    total = buffer_.size();
+    while (!buffer_.ends_with(kLastChunk)) read_more();
+    total = dropped + buffer_.size();
   }
   if (body != nullptr) *body = buffer_.substr(end + 4, total - end - 4);
   if (size != nullptr) *size = total - end - 4;
-  buffer_.erase(0, total);
+  buffer_.erase(0, total - dropped);
   return status;
 }
 
