@@ -78,7 +78,8 @@ Wide to_nanos(const std::string& digits, int point, int exponent1024) {
   constexpr int kPlaces = 18;
   Wide fraction = 0;
   bool sticky = false;
-  for (int place = 0; place < kPlaces; ++place) {
+  const bool has_fraction = point < static_cast<int>(digits.size());
+  for (int place = 0; has_fraction && place < kPlaces; ++place) {
     const int i = point + place;
     fraction = fraction * 10 + (i >= 0 && i < static_cast<int>(digits.size()) ? digits[i] - '0' : 0);
   }

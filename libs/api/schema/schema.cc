@@ -5,10 +5,16 @@
 namespace coxswain::api::schema {
 
 const Field* Type::find(std::string_view json_name) const {
-  const auto at =
-      std::lower_bound(by_name.begin(), by_name.end(), json_name,
-                       [this](std::uint16_t i, std::string_view name) { return fields[i].name < name; });
-  return at != by_name.end() && fields[*at].name == json_name ? &fields[*at] : nullptr;
+  if (json_name.empty()) return nullptr;
+  // Every write looks up each of its members several times. The search compares only first letters, which
+  // needs no calls, and few fields have the same one.
+  const char letter = json_name.front();
+  auto at = std::partition_point(by_name.begin(), by_name.end(),
+                                 [&](std::uint16_t i) { return fields[i].name.front() < letter; });
+  for (; at != by_name.end() && fields[*at].name.front() == letter; ++at) {
+    if (fields[*at].name == json_name) return &fields[*at];
+  }
+  return nullptr;
 }
 
 const Type* find_type(std::string_view openapi_name) {

@@ -47,7 +47,7 @@ TEST_CASE("types are sorted by name, found by it, and index their own fields") {
     CHECK(find_type(type.name) == &type);
     REQUIRE(type.by_name.size() == type.fields.size());
     for (const Field& field : type.fields) CHECK(type.find(field.name) == &field);
-    CHECK(type.find("no such field") == nullptr);
+    for (const char* other : {"no such field", "", "\xff"}) CHECK(type.find(other) == nullptr);
   }
   CHECK(find_type("io.k8s.api.core.v1.Nothing") == nullptr);
 }

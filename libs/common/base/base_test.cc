@@ -155,6 +155,7 @@ TEST_CASE("uuids are version 4 and seeded randomness repeats") {
   auto b = seeded_random(7);
   const std::string uuid = make_uuid(*a);
   CHECK(uuid == make_uuid(*b));
+  CHECK(uuid == "63cbe1e4-5932-4dd7-844c-3cd7f43c661c");
   CHECK(uuid[14] == '4');
   CHECK(std::string("89ab").find(uuid[19]) != std::string::npos);
   CHECK(make_name_suffix(*a).size() == 5);

@@ -30,7 +30,7 @@ std::string volume_name(std::int64_t now_unix_ms) {
   return text;
 }
 
-json::Value volume_named(const std::string& name) {
+json::Value unnamed_volume() {
   using json::Value;
   const Value token = Value::object({{"expirationSeconds", 3607}, {"path", "token"}});
   const Value certificate =
@@ -40,13 +40,20 @@ json::Value volume_named(const std::string& name) {
   const Value ns =
       Value::object({{"items", Value::array({Value::object({{"path", "namespace"}, {"fieldRef", field}})})}});
   return Value::object(
-      {{"name", name},
+      {{"name", ""},
        {"projected", Value::object({{"sources", Value::array({
                                                     Value::object({{"serviceAccountToken", token}}),
                                                     Value::object({{"configMap", certificate}}),
                                                     Value::object({{"downwardAPI", ns}}),
                                                 })},
                                     {"defaultMode", 0644}})}});
+}
+
+json::Value volume_named(const std::string& name) {
+  static const json::Value unnamed = unnamed_volume();  // a copy costs much less than making it again
+  json::Value volume = unnamed;
+  volume.set("name", name);
+  return volume;
 }
 
 std::string mutate(Surroundings& surroundings, Operation& operation) {

@@ -127,6 +127,9 @@ void canonicalize_all(const schema::Field& field, json::Value& value) {
 void defaults_at(const schema::Type& type, json::Value& object) {
   if (!object.is_object()) return;
   for (const schema::Field& field : type.fields) {
+    const bool may_change =
+        !field.default_json.empty() || field.kind == schema::Kind::kStruct || has_spellings(field.kind);
+    if (!may_change) continue;
     json::Value* value = object.find(field.name);
     if ((value == nullptr || value->is_null()) && !field.default_json.empty()) {
       Result<json::Value> parsed = json::parse(field.default_json);

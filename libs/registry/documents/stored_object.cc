@@ -76,10 +76,16 @@ bool attaches_fields(const api::schema::Resource& resource) {
   return !resource.field_selectors.empty() && custom_kind(resource) == nullptr;
 }
 
+// Faster than std::count when the character is rare.
+int count_of(char c, std::string_view text) {
+  int count = 0;
+  for (std::size_t at = text.find(c); at != std::string_view::npos; at = text.find(c, at + 1)) ++count;
+  return count;
+}
+
 // Is compact JSON nested more than `levels` deep? Most objects do not even have that many brackets.
 bool deeper_than(std::string_view bytes, int levels) {
-  const auto opens = [](char c) { return c == '{' || c == '['; };
-  if (std::count_if(bytes.begin(), bytes.end(), opens) <= levels) return false;
+  if (count_of('{', bytes) + count_of('[', bytes) <= levels) return false;
   int depth = 0;
   bool text = false;
   for (std::size_t i = 0; i < bytes.size(); ++i) {
@@ -89,7 +95,7 @@ bool deeper_than(std::string_view bytes, int levels) {
       if (c == '"') text = false;
     } else if (c == '"') {
       text = true;
-    } else if (opens(c)) {
+    } else if (c == '{' || c == '[') {
       if (++depth > levels) return true;
     } else if (c == '}' || c == ']') {
       --depth;
@@ -101,7 +107,9 @@ bool deeper_than(std::string_view bytes, int levels) {
 }  // namespace
 
 std::string key_prefix(const api::schema::Resource& resource, std::string_view ns) {
-  std::string key = "/registry/";
+  std::string key;
+  key.reserve(96);  // most keys fit, also with the name that object_key() adds
+  key += "/registry/";
   key += resource.storage_group.empty() ? std::string_view("core") : resource.storage_group;
   key += '/';
   key += resource.plural;

@@ -94,9 +94,15 @@ void FieldErrors::immutable(const std::string& path, const json::Value* before, 
   if (!(a == b)) invalid(path, b, "field is immutable");
 }
 
-std::string indexed(const std::string& path, std::size_t index) {
-  return path + "[" + std::to_string(index) + "]";
+std::string indexed(const std::string& path, std::size_t index) { return keyed(path, std::to_string(index)); }
+std::string keyed(const std::string& path, const std::string& key) {
+  std::string text;
+  text.reserve(path.size() + key.size() + 2);
+  text += path;
+  text += '[';
+  text += key;
+  text += ']';
+  return text;
 }
-std::string keyed(const std::string& path, const std::string& key) { return path + "[" + key + "]"; }
 
 }  // namespace coxswain::registry

@@ -48,6 +48,7 @@ void validate_propagation(const json::Value& mount, const json::Value& container
 
 void validate_devices(const json::Value& container, const std::string& path, const Volumes& volumes,
                       FieldErrors& errors) {
+  if (list_at(container, "volumeDevices").empty()) return;
   const std::set<std::string> mounted = all_of(container, "volumeMounts", "name");
   const std::set<std::string> mount_places = all_of(container, "volumeMounts", "mountPath");
   std::set<std::string> names;
