@@ -118,6 +118,18 @@ bool is_kept_for_api(const Context& context, const json::Value& service, const s
            service.get_string_path({"metadata", "name"}) == "kubernetes");
 }
 
+// Pods send their DNS queries to the tenth address, as in clusters of kubeadm. It is only for a Service of
+// kube-system that asks for it, also while there is no such Service.
+bool is_kept_for_dns(const Context& context, const json::Value& service, const std::string& claim) {
+  const std::optional<Ipv4Range> range = parse_service_range(context.settings->service_cluster_ip_range);
+  if (!range) return false;
+  const std::string ip = ipv4_text(range->network + 10);
+  const json::Value* spec = service.find("spec");
+  return claim == cluster_ip_claim(ip) &&
+         !(service.get_string_path({"metadata", "namespace"}) == "kube-system" && spec != nullptr &&
+           (spec->get_string("clusterIP") == ip || first_ip(*spec) == ip));
+}
+
 void allocate_cluster_ip(const Context& context, const json::Value* old, json::Value& service,
                          const ClaimTaken& taken, Causes& out) {
   json::Value& spec = service["spec"];
@@ -416,7 +428,8 @@ bool NodePortShare::denies(const std::string& claim) {
 void allocate_service_addresses(const Context& context, const json::Value* old, json::Value& service,
                                 const ClaimTaken& taken, Causes& out) {
   const ClaimTaken taken_or_kept = [&](const std::string& claim) {
-    return taken(claim) || is_kept_for_api(context, service, claim);
+    return taken(claim) || is_kept_for_api(context, service, claim) ||
+           is_kept_for_dns(context, service, claim);
   };
   allocate_cluster_ip(context, old, service, taken_or_kept, out);
   allocate_node_ports(context, old, service, taken, out);

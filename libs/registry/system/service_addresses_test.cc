@@ -153,3 +153,25 @@ TEST_CASE("no Service gets an address outside of the range on its way through an
   CHECK(same.find_path({"spec", "clusterIP"}) == nullptr);
   CHECK(other.get_string_path({"spec", "clusterIP"}) == "192.0.2.11");  // for the validation to refuse
 }
+
+TEST_CASE("the address of the name server is kept for the namespace kube-system") {
+  Options options;
+  options.settings.service_cluster_ip_range = "10.96.0.0/28";
+  Cluster cluster(options);
+  const std::string system = "/api/v1/namespaces/kube-system/services";
+  const auto body = [](const std::string& name, const std::string& ip) {
+    return R"({"metadata":{"name":")" + name + R"("},"spec":{"clusterIP":")" + ip +
+           R"(","ports":[{"port":53}]}})";
+  };
+  cluster.json("POST", kServices, 422, body("kube-dns", "10.96.0.10"));
+  cluster.json("POST", kServices, 201,
+               R"({"metadata":{"name":"out"},"spec":{"type":"ExternalName","externalName":"a.b"}})");
+  cluster.json("PUT", kServices + "/out", 422, body("out", "10.96.0.10"));
+  // No Service gets it by chance. Of the 14 addresses, one more belongs to the API.
+  for (int i = 0; i < 12; ++i) cluster.json("POST", system, 201, body("s" + std::to_string(i), ""));
+  CHECK(cluster.send("POST", system, body("last", ""))->body().find("range is full") != std::string::npos);
+  for (const std::string name : {"kube-dns", "coredns"}) {
+    cluster.json("POST", system, 201, body(name, "10.96.0.10"));
+    cluster.json("DELETE", system + "/" + name, 200);
+  }
+}
