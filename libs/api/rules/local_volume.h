@@ -2,6 +2,11 @@
 // PersistentVolumeClaims of the StorageClass `standard`, and kubelets make and delete the folders.
 #pragma once
 
+#include <string>
+#include <string_view>
+
+#include "libs/common/json/json.h"
+
 namespace coxswain::api {
 
 inline constexpr const char* kLocalProvisioner = "coxswain.io/local";  // of the StorageClass
@@ -13,5 +18,11 @@ inline constexpr const char* kClaimProtection = "kubernetes.io/pvc-protection";
 inline constexpr const char* kVolumeProtection = "kubernetes.io/pv-protection";
 // The node that the scheduler has chosen for a pod with the claim; an annotation.
 inline constexpr const char* kSelectedNode = "volume.kubernetes.io/selected-node";
+// A label of deleted local volumes, with the name of their node. A node may list these volumes only.
+inline constexpr const char* kDeletedOnNode = "coxswain.io/deleted-on-node";
+std::string deleted_on_node_selector(std::string_view node);
+
+// The controller-manager writes the node whose disk has the files into the volume.
+bool is_on_disk_of(const json::Value& volume, std::string_view node);
 
 }  // namespace coxswain::api

@@ -2,10 +2,14 @@
 #include <algorithm>
 #include <iterator>
 #include <utility>
+#include <vector>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
+#include "libs/common/pki/signer.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authorization/node_access.h"
+#include "libs/registry/authorization/pod_references.h"
 
 namespace coxswain::registry {
 namespace {
@@ -53,6 +57,12 @@ bool changes_list(const Operation& operation, std::initializer_list<std::string_
   return operation.old == nullptr ? !now.empty() : !(json::list_at_path(*operation.old, path) == now);
 }
 
+bool changes_member(const Operation& operation, std::initializer_list<std::string_view> path) {
+  const json::Value* before = operation.old->find_path(path);
+  const json::Value* after = operation.object.find_path(path);
+  return before == nullptr || after == nullptr ? before != after : !(*before == *after);
+}
+
 // A ReplicaSet would adopt a pod without a controller, and delete one of its own pods for it.
 bool is_controlled_by_node(Surroundings& surroundings, const json::Value& pod, const std::string& name) {
   const json::Array& owners = json::list_at_path(pod, {"metadata", "ownerReferences"});
@@ -79,21 +89,40 @@ bool ends_own_volume(const Operation& operation, std::string_view node) {
          json::list_at_path(expressions.front(), {"values"}) == json::Array{std::string(node)};
 }
 
+// A node may read what its pods name, so it must not choose that itself.
+std::string refuse_references(const json::Value& mirror_pod, const std::string& self) {
+  const std::string refusal = self + "can not create pods that reference ";
+  if (const std::vector<PodReference> named = references_of(mirror_pod); !named.empty())
+    return refusal + std::string(named.front().resource);
+  return json::list_at_path(mirror_pod, {"spec", "resourceClaims"}).empty() ? "" : refusal + "resourceclaims";
+}
+
+std::string refuse_for_status(const Operation& operation, const std::string& self) {
+  if (!changed_label(operation, [](std::string_view) { return true; }).empty())
+    return self + "cannot update labels through pod status";
+  if (changes_member(operation, {"metadata", "annotations", kMirrorAnnotation}))
+    return self + "cannot add, remove or update the mirror pod annotation";
+  if (changes_list(operation, {"status", "resourceClaimStatuses"}))
+    return self + "cannot update resource claim statues";  // as Kubernetes spells it
+  if (changes_member(operation, {"status", "extendedResourceClaimStatus"}))
+    return self + "cannot update extended resource claim status";
+  return {};
+}
+
 std::string refuse_for_pod(Surroundings& surroundings, const Operation& operation, const std::string& node,
                            const std::string& self) {
   const json::Value& pod = operation.old != nullptr ? *operation.old : operation.object;
   const bool is_new = operation.subresource.empty() && operation.action == Action::kCreate;
-  if (is_new && pod.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) == nullptr)
+  if (is_new && pod.find_path({"metadata", "annotations", kMirrorAnnotation}) == nullptr)
     return "pod does not have \"kubernetes.io/config.mirror\" annotation, " + self +
            "can only create mirror pods";
   if (pod.get_string_path({"spec", "nodeName"}) != node)
     return self + "can only write pods with spec.nodeName set to itself";
   if (is_new && !is_controlled_by_node(surroundings, pod, node))
     return self + "can only create pods with a controller owner reference set to itself";
-  if (operation.subresource == "status" &&
-      !changed_label(operation, [](std::string_view) { return true; }).empty())
-    return self + "cannot update labels through pod status";
-  return {};
+  if (is_new) return refuse_references(pod, self);
+  return operation.subresource == "status" && operation.old != nullptr ? refuse_for_status(operation, self)
+                                                                       : "";
 }
 
 std::string refuse_for_node(const Operation& operation, const std::string& node, const std::string& self) {
@@ -110,6 +139,19 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   return {};
 }
 
+// An approver may trust the signer's name, and would give the identity of another node away.
+std::string refuse_for_signing_request(const Operation& operation, const std::string& node) {
+  const std::string signer = operation.object.get_string_path({"spec", "signerName"});
+  if (operation.old != nullptr ||
+      (signer != "kubernetes.io/kubelet-serving" && signer != "kubernetes.io/kube-apiserver-client-kubelet"))
+    return {};
+  const Result<pki::RequestedNames> names =
+      pki::requested_names(base64_decode(operation.object.get_string_path({"spec", "request"})).value_or(""));
+  if (!names.ok()) return "unable to parse csr: " + names.error().message;
+  if (names->common_names == std::vector{operation.user->name}) return {};
+  return "can only create a node CSR with CN=system:node:" + node;
+}
+
 std::string refuse(Surroundings& surroundings, const Operation& operation) {
   const std::optional<std::string_view> node = node_of(*operation.user);
   if (!node) return {};
@@ -117,6 +159,8 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   if (operation.group.empty() && operation.resource == "pods")
     return refuse_for_pod(surroundings, operation, name, self);
   if (operation.group.empty() && operation.resource == "nodes") return refuse_for_node(operation, name, self);
+  if (operation.group == "certificates.k8s.io" && operation.resource == "certificatesigningrequests")
+    return refuse_for_signing_request(operation, name);
   if (operation.resource == "csinodes" && operation.name != name)
     return "can only access CSINode with the same name as the requesting node";
   if (operation.group.empty() && operation.resource == "persistentvolumes" &&

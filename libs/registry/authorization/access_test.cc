@@ -79,10 +79,11 @@ TEST_CASE("long rules are compared with fewer combinations") {
 
 TEST_CASE("a kubelet may do what its node needs") {
   const auto may = [](const Access& access, std::string_view selector = "") {
-    return node_may("n1", access, selector);
+    return node_may("n1", access, {.fields = selector}) == Permission::kAllowed;
   };
-  CHECK(may({.verb = "get", .resource = "secrets", .ns = "shop", .name = "password"}));
-  CHECK_FALSE(may({.verb = "list", .resource = "secrets"}));
+  CHECK(node_may("n1", {.verb = "get", .resource = "secrets", .ns = "shop", .name = "password"}, {}) ==
+        Permission::kIfRelated);
+  CHECK(node_may("n1", {.verb = "list", .resource = "secrets"}, {}) == Permission::kRefused);
   CHECK(may({.verb = "watch", .resource = "pods"}, "spec.nodeName=n1"));
   CHECK_FALSE(may({.verb = "watch", .resource = "pods"}, "spec.nodeName=n2"));
   CHECK_FALSE(may({.verb = "watch", .resource = "pods"}, "spec.nodeName!=n2"));

@@ -270,7 +270,6 @@ TEST_CASE("kubelets write the objects of their own node") {
   CHECK(as_node("GET", "/api/v1/pods?fieldSelector=spec.nodeName%3Dn1") == "200");
   CHECK(as_node("GET", "/api/v1/pods") == "403");
   CHECK(as_node("GET", "/api/v1/secrets") == "403");
-  CHECK(as_node("GET", "/api/v1/persistentvolumes") == "200");  // to find those that are deleted
   CHECK(as_node("DELETE", kPods + "/other", R"({"gracePeriodSeconds":0})") == "403");
   CHECK(as_node("DELETE", kPods + "/mine", R"({"gracePeriodSeconds":0})") == "200");
   CHECK(as_node("POST", kPods, pod("new", "n1")) == "403");

@@ -12,7 +12,18 @@ namespace coxswain::registry {
 // The name of the node whose kubelet this user is.
 std::optional<std::string_view> node_of(const UserInfo& user);
 
-// `field_selector`: of a list or watch. admission/node_restriction.cc looks at the objects that it writes.
-bool node_may(std::string_view node, const Access& access, std::string_view field_selector);
+enum class Permission {
+  kRefused,
+  kAllowed,
+  kIfRelated,  // allowed if the node has to do with the object: see node_relations.h
+};
+
+// Of a list or watch.
+struct Selectors {
+  std::string_view fields, labels;
+};
+
+// admission/node_restriction.cc looks at the objects that a node writes.
+Permission node_may(std::string_view node, const Access& access, const Selectors& selectors);
 
 }  // namespace coxswain::registry

@@ -5,16 +5,38 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/identities.h"
 #include "libs/registry/authorization/node_access.h"
+#include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/read/nonresource.h"
+#include "libs/registry/request/fairness.h"
+#include "libs/registry/request/respond.h"
 #include "libs/registry/store_admin/store_admin.h"
 
 namespace coxswain::registry {
 namespace {
 
-bool may(const Core& core, const UserInfo& user, const Access& access, std::string_view field_selector) {
-  if (is_administrator(user) || !core.options.authorize) return true;
+Permission permission(const Core& core, const UserInfo& user, const Access& access,
+                      const Selectors& selectors) {
+  if (is_administrator(user) || !core.options.authorize) return Permission::kAllowed;
   const std::optional<std::string_view> node = node_of(user);
-  return (node && node_may(*node, access, field_selector)) || core.roles.allows(user, access);
+  const Permission as_node = node ? node_may(*node, access, selectors) : Permission::kRefused;
+  return as_node == Permission::kAllowed || core.roles.allows(user, access) ? Permission::kAllowed : as_node;
+}
+
+// A rule may allow a list or watch of one object by its name. Other requests pay no heed to the selector,
+// such as the creation of an object with another name.
+std::string selected_name(const RequestInfo& info, const http::Request& head) {
+  const bool reads_many = info.verb == "list" || info.verb == "watch";
+  return info.name.empty() && reads_many ? selected_value(head.query_value("fieldSelector"), "metadata.name")
+                                         : info.name;
+}
+
+Access access_to(const RequestInfo& info, std::string_view name) {
+  return {.verb = info.verb,
+          .group = info.group,
+          .resource = info.resource,
+          .subresource = info.subresource,
+          .ns = info.resource == "namespaces" ? info.name : info.ns,
+          .name = name};
 }
 
 // A WebSocket begins with a GET. Roles that only allow to read must not give commands in containers.
@@ -32,7 +54,11 @@ bool is_administrator(const UserInfo& user) {
   return std::find(user.groups.begin(), user.groups.end(), "system:masters") != user.groups.end();
 }
 
-bool may(const Core& core, const UserInfo& user, const Access& access) { return may(core, user, access, {}); }
+bool may(const Core& core, const UserInfo& user, const Access& access) {
+  const Permission found = permission(core, user, access, {});
+  if (found != Permission::kIfRelated) return found == Permission::kAllowed;
+  return core.node_relations->find(*core.catalogue.get(), *node_of(user), access);
+}
 
 api::ApiResult<void> authorize(Call& call, const http::Request& head) {
   const UserInfo& user = call.user;
@@ -55,31 +81,39 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head) {
   if (!call.core.options.authorize) return {};
   if (!call.core.bootstrapped) return api::service_unavailable("the server is starting", 1);
   const RequestInfo& info = call.info;
-  const std::string_view field_selector = head.query_value("fieldSelector");
-  // A rule may allow a list or watch of one object by its name. Other requests pay no heed to the selector,
-  // such as the creation of an object with another name.
-  const bool reads_many = info.verb == "list" || info.verb == "watch";
-  const std::string selected =
-      info.name.empty() && reads_many ? selected_value(field_selector, "metadata.name") : info.name;
+  const Selectors selectors{head.query_value("fieldSelector"), head.query_value("labelSelector")};
+  const std::string name = selected_name(info, head);
   const std::string verb = to_lower(head.method);
-  Access access{.verb = verb, .path = head.path};
-  if (info.is_resource) {
-    access = {.verb = info.verb,
-              .group = info.group,
-              .resource = info.resource,
-              .subresource = info.subresource,
-              .ns = info.resource == "namespaces" ? info.name : info.ns,
-              .name = selected};
-  }
-  bool allowed = may(call.core, user, access, field_selector);
-  if (allowed && info.is_resource && reaches_into_pod(info, head)) {
+  Access access = info.is_resource ? access_to(info, name) : Access{.verb = verb, .path = head.path};
+  Permission found = permission(call.core, user, access, selectors);
+  if (found == Permission::kAllowed && info.is_resource && reaches_into_pod(info, head)) {
     access.verb = "create";
-    allowed = may(call.core, user, access, field_selector);
+    found = permission(call.core, user, access, selectors);
   }
-  if (allowed) return {};
+  call.needs_relation = found == Permission::kIfRelated;
+  if (found != Permission::kRefused) return {};
   const api::GroupResource about =
       info.is_resource ? api::GroupResource{info.group, info.resource} : api::GroupResource{};
   return api::forbidden(about, info.name, describe_refusal(user.name, access));
+}
+
+void when_related(const CallPtr& call, void (*go_on)(const CallPtr&)) {
+  if (!call->needs_relation) return go_on(call);
+  const std::string name = selected_name(call->info, call->request());
+  if (call->core.node_relations->remembers(*node_of(call->user), access_to(call->info, name)))
+    return go_on(call);
+  const auto search = [call, name, go_on] {
+    const std::string node(*node_of(call->user));
+    const Access access = access_to(call->info, name);
+    if (call->core.node_relations->find(*call->catalogue, node, access))
+      return call->exchange->post(0, [call, go_on] { go_on(call); });
+    respond_status(call,
+                   api::forbidden({call->info.group, call->info.resource}, name,
+                                  describe_refusal(call->user.name, access) +
+                                      ": no relationship found between node '" + node + "' and this object"));
+  };
+  if (!call->core.workers.submit(Lane::kOrdinary, call->payer, search))
+    respond_status(call, too_many_waiting());
 }
 
 }  // namespace coxswain::registry

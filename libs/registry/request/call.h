@@ -37,7 +37,8 @@ struct Call {
   std::int64_t started_ms = 0;
   bool from_inside = false;  // a request of this server to itself
   bool dry_run = false;
-  bool on_worker = false;  // it costs too much for an I/O thread
+  bool needs_relation = false;  // not authorized yet: see when_related()
+  bool on_worker = false;       // it costs too much for an I/O thread
   std::vector<std::string> warnings;
   // The user whose share of the server the request takes: its sender, not the user that the sender
   // impersonates. All ServiceAccounts of a namespace have one share together.

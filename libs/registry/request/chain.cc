@@ -45,6 +45,8 @@ void wait_for_turn(const CallPtr& call) {
   take_turn(call, run_handler);
 }
 
+void wait_for_definition(const CallPtr& call) { with_current_definition(call, wait_for_turn); }
+
 }  // namespace
 
 api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
@@ -57,7 +59,7 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
 
 void pass_body(const CallPtr& call) {
   if (!call->info.is_resource) return call->handler(call);
-  when_fresh(call, [](const CallPtr& fresh) { with_current_definition(fresh, wait_for_turn); });
+  when_fresh(call, [](const CallPtr& fresh) { when_related(fresh, wait_for_definition); });
 }
 
 }  // namespace coxswain::registry

@@ -1,6 +1,7 @@
 #include "libs/registry/request/core.h"
 
 #include "libs/registry/aggregation/extension_apis.h"
+#include "libs/registry/authorization/node_relations.h"
 #include "libs/registry/read/parse_share.h"
 #include "libs/registry/write/admission.h"
 
@@ -14,6 +15,7 @@ Core::Core(store::Store& store_in, Options options_in)
       admission(admission_plugins(options.admission)),
       workers(options.workers),
       parse_shares(std::make_shared<ParseShares>()),
-      extensions(std::make_shared<ExtensionApis>()) {}
+      extensions(std::make_shared<ExtensionApis>()),
+      node_relations(std::make_shared<NodeRelations>(store)) {}
 
 }  // namespace coxswain::registry

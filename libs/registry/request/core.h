@@ -26,6 +26,7 @@
 namespace coxswain::registry {
 
 class ExtensionApis;
+class NodeRelations;
 class ParseShares;
 
 // Constant after construction but for the atomics; thread-safe.
@@ -49,12 +50,13 @@ struct Core {
   UserPlaces log_places{256, 64};
   UserPlaces relay_places{512, 128};  // of requests that are passed on; their threads are log_threads
   WebhookCaller webhooks{store, parsed_objects, random};
-  StreamThreads store_threads;                      // snapshots, hashes, compactions
-  std::atomic<std::int64_t> store_tasks{0};         // of store_threads
-  std::atomic<bool> stopping{false};                // readyz fails, watches end
-  std::atomic<bool> bootstrapped{false};            // system objects exist
-  const std::shared_ptr<ParseShares> parse_shares;  // of watches; see read/parse_share.h
-  const std::shared_ptr<ExtensionApis> extensions;  // see aggregation/extension_apis.h
+  StreamThreads store_threads;                          // snapshots, hashes, compactions
+  std::atomic<std::int64_t> store_tasks{0};             // of store_threads
+  std::atomic<bool> stopping{false};                    // readyz fails, watches end
+  std::atomic<bool> bootstrapped{false};                // system objects exist
+  const std::shared_ptr<ParseShares> parse_shares;      // of watches; see read/parse_share.h
+  const std::shared_ptr<ExtensionApis> extensions;      // see aggregation/extension_apis.h
+  const std::shared_ptr<NodeRelations> node_relations;  // see authorization/node_relations.h
 };
 
 }  // namespace coxswain::registry

@@ -66,7 +66,9 @@ Freshness freshness_of(const RequestInfo& info, const http::Request& request) {
 void when_fresh(const CallPtr& call, void (*go_on)(const CallPtr&)) {
   if (call->subresource != nullptr && call->subresource->needs_no_data) return go_on(call);
   const bool is_proxy = call->subresource != nullptr && call->subresource->is_proxy;
-  const Freshness wanted = is_proxy ? kLatest : freshness_of(call->info, call->request());
+  Freshness wanted = is_proxy ? kLatest : freshness_of(call->info, call->request());
+  // The node may have seen the pod that gives it the right at another api-server.
+  if (call->needs_relation) wanted.need = Freshness::Need::kLatest;
   store::Store& store = call->core.store;
   if (wanted.need == Freshness::Need::kAny) return go_on(call);
   if (wanted.need == Freshness::Need::kRevision && store.revision() >= wanted.revision) return go_on(call);

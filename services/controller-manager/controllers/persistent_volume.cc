@@ -17,7 +17,9 @@ class Volumes {
 
   ReconcileResult reconcile(const std::string& name) {
     const auto volume = volumes_.get(name);
-    if (!volume || (volume->metadata.deleting && !volume->is_protected)) return Requeue::none();
+    if (!volume) return Requeue::none();
+    if (const api::ApiResult<void> told = tell_node(*volume); !told.ok()) return told.error();
+    if (volume->metadata.deleting && !volume->is_protected) return Requeue::none();
     std::string phase = "Available";
     if (!volume->claim_uid.empty()) {
       const auto claim = claims_.get(volume->claim);
@@ -43,6 +45,21 @@ class Volumes {
   }
 
  private:
+  // A kubelet may not list all volumes. It finds those that wait for it by this label.
+  api::ApiResult<void> tell_node(const VolumeView& volume) {
+    if (!volume.metadata.deleting || volume.driver != api::kLocalDriver || volume.nodes.empty() ||
+        volume.metadata.labels.contains(api::kDeletedOnNode))
+      return {};
+    const json::Value labels = json::Value::object({{api::kDeletedOnNode, volume.nodes.front()}});
+    const auto patched = context_.client.patch_json(
+        client::resource_of<VolumeView>(), "", volume.metadata.name, client::PatchType::kMerge,
+        json::Value::object(
+            {{"metadata", json::Value::object({{"uid", volume.metadata.uid}, {"labels", labels}})}}));
+    // 422: the name of the node is too long for a label. The kubelet still finds the volume by its folder.
+    if (patched.ok() || client::is_not_found(patched.error()) || patched.error().code == 422) return {};
+    return patched.error();
+  }
+
   ReconcileResult let_go(const MetaView& volume) {
     const auto patched = client::remove_finalizer(context_.client, client::resource_of<VolumeView>(),
                                                   {"", volume.name, volume.uid}, api::kVolumeProtection);

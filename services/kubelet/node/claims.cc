@@ -18,20 +18,6 @@ constexpr int kLooksForEachList = 12;
 
 client::ResourceInfo volumes() { return client::resource_of<v1::PersistentVolume>(); }
 
-// The controller-manager writes the node whose disk has the files into the volume.
-bool is_local_to(const json::Value& volume, const std::string& node) {
-  if (volume.get_string_path({"spec", "csi", "driver"}) != api::kLocalDriver) return false;
-  const json::Value wanted(node);
-  for (const json::Value& term :
-       json::list_at_path(volume, {"spec", "nodeAffinity", "required", "nodeSelectorTerms"})) {
-    for (const json::Value& expression : json::list_at_path(term, {"matchExpressions"})) {
-      const json::Array& values = json::list_at_path(expression, {"values"});
-      if (std::find(values.begin(), values.end(), wanted) != values.end()) return true;
-    }
-  }
-  return false;
-}
-
 }  // namespace
 
 Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::string& node,
@@ -48,7 +34,7 @@ Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::
   if (!volume.ok()) return failed("has a volume that cannot be read: " + volume.error().message);
   if (volume->get_string_path({"spec", "claimRef", "uid"}) != claim->get_string_path({"metadata", "uid"}))
     return failed("has a volume that belongs to another claim");
-  if (is_local_to(*volume, node))
+  if (api::is_on_disk_of(*volume, node))
     return ClaimedVolume{volume->get_string_path({"spec", "csi", "volumeHandle"}), ""};
   if (volume->get_string_path({"spec", "csi", "driver"}) == api::kLocalDriver)
     return failed("has its files on the disk of another node");
@@ -76,8 +62,10 @@ void LocalVolumes::start() {
 // A volume that no pod has used has no folder, and waits for this node all the same.
 void LocalVolumes::look_at_deleted() {
   std::vector<std::string> names;
-  const auto read = client_.for_each(volumes(), "", {}, [&](const json::Value& volume) {
-    if (volume.find_path({"metadata", "deletionTimestamp"}) != nullptr && is_local_to(volume, node_))
+  client::ListOptions mine;
+  mine.label_selector = api::deleted_on_node_selector(node_);
+  const auto read = client_.for_each(volumes(), "", mine, [&](const json::Value& volume) {
+    if (volume.find_path({"metadata", "deletionTimestamp"}) != nullptr && api::is_on_disk_of(volume, node_))
       names.push_back(volume.get_string_path({"metadata", "name"}));
   });
   if (!read.ok()) log_warning("cannot look for deleted volumes", {{"error", read.error().message}});

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 #include "api/types/core_v1.h"
 #include "libs/client/fake_transport.h"
@@ -20,6 +21,8 @@ struct Api {
     const std::string name = request.target.substr(request.target.rfind('/') + 1);
     ++asked[name];
     if (down) return make_error(ErrorCode::kUnavailable, "down");
+    if (std::exchange(refuses_once, false))
+      return client::answer_of(403, R"({"code":403,"reason":"Forbidden"})");
     const auto version = versions.find(name);
     if (version == versions.end()) return client::answer_of(404, R"({"code":404,"reason":"NotFound"})");
     return client::answer_of(200, R"({"metadata":{"name":")" + name + R"(","resourceVersion":")" +
@@ -28,7 +31,7 @@ struct Api {
   }
   std::size_t value_bytes = 1;
   std::map<std::string, int> versions, asked;
-  bool down = false;
+  bool down = false, refuses_once = false;
 };
 
 struct Fixture {
@@ -123,4 +126,13 @@ TEST_CASE("referenced objects: the copies fit into the memory of a node, however
 
   f.objects.remove("greedy");
   CHECK(std::all_of(copies.begin(), copies.end(), [](const auto& c) { return c.expired(); }));
+}
+
+TEST_CASE("referenced objects: a refusal does not mean that the object is missing") {
+  Fixture f;
+  f.api.versions = {{"one", 1}};
+  f.api.refuses_once = true;
+  f.objects.add("a", {"one"}, "pod");
+  CHECK(f.version("one") == "1");
+  CHECK(f.api.asked["one"] == 2);
 }

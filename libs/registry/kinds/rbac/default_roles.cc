@@ -92,7 +92,7 @@ constexpr Line kLines[] = {
     {"system:node", "create", "core", "pods/eviction,serviceaccounts/token"},
     {"system:node", "get", "core", "persistentvolumeclaims,persistentvolumes,endpoints,serviceaccounts"},
     {"system:node", "get,update,patch", "core", "persistentvolumeclaims/status"},
-    {"system:node", "list,patch", "core", "persistentvolumes"},  // see admission/node_restriction.cc
+    {"system:node", "list,patch", "core", "persistentvolumes"},  // to delete the folders of local volumes
     {"system:node", "create,get,list,watch", "certificates.k8s.io", "certificatesigningrequests"},
     {"system:node", "get,create,update,patch,delete", "coordination.k8s.io", "leases"},
     {"system:node", "get", "storage.k8s.io", "volumeattachments"},

@@ -22,8 +22,30 @@ api::ApiResult<json::Value> find_object(const Call& call, const char* resource, 
   return decode_stored(**entry);
 }
 
+// With a token for another audience, a node could log in at services outside of the cluster as the pod.
+// Returns why the node gets no such token; empty: it gets one.
+std::string refuse_audiences(const Call& call, const json::Value& request, const json::Value& pod) {
+  const std::vector<std::string> asked = json::strings_in(json::list_at_path(request, {"spec", "audiences"}));
+  if (asked.size() > 1) return "node may only request 0 or 1 audiences";
+  const std::string audience = asked.empty() ? "" : asked.front();
+  for (const json::Value& volume : json::list_at_path(pod, {"spec", "volumes"})) {
+    for (const json::Value& source : json::list_at_path(volume, {"projected", "sources"})) {
+      const json::Value* token = json::object_at(source, "serviceAccountToken");
+      if (token != nullptr && token->get_string("audience") == audience) return {};
+    }
+  }
+  if (call.core.roles.allows(call.user, {.verb = "request-serviceaccounts-token-audience",
+                                         .resource = audience,
+                                         .ns = call.info.ns,
+                                         .name = call.info.name}))
+    return {};
+  return "audience " + json::write(audience) + " not found in pod spec volume, " + call.user.name +
+         " is not authorized to request tokens for this audience";
+}
+
 // The pod to which the token belongs, if the client names one.
-api::ApiResult<void> bind(const Call& call, const json::Value* to, TokenClaims& claims) {
+api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenClaims& claims) {
+  const json::Value* to = request.find_path({"spec", "boundObjectRef"});
   const std::optional<std::string_view> node = node_of(call.user);
   if (to == nullptr) {
     if (!node) return {};
@@ -45,6 +67,8 @@ api::ApiResult<void> bind(const Call& call, const json::Value* to, TokenClaims& 
   if (node && pod.get_string_path({"spec", "nodeName"}) != *node)
     return api::forbidden({"", "serviceaccounts"}, call.info.name,
                           "node requested token bound to a pod scheduled on a different node");
+  if (const std::string why = node ? refuse_audiences(call, request, pod) : ""; !why.empty())
+    return api::forbidden({"", "serviceaccounts"}, call.info.name, why);
   claims.node = pod.get_string_path({"spec", "nodeName"});
   if (claims.node.empty()) return {};
   const Result<store::EntryPtr> stored = call.core.store.get("/registry/core/nodes/" + claims.node);
@@ -77,7 +101,7 @@ api::ApiResult<json::Value> make(const Call& call) {
     errors.invalid("spec.audiences", static_cast<std::int64_t>(claims.audiences.size()),
                    "may not have more than 100 items");
   if (!causes.empty()) return api::invalid({"authentication.k8s.io", "TokenRequest"}, "", std::move(causes));
-  COX_RETURN_IF_ERROR(bind(call, request.find_path({"spec", "boundObjectRef"}), claims));
+  COX_RETURN_IF_ERROR(bind(call, request, claims));
   claims.issued_s = call.now_unix_ms / 1000;
   claims.expires_s = claims.issued_s + seconds;
   const Result<std::string> token = call.core.account_tokens.issue(claims);

@@ -1,0 +1,128 @@
+#include "libs/registry/authorization/node_relations.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "libs/api/rules/local_volume.h"
+#include "libs/registry/authorization/pod_references.h"
+#include "libs/registry/documents/stored_object.h"
+
+namespace coxswain::registry {
+namespace {
+
+constexpr std::size_t kMostRecentBytes = 16u << 20;
+constexpr std::size_t kBytesOfItem = 96;  // beside its texts
+constexpr std::size_t kPodsAtOnce = 1'000;
+
+// With lengths, because the names in a pod or in a certificate can contain any separator.
+std::string key_of(std::string_view node, std::string_view resource, std::string_view ns,
+                   std::string_view name) {
+  std::string out;
+  for (const std::string_view part : {node, resource, ns})
+    out.append(std::to_string(part.size()) + ":").append(part);
+  return out.append(name);
+}
+
+// Null when it cannot be read, which allows nothing.
+json::Value read(const store::Store& store, const std::string& key) {
+  const Result<store::EntryPtr> entry = store.get(key);
+  if (!entry.ok()) return {};
+  api::ApiResult<json::Value> object = decode_stored(**entry);
+  return object.ok() ? *std::move(object) : json::Value();
+}
+
+std::string pods_of(std::string_view ns) { return "/registry/core/pods/" + std::string(ns) + "/"; }
+
+}  // namespace
+
+bool NodeRelations::find(const Catalogue& catalogue, std::string_view node, const Access& access) {
+  const auto names_node = [&](const std::string& prefix) {
+    return read(store_, prefix + std::string(access.name)).get_string_path({"spec", "nodeName"}) == node;
+  };
+  if (access.resource == "pods") return names_node(pods_of(access.ns));
+  if (access.resource == "volumeattachments")
+    return names_node("/registry/storage.k8s.io/volumeattachments/");
+  if (access.resource == "persistentvolumes") return find_volume(catalogue, node, access.name);
+  return find_pod(catalogue, node, access);
+}
+
+bool NodeRelations::find_volume(const Catalogue& catalogue, std::string_view node, std::string_view name) {
+  const json::Value volume = read(store_, "/registry/core/persistentvolumes/" + std::string(name));
+  if (api::is_on_disk_of(volume, node)) return true;
+  // The volume says whose it is. A user can write the name of any volume into a claim.
+  const std::string ns = volume.get_string_path({"spec", "claimRef", "namespace"});
+  const std::string claim = volume.get_string_path({"spec", "claimRef", "name"});
+  return !claim.empty() &&
+         find_pod(catalogue, node, {.resource = "persistentvolumeclaims", .ns = ns, .name = claim});
+}
+
+bool NodeRelations::find_pod(const Catalogue& catalogue, std::string_view node, const Access& access) {
+  if (remembers(node, access)) return true;
+  const CatalogueEntry* kind = catalogue.find("", "v1", "pods");
+  store::RangeRequest range{.prefix = pods_of(access.ns), .limit = kPodsAtOnce};
+  while (true) {
+    const Result<store::RangeResult> pods = store_.range(range);
+    if (!pods.ok() || pods->entries.empty()) return false;
+    for (const store::EntryPtr& pod : pods->entries) {
+      if (selectable_of(*kind->resource, *kind->strategy, *pod)->field("spec.nodeName") == node &&
+          may_refer_to(pod->value, access.name) && remember_if_named(*pod, node, access))
+        return true;
+    }
+    if (!pods->more) return false;
+    range.after = pods->entries.back()->key;
+  }
+}
+
+// The node will ask for the other objects of this pod, too, so all of them are remembered.
+bool NodeRelations::remember_if_named(const store::Entry& pod, std::string_view node, const Access& access) {
+  const api::ApiResult<json::Value> object = decode_stored(pod);
+  // A node makes its mirror pods itself, so they give it nothing.
+  if (!object.ok() || object->find_path({"metadata", "annotations", kMirrorAnnotation}) != nullptr)
+    return false;
+  const std::vector<PodReference> references = references_of(*object);
+  if (std::none_of(references.begin(), references.end(), [&](const PodReference& one) {
+        return one.resource == access.resource && one.name == access.name;
+      }))
+    return false;
+  const auto known = std::make_shared<const Pod>(Pod{std::string(pod.key), pod.create_revision});
+  for (const PodReference& one : references) {
+    std::string key = key_of(node, one.resource, access.ns, one.name);
+    Pods forgotten;  // freed without the lock
+    const std::lock_guard lock(mutex_);
+    if (recent_bytes_ > kMostRecentBytes) {
+      forgotten.swap(older_);
+      older_.swap(recent_);
+      recent_bytes_ = 0;
+    }
+    remember(std::move(key), known);
+  }
+  return true;
+}
+
+void NodeRelations::remember(std::string key, std::shared_ptr<const Pod> pod) {
+  const std::size_t bytes = key.size() + pod->key.size() + kBytesOfItem;
+  if (recent_.insert_or_assign(std::move(key), std::move(pod)).second) recent_bytes_ += bytes;
+}
+
+bool NodeRelations::remembers(std::string_view node, const Access& access) {
+  std::string key = key_of(node, access.resource, access.ns, access.name);
+  std::shared_ptr<const Pod> pod;
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto recent = recent_.find(key); recent != recent_.end()) {
+      pod = recent->second;
+    } else if (auto older = older_.extract(key)) {
+      pod = older.mapped();
+      if (recent_bytes_ <= kMostRecentBytes)
+        remember(std::move(key), pod);
+      else
+        older_.insert(std::move(older));
+    }
+  }
+  if (pod == nullptr) return false;
+  const Result<store::EntryPtr> now = store_.get(pod->key);
+  return now.ok() && (*now)->create_revision == pod->created;
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,53 @@
+// Which objects a node has to do with: its pods, what they name, the volumes of their claims, the volumes on
+// its disk, and its VolumeAttachments.
+//
+// Kubernetes keeps a graph of all pods for this, which lags behind the store. Here, each answer comes from
+// the store itself. So writes of pods do no work for it, and each api-server knows a pod as soon as its store
+// does. To find the pod that names an object takes a search through the pods of one namespace. The pod is
+// then remembered, and later questions only check that it still exists.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+
+#include "libs/common/base/text_map.h"
+#include "libs/registry/authorization/access.h"
+#include "libs/registry/catalogue/catalogue.h"
+#include "libs/store/store.h"
+
+namespace coxswain::registry {
+
+// Thread-safe.
+class NodeRelations {
+ public:
+  explicit NodeRelations(const store::Store& store) : store_(store) {}
+
+  // Whether the node has to do with the object of `access`. It may search and parse.
+  bool find(const Catalogue& catalogue, std::string_view node, const Access& access);
+  // The same without a search, for I/O threads. False: ask find().
+  bool remembers(std::string_view node, const Access& access);
+
+ private:
+  // A pod stays on its node, and its spec never stops naming an object.
+  struct Pod {
+    std::string key;
+    store::Revision created = 0;
+  };
+  using Pods = TextMap<std::shared_ptr<const Pod>>;  // by node and object
+
+  bool find_pod(const Catalogue& catalogue, std::string_view node, const Access& access);
+  bool find_volume(const Catalogue& catalogue, std::string_view node, std::string_view name);
+  bool remember_if_named(const store::Entry& pod, std::string_view node, const Access& access);
+  void remember(std::string key, std::shared_ptr<const Pod> pod);  // mutex_ held
+
+  const store::Store& store_;
+  std::mutex mutex_;
+  // Guarded by mutex_. When `recent_` is full, it replaces `older_`: what no node has asked for is forgotten.
+  Pods recent_, older_;
+  std::size_t recent_bytes_ = 0;
+};
+
+}  // namespace coxswain::registry
