@@ -1,6 +1,7 @@
 // coxswain-dns: the name server of the cluster on one node. Flags are parsed here and nowhere else.
 #include <cstdio>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "libs/client/api_client.h"

@@ -1,13 +1,14 @@
 #include "services/dns/server.h"
 
 #include <arpa/inet.h>
-#include <poll.h>
+#include <sys/epoll.h>
 #include <sys/socket.h>
-#include <sys/time.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <iterator>
+#include <optional>
 #include <random>
 #include <utility>
 
@@ -19,57 +20,16 @@
 namespace coxswain::dns {
 namespace {
 
-constexpr std::int64_t kOtherServerMs = 2'000;  // for an answer; then the next server is asked
-constexpr std::size_t kMostWaiting = 4096;
-constexpr std::size_t kMostWaitingOfClient = 256;
-constexpr std::size_t kMostClients = 64;  // over TCP
-constexpr int kClientSeconds = 5;         // for each step of a connection
-constexpr int kQueriesAtOnce = 256;       // from one socket, before the next socket is read
-constexpr std::size_t kMostOfOneAddress = 16;
-constexpr std::uint16_t kDnsPort = 53;
-
-sockaddr_in address_of(std::uint32_t ipv4, std::uint16_t port) {
-  sockaddr_in out{};
-  out.sin_family = AF_INET;
-  out.sin_addr.s_addr = htonl(ipv4);
-  out.sin_port = htons(port);
-  return out;
-}
-
-const sockaddr* generic(const sockaddr_in& address) { return reinterpret_cast<const sockaddr*>(&address); }
-
-Error cannot_listen(const std::string& where) {
-  return make_error(ErrorCode::kUnavailable,
-                    "cannot answer DNS queries at " + where + ": " + std::strerror(errno));
-}
+constexpr int kLookMs = 200;  // for what is late, and for a stop
+// For one sender in each round. Its last query may take longer.
+constexpr int kQueriesAtOnce = 16;
+constexpr std::chrono::microseconds kTimeAtOnce{500};
 
 // A program can only listen at addresses of its machine.
 bool is_of_this_machine(std::uint32_t ipv4) {
   const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   const sockaddr_in any_port = address_of(ipv4, 0);
   return socket && ::bind(socket.get(), generic(any_port), sizeof any_port) == 0;
-}
-
-void set_time_limit(int socket) {
-  const timeval limit{kClientSeconds, 0};
-  ::setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-  ::setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-}
-
-// Over TCP, two bytes with its length stand before each message.
-bool send_message(int socket, std::string_view message) {
-  std::string out{static_cast<char>(message.size() >> 8), static_cast<char>(message.size() & 0xff)};
-  out += message;
-  return ::send(socket, out.data(), out.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(out.size());
-}
-
-std::string receive_message(int socket) {
-  unsigned char length[2];
-  if (::recv(socket, length, 2, MSG_WAITALL) != 2) return {};
-  std::string out(static_cast<std::size_t>(length[0] << 8 | length[1]), '\0');
-  return ::recv(socket, out.data(), out.size(), MSG_WAITALL) == static_cast<ssize_t>(out.size())
-             ? out
-             : std::string();
 }
 
 }  // namespace
@@ -84,34 +44,44 @@ std::vector<std::uint32_t> name_servers(const std::string& resolv_conf) {
   return out;
 }
 
-Server::Server(Descriptor udp, Descriptor tcp, const Names& names, std::vector<std::uint32_t> others,
-               std::vector<Ipv4Range> clients)
-    : udp_(std::move(udp)),
-      tcp_(std::move(tcp)),
-      names_(names),
-      others_(std::move(others)),
-      clients_allowed_(std::move(clients)) {}
+Server::Server(const Names& names, std::vector<Ipv4Range> clients, const Settings& settings)
+    : names_(names),
+      settings_(settings),
+      clients_allowed_(std::move(clients)),
+      epoll_(::epoll_create1(EPOLL_CLOEXEC)),
+      waiting_places_(settings.forwarded),
+      client_places_(settings.connections) {}
 
 Result<std::unique_ptr<Server>> Server::listen(const std::string& address, std::uint16_t port,
-                                               const Names& names, std::vector<std::uint32_t> others,
-                                               std::vector<Ipv4Range> clients) {
-  const std::string where = address + ":" + std::to_string(port);
+                                               const Names& names, const std::vector<std::uint32_t>& others,
+                                               std::vector<Ipv4Range> clients, const Settings& settings) {
   const auto ipv4 = parse_ipv4(address);
   if (!ipv4) return make_error(ErrorCode::kInvalidArgument, "\"" + address + "\" is no IPv4 address");
-  const sockaddr_in place = address_of(*ipv4, port);
-  Descriptor udp(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  Descriptor tcp(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  const int on = 1;
-  if (!udp || !tcp || ::setsockopt(tcp.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
-      ::bind(udp.get(), generic(place), sizeof place) != 0 ||
-      ::bind(tcp.get(), generic(place), sizeof place) != 0 || ::listen(tcp.get(), 64) != 0)
-    return cannot_listen(where);
-  return std::unique_ptr<Server>(
-      new Server(std::move(udp), std::move(tcp), names, std::move(others), std::move(clients)));
+  std::unique_ptr<Server> server(new Server(names, std::move(clients), settings));
+  for (const Ipv4Address other : others)
+    server->others_.push_back(address_of(other, settings.port_of_others));
+  COX_ASSIGN_OR_RETURN(server->udp_, open_queues(SOCK_DGRAM, *ipv4, port));
+  COX_ASSIGN_OR_RETURN(server->tcp_, open_queues(SOCK_STREAM, *ipv4, port));
+  for (Id queue = 0; queue < kQueues; ++queue) {
+    if (!server->wait_for(server->udp_[queue].get(), EPOLLIN, queue) ||
+        !server->wait_for(server->tcp_[queue].get(), EPOLLIN, kQueues + queue))
+      return make_error(ErrorCode::kUnavailable,
+                        std::string("cannot wait for DNS queries: ") + std::strerror(errno));
+  }
+  return server;
+}
+
+// The wait ends when the socket is closed.
+bool Server::wait_for(int socket, std::uint32_t events, Id id) {
+  epoll_event event{};
+  event.events = events;
+  event.data.u64 = id;
+  return ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, socket, &event) == 0 ||
+         (errno == EEXIST && ::epoll_ctl(epoll_.get(), EPOLL_CTL_MOD, socket, &event) == 0);
 }
 
 bool Server::may_ask(const sockaddr_in& client) const {
-  const Ipv4Address address = ntohl(client.sin_addr.s_addr);
+  const Ipv4Address address = ipv4_of(client);
   return clients_allowed_.empty() ||
          std::any_of(clients_allowed_.begin(), clients_allowed_.end(),
                      [address](const Ipv4Range& range) { return range.contains(address); }) ||
@@ -119,105 +89,146 @@ bool Server::may_ask(const sockaddr_in& client) const {
 }
 
 void Server::run(std::stop_token stop) {
-  while (!stop.stop_requested()) contain("DNS", [this] { take_turn(); });
-  clients_.stop();
+  while (!stop.stop_requested()) contain("DNS", [this] { do_round(); });
 }
 
-// Waits until there is something to do, and does it.
-void Server::take_turn() {
-  constexpr int kLookMs = 200;
-  std::vector<pollfd> waits = {{udp_.get(), POLLIN, 0}, {tcp_.get(), POLLIN, 0}};
-  std::vector<std::uint16_t> ids;  // of the other waits
-  for (const auto& [id, waiting] : waiting_) {
-    waits.push_back({waiting.socket.get(), POLLIN, 0});
-    ids.push_back(id);
-  }
-  if (::poll(waits.data(), waits.size(), kLookMs) > 0) {
-    for (std::size_t i = 0; i < ids.size(); ++i)
-      if (waits[i + 2].revents != 0) receive_answer(ids[i]);
-    if (waits[0].revents != 0) receive_query();
-    if (waits[1].revents != 0) accept_client();
-  }
+// Waits until there is something to do, and does it. Sockets that do not fit into a round come first in the
+// next one.
+void Server::do_round() {
+  epoll_event ready[1024];
+  const int count = ::epoll_wait(epoll_.get(), ready, static_cast<int>(std::size(ready)), kLookMs);
+  spent_ = {};
+  for (int i = 0; i < count; ++i) handle(ready[i].data.u64);
   look_at_late_ones();
+}
+
+// Repeats `work` while it returns true, and while the senders of this queue have time left in this round.
+template <typename Work>
+void Server::in_time_of(std::size_t queue, int most_times, const Work& work) {
+  for (int i = 0; i < most_times && spent_[queue] < kTimeAtOnce; ++i) {
+    const auto began = std::chrono::steady_clock::now();
+    const bool has_more = work();
+    spent_[queue] += std::chrono::steady_clock::now() - began;
+    if (!has_more) return;
+  }
+}
+
+void Server::handle(Id id) {
+  const std::size_t queue = id % kQueues;
+  if (id < kQueues) return in_time_of(queue, kQueriesAtOnce, [&] { return receive_query(udp_[queue]); });
+  if (id < 2 * kQueues) return in_time_of(queue, kQueriesAtOnce, [&] { return accept_client(tcp_[queue]); });
+  // It may have lost its place earlier in this round.
+  if (waiting_.contains(id)) receive_answer(id);
+  if (clients_.contains(id)) serve_client(id);
+}
+
+void Server::look_at_late_ones() {
+  const std::int64_t now = system_clock().now_ms();
+  if (now < next_look_ms_) return;
+  next_look_ms_ = now + kLookMs;
+  for (auto next = waiting_.begin(); next != waiting_.end();) {
+    const auto one = next++;
+    if (now >= one->second.until_ms) ask_next(one->first);
+  }
+  for (auto next = clients_.begin(); next != clients_.end();) {
+    const auto one = next++;
+    Connection& connection = *one->second.connection;
+    if (connection.is_late(now)) wait_or_end(one->first, connection.give_up(now));
+  }
+}
+
+void Server::send_to(const sockaddr_in& client, std::string_view message) const {
+  ::sendto(udp_[queue_of(ipv4_of(client))].get(), message.data(), message.size(), MSG_NOSIGNAL,
+           generic(client), sizeof client);
 }
 
 void Server::answer(const sockaddr_in& client, std::string_view message, const Query& query, Code code,
                     const std::vector<Record>& records) const {
-  const std::string out = make_answer(message, query, code, records, query.most_bytes);
-  ::sendto(udp_.get(), out.data(), out.size(), MSG_NOSIGNAL, generic(client), sizeof client);
+  send_to(client, make_answer(message, query, code, records, query.most_bytes));
 }
 
-void Server::receive_query() {
+void Server::fail(const Waiting& waiting) const {
+  answer(waiting.client, waiting.message, waiting.query, kServerFailure, {});
+}
+
+bool Server::receive_query(const Descriptor& socket) {
   char buffer[4096];
-  for (int i = 0; i < kQueriesAtOnce; ++i) {
-    sockaddr_in client{};
-    socklen_t size = sizeof client;
-    const ssize_t count =
-        ::recvfrom(udp_.get(), buffer, sizeof buffer, 0, reinterpret_cast<sockaddr*>(&client), &size);
-    if (count < 0) return;
-    if (!may_ask(client)) continue;
-    const std::string_view message(buffer, static_cast<std::size_t>(count));
-    const std::optional<Query> query = parse_query(message);
-    if (!query) continue;
-    Names::Answer known = names_.look_up(query->question);
-    if (known.is_ours && known.alias.empty()) {
-      answer(client, message, *query, known.exists ? kNoError : kNoSuchName, known.records);
-      continue;
-    }
-    Question asked = query->question;
-    if (!known.alias.empty()) {
-      asked.name = known.alias;
-      if (const Names::Answer target = names_.look_up(asked); target.is_ours) {
-        known.records.insert(known.records.end(), target.records.begin(), target.records.end());
-        answer(client, message, *query, kNoError, known.records);
-        continue;
-      }
-    }
-    ask({client, std::string(message), *query, std::move(asked), std::move(known.records), 0, 0, {}});
+  sockaddr_in client{};
+  socklen_t size = sizeof client;
+  const ssize_t count =
+      ::recvfrom(socket.get(), buffer, sizeof buffer, 0, reinterpret_cast<sockaddr*>(&client), &size);
+  if (count < 0) return false;
+  if (!may_ask(client)) return true;
+  const std::string_view message(buffer, static_cast<std::size_t>(count));
+  const std::optional<Query> query = parse_query(message);
+  if (!query) return true;
+  Names::Answer known = names_.look_up(query->question);
+  if (known.is_ours && known.alias.empty()) {
+    answer(client, message, *query, known.exists ? kNoError : kNoSuchName, known.records);
+    return true;
   }
+  Question asked = query->question;
+  if (!known.alias.empty()) {
+    asked.name = known.alias;
+    if (const Names::Answer target = names_.look_up(asked); target.is_ours) {
+      known.records.insert(known.records.end(), target.records.begin(), target.records.end());
+      answer(client, message, *query, kNoError, known.records);
+      return true;
+    }
+  }
+  forward({client, std::string(message), *query, std::move(asked), std::move(known.records), 0, 0, 0, {}});
+  return true;
+}
+
+void Server::forward(Waiting waiting) {
+  const Id id = next_id_++;
+  const Places::Outcome place = waiting_places_.take(ipv4_of(waiting.client), id);
+  if (!place.taken) return fail(waiting);
+  if (place.displaced) fail(end_waiting(*place.displaced));
+  waiting_.emplace(id, std::move(waiting));
+  ask_next(id);
 }
 
 // Sends the query to the next of the other name servers.
-void Server::ask(Waiting waiting) {
-  const auto of_client =
-      static_cast<std::size_t>(std::count_if(waiting_.begin(), waiting_.end(), [&](const auto& other) {
-        return other.second.client.sin_addr.s_addr == waiting.client.sin_addr.s_addr;
-      }));
-  if (waiting.server >= others_.size() || waiting_.size() >= kMostWaiting ||
-      of_client >= kMostWaitingOfClient)
-    return answer(waiting.client, waiting.message, waiting.query, kServerFailure, {});
+void Server::ask_next(Id id) {
   static std::random_device random;  // an id that other programs can guess would let them answer first
-  std::uint16_t id = 0;
-  do id = static_cast<std::uint16_t>(random());
-  while (waiting_.contains(id));
-  const sockaddr_in server = address_of(others_[waiting.server], kDnsPort);
-  const std::string query = make_query(id, waiting.asked);
-  // Once it is connected, the kernel takes only what comes from this server.
-  waiting.socket = Descriptor(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  const bool sent = ::connect(waiting.socket.get(), generic(server), sizeof server) == 0 &&
-                    ::send(waiting.socket.get(), query.data(), query.size(), MSG_NOSIGNAL) >= 0;
-  waiting.until_ms = system_clock().now_ms() + (sent ? kOtherServerMs : 0);
-  waiting_.emplace(id, std::move(waiting));
+  Waiting& waiting = waiting_.at(id);
+  while (waiting.next_server < others_.size()) {
+    const sockaddr_in& server = others_[waiting.next_server++];
+    waiting.asked_id = static_cast<std::uint16_t>(random());
+    waiting.until_ms = system_clock().now_ms() + settings_.answer_ms;
+    const std::string query = make_query(waiting.asked_id, waiting.asked);
+    // Once it is connected, the kernel takes only what comes from this server.
+    waiting.socket = Descriptor(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    if (::connect(waiting.socket.get(), generic(server), sizeof server) == 0 &&
+        ::send(waiting.socket.get(), query.data(), query.size(), MSG_NOSIGNAL) >= 0 &&
+        wait_for(waiting.socket.get(), EPOLLIN, id))
+      return;
+  }
+  fail(end_waiting(id));
 }
 
-void Server::receive_answer(std::uint16_t id) {
-  const auto found = waiting_.find(id);
+Server::Waiting Server::end_waiting(Id id) {
+  Waiting waiting = std::move(waiting_.at(id));
+  waiting_.erase(id);
+  waiting_places_.give_back(ipv4_of(waiting.client), id);
+  return waiting;
+}
+
+void Server::receive_answer(Id id) {
   char buffer[4096];
-  const ssize_t count = ::recv(found->second.socket.get(), buffer, sizeof buffer, 0);
-  if (count < 0 && errno != EAGAIN && errno != EINTR) found->second.until_ms = 0;  // no server is there
+  const ssize_t count = ::recv(waiting_.at(id).socket.get(), buffer, sizeof buffer, 0);
+  if (count < 0 && errno != EAGAIN && errno != EINTR) return ask_next(id);  // no server is there
   if (count < 12) return;
   std::string message(buffer, static_cast<std::size_t>(count));
-  if (id != static_cast<std::uint16_t>(static_cast<std::uint8_t>(message[0]) << 8 |
-                                       static_cast<std::uint8_t>(message[1])))
+  if (waiting_.at(id).asked_id != static_cast<std::uint16_t>(static_cast<std::uint8_t>(message[0]) << 8 |
+                                                             static_cast<std::uint8_t>(message[1])))
     return;
-  const Waiting waiting = std::move(found->second);
-  waiting_.erase(found);
+  const Waiting waiting = end_waiting(id);
   if (waiting.records.empty()) {  // as it came, with the client's own id
     message[0] = static_cast<char>(waiting.query.id >> 8);
     message[1] = static_cast<char>(waiting.query.id & 0xff);
-    ::sendto(udp_.get(), message.data(), message.size(), MSG_NOSIGNAL, generic(waiting.client),
-             sizeof waiting.client);
-    return;
+    return send_to(waiting.client, message);
   }
   std::vector<Record> records = waiting.records;
   for (Record& record : parse_answer(message, waiting.asked.type).value_or(std::vector<Record>()))
@@ -226,64 +237,40 @@ void Server::receive_answer(std::uint16_t id) {
   answer(waiting.client, waiting.message, waiting.query, kNoError, records);
 }
 
-void Server::look_at_late_ones() {
-  const std::int64_t now = system_clock().now_ms();
-  std::vector<Waiting> late;
-  for (auto next = waiting_.begin(); next != waiting_.end();) {
-    const auto one = next++;
-    if (now >= one->second.until_ms) late.push_back(std::move(waiting_.extract(one).mapped()));
-  }
-  for (Waiting& waiting : late) {
-    ++waiting.server;
-    ask(std::move(waiting));
-  }
-}
-
-void Server::accept_client() {
+bool Server::accept_client(const Descriptor& socket) {
   sockaddr_in from{};
   socklen_t size = sizeof from;
-  auto client = std::make_shared<const Descriptor>(
-      ::accept4(tcp_.get(), reinterpret_cast<sockaddr*>(&from), &size, SOCK_CLOEXEC));
-  if (!*client || !may_ask(from) || clients_.running() >= kMostClients) return;
-  const auto address = std::make_shared<const std::uint32_t>(from.sin_addr.s_addr);
-  std::erase_if(client_addresses_, [](const auto& known) { return known.expired(); });
-  const auto of_one =
-      std::count_if(client_addresses_.begin(), client_addresses_.end(), [&](const auto& known) {
-        const auto other = known.lock();
-        return other != nullptr && *other == *address;
-      });
-  if (static_cast<std::size_t>(of_one) >= kMostOfOneAddress) return;
-  client_addresses_.push_back(address);
-  set_time_limit(client->get());
-  clients_.run([this, client, address] { contain("DNS over TCP", [&] { serve_client(*client); }); },
-               [client] { ::shutdown(client->get(), SHUT_RDWR); });
+  Descriptor client(
+      ::accept4(socket.get(), reinterpret_cast<sockaddr*>(&from), &size, SOCK_CLOEXEC | SOCK_NONBLOCK));
+  if (!client) return false;
+  if (!may_ask(from)) return true;
+  const Id id = next_id_++;
+  const Places::Outcome place = client_places_.take(ipv4_of(from), id);
+  if (!place.taken) return true;
+  if (place.displaced) clients_.erase(*place.displaced);
+  clients_.emplace(
+      id, Client{ipv4_of(from), std::make_unique<Connection>(std::move(client), names_, others_,
+                                                             settings_.step_ms, system_clock().now_ms())});
+  wait_or_end(id, true);
+  return true;
 }
 
-void Server::serve_client(const Descriptor& client) const {
-  constexpr std::size_t kMostTcpBytes = 0xffff;
-  for (std::string message = receive_message(client.get()); !message.empty();
-       message = receive_message(client.get())) {
-    const std::optional<Query> query = parse_query(message);
-    if (!query) return;
-    const Names::Answer known = names_.look_up(query->question);
-    const std::string out = known.is_ours
-                                ? make_answer(message, *query, known.exists ? kNoError : kNoSuchName,
-                                              known.records, kMostTcpBytes)
-                                : ask_over_tcp(message);
-    if (out.empty() || !send_message(client.get(), out)) return;
-  }
+void Server::serve_client(Id id) {
+  const Client& client = clients_.at(id);
+  bool goes_on = true;
+  in_time_of(queue_of(client.address), 1,
+             [&] { return goes_on = client.connection->go_on(system_clock().now_ms()); });
+  wait_or_end(id, goes_on);
 }
 
-std::string Server::ask_over_tcp(std::string_view message) const {
-  for (const std::uint32_t other : others_) {
-    const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    const sockaddr_in server = address_of(other, kDnsPort);
-    set_time_limit(socket.get());
-    if (::connect(socket.get(), generic(server), sizeof server) != 0 || !send_message(socket.get(), message))
-      continue;
-    if (std::string answer = receive_message(socket.get()); !answer.empty()) return answer;
-  }
-  return {};
+// Each wait is for one event, so the socket of an earlier step stays quiet.
+void Server::wait_or_end(Id id, bool goes_on) {
+  const Client& client = clients_.at(id);
+  const Connection& connection = *client.connection;
+  if (goes_on && wait_for(connection.socket(), (connection.writes() ? EPOLLOUT : EPOLLIN) | EPOLLONESHOT, id))
+    return;
+  client_places_.give_back(client.address, id);
+  clients_.erase(id);
 }
 
 }  // namespace coxswain::dns

@@ -1,37 +1,59 @@
 // Answers DNS queries over UDP and TCP. Names outside of the cluster are looked up at the node's own name
 // servers.
+//
+// One thread does everything, in rounds. No sender can keep the others from their answers: each has a queue
+// of its own in the kernel (sockets.h), a limited time in each round, and a fair share of the TCP connections
+// and of the queries that wait for other name servers (places.h).
 #pragma once
 
 #include <netinet/in.h>
 
+#include <array>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libs/common/base/ipv4.h"
 #include "libs/common/base/result.h"
 #include "libs/common/files/descriptor.h"
-#include "libs/common/threads/stream_threads.h"
+#include "services/dns/connection.h"
 #include "services/dns/names.h"
+#include "services/dns/places.h"
+#include "services/dns/sockets.h"
 
 namespace coxswain::dns {
 
 // The addresses in the lines "nameserver ADDRESS" of a resolv.conf; IPv4 only.
 std::vector<std::uint32_t> name_servers(const std::string& resolv_conf);
 
+// Only tests change them.
+struct Settings {
+  Places::Limits forwarded{.all = 4096,
+                           .of_sender = 256};  // queries over UDP that wait for other name servers
+  Places::Limits connections{.all = 256, .of_sender = 16};  // one for each pod of a /24, when all want one
+  std::int64_t answer_ms = 2'000;  // of another name server over UDP; then the next one is asked
+  std::int64_t step_ms = 5'000;    // for each step of a TCP connection
+  std::uint16_t port_of_others = 53;
+};
+
 class Server {
  public:
   // `clients`: the networks that get answers, besides this machine; empty: all. The limit stops attackers who
   // forge a victim's address to flood it with answers. kUnavailable: another program has the port.
   static Result<std::unique_ptr<Server>> listen(const std::string& address, std::uint16_t port,
-                                                const Names& names, std::vector<std::uint32_t> others,
-                                                std::vector<Ipv4Range> clients);
+                                                const Names& names, const std::vector<std::uint32_t>& others,
+                                                std::vector<Ipv4Range> clients,
+                                                const Settings& settings = {});
   void run(std::stop_token stop);  // until a stop is requested
 
  private:
+  using Id = Places::Id;
+
   // A query of a client that another name server has to answer.
   struct Waiting {
     sockaddr_in client{};
@@ -39,32 +61,55 @@ class Server {
     Query query;
     Question asked;               // what the other name server is asked: the alias, if there is one
     std::vector<Record> records;  // known already
-    std::size_t server = 0;
+    std::size_t next_server = 0;
+    std::uint16_t asked_id = 0;
     std::int64_t until_ms = 0;
     Descriptor socket;  // one per query, so that a forged answer must also guess the port
   };
 
-  Server(Descriptor udp, Descriptor tcp, const Names& names, std::vector<std::uint32_t> others,
-         std::vector<Ipv4Range> clients);
+  struct Client {
+    Ipv4Address address = 0;
+    std::unique_ptr<Connection> connection;
+  };
+
+  Server(const Names& names, std::vector<Ipv4Range> clients, const Settings& settings);
+  bool wait_for(int socket, std::uint32_t events, Id id);
   bool may_ask(const sockaddr_in& client) const;
-  void take_turn();
-  void receive_query();
+  void do_round();
+  void handle(Id id);
+  template <typename Work>
+  void in_time_of(std::size_t queue, int most_times, const Work& work);
+  void look_at_late_ones();
+
+  // Over UDP.
+  bool receive_query(const Descriptor& socket);  // false: there is none
+  void send_to(const sockaddr_in& client, std::string_view message) const;
   void answer(const sockaddr_in& client, std::string_view message, const Query& query, Code code,
               const std::vector<Record>& records) const;
-  void ask(Waiting waiting);
-  void receive_answer(std::uint16_t id);
-  void look_at_late_ones();
-  void accept_client();
-  void serve_client(const Descriptor& client) const;
-  std::string ask_over_tcp(std::string_view message) const;
+  void forward(Waiting waiting);
+  void ask_next(Id id);
+  void receive_answer(Id id);
+  Waiting end_waiting(Id id);
+  void fail(const Waiting& waiting) const;
 
-  const Descriptor udp_, tcp_;
+  // Over TCP.
+  bool accept_client(const Descriptor& socket);  // false: there is none
+  void serve_client(Id id);
+  void wait_or_end(Id id, bool goes_on);
+
   const Names& names_;
-  const std::vector<std::uint32_t> others_;
-  const std::vector<Ipv4Range> clients_allowed_;                      // empty: all
-  std::map<std::uint16_t, Waiting> waiting_;                          // by the id of our own query
-  StreamThreads clients_;                                             // over TCP, one each
-  std::vector<std::weak_ptr<const std::uint32_t>> client_addresses_;  // of those that are still connected
+  const Settings settings_;
+  const std::vector<Ipv4Range> clients_allowed_;  // empty: all
+  std::vector<sockaddr_in> others_;
+  Descriptor epoll_;
+  std::vector<Descriptor> udp_, tcp_;  // by queue_of()
+  // Ids tell what is ready: first come those of udp_ and tcp_, then those of waiting_ and clients_.
+  Id next_id_ = 2 * kQueues;
+  std::map<Id, Waiting> waiting_;
+  std::map<Id, Client> clients_;
+  Places waiting_places_, client_places_;
+  std::array<std::chrono::steady_clock::duration, kQueues> spent_{};  // in this round, by queue_of()
+  std::int64_t next_look_ms_ = 0;
 };
 
 }  // namespace coxswain::dns

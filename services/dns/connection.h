@@ -1,0 +1,51 @@
+// The TCP connection of a client, which sends one query after the other. It never blocks: its owner waits for
+// the socket that it names.
+#pragma once
+
+#include <netinet/in.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libs/common/files/descriptor.h"
+#include "services/dns/names.h"
+
+namespace coxswain::dns {
+
+class Connection {
+ public:
+  // `names` and `others`, the other name servers, outlive it.
+  Connection(Descriptor client, const Names& names, const std::vector<sockaddr_in>& others,
+             std::int64_t step_ms, std::int64_t now_ms);
+
+  int socket() const { return step_ == kAsk || step_ == kHear ? other_.get() : client_.get(); }
+  bool writes() const { return step_ == kAsk || step_ == kAnswer; }
+  bool is_late(std::int64_t now_ms) const { return now_ms >= until_ms_; }
+
+  // Both return false when the connection has ended.
+  bool go_on(std::int64_t now_ms);    // when the socket is ready; it does one step at most
+  bool give_up(std::int64_t now_ms);  // the present step: the next name server is asked, if there is one
+
+ private:
+  // The two steps in the middle talk to another name server.
+  enum Step { kReceive, kAsk, kHear, kAnswer };
+
+  void begin(Step step, std::string bytes, std::int64_t now_ms);
+  bool look_up(std::int64_t now_ms);
+  bool ask_next(std::int64_t now_ms);
+
+  const Descriptor client_;
+  const Names& names_;
+  const std::vector<sockaddr_in>& others_;
+  const std::int64_t step_ms_;  // the time for each step
+  Descriptor other_;
+  std::size_t next_other_ = 0;
+  std::string query_;  // for the other name servers
+  Step step_ = kReceive;
+  std::string bytes_;  // that have been received, or have yet to be sent
+  std::int64_t until_ms_ = 0;
+};
+
+}  // namespace coxswain::dns

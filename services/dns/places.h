@@ -1,0 +1,38 @@
+// A limited number of places that senders share, such as TCP connections. When all are taken, the sender with
+// the most gives up its oldest one to a sender that has fewer. Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "libs/common/base/ipv4.h"
+
+namespace coxswain::dns {
+
+class Places {
+ public:
+  using Id = std::uint64_t;  // later places have higher ones
+  struct Limits {
+    std::size_t all = 0, of_sender = 0;
+  };
+  explicit Places(Limits limits) : limits_(limits) {}
+
+  struct Outcome {
+    bool taken = false;
+    std::optional<Id> displaced;  // its place is no longer counted: the caller ends it
+  };
+  Outcome take(Ipv4Address sender, Id id);
+  void give_back(Ipv4Address sender, Id id);  // does nothing for a place that was displaced
+
+ private:
+  const Limits limits_;
+  std::size_t taken_ = 0;
+  std::map<Ipv4Address, std::set<Id>> of_sender_;           // never an empty set
+  std::set<std::pair<std::size_t, Ipv4Address>> by_count_;  // the same senders
+};
+
+}  // namespace coxswain::dns

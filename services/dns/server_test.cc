@@ -1,0 +1,195 @@
+// The name server at real sockets. Each address of 127.0.0.0/8 stands for a pod.
+#include "services/dns/server.h"
+
+#include <arpa/inet.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <memory>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+#include <catch2/catch.hpp>
+
+#include "libs/common/base/descriptors.h"
+#include "libs/common/base/test_reserved_port.h"
+
+namespace coxswain::dns {
+namespace {
+
+constexpr int kWaitMs = 20'000;
+const std::string kOwnQuery = make_query(7, {"10-1-2-3.shop.pod.cluster.local", kA});
+
+sockaddr_in loopback(std::uint32_t host, std::uint16_t port) {
+  sockaddr_in out{};
+  out.sin_family = AF_INET;
+  out.sin_addr.s_addr = htonl(0x7f000000 | host);
+  out.sin_port = htons(port);
+  return out;
+}
+
+Descriptor bound_socket(int type, std::uint32_t host) {
+  Descriptor out(::socket(AF_INET, type | SOCK_CLOEXEC, 0));
+  const sockaddr_in address = loopback(host, 0);
+  REQUIRE(::bind(out.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+  return out;
+}
+
+std::uint16_t port_of(const Descriptor& socket) {
+  sockaddr_in address{};
+  socklen_t size = sizeof address;
+  REQUIRE(::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) == 0);
+  return ntohs(address.sin_port);
+}
+
+bool is_readable(const Descriptor& socket) {
+  pollfd wait{socket.get(), POLLIN, 0};
+  return ::poll(&wait, 1, kWaitMs) == 1;
+}
+
+void send(const Descriptor& socket, const std::string& bytes) {
+  ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+}
+
+// One datagram, or `size` bytes of a connection. Empty: nothing has come.
+std::string receive(const Descriptor& socket, std::size_t size = 512) {
+  std::string out(size, '\0');
+  const ssize_t count = is_readable(socket) ? ::recv(socket.get(), out.data(), size, MSG_WAITALL) : 0;
+  return out.substr(0, count < 0 ? 0 : static_cast<std::size_t>(count));
+}
+
+std::string framed(const std::string& message) {
+  return std::string{static_cast<char>(message.size() >> 8), static_cast<char>(message.size() & 0xff)} +
+         message;
+}
+
+std::string receive_framed(const Descriptor& socket) {
+  const std::string length = receive(socket, 2);
+  if (length.size() != 2) return {};
+  return receive(socket, static_cast<std::uint8_t>(length[0]) * 256u + static_cast<std::uint8_t>(length[1]));
+}
+
+bool has_address(const std::string& answer) {
+  return !parse_answer(answer, kA).value_or(std::vector<Record>()).empty();
+}
+
+std::string answer_to(const std::string& message) {
+  const Query query = parse_query(message).value();
+  return make_answer(message, query, kNoError, {{query.question.name, kA, address_data(1)}}, 512);
+}
+
+struct Node {
+  Names names{"cluster.local"};
+  ReservedPort port;
+  std::unique_ptr<Server> server;
+  std::jthread thread;
+
+  explicit Node(Settings settings = {}, const std::vector<std::uint32_t>& others = {},
+                std::int64_t patience_ms = 60'000) {
+    settings.answer_ms = settings.step_ms = patience_ms;
+    raise_descriptor_limit();
+    for (int i = 0; i < 20 && server == nullptr; ++i) {  // another program may have the port for UDP
+      port = ReservedPort();
+      auto made = Server::listen("127.0.0.1", port.number(), names, others, {}, settings);
+      if (made.ok()) server = std::move(*made);
+    }
+    REQUIRE(server != nullptr);
+  }
+  void start() {
+    thread = std::jthread([this](const std::stop_token& stop) { server->run(stop); });
+  }
+  Descriptor connect(int type, std::uint32_t pod) const {
+    Descriptor out = bound_socket(type, pod);
+    const sockaddr_in address = loopback(1, port.number());
+    REQUIRE(::connect(out.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+    return out;
+  }
+};
+
+bool is_served(const Descriptor& connection) {
+  send(connection, framed(kOwnQuery));
+  return has_address(receive_framed(connection));
+}
+
+TEST_CASE("a pod that floods the name server loses only its own queries") {
+  Node node;
+  const Descriptor flood = node.connect(SOCK_DGRAM, 2), other = node.connect(SOCK_DGRAM, 3);
+  for (int i = 0; i < 20'000; ++i) send(flood, kOwnQuery);  // faster than the server, which has not started
+  send(other, kOwnQuery);
+  node.start();
+  CHECK(has_address(receive(other)));
+}
+
+TEST_CASE("pods that hold all TCP connections make room for another pod") {
+  Node node({.connections = {.all = 4, .of_sender = 2}});
+  node.start();
+  std::vector<Descriptor> held;
+  for (const std::uint32_t pod : {2u, 2u, 3u, 3u}) {
+    held.push_back(node.connect(SOCK_STREAM, pod));
+    REQUIRE(is_served(held.back()));
+  }
+  CHECK(is_served(node.connect(SOCK_STREAM, 4)));
+  int served = 0;
+  for (const Descriptor& connection : held) served += is_served(connection) ? 1 : 0;
+  CHECK(served <= 3);
+}
+
+TEST_CASE("pods whose queries wait for other name servers make room for another pod") {
+  const Descriptor outside = bound_socket(SOCK_DGRAM, 1);
+  Node node({.forwarded = {.all = 4, .of_sender = 2}, .port_of_others = port_of(outside)}, {INADDR_LOOPBACK});
+  node.start();
+  for (const std::uint32_t pod : {2u, 2u, 3u, 3u}) {
+    send(node.connect(SOCK_DGRAM, pod), make_query(1, {"silent.example", kA}));
+    REQUIRE(parse_query(receive(outside)));
+  }
+  const Descriptor other = node.connect(SOCK_DGRAM, 4);
+  send(other, make_query(9, {"example.com", kA}));
+  REQUIRE(is_readable(outside));
+  std::string query(512, '\0');
+  sockaddr_in from{};
+  socklen_t size = sizeof from;
+  const ssize_t count =
+      ::recvfrom(outside.get(), query.data(), query.size(), 0, reinterpret_cast<sockaddr*>(&from), &size);
+  REQUIRE(count > 0);
+  const std::string answer = answer_to(query.substr(0, static_cast<std::size_t>(count)));
+  ::sendto(outside.get(), answer.data(), answer.size(), 0, reinterpret_cast<sockaddr*>(&from), size);
+  CHECK(receive(other) == answer_to(make_query(9, {"example.com", kA})));
+}
+
+TEST_CASE("queries over TCP may come in pieces, and go to the first other name server that answers") {
+  const Descriptor outside = bound_socket(SOCK_STREAM, 1);
+  REQUIRE(::listen(outside.get(), 1) == 0);
+  Node node({.port_of_others = port_of(outside)}, {0x7f00fffe, INADDR_LOOPBACK});
+  node.start();
+  const Descriptor client = node.connect(SOCK_STREAM, 2);
+  const std::string query = make_query(9, {"example.com", kA});
+  send(client, framed(query).substr(0, 1));
+  CHECK(is_served(node.connect(SOCK_STREAM, 3)));  // the server does not wait for the rest
+  send(client, framed(query).substr(1) + framed(kOwnQuery));
+  REQUIRE(is_readable(outside));
+  const Descriptor asking(::accept4(outside.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  REQUIRE(receive_framed(asking) == query);
+  send(asking, framed(answer_to(query)));
+  CHECK(receive_framed(client) == answer_to(query));
+  CHECK(has_address(receive_framed(client)));
+}
+
+TEST_CASE("silent clients and silent name servers are given up") {
+  const Descriptor outside = bound_socket(SOCK_DGRAM, 1);
+  Node node({.port_of_others = port_of(outside)}, {INADDR_LOOPBACK}, 1);
+  node.start();
+  const Descriptor silent = node.connect(SOCK_STREAM, 2), asking = node.connect(SOCK_DGRAM, 2);
+  const std::string query = make_query(9, {"example.com", kA});
+  send(asking, query);
+  CHECK(receive(asking) == make_answer(query, parse_query(query).value(), kServerFailure, {}, 512));
+  CHECK(is_readable(silent));  // it is closed
+}
+
+TEST_CASE("a second name server does not get the same port") {
+  const Node node;
+  CHECK_FALSE(Server::listen("127.0.0.1", node.port.number(), node.names, {}, {}).ok());
+}
+
+}  // namespace
+}  // namespace coxswain::dns

@@ -1,0 +1,73 @@
+#include "services/dns/sockets.h"
+
+#include <linux/filter.h>
+
+#include <cerrno>
+#include <cstring>
+#include <iterator>
+#include <string>
+#include <utility>
+
+#include "libs/common/log/log.h"
+
+namespace coxswain::dns {
+namespace {
+
+constexpr int kBacklog = 64;
+constexpr int kSendBytes = 64 << 10;  // what the kernel keeps for a TCP client that does not read
+
+bool set_option(const Descriptor& socket, int name, int value) {
+  return ::setsockopt(socket.get(), SOL_SOCKET, name, &value, sizeof value) == 0;
+}
+
+Result<Descriptor> open_socket(int type, const sockaddr_in& place, bool shares_port) {
+  Descriptor socket(::socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  const bool tcp = type == SOCK_STREAM;
+  if (socket && (!shares_port || set_option(socket, SO_REUSEPORT, 1)) &&
+      (!tcp || (set_option(socket, SO_REUSEADDR, 1) && set_option(socket, SO_SNDBUF, kSendBytes))) &&
+      ::bind(socket.get(), generic(place), sizeof place) == 0 &&
+      (!tcp || ::listen(socket.get(), kBacklog) == 0))
+    return socket;
+  const std::string why = std::strerror(errno);
+  return make_error(ErrorCode::kUnavailable, "cannot answer DNS queries at " + ipv4_text(ipv4_of(place)) +
+                                                 ":" + std::to_string(ntohs(place.sin_port)) + ": " + why);
+}
+
+// queue_of() as a program for the kernel.
+bool choose_by_sender(const Descriptor& socket) {
+  constexpr int kSenderInHeader = 12;
+  sock_filter steps[] = {
+      {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(SKF_NET_OFF + kSenderInHeader)},
+      {BPF_ALU | BPF_MOD | BPF_K, 0, 0, kQueues},
+      {BPF_RET | BPF_A, 0, 0, 0}};
+  const sock_fprog program{static_cast<unsigned short>(std::size(steps)), steps};
+  return ::setsockopt(socket.get(), SOL_SOCKET, SO_ATTACH_REUSEPORT_CBPF, &program, sizeof program) == 0;
+}
+
+}  // namespace
+
+sockaddr_in address_of(Ipv4Address ipv4, std::uint16_t port) {
+  sockaddr_in out{};
+  out.sin_family = AF_INET;
+  out.sin_addr.s_addr = htonl(ipv4);
+  out.sin_port = htons(port);
+  return out;
+}
+
+Result<std::vector<Descriptor>> open_queues(int type, Ipv4Address address, std::uint16_t port) {
+  const sockaddr_in place = address_of(address, port);
+  // Sockets that share their port would also share it with a name server that runs already.
+  if (const Result<Descriptor> alone = open_socket(type, place, false); !alone.ok()) return alone.error();
+  std::vector<Descriptor> out;
+  while (out.size() < kQueues) {
+    COX_ASSIGN_OR_RETURN(Descriptor socket, open_socket(type, place, true));
+    out.push_back(std::move(socket));
+  }
+  if (!choose_by_sender(out.front()))
+    log_warning(
+        "the kernel cannot give each pod a queue of its own, so one pod can crowd out the queries of others",
+        {{"error", std::strerror(errno)}});
+  return out;
+}
+
+}  // namespace coxswain::dns
