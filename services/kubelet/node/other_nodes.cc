@@ -1,5 +1,11 @@
 #include "services/kubelet/node/other_nodes.h"
 
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <tuple>
+#include <utility>
+
 #include "libs/common/json/members.h"
 
 namespace coxswain::kubelet {
@@ -16,11 +22,35 @@ bool is_machine(netfilter::Address address, const Range& cluster) {
   return !Range::parse("127.0.0.0/8").contains(address) && !cluster.contains(address);
 }
 
+struct Claim {
+  bool is_unusual = false;  // the controller-manager gives out ranges of one size, and writes them in one way
+  const NodePlace* node = nullptr;
+  Route route;
+  auto rank() const { return std::tie(is_unusual, node->created, node->metadata.name); }
+};
+
+std::set<Route> without_overlaps(std::vector<Claim> claims) {
+  std::sort(claims.begin(), claims.end(), [](const Claim& a, const Claim& b) { return a.rank() < b.rank(); });
+  std::map<netfilter::Address, Range> taken;  // by their first address
+  std::set<Route> out;
+  for (const Claim& claim : claims) {
+    const Range& pods = claim.route.pods;
+    const auto next = taken.lower_bound(pods.network);
+    if ((next != taken.end() && overlap(next->second, pods)) ||
+        (next != taken.begin() && overlap(std::prev(next)->second, pods)))
+      continue;
+    taken.emplace(pods.network, pods);
+    out.insert(claim.route);
+  }
+  return out;
+}
+
 }  // namespace
 
 void from_json(const json::Value& value, NodePlace& node) {
   node.metadata.name = value.get_string_path({"metadata", "name"});
   node.metadata.resourceVersion = value.get_string_path({"metadata", "resourceVersion"});
+  node.created = value.get_string_path({"metadata", "creationTimestamp"});
   node.pod_cidr = value.get_string_path({"spec", "podCIDR"});
   for (const json::Value& entry : json::list_at_path(value, {"status", "addresses"}))
     if (node.address.empty() && entry.get_string("type") == "InternalIP")
@@ -33,24 +63,17 @@ std::set<Route> routes_from(const std::string& node_name, const std::string& clu
   Range own{};
   for (const auto& node : nodes)
     if (node->metadata.name == node_name) own = Range::parse(node->pod_cidr);
-  std::set<Route> out;
-  if (own.length == 0) return out;
+  if (own.length == 0) return {};
+  std::vector<Claim> claims;
   for (const auto& node : nodes) {
     const Range pods = Range::parse(node->pod_cidr);
+    const bool is_unusual = node->pod_cidr != ipv4_text(pods.network) + "/" + std::to_string(own.length);
     const auto machine = parse_ipv4(node->address);
     if (node->metadata.name != node_name && machine && is_machine(*machine, cluster) &&
         pods.length > cluster.length && cluster.contains(pods.network) && !overlap(pods, own))
-      out.insert({pods, *machine});
+      claims.push_back({is_unusual, node.get(), {pods, *machine}});
   }
-  // Two nodes cannot have the same range: the first one keeps it. A range is sorted after those that contain
-  // it.
-  Range last{};
-  std::erase_if(out, [&](const Route& route) {
-    if (overlap(last, route.pods)) return true;
-    last = route.pods;
-    return false;
-  });
-  return out;
+  return without_overlaps(std::move(claims));
 }
 
 }  // namespace coxswain::kubelet

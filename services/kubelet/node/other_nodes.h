@@ -18,11 +18,13 @@ struct NodePlace : client::NodeKind {
     std::string namespace_, name, resourceVersion;
   } metadata;
   std::string pod_cidr, address;  // of its pods, and its own; empty: it has none yet
+  std::string created;            // as RFC 3339 in UTC, which sorts by time
 };
 void from_json(const json::Value& value, NodePlace& node);
 
 // The routes from this node to the pods of all other nodes. A node can write any range into its Node object,
-// so only ranges inside `cluster_cidr` are used, and never that of this node's own pods.
+// so only ranges inside `cluster_cidr` are used, and never that of this node's own pods. Of ranges that
+// overlap, one that the controller-manager could have given out wins, and then that of the older Node.
 std::set<Route> routes_from(const std::string& node_name, const std::string& cluster_cidr,
                             const std::vector<std::shared_ptr<const NodePlace>>& nodes);
 

@@ -13,8 +13,9 @@ using namespace coxswain::kubelet;
 namespace {
 
 std::shared_ptr<const NodePlace> node(const std::string& name, const std::string& pods,
-                                      const std::string& address) {
-  const auto value = json::parse(R"({"metadata":{"name":")" + name + R"("},"spec":{"podCIDR":")" + pods +
+                                      const std::string& address, const std::string& year = "2020") {
+  const auto value = json::parse(R"({"metadata":{"name":")" + name + R"(","creationTimestamp":")" + year +
+                                 R"(-01-01T00:00:00Z"},"spec":{"podCIDR":")" + pods +
                                  R"("},"status":{"addresses":[{"type":"Hostname","address":"h"},)" +
                                  R"({"type":"InternalIP","address":")" + address + R"("}]}})");
   REQUIRE(value.ok());
@@ -51,6 +52,23 @@ TEST_CASE("a node has routes to the pods of other nodes, and to nothing else") {
   CHECK(routes_from("own", "10.244.0.0/16", {own, b, thief}) ==
         routes_from("own", "10.244.0.0/16", {thief, b, own}));
   CHECK(routes_from("own", "10.244.0.0/16", {own, b, thief}).size() == 1);
+}
+
+TEST_CASE("a node does not get the packets of another one by claiming its range") {
+  const auto own = node("own", "10.244.0.0/24", "192.0.2.10"),
+             good = node("good", "10.244.130.0/24", "192.0.2.12");
+  struct Row {
+    const char* pods;
+    const char* year;  // of its registration
+  };
+  for (const Row& row :
+       {Row{"10.244.128.0/17", "2021"}, Row{"10.244.130.0/24", "2021"}, Row{"10.244.130.0/25", "2021"},
+        // The controller-manager gives out a range unless a Node has the same text.
+        Row{"10.244.128.0/17", "2019"}, Row{"10.244.130.0/25", "2019"}, Row{"10.244.130.1/24", "2019"}}) {
+    CAPTURE(row.pods, row.year);
+    CHECK(routes_from("own", "10.244.0.0/16", {node("bad", row.pods, "192.0.2.11", row.year), good, own}) ==
+          std::set{route("10.244.130.0/24", "192.0.2.12")});
+  }
 }
 
 TEST_CASE("routes follow the nodes, and those of others stay") {
