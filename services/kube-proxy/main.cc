@@ -112,7 +112,7 @@ int main(int argc, char** argv) {
       .capture_default_str();
   line.add_option(
           "--reserved-ports", options.cluster.reserved_ports,
-          "PORT,PORT,...: TCP ports that no Service may have on its externalIPs, because the cluster's "
+          "PORT,PORT,...: ports that no Service may have on its externalIPs, because the cluster's "
           "own daemons use them")
       .delimiter(',')
       .capture_default_str();

@@ -159,8 +159,11 @@ class Planner {
   // traffic would separate the api-servers, and then it could not even be deleted.
   void spare_the_cluster() {
     const auto has_port = [this](std::uint16_t port) { return seen_ports_.contains({IPPROTO_TCP, port}); };
+    const auto has_port_or_udp = [&](std::uint16_t port) {  // the name server has both
+      return has_port(port) || seen_ports_.contains({IPPROTO_UDP, port});
+    };
     const auto& reserved = surroundings_.reserved_ports;
-    if (const auto port = std::find_if(reserved.begin(), reserved.end(), has_port);
+    if (const auto port = std::find_if(reserved.begin(), reserved.end(), has_port_or_udp);
         port != reserved.end() && !out_.external_ips.empty()) {
       leave_out("externalIPs", kept_for_the_cluster(*port));
       out_.external_ips.clear();
@@ -262,7 +265,7 @@ class Planner {
   // The range of node ports is an option of the api-servers, and may contain the cluster's own ports.
   std::uint16_t node_port(const ServicePort& port, std::uint8_t protocol) {
     const std::uint16_t number = parse_port(port.nodePort).value_or(0);
-    if (protocol != IPPROTO_TCP || (number != kSshPort && !surroundings_.reserved_ports.contains(number)))
+    if (!(protocol == IPPROTO_TCP && number == kSshPort) && !surroundings_.reserved_ports.contains(number))
       return number;
     leave_out("nodePort " + std::to_string(number), kept_for_the_cluster(number));
     return 0;

@@ -353,6 +353,18 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("no Service captures the UDP port of the name server") {
+  for (const std::string spec :
+       {R"("type":"NodePort","ports":[{"name":"http","protocol":"UDP","port":80,"nodePort":10053}])",
+        R"("externalIPs":["192.0.2.200"],"ports":[{"name":"http","protocol":"UDP","port":10053}])"}) {
+    INFO(spec);
+    Node node({web(spec)});
+    const auto complaints = node.proxy.take_complaints();
+    REQUIRE(complaints.size() == 1);
+    CHECK(complaints[0].message.find("port 10053 is kept") != std::string::npos);
+  }
+}
+
 TEST_CASE("no node port captures the cluster's own ports, whatever range an api-server uses") {
   for (const int port : {2380, 6443, 10250, 22}) {
     INFO(port);

@@ -172,7 +172,7 @@ int main_with(int argc, char** argv) {
       .capture_default_str();
   line.add_option(
           "--reserved-ports", flags.reserved_ports,
-          "PORT,PORT,...: TCP ports that no pod may have as a hostPort, because the cluster's own daemons "
+          "PORT,PORT,...: ports that no pod may have as a hostPort, because the cluster's own daemons "
           "use them")
       .delimiter(',')
       .capture_default_str();

@@ -201,11 +201,11 @@ std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
 }
 
 // A pod with hostNetwork does not get a port by listing it, and cannot be kept from ports that it does not
-// list.
+// list. The protocol does not matter: the name server has its port for UDP, too.
 std::optional<Rejection> takes_daemon_port(const v1::Pod& pod, const std::set<std::uint16_t>& daemon_ports) {
   if (pod.spec.hostNetwork) return std::nullopt;
   for (const api::HostPort& port : api::host_ports(pod.spec)) {
-    if (port.protocol != "TCP" || !daemon_ports.contains(static_cast<std::uint16_t>(port.port))) continue;
+    if (!daemon_ports.contains(static_cast<std::uint16_t>(port.port))) continue;
     return predicate_failed("NodePorts",
                             "host port " + std::to_string(port.port) +
                                 " is kept for the cluster's own daemons: choose another hostPort");

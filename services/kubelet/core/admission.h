@@ -49,7 +49,7 @@ std::optional<Rejection> too_many_containers(const PodRoom& room, std::int64_t m
 std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
                                       const std::map<std::string, PodRoom>& others);
 
-// Rejects a pod whose host port is a TCP port of the node's own daemons. The pod could take that port while a
+// Rejects a pod whose host port is a port of the node's own daemons. The pod could take that port while a
 // daemon restarts.
 std::optional<Rejection> takes_daemon_port(const v1::Pod& pod, const std::set<std::uint16_t>& daemon_ports);
 

@@ -6,6 +6,7 @@
 #include "libs/common/json/json.h"
 #include "services/kubelet/core/container_spec.h"
 #include "services/kubelet/core/disk_limits.h"
+#include "services/kubelet/core/pod_state.h"
 
 using namespace coxswain;
 using namespace coxswain::kubelet;
@@ -129,7 +130,7 @@ TEST_CASE("host ports of the node's daemons are refused, and those of Services a
         "Predicate NodePorts failed: host port 6443 is kept for the cluster's own daemons: choose another "
         "hostPort");
   CHECK_FALSE(takes_daemon_port(with_port(R"("hostPort":6444)"), daemons));
-  CHECK_FALSE(takes_daemon_port(with_port(R"("hostPort":6443,"protocol":"UDP")"), daemons));
+  CHECK(takes_daemon_port(with_port(R"("hostPort":10053,"protocol":"UDP")"), api::kDaemonPorts));
   CHECK_FALSE(takes_daemon_port(with_port(R"("hostPort":6443)", R"("hostNetwork":true,)"), daemons));
 
   const auto service = std::make_shared<const v1::Service>(parsed<v1::Service>(
@@ -139,6 +140,16 @@ TEST_CASE("host ports of the node's daemons are refused, and those of Services a
   CHECK(lost_host_port(with_port(R"("hostPort":30080,"protocol":"UDP")"), {service}).empty());
   CHECK(lost_host_port(with_port(R"("hostPort":80)"), {service}).empty());
   CHECK(lost_host_port(with_port(R"("protocol":"TCP")"), {service}).empty());
+}
+
+TEST_CASE("a pod cannot make its node ask for thousands of tokens") {
+  v1::Pod pod =
+      pod_with(R"({"volumes":[{"name":"v","projected":{"sources":[{"serviceAccountToken":{}}]}}]})");
+  auto& sources = pod.spec.volumes.front().projected->sources;
+  sources.resize(32, sources.front());
+  CHECK(refusal(pod).empty());
+  pod.spec.volumes.push_back(pod.spec.volumes.front());
+  CHECK(refusal(pod).find("it has 64 serviceAccountToken sources") != std::string::npos);
 }
 
 TEST_CASE("pods set only those settings of the kernel that cannot harm others") {

@@ -218,6 +218,12 @@ std::string refusal(const v1::Pod& pod) {
       for (const auto& m : c.volumeMounts) sub_paths += !m.subPath.empty() || !m.subPathExpr.empty();
     }
   }
+  constexpr std::size_t kMostTokens = 32;  // for each, an api-server reads the whole pod in the node's turn
+  std::size_t tokens = 0;
+  for (const auto& volume : pod.spec.volumes) {
+    if (!volume.projected) continue;
+    for (const auto& source : volume.projected->sources) tokens += source.serviceAccountToken ? 1 : 0;
+  }
   struct Count {
     const char* what;
     std::size_t has, most;
@@ -226,7 +232,8 @@ std::string refusal(const v1::Pod& pod) {
        {Count{"containers", pod.spec.containers.size() + pod.spec.initContainers.size(), kMostContainers},
         Count{"volumes", pod.spec.volumes.size(), kMostVolumes},
         Count{"volume mounts", mounts, kMostVolumeMounts},
-        Count{"volume mounts with a subPath", sub_paths, kMostSubPaths}}) {
+        Count{"volume mounts with a subPath", sub_paths, kMostSubPaths},
+        Count{"serviceAccountToken sources", tokens, kMostTokens}}) {
     if (count.has <= count.most) continue;
     return "Pod was rejected: it has " + std::to_string(count.has) + " " + count.what +
            ", and this kubelet takes at most " + std::to_string(count.most) + " of a pod";
