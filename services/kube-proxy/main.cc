@@ -110,10 +110,9 @@ int main(int argc, char** argv) {
                   "Range of all ClusterIPs: the value of the api-server's flag with this name. Packets to "
                   "addresses in it that belong to no Service are dropped")
       .capture_default_str();
-  line.add_option(
-          "--reserved-ports", options.cluster.reserved_ports,
-          "PORT,PORT,...: ports that no Service may have on its externalIPs, because the cluster's "
-          "own daemons use them")
+  line.add_option("--reserved-ports", options.cluster.reserved_ports,
+                  "PORT,PORT,...: ports that no Service may have on its externalIPs, because the cluster's "
+                  "own daemons use them")
       .delimiter(',')
       .capture_default_str();
   line.add_option(
