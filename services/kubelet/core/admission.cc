@@ -144,6 +144,33 @@ std::optional<Rejection> too_many_ports(const PodRoom& room, const std::map<std:
                                            ": use a Service, or hostNetwork");
 }
 
+// The other kinds of volumes are folders.
+std::size_t mounts_of(const v1::Pod& pod) {
+  std::size_t out = 0;
+  for (const v1::Volume& v : pod.spec.volumes)
+    if (v.secret || v.projected || v.image || v.persistentVolumeClaim ||
+        (v.emptyDir && v.emptyDir->medium == "Memory"))
+      ++out;
+  for (const auto* containers : {&pod.spec.initContainers, &pod.spec.containers})
+    for (const v1::Container& container : *containers)
+      for (const v1::VolumeMount& mount : container.volumeMounts)
+        if (!mount.subPath.empty() || !mount.subPathExpr.empty()) ++out;
+  return out;
+}
+
+// Each mount of the host slows down the start of every container, and the kernel allows 100,000 of them. Pods
+// with few mounts are exempt, so that large pods cannot keep them off the node.
+std::optional<Rejection> too_many_mounts(const PodRoom& room, const std::map<std::string, PodRoom>& others) {
+  constexpr std::size_t kFewMounts = 32, kMostMountsOfNode = 4'000;
+  if (room.mounts <= kFewMounts) return std::nullopt;
+  std::size_t used = 0;
+  for (const auto& [uid, other] : others) used += other.mounts;
+  if (used + room.mounts <= kMostMountsOfNode) return std::nullopt;
+  return Rejection{"OutOfmounts", "Node didn't have enough resource: mounts, requested: " +
+                                      std::to_string(room.mounts) + ", used: " + std::to_string(used) +
+                                      ", capacity: " + std::to_string(kMostMountsOfNode)};
+}
+
 }  // namespace
 
 bool is_critical(const v1::Pod& pod) { return pod.spec.priority.value_or(0) >= kSystemCriticalPriority; }
@@ -172,6 +199,7 @@ PodRoom room_of(const v1::Pod& pod) {
   const auto& init = pod.spec.initContainers;
   out.containers = pod.spec.containers.size() + pod.spec.ephemeralContainers.size() +
                    static_cast<std::size_t>(std::count_if(init.begin(), init.end(), api::is_sidecar));
+  out.mounts = mounts_of(pod);
   return out;
 }
 
@@ -190,6 +218,7 @@ std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
   if (auto why = too_many_ports(room, others)) return why;
   const std::int64_t memory = api::parse_resources(node.status.allocatable).memory_bytes;
   if (auto why = too_many_containers(room, memory, others)) return why;
+  if (auto why = too_many_mounts(room, others)) return why;
   if (port_taken(room, others))
     return predicate_failed("NodePorts", "node(s) didn't have free ports for the requested pod ports");
   const auto& taints = node.spec.taints;

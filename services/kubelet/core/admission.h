@@ -40,6 +40,7 @@ struct PodRoom {
   std::vector<api::HostPort> ports;
   std::size_t forwarded_ports = 0;  // those for which the runtime has to do something
   std::size_t containers = 0;       // that run at the same time
+  std::size_t mounts = 0;           // on the host, for its volumes
 };
 PodRoom room_of(const v1::Pod& pod);
 std::optional<Rejection> too_many_containers(const PodRoom& room, std::int64_t memory_bytes,

@@ -287,6 +287,41 @@ TEST_CASE("all pods of a node share a number of containers, but pods with few of
   CHECK(room_of(starts).containers == 3);
 }
 
+TEST_CASE("all pods of a node share a number of mounts, but pods with few of them always get theirs") {
+  const auto pod_with_volumes = [](std::size_t count, const std::string& source) {
+    v1::Pod out;
+    out.spec.volumes.assign(count, parsed<v1::Volume>("{" + source + "}"));
+    return out;
+  };
+  v1::Node large = node();
+  large.status.allocatable = {{"pods", "110"}};
+  std::map<std::string, PodRoom> others;
+  const auto reason = [&](const v1::Pod& pod) {
+    const auto why = why_rejected(pod, large, others);
+    return why ? why->reason + " " + why->message : "";
+  };
+  const std::string in_memory = R"("emptyDir":{"medium":"Memory"})";
+  for (int i = 0; i < 7; ++i) others[std::to_string(i)] = room_of(pod_with_volumes(500, in_memory));
+  CHECK(reason(pod_with_volumes(500, in_memory)) == "");
+  others["7"] = room_of(pod_with_volumes(500, in_memory));
+  const std::string refused =
+      "OutOfmounts Node didn't have enough resource: mounts, requested: 33, used: 4000, capacity: 4000";
+  for (const char* source : {in_memory.c_str(), R"("secret":{})", R"("projected":{})", R"("image":{})",
+                             R"("persistentVolumeClaim":{})"}) {
+    CAPTURE(source);
+    CHECK(reason(pod_with_volumes(32, source)) == "");
+    CHECK(reason(pod_with_volumes(33, source)) == refused);
+  }
+  for (const char* folder : {R"("emptyDir":{})", R"("configMap":{})", R"("hostPath":{})"})
+    CHECK(reason(pod_with_volumes(500, folder)) == "");
+  v1::Pod pod;
+  pod.spec.initContainers.emplace_back().volumeMounts.assign(16,
+                                                             parsed<v1::VolumeMount>(R"({"subPath":"a"})"));
+  pod.spec.containers.emplace_back().volumeMounts.assign(17,
+                                                         parsed<v1::VolumeMount>(R"({"subPathExpr":"a"})"));
+  CHECK(reason(pod) == refused);
+}
+
 TEST_CASE("an emptyDir in memory has the size of the pod's memory limits at most") {
   constexpr std::int64_t kMiB = 1 << 20;
   const std::string limited = R"("resources":{"limits":{"memory":"64Mi"}})";
