@@ -18,6 +18,7 @@
 
 namespace coxswain::registry {
 
+class Catalogue;          // catalogue/catalogue.h
 struct AdmissionRequest;  // request.h
 struct WebhookCall;       // backends/webhook_caller.h
 
@@ -53,8 +54,11 @@ class Surroundings {
   // many objects there are. Valid until the plugin returns.
   virtual const json::Value* find_holder(std::string_view group, std::string_view resource,
                                          const std::string& claim) = 0;
+  // The kinds that are served.
+  virtual const Catalogue& catalogue() const = 0;
   // Whether the user who writes may do something else, too.
   virtual bool user_may(const Access& access) = 0;
+  virtual bool other_user_may(const UserInfo& user, const Access& access) = 0;
   // The rules of all roles that the user has in a namespace; "": in the whole cluster.
   virtual std::vector<PolicyRule> rules_of_user(std::string_view ns) = 0;
   // The answer to a question. Null: it is not here yet. Return then, with any result: the plugin runs again
@@ -66,6 +70,10 @@ class Surroundings {
     std::string failure;
   };
   virtual WebhookAnswer ask_webhook(const std::string& key, const std::function<WebhookCall()>& make) = 0;
+  // Small requests run on threads that serve many clients, where a plugin must not take long.
+  virtual bool is_on_worker() const = 0;
+  // Like a question: return then, with any result. The plugin runs again on a worker.
+  virtual void continue_on_worker() = 0;
 
   const Context& context;
 };

@@ -1,7 +1,8 @@
 // A policy can show its parameters in its messages. So users may only name parameters that they may read.
 #include <string>
 
-#include "libs/registry/admission/server.h"
+#include "libs/registry/admission/plugin.h"
+#include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/policies/invocations.h"
 
 namespace coxswain::registry {
@@ -15,10 +16,8 @@ bool has_changed(const Operation& operation, std::string_view member) {
 
 // A kind that is not known yet may become any kind.
 bool may_read(Surroundings& surroundings, const json::Value* param_kind, Access access) {
-  const ServerSurroundings* server = server_of(surroundings);
-  const CatalogueEntry* kind = server == nullptr || param_kind == nullptr
-                                   ? nullptr
-                                   : find_param_kind(server->catalogue(), *param_kind);
+  const CatalogueEntry* kind =
+      param_kind == nullptr ? nullptr : find_param_kind(surroundings.catalogue(), *param_kind);
   access.group = kind == nullptr ? "*" : kind->resource->group;
   access.resource = kind == nullptr ? "*" : kind->resource->plural;
   if (kind != nullptr && !kind->resource->namespaced) access.ns = "";

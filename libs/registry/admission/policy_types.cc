@@ -8,7 +8,8 @@
 #include "libs/api/cel/schema_types.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
-#include "libs/registry/admission/server.h"
+#include "libs/registry/admission/plugin.h"
+#include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/policies/invocations.h"
 #include "libs/registry/validation/field_errors.h"
 
@@ -58,17 +59,17 @@ api::cel::TypePtr type_of(Surroundings& surroundings, const Resource& kind) {
   return nullptr;
 }
 
-json::Value check_types(ServerSurroundings& server, const json::Value& spec) {
+json::Value check_types(Surroundings& surroundings, const json::Value& spec) {
   PolicyTypes types;
   if (const json::Value* named = json::object_at(spec, "paramKind")) {
-    if (const CatalogueEntry* kind = find_param_kind(server.catalogue(), *named))
-      types.params = type_of(server, *kind->resource);
+    if (const CatalogueEntry* kind = find_param_kind(surroundings.catalogue(), *named))
+      types.params = type_of(surroundings, *kind->resource);
   }
   std::vector<std::string> warnings(
       2 * json::list_at(spec, "validations").size());  // expression and message in turn
   std::size_t bytes = 0;
-  for (const Resource* kind : kinds_of(spec, server.catalogue())) {
-    types.object = type_of(server, *kind);
+  for (const Resource* kind : kinds_of(spec, surroundings.catalogue())) {
+    types.object = type_of(surroundings, *kind);
     if (types.object == nullptr) continue;
     const CompiledPolicy policy = compile_policy(spec, types);
     for (std::size_t i = 0; i < warnings.size(); ++i) {
@@ -91,15 +92,14 @@ json::Value check_types(ServerSurroundings& server, const json::Value& spec) {
 
 std::string mutate(Surroundings& surroundings, Operation& operation) {
   if (!operation.writes(kAdmissionGroup, "validatingadmissionpolicies")) return {};
-  ServerSurroundings* server = server_of(surroundings);
   const json::Value* spec = json::object_at(operation.object, "spec");
   const json::Value* old_spec = operation.old == nullptr ? nullptr : operation.old->find("spec");
-  if (server == nullptr || spec == nullptr || (old_spec != nullptr && *old_spec == *spec)) return {};
-  if (!server->is_on_worker()) {
-    server->continue_on_worker();
+  if (spec == nullptr || (old_spec != nullptr && *old_spec == *spec)) return {};
+  if (!surroundings.is_on_worker()) {
+    surroundings.continue_on_worker();
     return {};
   }
-  json::Value checking = check_types(*server, *spec);
+  json::Value checking = check_types(surroundings, *spec);
   json::Value& status = operation.object["status"];
   if (!status.is_object()) status = json::Value::object();
   status.set("observedGeneration",

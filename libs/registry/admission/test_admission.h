@@ -8,6 +8,7 @@
 #include <utility>
 #include <catch2/catch.hpp>
 
+#include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/write/admission.h"
 
 namespace coxswain::registry {
@@ -43,10 +44,14 @@ class FoundObjects : public Surroundings {
       list.push_back(std::make_shared<const json::Value>(object));
     return list;
   }
+  const Catalogue& catalogue() const override { return *Catalogue::built_in(); }
   bool user_may(const Access&) override { return false; }
+  bool other_user_may(const UserInfo&, const Access&) override { return false; }
   std::vector<PolicyRule> rules_of_user(std::string_view) override { return {}; }
   const json::Value* ask(Question) override { return nullptr; }
   WebhookAnswer ask_webhook(const std::string&, const std::function<WebhookCall()>&) override { return {}; }
+  bool is_on_worker() const override { return true; }
+  void continue_on_worker() override {}
 
  private:
   const FindObject& find_;

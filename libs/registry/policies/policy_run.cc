@@ -94,13 +94,11 @@ cel::AccessAnswer PolicyRun::authorize(const cel::AccessQuestion& question) cons
   const std::string ns(question.account_namespace);
   const UserInfo account{.name = "system:serviceaccount:" + ns + ":" + std::string(question.account_name),
                          .groups = {"system:serviceaccounts", "system:serviceaccounts:" + ns}};
-  ServerSurroundings* server = server_of(work_.surroundings);
-  return {.allowed = server != nullptr && server->other_user_may(account, access)};
+  return {.allowed = work_.surroundings.other_user_may(account, access)};
 }
 
 void PolicyRun::start(std::uint64_t budget) {
-  const ServerSurroundings* server = server_of(work_.surroundings);
-  has_small_budget_ = server != nullptr && !server->is_on_worker();
+  has_small_budget_ = !work_.surroundings.is_on_worker();
   evaluation_.emplace(inputs_,
                       has_small_budget_ ? kSmallBudget - std::min(kSmallBudget, work_.cost) : budget);
 }
@@ -111,7 +109,7 @@ Result<json::Value> PolicyRun::run(const PolicyExpression& expression) {
   Result<json::Value> result = evaluation_->run(*expression.program);
   work_.cost += evaluation_->cost() - before;
   if (out_of_budget()) {
-    if (has_small_budget_ && !work_.starts_again) server_of(work_.surroundings)->continue_on_worker();
+    if (has_small_budget_ && !work_.starts_again) work_.surroundings.continue_on_worker();
     work_.starts_again = has_small_budget_;
     return failure(
         "validation failed due to running out of cost budget, no further validation rules will be run");

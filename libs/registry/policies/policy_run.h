@@ -5,8 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "libs/registry/admission/plugin.h"
 #include "libs/registry/admission/request.h"
-#include "libs/registry/admission/server.h"
+#include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/policies/compiled_policy.h"
 #include "libs/registry/policies/invocations.h"
 

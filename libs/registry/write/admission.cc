@@ -6,7 +6,8 @@
 #include <utility>
 
 #include "libs/api/meta/names.h"
-#include "libs/registry/admission/server.h"
+#include "libs/registry/admission/plugin.h"
+#include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/admit_request.h"
 #include "libs/registry/request/authorization.h"
@@ -41,9 +42,9 @@ json::Value answer_of(Result<json::Value> result) {
 }
 
 // What a plugin sees during one attempt. An object does not change meanwhile.
-class View : public ServerSurroundings {
+class View : public Surroundings {
  public:
-  View(Attempt& attempt, const Context& context) : ServerSurroundings(context), attempt_(attempt) {}
+  View(Attempt& attempt, const Context& context) : Surroundings(context), attempt_(attempt) {}
 
   const json::Value* find(std::string_view group, std::string_view plural, std::string_view ns,
                           const std::string& name) override {
