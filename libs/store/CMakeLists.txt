@@ -14,7 +14,7 @@ set(MEMBER_SRCS release.cc store.cc
   mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
   peer/handshake.cc
   watch/hub.cc watch/recent.cc
-  membership/admission.cc member/apply.cc membership/copy_check.cc member/damage.cc membership/group_history.cc membership/levels.cc
+  membership/admission.cc member/apply.cc member/changes.cc membership/copy_check.cc member/damage.cc membership/group_history.cc membership/levels.cc
   member/member.cc membership/member_care.cc membership/members.cc member/old_versions.cc member/own_history.cc member/proposals.cc
   member/read_barriers.cc member/replica_check.cc membership/roster.cc membership/standing.cc membership/starts.cc
   member/maintenance.cc member/state_writer.cc member/upkeep.cc member/writes.cc)
@@ -64,6 +64,7 @@ coxswain_test(store_unit_test SRCS mvcc/checks_test.cc mvcc/history_test.cc mvcc
   DEPS cox_store_testing)
 # With planted bugs.
 coxswain_test(store_restores_test SRCS member/restores_test.cc DEPS cox_store_member_mutants cox_store_faults)
+coxswain_test(store_hub_race_test SRCS watch/hub_race_test.cc DEPS cox_store_member_mutants)
 coxswain_test(raft_test SRCS raft/follower_test.cc raft/raft_test.cc raft/script.cc raft/message_codec_test.cc DEPS cox_raft)
 coxswain_test(store_conformance_test SRCS conformance/conformance_test.cc conformance/model_test.cc
   DEPS cox_store_testing TIMEOUT 300)

@@ -2,7 +2,7 @@
 """What happens to operators of a group: it shrinks and the power goes, disks are lost, an old copy of a directory comes
 back. Nothing that was acknowledged may be missing without a word, and there is a way out."""
 from server import *
-from test_store_admin import Member, coxctl, maps, put_maps, with_group
+from test_store_admin import Member, coxctl, maps, put_maps, revision, with_group
 
 
 def copy_of(member, name):
@@ -49,6 +49,28 @@ def test_the_last_member_comes_back_alone(s, group):
         one.launch()
         wait_until("it is ready", 20, one.well)
         equal(len([n for n in maps(one) if n.startswith(("one-", "three-"))]), 60, "everything that was acknowledged")
+
+
+def test_the_same_snapshot_is_restored_again(s):
+    """No revision is given twice, and no watch from before goes on. A clock that was ahead gave higher revisions."""
+    snapshot = s.home / "a.snap"
+    put_maps(s, "saved", 5)
+    coxctl(s, "store", "snapshot", "save", snapshot)
+    seen = [revision(s)]
+    for attempt in range(2):
+        s.stop()
+        os.rename(s.data / "store", s.home / f"store-{attempt}")
+        coxctl(s, "store", "snapshot", "restore", snapshot, "--data-dir", s.data)
+        s.start()
+        check(revision(s) > seen[-1], f"the revision is above all earlier ones: {revision(s)}, {seen}")
+        put_maps(s, f"restored-{attempt}", 10 + 20 * attempt)
+        seen.append(revision(s))
+    an_hour_ahead = seen.pop() + 3_600_000_000
+    for old in (*seen, an_hour_ahead):
+        watch = Watch(s, f"{MAPS}?watch=1&resourceVersion={old}")
+        event = watch.next()
+        equal((event["type"], event["object"]["code"]), ("ERROR", 410), f"a watch from {old}")
+        watch.close()
 
 
 def test_a_store_that_is_not_mounted(s):
@@ -131,10 +153,14 @@ def test_members_without_their_disks_begin_no_empty_cluster(s, group):
         member.launch()
     for member in (two, three):
         wait_until("the new group begins without the one that does not answer", 40, member.well)
+    watch = Watch(two, MAPS + "?watch=1&fieldSelector=metadata.name%3Dm-0")
     one.launch()
     for member in (two, three):
         says(member, "began with an empty data directory, but member 1 has data of this group")
-        equal(member.call("GET", MAPS).status, 503, "it serves nothing any more")
+        for query in ("", "?resourceVersion=0", "/m-0?resourceVersion=0", "?watch=1&resourceVersion=0&timeoutSeconds=5"):
+            equal(member.call("GET", MAPS + query).status, 503, f"it serves nothing any more: {query}")
+    equal(watch.next()["type"], "ERROR", "the watch that it had has ended")
+    watch.close()
     for member in (two, three):
         member.stop()
         put_back(member, "disk")

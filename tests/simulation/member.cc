@@ -45,7 +45,7 @@ Member::Member(raft::MemberId id, const raft::Configuration& initial, Outside& o
 
 Member::~Member() = default;
 
-void Member::start() {
+void Member::start(Time time) {
   COX_CHECK(!up() && !lost_);
   engine_ = std::make_shared<FaultyEngine>(disk_);
   engine_->fail_reads(std::exchange(failing_reads_, 0));
@@ -63,7 +63,8 @@ void Member::start() {
   if (outside_.knowledge(id_).histories)
     options.new_history = store::make_history_number(options.raft.seed ^ (id_ << 32 | life_));
   // As the node does it. The clock of an earlier process may have been ahead, and is right again.
-  if (random_.below(4) == 0) clock_.set_right();
+  if (random_.below(4) == 0 || time == Time::kRight) clock_.set_right();
+  if (time == Time::kAhead) clock_.jump(3'600'000);
   options.incarnation = static_cast<std::uint64_t>(clock_.unix_ms() + 1) << 20 | (life_ + 1);
   options.limits.history_events = 4 + random_.below(30);
   options.limits.retention_ms = 200;
@@ -106,7 +107,7 @@ void Member::refuse(const std::string& why) {
   if (outside_.verbose()) outside_.note("member " + std::to_string(id_) + " refuses to start: " + why);
   lost_ = true;
   planted_ = Damage::kNone;
-  arrived_.reset();
+  arrived_.clear();
   company_.reset();
   member_.reset();
   engine_.reset();
@@ -158,7 +159,7 @@ void Member::crash_after(std::int64_t steps) {
 
 void Member::fall() {
   clean_ = clean_ && !std::exchange(working_, false);
-  arrived_.reset();
+  arrived_.clear();
   company_.reset();
   member_.reset();
   engine_.reset();
@@ -240,9 +241,9 @@ void Member::tick() {
 bool Member::receive_state(const Envelope& envelope) {
   auto copy = engine_->start_copy();
   if (!copy.ok()) return false;
-  arrived_ = *std::move(copy);
-  for (const store::EngineBatch& batch : *envelope.state) COX_CHECK(arrived_->write(batch).ok());
-  if (outside_.spoils_copy() && damage_row(arrived_->rows())) copy_spoiled_ = true;
+  store::EngineCopy& rows = *arrived_.emplace_back(*std::move(copy));
+  for (const store::EngineBatch& batch : *envelope.state) COX_CHECK(rows.write(batch).ok());
+  if (outside_.spoils_copy() && damage_row(rows.rows())) copy_spoiled_ = true;
   return true;
 }
 
@@ -267,7 +268,9 @@ void Member::handle(Envelope envelope) {
       }
       return member_->step(std::move(messages));
     }
-    member_->install(std::move(envelope.message), std::move(arrived_));
+    std::unique_ptr<store::EngineCopy> copy = std::move(arrived_.front());
+    arrived_.pop_front();
+    member_->install(std::move(envelope.message), std::move(copy));
   });
 }
 
@@ -398,6 +401,12 @@ bool Member::read(std::size_t operation, const std::string& key) {
     });
   });
   return true;
+}
+
+bool Member::confirm_changes(raft::Index index) {
+  bool confirmed = false;
+  work([&] { confirmed = member_->confirm_changes(index); });
+  return confirmed && up();
 }
 
 void Member::note(const std::string& what) const {

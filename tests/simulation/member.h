@@ -106,9 +106,10 @@ class Member : private store::MemberHost {
   Damage planted() const { return planted_; }
   bool lost() const { return lost_; }  // it refuses to start, for good
 
-  void start();                          // after the world knows it
-  void crash();                          // at once
-  void crash_after(std::int64_t steps);  // of the disk: in the middle of whatever it does then
+  enum class Time { kByChance, kAhead, kRight };  // what the clock of a new process shows
+  void start(Time time = Time::kByChance);        // after the world knows it
+  void crash();                                   // at once
+  void crash_after(std::int64_t steps);           // of the disk: in the middle of whatever it does then
   void pause(bool on);
   void fail_reads(std::uint64_t next);  // of the log or of the engine; of one that is down: when it starts
   void tick();
@@ -118,6 +119,8 @@ class Member : private store::MemberHost {
   void flush(std::uint64_t life);
   bool write(std::size_t operation, const store::Txn& txn, std::string value);  // false: not here
   bool read(std::size_t operation, const std::string& key);
+
+  bool confirm_changes(raft::Index index);  // as a replica asks before it answers the operator
 
   // handshakes.cc: what the connections of its process do. Each of these may write to its disk, and be its
   // end.
@@ -213,8 +216,8 @@ class Member : private store::MemberHost {
   bool working_ = false;
   std::int64_t written_us_ = 0;  // by the work that is being done
   std::deque<Envelope> inbox_;
-  std::unique_ptr<store::EngineCopy> arrived_;  // of the one envelope in inbox_ that has a state
-  bool copy_spoiled_ = false;                   // that one, or one before it
+  std::deque<std::unique_ptr<store::EngineCopy>> arrived_;  // of the envelopes in inbox_ that have a state
+  bool copy_spoiled_ = false;                               // one of these, or one before them
   int missed_ticks_ = 0;
 
   std::uint64_t checked_life_ = 0;

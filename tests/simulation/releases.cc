@@ -10,7 +10,8 @@ void World::draw_releases() {
   const auto random = seeded_random(seed_ ^ 0x6c6576656cULL);
   const double release = random->unit();
   mixed_ = release < 0.2;
-  histories_ = release > 0.62 && release < 0.74;   // no seed of mutants.txt is one of these
+  histories_ = release > 0.62 && release < 0.74;  // no seed of mutants.txt is one of these
+  clock_goes_back_ = release > 0.40 && release < 0.50;
   handshakes_ = release > 0.91 && release < 0.98;  // nor one of these, but for bugs of the handshake
   for (raft::MemberId id = 1; mixed_ && id <= 8; ++id)
     if (random->unit() < 0.7) older_.insert(id);

@@ -1,6 +1,7 @@
 // The last act of a run: the operator takes one member after the other away, and its disk with it. Then the
 // power goes everywhere, and a minority of those that are left may never come back. The rest must go on.
 #include <utility>
+#include <vector>
 
 #include "tests/simulation/world.h"
 
@@ -61,6 +62,25 @@ bool World::remove_one() {
   return removed;
 }
 
+// Waits until one of the remaining members would answer the last removal. Returns the members as it knows
+// them.
+raft::Configuration World::await_answer(const raft::Configuration& before) {
+  const auto is_gone = [this](raft::MemberId id) { return destroyed_.count(id) > 0; };
+  std::vector<raft::MemberId> left = before.members();
+  std::erase_if(left, is_gone);
+  Member& asked = *member(left[later_random_->below(left.size())]);
+  raft::Index settled = 0;
+  const bool answered = comes_true([&] {
+    if (!asked.up() || asked.busy()) return false;
+    const raft::Configuration& now = asked.raft().configuration();
+    if (now.joint() || now.members() != left) return false;
+    if (settled == 0) settled = asked.raft().applied();
+    return asked.raft().applied() >= settled && asked.confirm_changes(settled);
+  });
+  if (!answered) fail_progress("the removal of a member is not answered");
+  return asked.raft().configuration();
+}
+
 void World::destroy(raft::MemberId id) {
   note("member " + std::to_string(id) + " is gone, and its disk");
   destroyed_.insert(id);
@@ -76,11 +96,10 @@ void World::shrink() {
   for (const std::size_t wanted = 1 + random_->below(left); left > wanted; --left)
     if (!remove_one()) fail_progress("a member cannot be removed");
   const bool at_once = chance(0.5);
-  if (!at_once) wait_until_everything_works("fewer members");
-  const raft::Configuration after = leader() == nullptr ? now : leader()->raft().configuration();
+  const raft::Configuration after = at_once ? now : await_answer(now);
   note("the power goes");
   for (const auto& [id, m] : members_) m->crash();
-  // A minority may be lost as soon as a quorum knows who the members are.
+  // A minority may be lost as soon as the operator has the answer.
   for (std::size_t most = at_once ? 0 : (after.voters.size() - 1) / 2; most > 0; --most)
     if (chance(0.5)) destroy(after.voters[random_->below(after.voters.size())]);
   wait_until_everything_works("the members that are left after a power cut");

@@ -56,7 +56,8 @@ void World::note(const std::string& what) {
 
 void World::run_until(std::int64_t end_us) {
   while (!agenda_.empty() && agenda_.top().at <= end_us) {
-    const std::function<void()> what = agenda_.top().what;
+    // The order of the agenda does not depend on `what`, and a copy would copy a whole message.
+    const std::function<void()> what = std::move(agenda_.top().what);
     now_ = agenda_.top().at;
     agenda_.pop();
     ++summary_.events;
@@ -72,6 +73,7 @@ Summary World::run() {
     at(between(0, 50 * kMs), [this, viewer] { view(viewer); });
   at(between(100 * kMs, 400 * kMs), [this] { accident(); });
   begin_badly();
+  if (clock_goes_back_) at(between(300 * kMs, 1200 * kMs), [this] { set_clock_back(); });
   run_until(between(2000, 5000) * kMs);
   calm_ = true;
   settle();
@@ -133,6 +135,8 @@ void World::watch_leaders(raft::MemberId id) {
 // ---- the network and the disks ----
 
 void World::send(Envelope envelope, std::int64_t later_us) {
+  if (envelope.message.from == forwards_held_ && envelope.message.kind == raft::MessageKind::kForward)
+    return held_forwards_.push_back(std::move(envelope));
   if (envelope.state != nullptr) {
     ++summary_.snapshots;
     // The sender's node learns how the transfer went.

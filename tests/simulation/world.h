@@ -42,7 +42,7 @@ class World : private Outside {
   struct Happening {
     std::int64_t at = 0;
     std::uint64_t order = 0;
-    std::function<void()> what;
+    mutable std::function<void()> what;
     bool operator>(const Happening& other) const {
       return at != other.at ? at > other.at : order > other.order;
     }
@@ -147,6 +147,11 @@ class World : private Outside {
   void tick_in_bursts();
   void stop_ticks();
 
+  // clocks.cc
+  void set_clock_back();
+  void restart(raft::MemberId id, Member::Time time);
+  void write_through(raft::MemberId id);
+
   // releases.cc
   void draw_releases();
   void begin_badly();
@@ -188,6 +193,7 @@ class World : private Outside {
   void shrink();
   bool remove_one();
   raft::MemberId removed_from(const raft::Configuration& group, raft::Index since, raft::MemberId led);
+  raft::Configuration await_answer(const raft::Configuration& before);
   void destroy(raft::MemberId id);
   bool comes_true(const std::function<bool()>& what);
   void wait_until_everything_works(const std::string& who);
@@ -237,6 +243,9 @@ class World : private Outside {
   bool mixed_ = false;                      // members of two releases began together...
   std::set<raft::MemberId> older_;          // ...and these still have the older one
   std::set<raft::MemberId> destroyed_;      // these never come back
+  bool clock_goes_back_ = false;
+  raft::MemberId forwards_held_ = raft::kNoMember;  // the writes that this member sends to its leader...
+  std::vector<Envelope> held_forwards_;             // ...wait here
   bool handshakes_ = false;
   std::map<std::pair<raft::MemberId, raft::MemberId>, Line> lines_;  // from, to
   raft::MemberId forgetful_ = raft::kNoMember;                       // it has lost acknowledged writes...

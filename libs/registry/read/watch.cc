@@ -417,6 +417,12 @@ struct Watch : std::enable_shared_from_this<Watch> {
                         std::to_string(call->core.store.revision()) + ")");
   }
 
+  api::Status never_given() const {
+    return api::expired("unknown resource version: " + std::to_string(revision) + " (" +
+                        std::to_string(call->core.store.revision()) +
+                        "); the store may have been restored from a backup");
+  }
+
   // A watch that rests is not woken by the events that it waits for, which would cost two more turns.
   void wait_for_events() {
     if (retired) return finish();
@@ -577,10 +583,12 @@ void handle_watch(const CallPtr& call) {
   }
   Result<std::unique_ptr<store::Watcher>> watcher = call->core.store.watch(prefix, watch->revision);
   if (!watcher.ok()) {
-    if (watcher.error().code != ErrorCode::kCompacted)
+    // kOutOfRange: the revision has not come in time (request/freshness.h), so it is of another history.
+    const bool unknown = watcher.error().code == ErrorCode::kOutOfRange;
+    if (!unknown && watcher.error().code != ErrorCode::kCompacted)
       return respond_status(call, status_of_store_error(watcher.error()));
     begin_stream(call, watch->yaml ? "application/yaml" : "application/json");
-    return watch->fail(watch->too_old());
+    return watch->fail(unknown ? watch->never_given() : watch->too_old());
   }
   watch->watcher = std::move(*watcher);
   std::int64_t timeout_ms =

@@ -35,12 +35,19 @@ struct Wait {
   int looks_left = kLooks;
 };
 
+// The barrier has shown that this store has not given the revision. So the client has it from another
+// history, for example from before a restore, and must list again.
+bool resumes_watch(const Call& call) {
+  return call.info.verb == "watch" && !query_bool(call.request(), "sendInitialEvents");
+}
+
 void look_for_revision(const std::shared_ptr<Wait>& wait) {
   const CallPtr& call = wait->call;
   const store::Revision current = call->core.store.revision();
   if (current >= wait->revision) return wait->go_on(call);
   if (call->exchange->closed()) return;
   if (--wait->looks_left < 0) {
+    if (resumes_watch(*call)) return wait->go_on(call);  // the watch ends with 410
     return respond_status(call, api::resource_version_too_large(wait->revision, current));
   }
   call->exchange->post(kLookEveryMs, [wait] { look_for_revision(wait); });

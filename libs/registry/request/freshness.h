@@ -24,7 +24,8 @@ Freshness freshness_of(const RequestInfo& info, const http::Request& request);
 
 // Calls `go_on` as soon as what is here is fresh enough: at once, on this thread, when it is, else on the
 // connection's thread. Answers instead when that cannot be: 503 when the store cannot tell, 504 when a
-// revision does not come within 3 s (Kubernetes' bound). Does nothing when the client has gone meanwhile.
+// revision does not come within 3 s (Kubernetes' bound). A watch from such a revision goes on, and ends with
+// 410. Does nothing when the client has gone meanwhile.
 void when_fresh(const CallPtr& call, void (*go_on)(const CallPtr&));
 
 }  // namespace coxswain::registry

@@ -201,7 +201,10 @@ TEST_CASE("a revision that another server told of is waited for, and served as s
 }
 
 TEST_CASE("a revision of the future is waited for until 3 s are over") {
-  for (const std::string& target : {kMaps + "/m?", kMaps + "?", kMaps + "?watch=1&"}) {
+  for (const std::string& target :
+       {kMaps + "/m?", kMaps + "?",
+        kMaps +
+            "?watch=1&allowWatchBookmarks=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&"}) {
     INFO(target);
     TwoServers servers;
     const store::Revision current = servers.ahead.store->revision();
@@ -234,6 +237,34 @@ TEST_CASE("a revision of the future is waited for until 3 s are over") {
     CHECK(in_time->status() == 200);
     in_time->close();
   }
+}
+
+// A store that was restored on a machine whose clock is behind has lower revisions than the one before it.
+TEST_CASE("a watch from a revision that does not come within 3 s ends with 410") {
+  TwoServers servers;
+  const std::string target =
+      kMaps + "?watch=1&resourceVersion=" + std::to_string(servers.ahead.store->revision() + 1);
+  const auto in_vain = servers.ask<TimedExchange>("GET", target);
+  const auto in_time = servers.ask<TimedExchange>("GET", target);
+  servers.follower->catch_up();
+  for (const auto& exchange : {in_vain, in_time}) {
+    CHECK_FALSE(exchange->wait_done(0));
+    exchange->advance_ms(2'900);
+    CHECK(exchange->status() == 0);
+  }
+  in_vain->advance_ms(100);
+  REQUIRE(in_vain->wait_done());
+  CHECK(in_vain->status() == 200);
+  const json::Value event = body_of(*in_vain);
+  CHECK(event.get_string("type") == "ERROR");
+  CHECK(event.get_string_path({"object", "reason"}) == "Expired");
+
+  servers.ahead.json("PUT", kMaps + "/m", 200, map_with("m", "fresh"));
+  servers.follower->apply_up_to(servers.ahead.store->revision());
+  in_time->advance_ms(20);
+  CHECK(in_time->status() == 200);
+  CHECK_FALSE(in_time->wait_done(0));
+  in_time->close();
 }
 
 TEST_CASE("the next page of a list comes from any server, of the same revision") {

@@ -1,8 +1,10 @@
 #include <array>
 #include <map>
 #include <mutex>
+#include <utility>
 
 #include "libs/store/engine/engine.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
@@ -115,31 +117,48 @@ class MemoryEngine : public Engine {
   Result<std::unique_ptr<EngineCopy>> start_copy() override;
   Result<void> adopt(std::unique_ptr<EngineCopy> copy) override;
 
+  Tables take_rows() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(tables_, {});
+  }
+
  private:
   const std::shared_ptr<MemoryDisk> disk_;
   mutable std::mutex mutex_;
   Tables tables_;  // guarded by mutex_
   CopySlot slot_;
+  std::shared_ptr<MemoryEngine> copy_folder_;  // guarded by mutex_; made for the first copy
 };
 
+// As with RocksDB, all copies of an engine use the same folder, and empty it when they begin and when they
+// end.
 struct MemoryCopy : EngineCopy {
-  explicit MemoryCopy(CopySlot::Hold hold) : slot(std::move(hold)) {}
-  Result<void> write(const EngineBatch& batch) override { return engine.write(batch); }
-  Engine& rows() override { return engine; }
+  MemoryCopy(CopySlot::Hold hold, std::shared_ptr<MemoryEngine> in)
+      : slot(std::move(hold)), folder(std::move(in)) {
+    folder->take_rows();
+  }
+  ~MemoryCopy() override { folder->take_rows(); }
+  Result<void> write(const EngineBatch& batch) override { return folder->write(batch); }
+  Engine& rows() override { return *folder; }
 
   const CopySlot::Hold slot;
-  MemoryEngine engine{nullptr};
+  const std::shared_ptr<MemoryEngine> folder;
 };
 
 Result<std::unique_ptr<EngineCopy>> MemoryEngine::start_copy() {
   COX_ASSIGN_OR_RETURN(CopySlot::Hold slot, slot_.take());
-  return std::unique_ptr<EngineCopy>(std::make_unique<MemoryCopy>(std::move(slot)));
+  std::unique_lock lock(mutex_);
+  if (copy_folder_ == nullptr) copy_folder_ = std::make_shared<MemoryEngine>(nullptr);
+  std::shared_ptr<MemoryEngine> folder = copy_folder_;
+  lock.unlock();
+  return std::unique_ptr<EngineCopy>(std::make_unique<MemoryCopy>(std::move(slot), std::move(folder)));
 }
 
 Result<void> MemoryEngine::adopt(std::unique_ptr<EngineCopy> copy) {
+  Tables rows = static_cast<MemoryCopy&>(*copy).folder->take_rows();
   {
     const std::lock_guard lock(mutex_);
-    tables_ = std::move(static_cast<MemoryCopy&>(*copy).engine.tables_);
+    tables_ = std::move(rows);
   }
   return flush();
 }
@@ -153,7 +172,7 @@ bool CopySlot::taken() const {
 
 Result<CopySlot::Hold> CopySlot::take() {
   const std::lock_guard lock(mutex_);
-  if (!held_.expired())
+  if (!held_.expired() && !raft::planted(raft::Mutant::kCopiesShareFolder))
     return make_error(ErrorCode::kUnavailable,
                       "this member still uses an earlier state that another member sent");
   auto hold = std::make_shared<int>();

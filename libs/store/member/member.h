@@ -123,6 +123,11 @@ class Member : private raft::LogReader {
   void hand_over(raft::MemberId to = raft::kNoMember);
   // One step towards `target` (plan_change() of raft().configuration()). kNotAllowed and kBusy: try later.
   raft::Outcome change_members(const raft::Configuration& target);
+  // Whether a majority of the voters has stored that the changes of members up to `index` are committed. This
+  // member must have applied `index`, and must still be a member. False: it finds out; ask again later.
+  bool confirm_changes(raft::Index index);
+  // Tells another member how much of the log is committed. That member may have lost its leader.
+  void tell_commit(raft::MemberId to);
   void report_unreachable(raft::MemberId id);
   void report_state(raft::MemberId id, bool arrived);  // the state that this member sent
   void tick();
@@ -276,7 +281,9 @@ class Member : private raft::LogReader {
   std::size_t refused_bytes_ = 0;                 // what the last group of commands needed in the log
   std::pair<raft::Term, raft::MemberId> leader_;  // as of the last call
   bool abstains_ = false;
-  std::uint64_t aside_tick_ = 0;  // step_aside() waits until then
+  std::uint64_t aside_tick_ = 0;       // step_aside() waits until then
+  raft::Index confirmed_changes_ = 0;  // confirm_changes() is true up to here
+  bool confirms_changes_ = false;      // it waits for its entry
 
   OwnHistory own_history_;
   HistoryMark told_history_ = kUntoldHistory;     // the host knows this one

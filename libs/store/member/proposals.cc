@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "libs/store/mvcc/command.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 
@@ -53,7 +54,10 @@ void Proposals::applied(const Origin& origin, TxnResult* result, Answers* answer
 
 Proposals::Answers Proposals::copied(const Sessions& sessions) {
   const std::uint64_t known = sessions.incarnation(member_);
-  const bool overtaken = known > incarnation_;  // none of the writes that wait here will be applied any more
+  // True: none of the writes that wait here will be applied any more.
+  const bool overtaken = known > incarnation_ && !raft::planted(raft::Mutant::kIncarnationOfCopyIgnored);
+  const bool denies = overtaken && raft::planted(raft::Mutant::kCopiedWriteDenied);
+  const ErrorCode code = denies ? ErrorCode::kUnavailable : ErrorCode::kDeadlineExceeded;
   Answers answers;
   for (auto it = waiting_.begin(); it != waiting_.end();) {
     if (!overtaken && !sessions.applied(member_, incarnation_, it->first)) {
@@ -65,7 +69,7 @@ Proposals::Answers Proposals::copied(const Sessions& sessions) {
                     "another one; "
                     "read the object before you write again"
                   : "the write was applied, but its result is not known here; read the object again";
-    answers.emplace_back(std::move(it->second.done), make_error(ErrorCode::kDeadlineExceeded, why));
+    answers.emplace_back(std::move(it->second.done), make_error(code, why));
     it = waiting_.erase(it);
   }
   if (overtaken) raise_incarnation(known);

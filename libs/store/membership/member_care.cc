@@ -6,6 +6,7 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::int64_t kIntroduceMs = 1000;
+constexpr std::int64_t kLeaveMs = 10'000;     // how long a removed member waits until the others know it
 constexpr raft::Index kCaughtUp = 1000;       // entries behind, at most
 constexpr std::size_t kReadBytes = 4u << 20;  // of the log at once
 
@@ -65,6 +66,8 @@ void MemberCare::consider_voting() {
     notice("this member refuses connections with other members: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);
   member_.abstain(!why.empty());
+  // A member that is empty, or has not spoken with the others yet, has not begun to serve.
+  why_not_to_read_ = beginner.empty || !standing.silence.empty() ? "" : why;
   const DataElsewhere data = data_elsewhere(standing, beginner);
   member_.await_history(data.history);
   if (why.empty()) why = data.why_not_to_lead;
@@ -95,19 +98,30 @@ void MemberCare::tell_members() {
 }
 
 // A removed member's vote may be needed until it has left the configuration. It may never learn from a leader
-// that it has left. In that case the other members tell it when it connects to them.
+// that it has left. In that case the other members tell it when it connects to them. If it learns it first,
+// it stays and tells them, because they may lose their leader before they know. Those that know refuse its
+// message.
 void MemberCare::notice_removal() {
   const MemberRecord* own = list_->find(options_.self.id);
   const bool wanted = own != nullptr && own->role == MemberRole::kRemoved;
   const raft::Raft& raft = member_.raft();
-  const bool refused = raft.leader() == raft::kNoMember && was_removed(roster_.standing());
-  if (!wanted || removed_ || (raft.configuration().contains(options_.self.id) && !refused)) return;
-  removed_ = true;
+  if (!wanted || removed_) return;
+  const Standing standing = roster_.standing();
+  const bool has_left = !raft.configuration().contains(options_.self.id);
+  if (!has_left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
   const std::string why =
       "member " + std::to_string(options_.self.id) +
       " was removed from this cluster; it can come back as a new member only (coxctl store "
       "member add), with an empty data directory";
   roster_.set_refusal(why);
+  const std::int64_t now_ms = options_.clock->now_ms();
+  if (!leave_at_ms_.has_value()) leave_at_ms_ = now_ms + kLeaveMs;
+  removal_is_known_ = has_left && majority_knows_removal(standing, raft.configuration());
+  if (has_left && !removal_is_known_ && now_ms < *leave_at_ms_) {
+    for (const raft::MemberId id : raft.configuration().voters) member_.tell_commit(id);
+    return;
+  }
+  removed_ = true;
   if (options_.on_removed) options_.on_removed(why);
 }
 

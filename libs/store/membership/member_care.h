@@ -44,6 +44,10 @@ class MemberCare {
 
   // Why this member does not vote, or does not lead; empty: it may.
   const std::string& why_not_to_lead() const { return why_not_to_lead_; }
+  // Why the data of this member must not be read, however old the reader allows it to be; empty: it may.
+  const std::string& why_not_to_read() const { return why_not_to_read_; }
+  // Whether this member was removed, and a majority of the remaining voters knows it.
+  bool removal_is_known() const { return removal_is_known_; }
 
  private:
   void tell_members();
@@ -66,9 +70,12 @@ class MemberCare {
   // the term of that entry), and whether it had any.
   std::tuple<raft::Index, raft::Index, raft::Term> introductions_read_;
   bool introductions_found_ = false;
-  std::int64_t introduce_at_ms_ = 0;  // the earliest time of the next introduction
-  bool removed_ = false;              // on_removed was called
+  std::int64_t introduce_at_ms_ = 0;         // the earliest time of the next introduction
+  std::optional<std::int64_t> leave_at_ms_;  // this member was removed, and leaves then at the latest
+  bool removal_is_known_ = false;
+  bool removed_ = false;  // on_removed was called
   std::string why_not_to_lead_;
+  std::string why_not_to_read_;
   std::string silence_;  // Standing::silence, as last reported
 };
 

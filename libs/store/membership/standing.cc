@@ -1,6 +1,7 @@
 #include "libs/store/membership/standing.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "libs/store/membership/starts.h"
 #include "libs/store/raft/mutants.h"
@@ -134,6 +135,16 @@ std::set<raft::MemberId> heirs_of_founders(const Standing& standing,
 bool was_removed(const Standing& standing) {
   return std::any_of(standing.refusals.begin(), standing.refusals.end(),
                      [](const Standing::Refusal& refusal) { return refusal.error.code == kRemovedMember; });
+}
+
+bool majority_knows_removal(const Standing& standing, const raft::Configuration& group) {
+  const auto knows = [&standing](raft::MemberId id) -> std::optional<bool> {
+    return std::any_of(standing.refusals.begin(), standing.refusals.end(),
+                       [id](const Standing::Refusal& refusal) {
+                         return refusal.by == id && refusal.error.code == kRemovedMember;
+                       });
+  };
+  return raft::count_votes(group, knows) == raft::Vote::kWon;
 }
 
 std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) {

@@ -65,6 +65,8 @@ std::set<raft::MemberId> heirs_of_founders(const Standing& standing,
 // Whether another member says that this one was removed, and that the removal has taken effect. Before that,
 // the vote of this member may be needed, even for the removal itself.
 bool was_removed(const Standing& standing);
+// Whether a majority of the voters of `group` says so.
+bool majority_knows_removal(const Standing& standing, const raft::Configuration& group);
 
 // Why this member must not vote now, and what the operator can do; empty: it may vote.
 std::string why_not_to_vote(const Standing& standing, const Beginner& beginner);

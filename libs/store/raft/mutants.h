@@ -36,33 +36,39 @@ enum class Mutant : std::uint8_t {
   kConfigurationOnOneSide,      // §4.1: followers continue with the old members
   // Bugs in the member around the core, and in the state machine.
   kLogNotSynced,
-  kAppliedApartFromData,  // the applied index is stored before the rows
-  kTruncatedBeforeFlush,  // the log is truncated before the state is durable
-  kLogBeforeCopiedState,  // the log restarts after a snapshot that is not durable yet
-  kCommandTwice,          // sent again, and applied again
-  kRevisionReused,        // the revision of a final deletion is reused after a restart
-  kWatchResumesLate,      // a resumed watch skips one revision
-  kBookmarkTooFar,        // a bookmark is sent before its events
-  kLostWake,              // the watcher of a shorter prefix is not woken
-  kSweepLosesDelete,      // compaction removes the tombstone and keeps the deleted version
-  kStoredBehindHole,      // rows go to an engine that lacks earlier ones
-  kHistoryWhileRebuilt,   // history is read from an engine that is being rebuilt
-  kSessionsForgotten,     // after a restart, applied commands are applied again
-  kAckWhenForwarded,      // a write is acknowledged before it is in any log
-  kIncarnationReused,     // a process reuses the write numbers of the previous one
-  kCommitLoweredAlone,    // a member that began alone forgets at its start what the group committed later
-  kHashMissesValues,      // the replica hash of keys and revisions only
-  kHashNotCarried,        // the hash is lost in a restart or a snapshot
-  kHashedLate,            // the state is hashed at the time of the report, not of the check
-  kDifferenceIgnored,     // a member that differs goes on
-  kDamagedServes,         // it knows that it differs, and goes on
-  kScrubIgnored,          // the result is not used
-  kLoadNotChecked,        // a loaded state is not verified
-  kImageNotChecked,       // a state is sent without verification
-  kBadCopyAdopted,        // a copy replaces the state before it is verified
-  kLevelRaisedEarly,      // the group's level rises although a member does not know it
-  kCommandAboveLevel,     // a command is proposed before all members know it
-  kHistorySettledEarly,   // the number of a history counts before it is committed
+  kAppliedApartFromData,      // the applied index is stored before the rows
+  kTruncatedBeforeFlush,      // the log is truncated before the state is durable
+  kLogBeforeCopiedState,      // the log restarts after a snapshot that is not durable yet
+  kCommandTwice,              // sent again, and applied again
+  kRevisionReused,            // the revision of a final deletion is reused after a restart
+  kWatchResumesLate,          // a resumed watch skips one revision
+  kBookmarkTooFar,            // a bookmark is sent before its events
+  kLostWake,                  // the watcher of a shorter prefix is not woken
+  kSweepLosesDelete,          // compaction removes the tombstone and keeps the deleted version
+  kStoredBehindHole,          // rows go to an engine that lacks earlier ones
+  kHistoryWhileRebuilt,       // history is read from an engine that is being rebuilt
+  kSessionsForgotten,         // after a restart, applied commands are applied again
+  kAckWhenForwarded,          // a write is acknowledged before it is in any log
+  kIncarnationReused,         // a process reuses the write numbers of the previous one
+  kCommitLoweredAlone,        // a member that began alone forgets at its start what the group committed later
+  kHashMissesValues,          // the replica hash of keys and revisions only
+  kHashNotCarried,            // the hash is lost in a restart or a snapshot
+  kHashedLate,                // the state is hashed at the time of the report, not of the check
+  kDifferenceIgnored,         // a member that differs goes on
+  kDamagedServes,             // it knows that it differs, and goes on
+  kScrubIgnored,              // the result is not used
+  kLoadNotChecked,            // a loaded state is not verified
+  kImageNotChecked,           // a state is sent without verification
+  kBadCopyAdopted,            // a copy replaces the state before it is verified
+  kLevelRaisedEarly,          // the group's level rises although a member does not know it
+  kCommandAboveLevel,         // a command is proposed before all members know it
+  kHistorySettledEarly,       // the number of a history counts before it is committed
+  kChangeAnsweredEarly,       // a change of members is answered before a majority knows that it is committed
+  kCopiesShareFolder,         // a second copy of the state begins in the folder of the first one
+  kIncarnationOfCopyIgnored,  // a copied state shows that the clock went back, and the member misses that
+  kCopiedWriteDenied,         // a write that may be in a copied state is reported as not done
+  // The simulation has no threads, so watch/hub_race_test.cc finds this bug.
+  kFloorReadLate,  // a watcher skips the events that leave the ring while it reads the history
   // Bugs in a restored store. The simulation restores no snapshots, so member/restores_test.cc finds them.
   kRestoreRepeatsRevisions,  // each restore of the same snapshot goes on at the same revision
   kRestoreKeepsWatches,      // watches from before the restore go on

@@ -1,5 +1,6 @@
 // What the operator asks of a replica (libs/store/admin.h), and what the leader does about it.
 #include <algorithm>
+#include <iterator>
 
 #include "libs/common/base/check.h"
 #include "libs/store/membership/levels.h"
@@ -182,26 +183,41 @@ std::string Replica::why_no_leader() const {
 
 // ---- the replica's thread ----
 
-void Replica::answer_admin() {
-  std::vector<std::pair<MemberDone, Result<MemberRecord>>> members;
+// A change is answered when the group could go on without any minority of its new voters (member/changes.cc).
+void Replica::answer_members() {
+  std::vector<MemberWait> waits, later;
+  {
+    const std::lock_guard lock(mutex_);
+    waits.swap(member_waits_);
+  }
+  if (waits.empty()) return;
+  for (MemberWait& wait : waits) {
+    const raft::Configuration& group = member_.raft().configuration();
+    if (wait.settled == 0 && is_settled(wait.record, group)) wait.settled = member_.applied().index;
+    // The log of a removed member has ended, so it cannot write to find out what the others know.
+    const bool known =
+        wait.settled != 0 && (group.contains(self_.id) ? member_.confirm_changes(wait.settled)
+                                                       : care_ != nullptr && care_->removal_is_known());
+    if (known) {
+      wait.done(std::move(wait.record));
+    } else if (clock_.now_ms() >= wait.until_ms) {
+      wait.done(
+          make_error(ErrorCode::kDeadlineExceeded,
+                     "the change was accepted, but it has to wait: a new voter must first have copied the "
+                     "log, and a majority of the members must be reachable"));
+    } else {
+      later.push_back(std::move(wait));
+    }
+  }
+  const std::lock_guard lock(mutex_);
+  std::move(later.begin(), later.end(), std::back_inserter(member_waits_));
+}
+
+void Replica::answer_leaders() {
   std::vector<std::pair<LeaderDone, Result<std::uint64_t>>> leaders;
   {
     const std::lock_guard lock(mutex_);
     const std::int64_t now_ms = clock_.now_ms();
-    std::erase_if(member_waits_, [&](MemberWait& wait) {
-      if (is_settled(wait.record, group_.members)) {
-        members.emplace_back(std::move(wait.done), wait.record);
-      } else if (now_ms >= wait.until_ms) {
-        members.emplace_back(
-            std::move(wait.done),
-            make_error(ErrorCode::kDeadlineExceeded,
-                       "the change was accepted, but it has to wait: a new voter must first have copied the "
-                       "log, and a majority of the members must be reachable"));
-      } else {
-        return false;
-      }
-      return true;
-    });
     std::erase_if(leader_waits_, [&](LeaderWait& wait) {
       const bool done = wait.id != 0 ? group_.leader == wait.id
                                      : group_.leader != raft::kNoMember && group_.leader != wait.before;
@@ -218,7 +234,6 @@ void Replica::answer_admin() {
       return true;
     });
   }
-  for (auto& [done, result] : members) done(std::move(result));
   for (auto& [done, result] : leaders) done(std::move(result));
 }
 

@@ -98,8 +98,14 @@ TEST_CASE("an empty cluster of members that were removed stops when the data is 
   cluster.close(1);
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));  // their supervisors do
   REQUIRE(eventually([&] { return cluster.put(2, "new", "value").ok(); }));
+  const auto watcher = cluster[2].watch("", 0).value();
   cluster.open(1, cluster.of_three(1));
   for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "the data of two clusters"));
+  // Clients that accept data of any age must not conclude that their objects are gone.
+  CHECK(eventually([&] { return !watcher->poll(10).ok(); }));
+  CHECK_FALSE(cluster[2].watch("", 0).ok());
+  CHECK_FALSE(cluster[2].range({}).ok());
+  CHECK(cluster[2].get("key").error().code == ErrorCode::kUnavailable);
   CHECK_FALSE(cluster.put(2, "new", "other").ok());
   CHECK(cluster.get(1, "key") == "value");
   CHECK(eventually([&] { return cluster.put(1, "key", "still").ok(); }));

@@ -118,6 +118,23 @@ TEST_CASE("a group of one grows to three and shrinks again", "[open-group]") {
   CHECK(cluster.add(stays, 9)->id == 4);  // an id is never given again
 }
 
+TEST_CASE("a removal is answered by the leader, and by the removed member itself", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  const std::uint64_t leader = cluster.leader(), follower = leader % 3 + 1, third = 6 - leader - follower;
+  std::uint64_t asked = leader, removed = third;
+  SECTION("the leader is asked") {}
+  SECTION("the removed member is asked") { asked = third; }
+  SECTION("the leader is asked to remove itself") { removed = leader; }
+  REQUIRE(cluster.remove(asked, removed).ok());
+  for (const std::uint64_t id : {leader, follower, third}) {
+    if (id != removed)
+      CHECK(eventually([&] { return !cluster.admin(id).status().members.at(removed - 1).in_group; }));
+  }
+  CHECK(eventually([&] { return cluster.told("removed: member " + std::to_string(removed)); }));
+}
+
 TEST_CASE("a member that was never started gets no vote", "[open-group]") {
   Cluster cluster;
   cluster.open(1, cluster.options(1, {}));

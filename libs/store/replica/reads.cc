@@ -4,14 +4,16 @@
 
 namespace coxswain::store {
 
-Result<void> Replica::refuse_damaged() const {
-  if (!damaged_.load(std::memory_order_acquire)) return {};
+Result<void> Replica::check_readable() const {
+  const bool damaged = damaged_.load(std::memory_order_acquire);
+  if (!damaged && !withheld_.load(std::memory_order_acquire)) return {};
   const std::lock_guard lock(mutex_);
-  return make_error(ErrorCode::kUnavailable, reason_);
+  if (!damaged && why_withheld_.empty()) return {};
+  return make_error(ErrorCode::kUnavailable, damaged ? reason_ : why_withheld_);
 }
 
 Result<EntryPtr> Replica::get(std::string_view key, Revision revision) const {
-  COX_RETURN_IF_ERROR(refuse_damaged());
+  COX_RETURN_IF_ERROR(check_readable());
   EntryPtr found;
   COX_ASSIGN_OR_RETURN(const bool recent, get_recent(state_, *hub_, key, revision, &found));
   if (!recent) {
@@ -24,7 +26,7 @@ Result<EntryPtr> Replica::get(std::string_view key, Revision revision) const {
 }
 
 Result<RangeResult> Replica::range(const RangeRequest& request) const {
-  COX_RETURN_IF_ERROR(refuse_damaged());
+  COX_RETURN_IF_ERROR(check_readable());
   RangeResult result;
   COX_ASSIGN_OR_RETURN(const bool recent, range_recent(state_, *hub_, request, &result));
   if (recent) return result;
@@ -50,6 +52,7 @@ std::string Replica::why_not_serving() const {
   if (health_ == Health::kStopped || damaged_.load(std::memory_order_acquire)) return reason_;
   if (hangs()) return kDiskHangs;
   if (transport_ == nullptr) return "";
+  if (!why_withheld_.empty()) return why_withheld_;
   if (group_.leader == raft::kNoMember) return why_no_leader();
   // A follower that cannot write, for example on a full disk, falls behind and does not serve. A leader that
   // cannot write still serves reads, because then no member can write.

@@ -137,7 +137,7 @@ Result<void> Replica::start() {
   publish_status();
   tick_at_ms_ = clock_.now_ms() + tick_ms_;
   if (care_ != nullptr) care_->start();
-  publish_why_not_to_lead();
+  publish_standing();
   if (transport_ != nullptr) COX_RETURN_IF_ERROR(transport_->start(*this));
   thread_ = std::thread([this] { run(); });
   if (durable_) flush_thread_ = std::thread([this] { run_flushes(); });
@@ -221,6 +221,8 @@ void Replica::barrier(BarrierDone done) {
     const std::lock_guard lock(mutex_);
     if (hangs()) {
       why = kDiskHangs;
+    } else if (!why_withheld_.empty()) {
+      why = why_withheld_;
     } else if (mail_.barriers.size() >= kBarriers) {
       why = "too many reads wait; try again";
     } else if (!stopping_) {
@@ -293,7 +295,9 @@ void Replica::run() {
     member_.upkeep();
     look_at_room();
     publish_status();
-    if (transport_ != nullptr) answer_admin();
+    if (transport_ == nullptr) continue;
+    answer_members();
+    answer_leaders();
   }
 }
 
@@ -362,7 +366,7 @@ void Replica::work(Mail mail) {
 // A late tick counts as one tick. Time in which this member did not run says nothing about the other members.
 void Replica::tick() {
   if (care_ != nullptr) care_->before_tick();
-  publish_why_not_to_lead();
+  publish_standing();
   member_.tick();
   if (care_ != nullptr) care_->after_tick();
   try_to_read();
@@ -386,10 +390,16 @@ void Replica::try_to_read() {
   });
 }
 
-void Replica::publish_why_not_to_lead() {
+void Replica::publish_standing() {
   if (care_ == nullptr) return;
-  const std::lock_guard lock(mutex_);
-  if (abstains_ != care_->why_not_to_lead()) abstains_ = care_->why_not_to_lead();
+  {
+    const std::lock_guard lock(mutex_);
+    if (abstains_ != care_->why_not_to_lead()) abstains_ = care_->why_not_to_lead();
+    if (why_withheld_ == care_->why_not_to_read()) return;
+    why_withheld_ = care_->why_not_to_read();
+    withheld_.store(!why_withheld_.empty(), std::memory_order_release);
+  }
+  hub_->refuse(care_->why_not_to_read());
 }
 
 void Replica::installed(const Applied& applied) {

@@ -148,10 +148,11 @@ class Replica : public Store,
   void await_member(MemberRecord record, MemberDone done);
   std::string why_no_leader() const;
   std::string why_not_serving() const;  // empty: it serves
-  Result<void> refuse_damaged() const;
+  Result<void> check_readable() const;
 
   // admin.cc: the replica's thread
-  void answer_admin();
+  void answer_members();
+  void answer_leaders();
   void refuse_admin();
 
   // room_care.cc: the replica's thread
@@ -167,7 +168,7 @@ class Replica : public Store,
   Batch take_proposals();  // mutex_ held
   void work(Mail mail);
   void tick();
-  void publish_why_not_to_lead();
+  void publish_standing();
   void try_to_read();
   void tell_leader();
   void publish_status();
@@ -200,9 +201,10 @@ class Replica : public Store,
   raft::MemberId told_leader_ = raft::kNoMember;  // the replica's thread
   bool reading_ = false;                          // try_to_read() is waiting; the replica's thread
   std::int64_t read_at_ms_ = 0;                   // the earliest time of its next read; the replica's thread
-  std::atomic<bool> alone_{false};    // no other member can write: this one is the only voter, and it leads
-  std::atomic<bool> damaged_{false};  // the state must not be read; `reason_` says why
-  Member member_;                     // the replica's thread, except for what all threads may read
+  std::atomic<bool> alone_{false};     // no other member can write: this one is the only voter, and it leads
+  std::atomic<bool> damaged_{false};   // the state must not be read; `reason_` says why
+  std::atomic<bool> withheld_{false};  // the state is not that of the cluster; `why_withheld_` says why
+  Member member_;                      // the replica's thread, except for what all threads may read
   const std::unique_ptr<MemberCare> care_;  // the replica's thread; null: a group of one
   const State& state_;
   const std::shared_ptr<Hub> hub_;
@@ -220,9 +222,10 @@ class Replica : public Store,
   std::string reason_;
   Checks checks_;
   std::int64_t log_bytes_ = 0;
-  std::string room_reason_;  // why new data is refused; empty: it is not
-  std::string abstains_;     // why this member does not vote, or does not lead; empty: it may
-  std::string no_reads_;     // why reads that must be fresh fail here; empty: they do not
+  std::string room_reason_;   // why new data is refused; empty: it is not
+  std::string abstains_;      // why this member does not vote, or does not lead; empty: it may
+  std::string why_withheld_;  // MemberCare::why_not_to_read()
+  std::string no_reads_;      // why reads that must be fresh fail here; empty: they do not
   bool needs_restart_ = false;
   std::condition_variable flush_wanted_;
   bool flushing_ = false;  // a flush was requested and has not finished
@@ -231,6 +234,7 @@ class Replica : public Store,
     MemberRecord record;
     MemberDone done;
     std::int64_t until_ms = 0;
+    raft::Index settled = 0;  // the change had taken effect here after this entry; 0: not yet
   };
   struct LeaderWait {
     std::uint64_t id = 0;      // 0: any other member

@@ -19,6 +19,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/test_reserved_port.h"
 #include "libs/common/pki/pki.h"
+#include "libs/store/backup/live_entries.h"
 #include "libs/store/backup/restore.h"
 #include "libs/store/conformance/stores.h"
 #include "libs/store/membership/replace.h"
@@ -175,9 +176,18 @@ class Cluster {
     out.cluster_id = "second";
     return out;
   }
-  bool has(std::uint64_t id, const std::string& key) {  // reads locally, without a barrier
-    const auto entry = stores_.at(id)->get(key);
-    return entry.ok() && *entry != nullptr;
+  // Reads what the member has stored, also when it does not serve.
+  bool has(std::uint64_t id, const std::string& key) {
+    auto image = admin(id).image();
+    if (!image.ok()) return false;
+    const auto live = LiveEntries::open(*std::move(image), 0);
+    if (!live.ok()) return false;
+    for (;;) {
+      const auto entries = (*live)->next(1u << 20);
+      if (!entries.ok() || entries->empty()) return false;
+      for (const EntryPtr& entry : *entries)
+        if (entry->key == key) return true;
+    }
   }
   void move(std::uint64_t id) {  // its machine gets another address, and no other machine gets the old one
     other_ports_.push_back(std::move(ports_.at(id)));

@@ -26,8 +26,6 @@ Error compacted_error(Revision after, Revision compacted) {
                                                std::to_string(compacted));
 }
 
-Error closed_error() { return make_error(ErrorCode::kUnavailable, "the store is closed"); }
-
 }  // namespace
 
 class HubWatcher : public Watcher {
@@ -51,7 +49,7 @@ class HubWatcher : public Watcher {
     WatchBatch batch;
     for (;;) {
       std::unique_lock lock(hub_->mutex_);
-      if (hub_->closed_) return closed_error();
+      COX_RETURN_IF_ERROR(hub_->check_open());
       if (self_.wake) catch_up();
       if (self_.next >= hub_->first_) {
         if (poll_ring(max_events, &batch)) return batch;
@@ -72,7 +70,7 @@ class HubWatcher : public Watcher {
     {
       const std::lock_guard lock(hub_->mutex_);
       dropped = hub_->disarm(&bucket_->second, &self_);
-      if (!hub_->closed_ && !has_news()) {
+      if (hub_->check_open().ok() && !has_news()) {
         catch_up();
         auto& armed = bucket_->second.armed;
         self_.wake = std::move(wake);
@@ -137,7 +135,8 @@ class HubWatcher : public Watcher {
     if (!page.ok()) return std::move(page).error();
     batch->events = std::move(page->events);
     // Rows end where transactions had an effect; the ring started at `floor`.
-    if (page->upto == self_.handed) page->upto = std::max(floor, self_.handed);
+    if (page->upto == self_.handed)
+      page->upto = std::max(raft::planted(raft::Mutant::kFloorReadLate) ? hub_->floor_ : floor, self_.handed);
     self_.handed = batch->progress = page->upto;
     if (self_.handed >= hub_->floor_) self_.next = hub_->sequence_after(self_.handed);
     return {};
@@ -192,6 +191,22 @@ void Hub::close() {
     wakes = disarm_all();
   }
   for (const auto& wake : wakes) wake();
+}
+
+void Hub::refuse(std::string why) {
+  Wakes wakes;
+  {
+    const std::lock_guard lock(mutex_);
+    refusal_ = std::move(why);
+    if (!refusal_.empty()) wakes = disarm_all();
+  }
+  for (const auto& wake : wakes) wake();
+}
+
+Result<void> Hub::check_open() const {
+  if (closed_) return make_error(ErrorCode::kUnavailable, "the store is closed");
+  if (!refusal_.empty()) return make_error(ErrorCode::kUnavailable, refusal_);
+  return {};
 }
 
 std::uint64_t Hub::sequence_after(Revision revision) const {
@@ -286,7 +301,7 @@ bool Hub::undo(Revision revision, Revision upto, std::string_view prefix, Overla
 
 Result<std::unique_ptr<Watcher>> Hub::watch(std::string_view prefix, Revision after) {
   const std::lock_guard lock(mutex_);
-  if (closed_) return closed_error();
+  COX_RETURN_IF_ERROR(check_open());
   if (after < 0) return make_error(ErrorCode::kInvalidArgument, "negative revision");
   if (after > revision_) {
     return make_error(ErrorCode::kOutOfRange, "revision " + std::to_string(after) +

@@ -32,6 +32,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   void restart(Revision revision, Revision compacted);
   // Watchers answer kUnavailable from here on; everyone armed is woken.
   void close();
+  // Like close(), with this reason, until it is called with an empty one.
+  void refuse(std::string why);
 
   // Commits `plan` to `state` and the ring as one step for all readers; without events, bookmarks may move
   // on. The caller runs `wakes` later.
@@ -64,6 +66,7 @@ class Hub : public std::enable_shared_from_this<Hub> {
   std::uint64_t next_sequence() const { return first_ + ring_.size(); }
   std::uint64_t sequence_after(Revision revision) const;
   void wake_key(std::string_view key, std::uint64_t sequence, Revision revision, Wakes* wakes);
+  Result<void> check_open() const;
   Wakes disarm_all();
   static std::function<void()> disarm(Bucket* bucket, Waiter* waiter);
 
@@ -73,6 +76,7 @@ class Hub : public std::enable_shared_from_this<Hub> {
   mutable std::mutex mutex_;  // guards everything below
   std::shared_ptr<const History> history_;
   bool closed_ = false;
+  std::string refusal_;
   std::deque<EventPtr> ring_;
   std::uint64_t first_ = 1;  // sequence number of ring_.front()
   std::size_t bytes_ = 0;

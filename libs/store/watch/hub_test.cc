@@ -95,60 +95,20 @@ TEST_CASE("a restart of the hub ends and wakes every watcher, even one that had 
   CHECK(fresh->poll(10).value().events.size() == 1);
 }
 
-// An engine that runs a callback while the rows of events are read.
-class BusyEngine : public Engine {
- public:
-  Result<void> write(const EngineBatch& batch) override { return engine_->write(batch); }
-  Result<std::optional<std::string>> get(Family family, std::string_view key) const override {
-    return engine_->get(family, key);
-  }
-  Result<void> scan(Family family, std::string_view from, const Visitor& visit) const override {
-    const Result<void> scanned = engine_->scan(family, from, visit);
-    if (const auto now = std::exchange(meanwhile, nullptr)) now();
-    return scanned;
-  }
-  Result<void> flush() override { return {}; }
-  Result<void> reopen() override { return {}; }
-  std::int64_t disk_bytes() const override { return 0; }
-  Result<std::unique_ptr<EngineImage>> image() const override { return engine_->image(); }
-  Result<std::unique_ptr<EngineCopy>> start_copy() override { return engine_->start_copy(); }
-  Result<void> adopt(std::unique_ptr<EngineCopy> copy) override { return engine_->adopt(std::move(copy)); }
-
-  mutable std::function<void()> meanwhile;
-
- private:
-  const std::unique_ptr<Engine> engine_ = open_memory_engine();
-};
-
-TEST_CASE("events that leave the ring while a watcher reads the history are not skipped") {
-  const auto engine = std::make_shared<BusyEngine>();
-  const auto hub = std::make_shared<Hub>(2, 1u << 20);
-  State state;
-  state.load_revisions(10, 0);
-  hub->start(std::make_shared<History>(engine), 10, 0);
-  const auto watcher = hub->watch("", 10).value();
-  hub->restart(10, 0);  // the same state, from another member
-  engine->meanwhile = [&] {
-    for (Revision r = 11; r <= 15; ++r) {
-      State::Plan plan;
-      plan.result.revision = r;
-      plan.events.push_back(std::make_shared<const Event>(
-          Event{Event::Type::kPut, make_entry("k" + std::to_string(r), "v", r, r, 1), nullptr, r}));
-      EngineBatch rows;
-      History::record(plan.events, &rows);
-      REQUIRE(engine->write(rows).ok());
-      Hub::Wakes wakes;
-      hub->publish(plan, &state, &wakes);
-      hub->trim();
-    }
-  };
-  Revision expected = 11;
-  while (expected <= 15) {
-    const auto batch = watcher->poll(10);
-    REQUIRE(batch.ok());
-    REQUIRE_FALSE(batch->events.empty());
-    for (const EventPtr& event : batch->events) CHECK(event->revision == expected++);
-  }
+TEST_CASE("a hub that refuses ends its watches with the reason, and serves again when the reason is gone") {
+  Feed feed(10);
+  const auto watcher = feed.hub->watch("", 10).value();
+  int wakes = 0;
+  watcher->arm([&] { ++wakes; });
+  feed.hub->refuse("the data is elsewhere");
+  CHECK(wakes == 1);
+  watcher->arm([&] { ++wakes; });
+  CHECK(wakes == 2);
+  CHECK(watcher->poll(10).error().message == "the data is elsewhere");
+  CHECK(feed.hub->watch("", 0).error().code == ErrorCode::kUnavailable);
+  feed.apply("a", 11);
+  feed.hub->refuse("");
+  CHECK(watcher->poll(10).value().events.size() == 1);
 }
 
 TEST_CASE("a watcher scans a long history in parts, even if no event in it matches") {

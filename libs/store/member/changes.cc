@@ -1,0 +1,45 @@
+// A change of members takes effect on each member when that member learns that it is committed. Until then
+// the member needs a majority of the old voters. So the operator may rely on a change only when a majority of
+// the new voters knows it: then each majority of them has a member that can tell the others
+// (raft/election.cc).
+#include <utility>
+
+#include "libs/store/member/member.h"
+#include "libs/store/raft/mutants.h"
+
+namespace coxswain::store {
+
+// This writes an entry without an effect. The leader sends its commit index with that entry, and a follower
+// stores the commit of a change before it confirms the entry. That holds only if the leader knew the commit,
+// so one leader must have committed both an entry that is applied here and the new one.
+bool Member::confirm_changes(raft::Index index) {
+  if (raft::planted(raft::Mutant::kChangeAnsweredEarly)) return true;
+  const raft::Term term = raft_->term();
+  if (confirmed_changes_ < index && !confirms_changes_ && applied_.term == term) {
+    confirms_changes_ = true;
+    std::vector<Proposal> batch;
+    batch.push_back(
+        {encode_compact(0), [this, term, known = applied_.index](const Result<TxnResult>& result) {
+           confirms_changes_ = false;
+           if (result.ok() && raft_->term() == term) confirmed_changes_ = known;
+         }});
+    propose(std::move(batch));
+  }
+  return confirmed_changes_ >= index;
+}
+
+// A refusal of a pre-vote carries the commit index, and asks for nothing.
+void Member::tell_commit(raft::MemberId to) {
+  if (health_ == Health::kStopped) return;
+  raft::Message message;
+  message.kind = raft::MessageKind::kPreVoteReply;
+  message.from = options_.raft.id;
+  message.to = to;
+  message.term = raft_->term();
+  message.reject = true;
+  message.commit = raft_->committed();
+  message.commit_term = raft_->log().term(message.commit).value_or(0);
+  send(std::move(message));
+}
+
+}  // namespace coxswain::store
