@@ -10,7 +10,7 @@ target_compile_definitions(cox_raft_mutants PUBLIC COXSWAIN_MUTANTS)
 set(MEMBER_SRCS release.cc store.cc
   engine/engine_memory.cc
   log/raft_log.cc log/record.cc log/wal.cc
-  mvcc/checked_image.cc mvcc/checks.cc mvcc/command.cc mvcc/history.cc mvcc/index.cc mvcc/scrub.cc
+  mvcc/checked_image.cc mvcc/checks.cc mvcc/command.cc mvcc/descent.cc mvcc/history.cc mvcc/index.cc mvcc/scrub.cc
   mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
   peer/handshake.cc
   watch/hub.cc watch/recent.cc

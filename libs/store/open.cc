@@ -209,6 +209,7 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   peer.life = {identity.data_id, {0, process}, options.release.level, starts->before()};
   peer.speaks_with = [starts](raft::MemberId id) { return starts->speaks_with(id); };
   peer.introduce = [starts](raft::MemberId to) { return starts->introduce(to); };
+  peer.has_data = starts->life_then().has_log;
   peer.own_patience_ms = kOwnTimeouts * options.election_timeout_ms;
   peer.moved_patience_ms = kFoundingTimeouts * options.election_timeout_ms;
   peer.on_silence = [roster](const std::string& why) { roster->set_silence(why); };
@@ -390,6 +391,8 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   replica.transport = std::move(transport);
   if (Result<void> opened = open_directory(replica.ballast, options.local, &member); !opened.ok())
     return with_way_out(std::move(opened).error(), options);
+  if (Result<void> counted = starts->count_log(member.log_dir); !counted.ok())
+    return with_way_out(std::move(counted).error(), options);
   auto store = open_and_trim(std::move(replica));
   if (!store.ok()) return with_way_out(std::move(store).error(), options);
   starts->note_log();

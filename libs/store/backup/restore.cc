@@ -29,6 +29,15 @@ constexpr std::size_t kBatchBytes = 1u << 20;
 constexpr raft::Index kFirstIndex = 1;
 constexpr raft::Term kFirstTerm = 1;
 
+// Raft takes entries with the same index and term for equal. A snapshot may be restored a second time on most
+// machines of a group, and a member of the first restore may come back later. So the terms of a restored
+// group begin with the time in milliseconds: that member then sees that the leader's log is another one, and
+// stops.
+raft::Term term_after_restore(const raft::Configuration& group) {
+  if (group.voters.size() == 1) return kFirstTerm;
+  return std::max(kFirstTerm, static_cast<raft::Term>(system_clock().unix_ms()));
+}
+
 std::string parent_of(const std::string& dir) {
   const std::string parent = std::filesystem::path(dir).parent_path().string();
   return parent.empty() ? "." : parent;
@@ -185,18 +194,21 @@ Result<void> Restore::Work::write() {
 
 // Writes the metadata rows and an empty log, syncs everything, and then gives the directory its final name.
 Result<void> Restore::Work::seal() {
-  const EntryPtr history = restored_history(content, revision);  // before the store's own rows are added
-  COX_RETURN_IF_ERROR(add(*history));
-  COX_RETURN_IF_ERROR(add(*restored_level(revision)));
-  if (options.highest_id > options.member_id)
-    COX_RETURN_IF_ERROR(add(*removed_member(options.highest_id, revision)));
   Applied applied;
-  applied.index = kFirstIndex;
-  applied.term = kFirstTerm;
   if (!identity.has_value())
     applied.configuration.voters = {1};
   else
     for (const GroupMember& voter : identity->voters) applied.configuration.voters.push_back(voter.id);
+  // Groups with different members have different histories, even if they begin with the same data.
+  StateHash beginning = content;  // before the store's own rows are added
+  beginning += hash_bytes(raft::encode_configuration(applied.configuration));
+  const EntryPtr history = restored_history(beginning, revision);
+  COX_RETURN_IF_ERROR(add(*history));
+  COX_RETURN_IF_ERROR(add(*restored_level(revision)));
+  if (options.highest_id > options.member_id)
+    COX_RETURN_IF_ERROR(add(*removed_member(options.highest_id, revision)));
+  applied.index = kFirstIndex;
+  applied.term = kFirstTerm;
   applied.revision = applied.compacted = applied.swept = revision;
   applied.content = content;
   History::record_applied(applied, &batch);
@@ -205,7 +217,7 @@ Result<void> Restore::Work::seal() {
   COX_RETURN_IF_ERROR(engine->flush());
   engine.reset();
   COX_RETURN_IF_ERROR(env.make_dir(log_dir(dir)));
-  const raft::HardState state{kFirstTerm, raft::kNoMember, kFirstIndex};
+  const raft::HardState state{term_after_restore(applied.configuration), raft::kNoMember, kFirstIndex};
   auto log = RaftLog::open({&env, log_dir(dir)}, {kFirstIndex, kFirstTerm, state});
   if (!log.ok()) return std::move(log).error();
   log->reset();

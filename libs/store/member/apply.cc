@@ -4,6 +4,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/store/member/member.h"
+#include "libs/store/mvcc/descent.h"
 #include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
@@ -148,6 +149,10 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
     if (raft::planted(raft::Mutant::kBadCopyAdopted)) (void)options_.engine->adopt(std::move(incoming_));
     return loaded.error();
   }
+  const bool descends =
+      loaded->sessions.may_descend(applied_.sessions) && may_descend(state.snapshot(), state_.snapshot());
+  if (!descends && !raft::planted(raft::Mutant::kSnapshotOverNewerState))
+    return make_error(ErrorCode::kDeadlineExceeded, stop(forgetful_group_error()));
   history_->set_whole(false);
   if (raft::planted(raft::Mutant::kLogBeforeCopiedState)) (void)log_->restart(snapshot.index, snapshot.term);
   const Result<void> adopted = options_.engine->adopt(std::move(incoming_));

@@ -31,11 +31,7 @@ bool Member::confirm_changes(raft::Index index) {
 // A refusal of a pre-vote carries the commit index, and asks for nothing.
 void Member::tell_commit(raft::MemberId to) {
   if (health_ == Health::kStopped) return;
-  raft::Message message;
-  message.kind = raft::MessageKind::kPreVoteReply;
-  message.from = options_.raft.id;
-  message.to = to;
-  message.term = raft_->term();
+  raft::Message message = message_to(to, raft::MessageKind::kPreVoteReply);
   message.reject = true;
   message.commit = raft_->committed();
   message.commit_term = raft_->log().term(message.commit).value_or(0);

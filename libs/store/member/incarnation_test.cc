@@ -78,12 +78,15 @@ struct Follower {
     for (const Origin& origin : origins) applied.sessions.admit(origin);
     EngineBatch rows;
     History::record_applied(applied, &rows);
+    install_rows(applied, rows);
+    REQUIRE(member.applied().index == 10);
+  }
+  void install_rows(const Applied& applied, const EngineBatch& rows) {
     auto copy = engine->start_copy().value();
     REQUIRE(copy->write(rows).ok());
     raft::Message message = from_leader(raft::MessageKind::kSnapshot);
-    message.snapshot = raft::Snapshot{10, 1, applied.configuration};
+    message.snapshot = raft::Snapshot{applied.index, applied.term, applied.configuration};
     member.install(std::move(message), std::move(copy));
-    REQUIRE(member.applied().index == 10);
   }
 
   ManualClock clock{1'000'000};
@@ -118,6 +121,32 @@ TEST_CASE("a write that may be in a copied state is never reported as not applie
   follower.write("b");
   follower.commit_forwarded();
   CHECK(follower.answers["b"] == "done");
+}
+
+TEST_CASE("a member does not replace its state by a copy that lacks writes which it has applied") {
+  Follower follower;
+  follower.install({});
+  follower.write("a");
+  follower.commit_forwarded();
+  REQUIRE(follower.answers["a"] == "done");
+  Applied theirs;
+  theirs.index = 100;
+  theirs.term = 2;
+  theirs.configuration.voters = {1, 2, 3};
+  theirs.revision = 50;
+  theirs.content = StateHash{};
+  EngineBatch rows;
+  SECTION("it does not know the number of the write") {}
+  SECTION("it has another write at that revision") {
+    theirs.sessions.admit({3, kOwn + 1, 1, 1});
+    const EntryPtr other = make_entry("b", "v", 1, 1, 1);
+    theirs.content = hash_entry(*other);
+    rows.push_back(History::version_row(*other));
+  }
+  History::record_applied(theirs, &rows);
+  follower.install_rows(theirs, rows);
+  CHECK(follower.member.health() == Health::kStopped);
+  CHECK(follower.member.applied().index == 11);
 }
 
 TEST_CASE("a write is not forwarded again while it is still on its way") {

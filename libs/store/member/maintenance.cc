@@ -50,13 +50,14 @@ void Member::recover_space() {
 // the time, so that each later restore of the same snapshot gets greater ones.
 std::optional<raft::Payload> Member::raise_of_revisions() {
   constexpr Revision kFirstTime = 1'767'225'600'000'000;  // 2026: no store is older
+  constexpr Revision kThreeYears = 100'000'000'000'000;
   if (restored_ == 0 || raised_term_ == raft_->term()) return std::nullopt;
   const Revision time = options_.clock->unix_ms() * 1000;
   const bool repeats = raft::planted(raft::Mutant::kRestoreRepeatsRevisions);
   if (repeats) return std::make_shared<const std::string>(encode_raise(applied_.revision + restored_));
-  const Revision to = time > applied_.revision
-                          ? time
-                          : applied_.revision + restored_ + std::max<Revision>(0, time - kFirstTime);
+  // A clock that shows an earlier year is wrong, but it still runs.
+  const Revision elapsed = time >= kFirstTime ? time - kFirstTime : time % kThreeYears;
+  const Revision to = time > applied_.revision ? time : applied_.revision + restored_ + elapsed;
   return std::make_shared<const std::string>(encode_raise(to));
 }
 

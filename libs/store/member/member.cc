@@ -127,16 +127,29 @@ void Member::step(std::vector<raft::Message> messages) {
   follow_new_leader();
 }
 
+raft::Message Member::message_to(raft::MemberId to, raft::MessageKind kind) const {
+  raft::Message message;
+  message.kind = kind;
+  message.from = options_.raft.id;
+  message.to = to;
+  message.term = raft_->term();
+  return message;
+}
+
+// Only a leader acts on the reply to a heartbeat, so earlier releases ignore this one.
+void Member::remind(raft::MemberId to, raft::Index confirmed) {
+  if (health_ == Health::kStopped) return;
+  raft::Message message = message_to(to, raft::MessageKind::kHeartbeatReply);
+  message.hint = confirmed;
+  send(std::move(message));
+}
+
 void Member::hand_over(raft::MemberId to) {
   if (health_ == Health::kStopped) return;
   if (is_leader()) {
     transfer(to);
   } else if (raft_->leader() != raft::kNoMember) {
-    raft::Message message;
-    message.kind = raft::MessageKind::kTransfer;
-    message.from = options_.raft.id;
-    message.to = raft_->leader();
-    message.term = raft_->term();
+    raft::Message message = message_to(raft_->leader(), raft::MessageKind::kTransfer);
     message.context = to;
     send(std::move(message));
   }

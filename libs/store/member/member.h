@@ -128,6 +128,8 @@ class Member : private raft::LogReader {
   bool confirm_changes(raft::Index index);
   // Tells another member how much of the log is committed. That member may have lost its leader.
   void tell_commit(raft::MemberId to);
+  // Tells another member that it has confirmed this committed entry. It stops if its log ends earlier.
+  void remind(raft::MemberId to, raft::Index confirmed);
   void report_unreachable(raft::MemberId id);
   void report_state(raft::MemberId id, bool arrived);  // the state that this member sent
   void tick();
@@ -197,6 +199,7 @@ class Member : private raft::LogReader {
   bool is_leader() const { return raft_->role() == raft::Role::kLeader; }
   bool lead_alone();
   void transfer(raft::MemberId to);
+  raft::Message message_to(raft::MemberId to, raft::MessageKind kind) const;
   void follow_new_leader();
   void step_aside();
   Result<void> try_process_ready();

@@ -80,7 +80,8 @@ class Restored : private MemberHost {
 // Which rule was broken; empty: none.
 std::string restore_often(std::uint64_t seed) {
   const auto random = seeded_random(seed);
-  ManualClock clock(1'800'000'000'000);
+  ManualClock clock(seed % 3 == 0 ? 1'700'000'000'000
+                                  : 1'800'000'000'000);  // 2023 is a clock without a battery
   // The clock of the machine that wrote the snapshot may have been ahead.
   const Revision snapshot = random->below(2) == 0 ? 1 + static_cast<Revision>(random->below(1000))
                                                   : (clock.unix_ms() + 86'400'000) * 1000;

@@ -14,7 +14,10 @@ Result<void> Admission::judge(raft::MemberId id, const DataLife& life) const {
   if (!admitted.ok()) {
     // The other member would refuse this one for the same reason, but it may not know this one's address.
     if (admitted.error().code == kOtherHistory) roster_->answered(id, admitted);
-    return admitted;
+    if (admitted.error().code != kRemovedMember) return admitted;
+    // An old copy does not know of its removal. It remembers this refusal when it is started again.
+    const Result<void> met = starts_->meet(life);
+    return !met.ok() && met.error().code == kOldCopy ? met : admitted;
   }
   COX_RETURN_IF_ERROR(starts_->meet(life));
   // The first members vote before the state says which directory they have. Nothing is acknowledged before

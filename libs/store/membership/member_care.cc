@@ -1,5 +1,6 @@
 #include "libs/store/membership/member_care.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace coxswain::store {
@@ -16,6 +17,11 @@ void MemberCare::start() {
   started_ms_ = options_.clock->now_ms();
   tell_members();
   consider_voting();
+}
+
+void MemberCare::before_tick() {
+  consider_voting();
+  remind_members();  // before this member asks for votes
 }
 
 void MemberCare::after_tick() {
@@ -136,6 +142,20 @@ void MemberCare::introduce_self() {
   options_.write(std::move(txn), [this](const Result<TxnResult>& result) {
     if (result.ok() && !result->succeeded) introduce_at_ms_ = options_.clock->now_ms();
   });
+}
+
+// The heartbeats of a leader expose a member that runs on an old copy of its disk. But the leader may lose
+// its quorum while that copy is put back. So it goes on telling the members what they had, until there is a
+// leader.
+void MemberCare::remind_members() {
+  const raft::Raft& raft = member_.raft();
+  if (raft.leader() == raft::kNoMember) {
+    for (const auto& [id, index] : confirmed_) member_.remind(id, index);
+    return;
+  }
+  confirmed_.clear();
+  for (const auto& [id, progress] : raft.progress())
+    confirmed_[id] = std::min(progress.match(), raft.committed());
 }
 
 void MemberCare::lead_members() {

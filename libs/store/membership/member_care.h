@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -39,7 +40,7 @@ class MemberCare {
 
   // Call it after Member::start() and before any member connects, so that this member's data is known.
   void start();
-  void before_tick() { consider_voting(); }  // of the member
+  void before_tick();  // of the member
   void after_tick();
 
   // Why this member does not vote, or does not lead; empty: it may.
@@ -56,6 +57,7 @@ class MemberCare {
   void introduce_self();
   void notice_removal();
   void lead_members();
+  void remind_members();
   void notice(const std::string& what) const {
     if (options_.on_event) options_.on_event(what);
   }
@@ -73,6 +75,8 @@ class MemberCare {
   std::int64_t introduce_at_ms_ = 0;         // the earliest time of the next introduction
   std::optional<std::int64_t> leave_at_ms_;  // this member was removed, and leaves then at the latest
   bool removal_is_known_ = false;
+  std::map<raft::MemberId, raft::Index>
+      confirmed_;         // the last committed entry of each member, when this one led
   bool removed_ = false;  // on_removed was called
   std::string why_not_to_lead_;
   std::string why_not_to_read_;

@@ -84,7 +84,8 @@ Result<void> check_can_be_moved(const std::string& dir) {
       ErrorCode::kInvalidArgument,
       "a volume is mounted at " + dir +
           ", and this command puts another folder there. Nothing was changed. Unmount it and run the "
-          "command again. Then move what it has made in " +
+          "command again (force-alone needs the data: mount the volume elsewhere, and copy its files into "
+          "the folder first). Then move what it has made in " +
           dir + " into the volume, and mount that again");
 }
 

@@ -157,6 +157,10 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
     return refusal->error.code == kOtherDirectory ? why_other_data(self, by, beginner)
                                                   : why_refused(self, by, refusal->error.message);
   }
+  // Its own state may be a copy from before the removal. With other such copies it would be a majority.
+  for (const Standing::Refusal& refusal : standing.refusals)
+    if (refusal.error.code == kRemovedMember && !beginner.empty)
+      return self + " neither votes nor serves: " + refusal.error.message;
   if (!standing.silence.empty() && !beginner.alone)
     return self + " neither votes nor serves: " + standing.silence;
   if (standing.claimed_by != raft::kNoMember && beginner.alone && (beginner.empty || beginner.began_empty) &&

@@ -107,6 +107,7 @@ std::string encode_life(const OwnLife& life) {
     out += "start " + std::to_string(number) + " " + std::to_string(process) + "\n";
   if (!life.address.empty()) out += "at " + life.address + "\n";
   if (life.has_log) out += "log\n";
+  if (life.log_starts != 0) out += "log-starts " + std::to_string(life.log_starts) + "\n";
   for (const auto& [member, data_id] : life.met)
     out += "met " + std::to_string(member) + " " + std::to_string(data_id) + "\n";
   if (life.refused_by != 0) out += "refused " + std::to_string(life.refused_by) + " " + life.refusal + "\n";
@@ -122,6 +123,7 @@ Result<OwnLife> decode_life(std::string_view text) {
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const std::vector<std::string> words = split(lines[i], ' ');
     if (words[0] == "log") life.has_log = true;
+    if (words[0] == "log-starts" && words.size() == 2) life.log_starts = parse_uint64(words[1]).value_or(0);
     if (words[0] == "at" && words.size() == 2) life.address = words[1];
     if (words[0] == "start" || words[0] == "met") {
       const auto numbers = numbers_of(words);
@@ -188,6 +190,22 @@ void Starts::note_log() {
   if (life_.has_log) return;
   life_.has_log = true;
   (void)save_life();  // if the disk is full, the next start saves it
+}
+
+Result<void> Starts::count_log(const std::string& folder) {
+  const std::lock_guard lock(mutex_);
+  StartCounts there{life_.log_starts, {}};  // the segments of the log may have been moved without this file
+  COX_RETURN_IF_ERROR(read(*env_, folder, "STARTS", &decode_starts, &there));
+  if (there.self < life_.log_starts) {
+    return make_error(ErrorCode::kCorruption, folder +
+                                                  " is an old copy of the log, which may lack acknowledged "
+                                                  "writes: bring the newest one back, if you can");
+  }
+  ++there.self;
+  if (!write(folder, "STARTS", encode_starts(there)).ok()) return {};  // a full disk must not prevent a start
+  life_.log_starts = there.self;
+  (void)save_life();
+  return {};
 }
 
 void Starts::answered(std::uint64_t by, const Result<void>& outcome) {
@@ -269,8 +287,8 @@ Result<void> Starts::meet(const DataLife& life) {
   return {};
 }
 
-Result<void> Starts::write(const std::string& name, const std::string& text) const {
-  const std::string path = dir_ + "/" + name, temporary = path + ".new";
+Result<void> Starts::write(const std::string& dir, const std::string& name, const std::string& text) const {
+  const std::string path = dir + "/" + name, temporary = path + ".new";
   {
     COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env_->open(temporary, true));
     COX_RETURN_IF_ERROR(file->truncate(0));
@@ -278,7 +296,7 @@ Result<void> Starts::write(const std::string& name, const std::string& text) con
     COX_RETURN_IF_ERROR(file->sync());
   }
   COX_RETURN_IF_ERROR(env_->rename(temporary, path));
-  return env_->sync_dir(dir_);
+  return env_->sync_dir(dir);
 }
 
 }  // namespace coxswain::store

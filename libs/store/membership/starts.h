@@ -23,8 +23,10 @@
 //   start 7 4712         one of the latest starts of this directory, and its process
 //   at 10.0.0.1:2380     the address of this member when it last took part; a copy finds the original there
 //   log                  the directory has had a log. If the log is missing now, acknowledged writes are lost
-//   refused 2 TEXT       member 2 says that this is an old copy, and why. It is, until member 2 accepts it
-//   met 3 8123           member 3 has the directory 8123. The state of the store says so only some time later
+//   log-starts 9         how often the log was opened. The folder of the log has the same number in a file
+//   STARTS refused 2 TEXT       member 2 says that this is an old copy, and why. It is, until member 2
+//   accepts it met 3 8123           member 3 has the directory 8123. The state of the store says so only some
+//   time later
 #pragma once
 
 #include <cstdint>
@@ -77,6 +79,7 @@ struct OwnLife {
   std::map<std::uint64_t, std::uint64_t> starts;  // from the number of a start to its process
   std::string address;  // at the latest start that was counted; empty: written by an earlier release
   bool has_log = false;
+  std::uint64_t log_starts = 0;
   std::uint64_t refused_by = 0;  // the member that refused it; 0: none
   std::string refusal;
   std::map<std::uint64_t, std::uint64_t> met;  // from the id of a member to that of its directory
@@ -101,6 +104,10 @@ class Starts {
   const OwnLife& life_then() const { return life_then_; }
   // Records on disk that this directory has a log. Any thread.
   void note_log();
+  // The log may be on a volume of its own, which can be set back alone. This counts that the log in `folder`
+  // is opened, there and in LIFE. kCorruption: it is older than at the last start. Call it before the log is
+  // opened.
+  Result<void> count_log(const std::string& folder);
   // Takes the answer of member `by` to the introduction of this one. Any thread.
   void answered(std::uint64_t by, const Result<void>& outcome);
   // Notes which directory a member has, on the disk when this returns. Members that refuse this directory
@@ -115,9 +122,9 @@ class Starts {
  private:
   Starts(std::shared_ptr<Env> env, std::string dir) : env_(std::move(env)), dir_(std::move(dir)) {}
   void count();  // mutex_ held
-  Result<void> write(const std::string& name, const std::string& text) const;
-  Result<void> save() const { return write("STARTS", encode_starts(counts_)); }  // mutex_ held
-  Result<void> save_life() const { return write("LIFE", encode_life(life_)); }   // mutex_ held
+  Result<void> write(const std::string& dir, const std::string& name, const std::string& text) const;
+  Result<void> save() const { return write(dir_, "STARTS", encode_starts(counts_)); }  // mutex_ held
+  Result<void> save_life() const { return write(dir_, "LIFE", encode_life(life_)); }   // mutex_ held
 
   const std::shared_ptr<Env> env_;
   const std::string dir_;

@@ -1,5 +1,8 @@
 #include "libs/store/mvcc/sessions.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "libs/common/base/wire.h"
 
 namespace coxswain::store {
@@ -29,6 +32,14 @@ bool Sessions::applied(std::uint64_t member, std::uint64_t incarnation, std::uin
 std::uint64_t Sessions::incarnation(std::uint64_t member) const {
   const auto it = sessions_.find(member);
   return it == sessions_.end() ? 0 : it->second.incarnation;
+}
+
+bool Sessions::may_descend(const Sessions& earlier) const {
+  return std::all_of(earlier.sessions_.begin(), earlier.sessions_.end(), [this](const auto& before) {
+    const auto now = sessions_.find(before.first);
+    return now != sessions_.end() && std::pair(now->second.incarnation, now->second.low) >=
+                                         std::pair(before.second.incarnation, before.second.low);
+  });
 }
 
 std::string Sessions::encode() const {

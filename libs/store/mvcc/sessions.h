@@ -32,6 +32,8 @@ class Sessions {
   // Whether a command that was sent has been applied.
   bool applied(std::uint64_t member, std::uint64_t incarnation, std::uint64_t sequence) const;
   std::uint64_t incarnation(std::uint64_t member) const;  // 0: the member is unknown
+  // Whether these sessions can have come from `earlier` by further commands.
+  bool may_descend(const Sessions& earlier) const;
 
   bool empty() const { return sessions_.empty(); }
   std::string encode() const;

@@ -48,6 +48,7 @@ class TlsTransportImpl : public TlsTransport {
     Door::Limits limits;
     limits.silence = std::chrono::milliseconds(std::min(options_.io_timeout_ms, kSilentMs));
     COX_ASSIGN_OR_RETURN(door_, Door::open(options_.listen_address, options_.port, limits));
+    if (options_.has_data) thread_ = std::thread([this] { accept_all(); });
     return {};
   }
   std::uint16_t port() const override { return door_->port(); }
@@ -57,7 +58,7 @@ class TlsTransportImpl : public TlsTransport {
       const std::lock_guard lock(mutex_);
       receiver_ = &receiver;
     }
-    thread_ = std::thread([this] { accept_all(); });
+    if (!thread_.joinable()) thread_ = std::thread([this] { accept_all(); });
     if (options_.own_patience_ms == 0 || !begin("", [this](Work& work) { check_copy(work.held); })) speak();
     return {};
   }
@@ -357,8 +358,13 @@ Result<Hello> TlsTransportImpl::greet(TlsStream& stream) {
         ErrorCode::kUnavailable,
         "another process with this member's id has connected only to check for a copied data directory");
   }
-  if (!speaks())
+  if (!speaks()) {
+    if (options_.has_data && hello.ok() && hello->history == kNoHistory && is_of_members(stream)) {
+      const Error wait = make_error(ErrorCode::kPermissionDenied, "it has data, and is still starting");
+      COX_RETURN_IF_ERROR(stream.write(frame(encode_welcome(wait, hello->version, options_.version))));
+    }
     return make_error(ErrorCode::kUnavailable, "this member does not speak with other members yet");
+  }
   const Result<void> welcome = hello.ok() ? check(*hello, stream) : Result<void>(hello.error());
   DataLife life = options_.life;
   life.history = options_.history();

@@ -43,6 +43,9 @@ struct PeerOptions {
   std::int64_t own_patience_ms = 0, moved_patience_ms = 0;
   std::optional<PeerAddress> earlier_address;  // as the data directory says; set_peers() may name another one
   std::function<void(const std::string&)> on_silence = [](const std::string&) {};
+  // This member has run before. While it loads its data, and while it checks for a copy, it refuses members
+  // without data. If it were silent, they would stop waiting for it, and begin an empty cluster.
+  bool has_data = false;
   std::uint8_t version = this_release().peer_version;  // of the handshake
   // Other addresses at which a member may be. They are tried from time to time while it does not answer at
   // the address of set_peers(). A member that replaced another one may be at the address of that one.

@@ -99,7 +99,9 @@ void Raft::send(Message message) {
 }
 
 void Raft::step(Message message) {
-  if (message.to != options_.id || message.from == options_.id || !step_term(message)) return;
+  if (message.to != options_.id || message.from == options_.id) return;
+  if (message.kind == MessageKind::kHeartbeatReply && message.hint > log_.last()) forgot_ = true;
+  if (forgot_ || !step_term(message)) return;
   const bool question = message.kind == MessageKind::kVote || message.kind == MessageKind::kPreVote;
   if (question || message.kind == MessageKind::kVoteReply || message.kind == MessageKind::kPreVoteReply)
     learn_commit(message);

@@ -128,6 +128,73 @@ TEST_CASE("a group is restored a second time, one member after the other", "[ope
   }
 }
 
+TEST_CASE("a member of an earlier restore of the same snapshot stops, and keeps its writes", "[open-group]") {
+  Cluster cluster;
+  const auto restore_and_write = [&cluster](std::uint64_t first, const std::string& key) {
+    for (const std::uint64_t id : {first, first + 1}) cluster.restore(id, 10);
+    for (const std::uint64_t id : {first, first + 1}) cluster.open(id, cluster.of_restored(id));
+    for (int i = 0; i < 3; ++i) REQUIRE(eventually([&] { return cluster.put(first, key, "value").ok(); }));
+  };
+  restore_and_write(1, "first");
+  cluster.close(1);
+  restore_and_write(2, "second");
+  cluster.open(1, cluster.of_restored(1));
+  CHECK(eventually([&] {
+    (void)cluster.transfer(3, 3);  // member 1 refuses the new directory of member 2
+    return cluster.told("member 1 has committed writes that member 3, the leader, does not have");
+  }));
+  CHECK(cluster.has(1, "first"));
+  CHECK(cluster.get(3, "second") == "value");
+}
+
+TEST_CASE("restores of one snapshot with different members do not become one group", "[open-group]") {
+  Cluster cluster;
+  cluster.restore(1, 10, /*alone=*/true);
+  GroupStoreOptions alone = cluster.options(1, {});
+  alone.cluster_id = "second";
+  cluster.open(1, alone);
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  cluster.restore(2, 10);
+  cluster.open(2, cluster.of_restored(2));
+  CHECK(cluster.says(2, "has the data of another cluster"));
+  CHECK(cluster.get(1, "key") == "value");
+}
+
+TEST_CASE("empty members wait for a member with data that is still starting", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.wipe(id);
+  cluster.move(1);
+  GroupStoreOptions slow = cluster.of_three(1);
+  slow.election_timeout_ms = 60'000;  // it asks at its earlier address for 15 of these
+  cluster.open(1, slow);
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+  for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "it has data, and is still starting"));
+}
+
+TEST_CASE("old copies of removed members form no cluster beside the one that goes on", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "old").ok(); }));
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  const bool started_again = GENERATE(true, false);
+  for (std::uint64_t id = 2; id <= 3; ++id) {
+    if (started_again) cluster.close(id);
+    cluster.keep_copy(id);
+    if (started_again) cluster.open(id, cluster.of_three(id));
+    REQUIRE(cluster.get(id, "key") == "old");
+  }
+  for (std::uint64_t id = 2; id <= 3; ++id) {
+    REQUIRE(cluster.remove(1, id).ok());
+    cluster.put_copy_back(id);
+  }
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+  for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "neither votes nor serves"));
+  CHECK_FALSE(cluster.put(2, "key", "other").ok());
+}
+
 TEST_CASE("an empty cluster stops when the member that replaced a first one has data", "[open-group]") {
   Cluster cluster;
   cluster.open_three();

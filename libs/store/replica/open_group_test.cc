@@ -435,21 +435,13 @@ TEST_CASE("a copy of a running member that the leader has recognised does not st
   REQUIRE(eventually([&] { return cluster.put(1, "key", "old").ok(); }));
   REQUIRE(cluster.all_have_said_who_they_are(1));
   const std::uint64_t leader = cluster.leader(), copied = leader % 3 + 1;
-  const std::string copy = cluster.dir(copied) + ".old";
-  REQUIRE(eventually([&] {  // a file may go while it is copied
-    std::error_code failed;
-    std::filesystem::remove_all(copy);
-    std::filesystem::copy(cluster.dir(copied), copy, std::filesystem::copy_options::recursive, failed);
-    return !failed;
-  }));
+  cluster.keep_copy(copied);
   cluster.close(copied % 3 + 1);  // from now on, the leader needs the answers of the copied member
   REQUIRE(eventually([&] { return cluster.put(leader, "key", "new").ok(); }));
   const std::uint64_t term = cluster.admin(leader).status().term;
   cluster.open(copied % 3 + 1, cluster.of_three(copied % 3 + 1));
   REQUIRE(eventually([&] { return cluster.get(copied % 3 + 1, "key") == "new"; }));
-  cluster.close(copied);
-  cluster.wipe(copied);
-  std::filesystem::rename(copy, cluster.dir(copied));
+  cluster.put_copy_back(copied);
   cluster.open(copied, cluster.of_three(copied));
   const auto stopped = [&] {
     return cluster[copied].stats().not_serving_reason.find("old copy") != std::string::npos;
@@ -463,6 +455,23 @@ TEST_CASE("a copy of a running member that the leader has recognised does not st
   REQUIRE_FALSE(again.ok());
   CHECK(again.error().message.find("an old copy?") != std::string::npos);
   CHECK(ForceAlone::open(cluster.dir(copied)).ok());
+}
+
+TEST_CASE("a leader that has lost its quorum still recognises a copy of a running member", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  cluster.close(3);
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "old").ok(); }));
+  cluster.keep_copy(2);
+  REQUIRE(eventually([&] { return cluster.transfer(1, 1).ok(); }));
+  const std::uint64_t term = cluster.admin(1).status().term;
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "new").ok(); }));
+  cluster.put_copy_back(2);
+  REQUIRE(eventually([&] { return cluster.admin(1).status().leader == 0; }));
+  if (cluster.admin(1).status().term != term) return;  // on a busy machine, member 2 may have led meanwhile
+  cluster.open(2, cluster.of_three(2));
+  CHECK(cluster.says(2, "an old copy?"));
 }
 
 TEST_CASE("force-alone gives a member without its log no empty one", "[open-group]") {
@@ -550,6 +559,15 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     move("/moved", "");
     cluster.open(3, cluster.options(3, {1, 2}));  // its volume is mounted again
     CHECK(eventually([&] { return cluster.get(3, "key") == "value"; }));
+  }
+  SECTION("an old copy of its log alone") {
+    cluster.close(3);
+    cluster.keep_copy(3, "/raft");
+    cluster.open(3, cluster.of_three(3));
+    cluster.put_copy_back(3, "/raft");
+    const auto opened = open_group_store(cluster.of_three(3));
+    REQUIRE(!opened.ok());
+    CHECK(opened.error().message.find("is an old copy of the log") != std::string::npos);
   }
   SECTION("another member's") {
     cluster.close(3);

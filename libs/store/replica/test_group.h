@@ -135,6 +135,21 @@ class Cluster {
     wipe(id);
     std::filesystem::rename(found, dir(id));
   }
+  // Copies the directory of a member, or one `part` of it. The member may be running.
+  void keep_copy(std::uint64_t id, const std::string& part = "") {
+    REQUIRE(eventually([&] {  // a file may go while it is copied
+      std::error_code failed;
+      std::filesystem::remove_all(dir(id) + ".old");
+      std::filesystem::copy(dir(id) + part, dir(id) + ".old", std::filesystem::copy_options::recursive,
+                            failed);
+      return !failed;
+    }));
+  }
+  void put_copy_back(std::uint64_t id, const std::string& part = "") {
+    close(id);
+    std::filesystem::remove_all(dir(id) + part);
+    std::filesystem::rename(dir(id) + ".old", dir(id) + part);
+  }
   // Starts a copy of a running member's machine at another address.
   std::unique_ptr<Store> start_copy(std::uint64_t id) {
     GroupStoreOptions out = of_three(id);
@@ -148,8 +163,8 @@ class Cluster {
     if (!store.ok()) FAIL(store.error().message);
     return *std::move(store);
   }
-  // As `coxctl store snapshot restore` of a file with so many keys, for a group of three.
-  void restore(std::uint64_t id, int keys) {
+  // As `coxctl store snapshot restore` of a file with so many keys, for a group of three or of one.
+  void restore(std::uint64_t id, int keys, bool alone = false) {
     close(id);
     wipe(id);
     SnapshotHeader header;
@@ -163,7 +178,7 @@ class Cluster {
     file += encoder.end();
     RestoreOptions with;
     with.dir = dir(id);
-    with.members = of_three(id).members;
+    with.members = (alone ? options(id, {}) : of_three(id)).members;
     with.member_id = id;
     with.cluster_id = "second";
     const auto begun = Restore::open(with);

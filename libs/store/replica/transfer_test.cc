@@ -28,7 +28,7 @@ struct Silent : Transport {
 // The state after so many entries: one key says how many.
 raft::Message make_state(std::uint64_t index, EngineBatch* rows) {
   const auto revision = static_cast<Revision>(index);
-  const EntryPtr entry = make_entry("key", std::to_string(index), revision, revision, 1);
+  const EntryPtr entry = make_entry("key", std::to_string(index), 1, revision, revision);
   Applied applied;
   applied.index = index;
   applied.term = 1;
