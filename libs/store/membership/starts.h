@@ -23,10 +23,9 @@
 //   start 7 4712         one of the latest starts of this directory, and its process
 //   at 10.0.0.1:2380     the address of this member when it last took part; a copy finds the original there
 //   log                  the directory has had a log. If the log is missing now, acknowledged writes are lost
-//   log-starts 9         how often the log was opened. The folder of the log has the same number in a file
-//   STARTS refused 2 TEXT       member 2 says that this is an old copy, and why. It is, until member 2
-//   accepts it met 3 8123           member 3 has the directory 8123. The state of the store says so only some
-//   time later
+//   log-starts 9         how often the log was opened. A file STARTS beside the log has the same number
+//   refused 2 TEXT       member 2 says that this is an old copy, and why. It is, until member 2 accepts it
+//   met 3 8123           member 3 has the directory 8123. The state of the store says so only some time later
 #pragma once
 
 #include <cstdint>

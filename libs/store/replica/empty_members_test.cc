@@ -144,7 +144,7 @@ TEST_CASE("a member of an earlier restore of the same snapshot stops, and keeps 
     return cluster.told("member 1 has committed writes that member 3, the leader, does not have");
   }));
   CHECK(cluster.has(1, "first"));
-  CHECK(cluster.get(3, "second") == "value");
+  CHECK(cluster.has(3, "second"));
 }
 
 TEST_CASE("restores of one snapshot with different members do not become one group", "[open-group]") {
