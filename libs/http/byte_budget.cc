@@ -5,59 +5,80 @@
 
 namespace coxswain::http {
 
-bool ByteBudget::take(const std::string& holder, std::size_t bytes, std::size_t before) {
+ByteBudget::ByteBudget(std::size_t total, std::size_t share, std::size_t strangers_share)
+    : parts_{Part{total / 4, strangers_share}, Part{total - total / 4, share}, Part{total - total / 8, share},
+             Part{total, share}} {}
+
+// An empty budget takes one answer of any size. What a lower rank holds above its limit in this way does not
+// count, or it would take the room of the higher ranks.
+std::size_t ByteBudget::held_against(Rank rank) const {
+  std::size_t held = 0;
+  for (std::size_t i = 0; i < kRanks; ++i) {
+    held += parts_[i].held;
+    if (i < index_of(rank)) held = std::min(held, parts_[i].limit);
+  }
+  return held;
+}
+
+bool ByteBudget::take(const Payer& payer, std::size_t bytes, std::size_t before) {
   const std::lock_guard lock(mutex_);
-  if (held_ != 0 && bytes > total_ - std::min(held_, total_)) return false;
-  const auto own = by_holder_.find(holder);
-  const std::size_t mine = own == by_holder_.end() ? 0 : own->second;
-  if (mine > before && bytes > share_ - std::min(mine, share_)) return false;
+  Part& part = parts_[index_of(payer.rank)];
+  const std::size_t held = held_against(payer.rank);
+  const std::size_t room = part.limit - std::min(held, part.limit);
+  if (held != 0 && bytes > room) return false;
+  const auto own = part.by_payer.find(payer.name);
+  const std::size_t mine = own == part.by_payer.end() ? 0 : own->second;
+  if (mine > before && mine + bytes > std::min(part.share, room - bytes)) return false;
   if (bytes == 0) return true;
-  if (own == by_holder_.end())
-    by_holder_.emplace(holder, bytes);
+  if (own == part.by_payer.end())
+    part.by_payer.emplace(payer.name, bytes);
   else
     own->second += bytes;
-  held_ += bytes;
+  part.held += bytes;
   return true;
 }
 
-void ByteBudget::give(const std::string& holder, std::size_t bytes) noexcept {
+void ByteBudget::give(const Payer& payer, std::size_t bytes) noexcept {
   const std::lock_guard lock(mutex_);
-  const auto own = by_holder_.find(holder);
-  if (own == by_holder_.end()) return;
-  held_ -= std::min(bytes, own->second);
+  Part& part = parts_[index_of(payer.rank)];
+  const auto own = part.by_payer.find(payer.name);
+  if (own == part.by_payer.end()) return;
+  part.held -= std::min(bytes, own->second);
   own->second -= std::min(bytes, own->second);
-  if (own->second == 0) by_holder_.erase(own);
+  if (own->second == 0) part.by_payer.erase(own);
 }
 
 std::size_t ByteBudget::held() const {
   const std::lock_guard lock(mutex_);
-  return held_;
+  std::size_t held = 0;
+  for (const Part& part : parts_) held += part.held;
+  return held;
 }
 
-bool HeldBytes::resize(ByteBudget& budget, const std::string& holder, std::size_t bytes) {
+bool HeldBytes::resize(ByteBudget& budget, const Payer& payer, std::size_t bytes) {
   // In steps, so that a body that grows by a packet at a time asks seldom.
   constexpr std::size_t kStep = 64 * 1024;
   const std::size_t wanted = bytes <= kFree ? 0 : (bytes + kStep - 1) / kStep * kStep;
   if (wanted > counted_) {
-    if (budget_ == nullptr) holder_ = holder;
-    if (!budget.take(holder_, wanted - counted_, counted_)) return false;
+    if (budget_ == nullptr) payer_ = payer;
+    if (!budget.take(payer_, wanted - counted_, counted_)) return false;
     budget_ = &budget;
   } else if (wanted < counted_) {
-    budget_->give(holder_, counted_ - wanted);
+    budget_->give(payer_, counted_ - wanted);
   }
   counted_ = wanted;
   return true;
 }
 
 void HeldBytes::release() noexcept {
-  if (counted_ != 0) budget_->give(holder_, counted_);
+  if (counted_ != 0) budget_->give(payer_, counted_);
   counted_ = 0;
   budget_ = nullptr;
 }
 
 void HeldBytes::swap(HeldBytes& other) noexcept {
   std::swap(budget_, other.budget_);
-  std::swap(holder_, other.holder_);
+  std::swap(payer_, other.payer_);
   std::swap(counted_, other.counted_);
 }
 

@@ -1,30 +1,42 @@
-// Bounds the memory that clients make a server hold: in all, and for each client. Thread-safe.
+// Bounds the memory that clients make a server hold: in all, and for each payer. Thread-safe.
+//
+// Strangers get no more when a quarter of the total is held, users at three quarters, and nodes at seven
+// eighths. So each rank has room that the lower ones cannot take. A payer holds at most its share, and at
+// most as much as it leaves free for its rank. So a few payers cannot take everything from the others of
+// their rank.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <mutex>
-#include <string>
 
 #include "libs/common/base/text_map.h"
+#include "libs/http/payer.h"
 
 namespace coxswain::http {
 
 class ByteBudget {
  public:
-  ByteBudget(std::size_t total, std::size_t share) : total_(total), share_(share) {}
+  // `share` is for each payer with credentials, and `strangers_share` for each address.
+  ByteBudget(std::size_t total, std::size_t share, std::size_t strangers_share);
   // Returns false, and takes nothing, if there is no room. `before` is what the same request or answer
-  // already holds. A holder that has nothing else may exceed its share when there is room, because large
+  // already holds. A payer that has nothing else may exceed its share when there is room, because large
   // answers would be impossible otherwise.
-  bool take(const std::string& holder, std::size_t bytes, std::size_t before = 0);
-  void give(const std::string& holder, std::size_t bytes) noexcept;
+  bool take(const Payer& payer, std::size_t bytes, std::size_t before = 0);
+  void give(const Payer& payer, std::size_t bytes) noexcept;
   std::size_t held() const;
 
  private:
-  const std::size_t total_;
-  const std::size_t share_;
+  struct Part {
+    std::size_t limit = 0;  // this rank gets no more when all ranks together hold so much
+    std::size_t share = 0;
+    std::size_t held = 0;
+    TextMap<std::size_t> by_payer = {};  // no zeros
+  };
+  std::size_t held_against(Rank rank) const;
+
   mutable std::mutex mutex_;
-  std::size_t held_ = 0;            // guarded by mutex_, like the next
-  TextMap<std::size_t> by_holder_;  // no zeros
+  std::array<Part, kRanks> parts_;  // by rank; guarded by mutex_
 };
 
 // What one request or one answer holds. The first kFree bytes of each are not counted: many small ones cost
@@ -42,14 +54,14 @@ class HeldBytes {
   ~HeldBytes() { release(); }
 
   // Changes what is held to `bytes`. False: there is no room for more, and nothing has changed. `budget` and
-  // `holder` must stay the same until release().
-  bool resize(ByteBudget& budget, const std::string& holder, std::size_t bytes);
+  // `payer` must stay the same until release().
+  bool resize(ByteBudget& budget, const Payer& payer, std::size_t bytes);
   void release() noexcept;
 
  private:
   void swap(HeldBytes& other) noexcept;
   ByteBudget* budget_ = nullptr;
-  std::string holder_;
+  Payer payer_;
   std::size_t counted_ = 0;
 };
 

@@ -1,69 +1,106 @@
 #include "libs/http/byte_budget.h"
 
+#include <string>
 #include <catch2/catch.hpp>
 
 using namespace coxswain::http;
 
 namespace {
 constexpr std::size_t kStep = 64 * 1024;
-}
+// Only this rank can use the whole budget.
+Payer admin(const char* name) { return {name, Rank::kControlPlane}; }
+}  // namespace
 
-TEST_CASE("one holder cannot take more than its share, nor all together more than there is") {
-  ByteBudget budget(100, 40);
-  CHECK(budget.take("a", 40));
-  CHECK_FALSE(budget.take("a", 1));
-  CHECK(budget.take("b", 30));
-  CHECK(budget.take("c", 30));
-  CHECK_FALSE(budget.take("d", 1));
-  budget.give("a", 10);
-  CHECK(budget.take("d", 10));
-  budget.give("a", 1000);  // never more than it has
+TEST_CASE("one payer cannot take more than its share, nor all together more than there is") {
+  ByteBudget budget(100, 40, 1);
+  CHECK(budget.take(admin("a"), 40));
+  CHECK_FALSE(budget.take(admin("a"), 1));
+  CHECK(budget.take(admin("b"), 30));
+  CHECK(budget.take(admin("c"), 30));
+  CHECK_FALSE(budget.take(admin("d"), 1));
+  budget.give(admin("a"), 10);
+  CHECK(budget.take(admin("d"), 10));
+  budget.give(admin("a"), 1000);  // never more than it has
   CHECK(budget.held() == 70);
-  CHECK_FALSE(budget.take("e", static_cast<std::size_t>(-1)));
+  CHECK_FALSE(budget.take(admin("e"), static_cast<std::size_t>(-1)));
 }
 
 TEST_CASE("one large request may exceed its share if there is room") {
-  ByteBudget budget(100, 40);
-  CHECK(budget.take("a", 500));
-  CHECK_FALSE(budget.take("b", 1));
-  budget.give("a", 500);
-  CHECK(budget.take("b", 10));
-  CHECK_FALSE(budget.take("a", 91));
-  CHECK(budget.take("a", 90));
+  ByteBudget budget(100, 40, 1);
+  CHECK(budget.take(admin("a"), 500));
+  CHECK_FALSE(budget.take(admin("b"), 1));
+  budget.give(admin("a"), 500);
+  CHECK(budget.take(admin("b"), 10));
+  CHECK_FALSE(budget.take(admin("a"), 91));
+  CHECK(budget.take(admin("a"), 90));
 }
 
-TEST_CASE("a holder's only request may grow beyond its share, but not beyond the budget") {
-  ByteBudget budget(8 * kStep, 2 * kStep);
+TEST_CASE("a payer's only request may grow beyond its share, but not beyond the budget") {
+  ByteBudget budget(8 * kStep, 2 * kStep, 1);
   HeldBytes first, second;
-  CHECK(first.resize(budget, "a", 2 * kStep));
-  CHECK(first.resize(budget, "a", 5 * kStep));
-  CHECK_FALSE(second.resize(budget, "a", kStep));
-  CHECK(second.resize(budget, "b", kStep));
-  CHECK(first.resize(budget, "a", 7 * kStep));
-  CHECK_FALSE(first.resize(budget, "a", 8 * kStep));
+  CHECK(first.resize(budget, admin("a"), 2 * kStep));
+  CHECK(first.resize(budget, admin("a"), 5 * kStep));
+  CHECK_FALSE(second.resize(budget, admin("a"), kStep));
+  CHECK(second.resize(budget, admin("b"), kStep));
+  CHECK(first.resize(budget, admin("a"), 7 * kStep));
+  CHECK_FALSE(first.resize(budget, admin("a"), 8 * kStep));
   second.release();
-  CHECK(first.resize(budget, "a", 8 * kStep));
-  CHECK_FALSE(first.resize(budget, "a", 9 * kStep));
+  CHECK(first.resize(budget, admin("a"), 8 * kStep));
+  CHECK_FALSE(first.resize(budget, admin("a"), 9 * kStep));
 }
 
 TEST_CASE("a request holds what it has grown to, until it ends") {
-  ByteBudget budget(4 * kStep, 3 * kStep);
+  ByteBudget budget(4 * kStep, 3 * kStep, 1);
   {
     HeldBytes small;
-    CHECK(small.resize(budget, "a", HeldBytes::kFree));
+    CHECK(small.resize(budget, admin("a"), HeldBytes::kFree));
     CHECK(budget.held() == 0);
     HeldBytes big;
-    CHECK(big.resize(budget, "a", HeldBytes::kFree + 1));
+    CHECK(big.resize(budget, admin("a"), HeldBytes::kFree + 1));
     CHECK(budget.held() == kStep);
-    CHECK(big.resize(budget, "a", 3 * kStep));
-    CHECK_FALSE(big.resize(budget, "a", 4 * kStep + 1));
+    CHECK(big.resize(budget, admin("a"), 3 * kStep));
+    CHECK_FALSE(big.resize(budget, admin("a"), 4 * kStep + 1));
     CHECK(budget.held() == 3 * kStep);
-    CHECK_FALSE(small.resize(budget, "a", kStep));
+    CHECK_FALSE(small.resize(budget, admin("a"), kStep));
     HeldBytes moved = std::move(big);
     big.release();
     CHECK(budget.held() == 3 * kStep);
-    CHECK(moved.resize(budget, "a", kStep));
+    CHECK(moved.resize(budget, admin("a"), kStep));
     CHECK(budget.held() == kStep);
   }
   CHECK(budget.held() == 0);
+}
+
+TEST_CASE("each rank has room that no number of payers of lower ranks can take") {
+  ByteBudget budget(800, 200, 25);
+  const auto fill = [&](Rank rank) {
+    for (int i = 0; i < 1000; ++i) budget.take({std::to_string(i), rank}, 1);
+    return budget.held();
+  };
+  CHECK(fill(Rank::kStranger) == 200);
+  CHECK(fill(Rank::kUser) == 600);
+  CHECK(fill(Rank::kNode) == 700);
+  CHECK(fill(Rank::kControlPlane) == 800);
+}
+
+TEST_CASE("an answer that is larger than the budget leaves higher ranks their room") {
+  ByteBudget budget(800, 200, 25);
+  CHECK(budget.take({"a"}, 5000));
+  CHECK_FALSE(budget.take({"b"}, 1));
+  CHECK_FALSE(budget.take(admin("a"), 201));
+  CHECK(budget.take(admin("a"), 200));
+}
+
+TEST_CASE("a few payers with many requests leave room for others of their rank") {
+  ByteBudget budget(800, 200, 25);
+  const auto take_all = [&](const Payer& payer) {
+    int taken = 0;
+    while (budget.take(payer, 1)) ++taken;
+    return taken;
+  };
+  CHECK(take_all({"a"}) == 200);
+  CHECK(take_all({"b"}) == 200);
+  CHECK(take_all({"c"}) == 100);
+  CHECK(take_all({"d"}) == 50);
+  CHECK(budget.take({"e"}, 50));
 }

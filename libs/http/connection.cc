@@ -36,6 +36,8 @@ const std::string& http_date() {
   return cached;
 }
 
+NamedPayer user_of_certificate(const Request& head) { return {head.peer.common_name, Rank::kUser}; }
+
 // Whether the client has closed a connection that the server is not reading at the moment.
 bool has_left(int socket) {
   pollfd seen{socket, POLLRDHUP, 0};
@@ -50,15 +52,16 @@ void set_corked(int socket, bool corked) {
 
 }  // namespace
 
-Shared::Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge)
+Shared::Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
+               PayerOf name_payer)
     : options(o),
       handler(std::move(handle)),
       gate(std::move(judge)),
+      payer_of(name_payer ? std::move(name_payer) : user_of_certificate),
       places(most_connections),
-      requests(o.max_request_bytes_held, o.max_request_bytes_held / 4),
-      strangers_requests(o.max_request_bytes_held / 4, o.max_request_bytes_held / 32),
-      answers(o.max_answer_bytes_held, o.max_answer_bytes_held / 4),
-      unread(2 * o.max_answer_bytes_held, o.max_answer_bytes_held / 2) {}
+      requests(o.max_request_bytes_held, o.max_request_bytes_held / 4, o.max_request_bytes_held / 32),
+      answers(o.max_answer_bytes_held, o.max_answer_bytes_held / 4, o.max_answer_bytes_held / 8),
+      unread(2 * o.max_answer_bytes_held, o.max_answer_bytes_held / 2, o.max_answer_bytes_held / 4) {}
 
 Connection::Connection(IoLoop& loop, boost::asio::ip::tcp::socket socket,
                        std::unique_ptr<Transport> transport, Client client)
@@ -66,7 +69,9 @@ Connection::Connection(IoLoop& loop, boost::asio::ip::tcp::socket socket,
       socket_(std::move(socket)),
       transport_(std::move(transport)),
       reader_({loop.options.max_header_bytes, loop.options.max_body_bytes}),
-      client_(std::move(client)) {
+      client_(std::move(client)),
+      payer_(std::make_shared<const Payer>(Payer{client_.address, Rank::kStranger})),
+      answers_payer_(payer_) {
   loop_.shared.open.fetch_add(1);
 }
 
@@ -90,10 +95,11 @@ void Connection::contained(Task&& task) noexcept {
 void Connection::start() {
   self_ = shared_from_this();
   contained([this] {
-    Places& places = loop_.shared.places;
-    if (!places.settle(client_.id, weak_from_this(), loop_.io)) return close();
+    if (!loop_.shared.places.settle(client_.id, weak_from_this(), loop_.io)) return close();
     peer_ = transport_->peer();
-    if (!peer_.common_name.empty() && !places.identify(client_.id, peer_.common_name)) return close();
+    Request none;
+    none.peer = peer_;
+    if (!find_payer(none)) return close();
     set_deadline(loop_.options.header_timeout_ms);
     if (client_.tls) read_some();  // the first request often comes with the end of the handshake
     drive();
@@ -129,7 +135,7 @@ void Connection::check(std::int64_t now_ms) {
 bool Connection::hold_unread() {
   if (!std::exchange(was_unread_, unsent_bytes_ != 0)) return true;
   // A piece stays in memory until all of it is sent.
-  return held_unread_.resize(loop_.shared.unread, owner(), unsent_bytes_ + out_offset_);
+  return held_unread_.resize(loop_.shared.unread, *answers_payer_, unsent_bytes_ + out_offset_);
 }
 
 void Connection::drain() {
@@ -307,7 +313,8 @@ void Connection::read_some() {
     }
     const auto state = reader_.feed({buffer, taken});
     update_read_deadline();
-    if (!hold_request()) return;
+    // The beginning of a body may come with its header. It counts when judge() knows who pays for it.
+    if (state != RequestReader::State::kHead && !hold_request()) return;
     if (state != RequestReader::State::kNeedMore) {
       handle_state(state);
       return;
@@ -357,25 +364,32 @@ void Connection::handle_state(RequestReader::State state) {
   }
 }
 
+// The payer can change with each request: a client may send another token, or none. False: the new payer has
+// no place for this connection.
+bool Connection::find_payer(const Request& head) {
+  NamedPayer named = loop_.shared.payer_of(head);
+  if (named.name.empty()) named = {client_.address, Rank::kStranger};
+  if (named.rank == payer_->rank && named.name == payer_->name) return true;
+  payer_ = std::make_shared<const Payer>(Payer{std::string(named.name), named.rank});
+  held_request_.release();  // hold_request() charges the new payer
+  return loop_.shared.places.identify(client_.id, *payer_);
+}
+
 // Counts the bytes that this client makes the server keep, even before they are known to be a request.
 bool Connection::hold_request() {
-  Shared& shared = loop_.shared;
-  ByteBudget& budget = peer_.common_name.empty() ? shared.strangers_requests : shared.requests;
-  if (held_request_.resize(budget, owner(), reader_.held_bytes())) return true;
+  if (held_request_.resize(loop_.shared.requests, *payer_, reader_.held_bytes())) return true;
   send_error(429, "the server is receiving too many large requests; try again later");
   return false;
 }
 
 // The headers are here. A request that the gate refuses is answered now, and its body is not read.
 void Connection::judge() {
-  if (!hold_request()) return;
   Request& head = reader_.head();
   head.peer = peer_;
   head.remote_address = client_.name;
   head.tls = client_.tls;
   is_head_ = head.method == "HEAD";
   has_asked_ = true;
-  if (peer_.common_name.empty()) loop_.shared.places.heard_from(client_.id);
   Verdict verdict;
   try {
     if (loop_.shared.gate) verdict = loop_.shared.gate(head);
@@ -383,7 +397,10 @@ void Connection::judge() {
     log_contained("gate");
     return send_error(500, "the server failed to handle this request");
   }
+  if (!find_payer(head)) return close();
+  if (payer_->rank == Rank::kStranger) loop_.shared.places.heard_from(client_.id);
   if (verdict.refusal) return refuse(std::move(*verdict.refusal));
+  if (!hold_request()) return;
   handle_state(reader_.step_with_limit(verdict.max_body_bytes));
 }
 
@@ -417,8 +434,9 @@ void Connection::dispatch() {
   phase_ = Phase::kHandling;
   longest_pause_ms_ = 0;
   set_deadline(0);
-  exchange_ =
-      std::make_shared<ExchangeImpl>(weak_from_this(), loop_, std::move(request), std::move(held_request_));
+  answers_payer_ = payer_;
+  exchange_ = std::make_shared<ExchangeImpl>(weak_from_this(), loop_, std::move(request),
+                                             std::move(held_request_), payer_);
   // The handler's references are counted separately, so that the connection notices when the handler drops
   // the exchange.
   std::shared_ptr<Exchange> handed(exchange_.get(), [impl = exchange_](Exchange*) { impl->dropped(); });
@@ -535,7 +553,7 @@ void Connection::write(ExchangeImpl& exchange, std::vector<Chunk> chunks) {
   // client can open the stream again where it stopped.
   if (closed_ || !write_blocked_) return;
   unsent_own_bytes_ += own_bytes;
-  if (!held_answer_.resize(loop_.shared.answers, owner(), unsent_own_bytes_)) close();
+  if (!held_answer_.resize(loop_.shared.answers, *answers_payer_, unsent_own_bytes_)) close();
 }
 
 void Connection::end(ExchangeImpl& exchange) {
@@ -578,7 +596,8 @@ void Connection::queue(Chunk chunk) {
   out_.push_back(std::move(chunk));
 }
 
-// Lowers the kernel's limit again for a client that was slow at the last check().
+// Lowers the kernel's limit again for a client that was slow at the last check(). A token does not raise the
+// limit, because every pod has one and no budget counts this memory.
 void Connection::update_unsent_limit() {
   const int limit = client_.tls && peer_.common_name.empty() ? kStrangersUnsentBytes
                     : was_unread_                            ? kLeastUnsentBytes

@@ -13,6 +13,7 @@
 
 #include "libs/http/byte_budget.h"
 #include "libs/http/pauses.h"
+#include "libs/http/payer.h"
 #include "libs/http/places.h"
 #include "libs/http/request_reader.h"
 #include "libs/http/server.h"
@@ -26,15 +27,16 @@ namespace coxswain::http {
 
 // What all connections of a server share. Thread-safe.
 struct Shared {
-  Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge);
+  Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
+         PayerOf name_payer = nullptr);
   const ServerOptions options;
   const Handler handler;
   const Gate gate;  // may be empty
+  const PayerOf payer_of;
   Places places;
   std::atomic<std::size_t> open{0};  // connections
-  ByteBudget requests;               // bytes that were received and are not answered, by user
-  ByteBudget strangers_requests;     // the same of clients without a certificate, by address
-  ByteBudget answers;                // bytes that are not sent, by user or address
+  ByteBudget requests;               // bytes that were received and are not answered
+  ByteBudget answers;                // bytes that are not sent
   ByteBudget unread;                 // answers that clients read slowly, including the stored objects in them
 };
 
@@ -100,13 +102,13 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   void drive_later();
   void read_some();
   void handle_state(RequestReader::State state);
+  bool find_payer(const Request& head);
   bool hold_request();
   void judge();
   void refuse(Response refusal);
   void dispatch();
   void finish_exchange();
   void send_error(int status, const std::string& message);
-  const std::string& owner() const { return peer_.common_name.empty() ? client_.address : peer_.common_name; }
   void queue(Chunk chunk);
   void update_unsent_limit();
   bool hold_unread();
@@ -133,6 +135,8 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   Phase phase_ = Phase::kReading;
   const Client client_;
   PeerIdentity peer_;
+  std::shared_ptr<const Payer> payer_;          // of this connection, and of the request that it reads
+  std::shared_ptr<const Payer> answers_payer_;  // of what is queued, which may belong to the request before
   HeldBytes held_request_;
   HeldBytes held_answer_;
   HeldBytes held_unread_;
@@ -179,11 +183,13 @@ class ExchangeImpl final : public Exchange,
                            public Upgradable,
                            public std::enable_shared_from_this<ExchangeImpl> {
  public:
-  ExchangeImpl(std::weak_ptr<Connection> connection, IoLoop& loop, Request request, HeldBytes held)
+  ExchangeImpl(std::weak_ptr<Connection> connection, IoLoop& loop, Request request, HeldBytes held,
+               std::shared_ptr<const Payer> payer)
       : connection_(std::move(connection)),
         io_(loop.io),
         streams_(loop.streams),
         answers_(loop.shared.answers),
+        payer_(std::move(payer)),
         request_(std::move(request)),
         held_request_(std::move(held)) {}
 
@@ -236,6 +242,7 @@ class ExchangeImpl final : public Exchange,
   boost::asio::io_context& io_;
   StreamTurns& streams_;
   ByteBudget& answers_;
+  const std::shared_ptr<const Payer> payer_;
   Request request_;
   HeldBytes held_request_;  // as long as the request's body is here
   HeldBytes held_answer_;   // of the thread that makes the answer, until the connection has taken it

@@ -57,30 +57,49 @@ ConnectionTable::ConnectionTable(std::size_t places)
     : places_(std::max<std::size_t>(places, 1)),
       known_places_(places_ - std::min(places_ - 1, std::max<std::size_t>(places_ / 16, 1))) {}
 
+std::size_t ConnectionTable::size() const {
+  std::size_t size = 0;
+  for (const ConnectionGroups& rank : groups_) size += rank.size();
+  return size;
+}
+
 ConnectionId ConnectionTable::arrive(ConnectionId id, const std::string& address) {
-  strangers_.add(id, address);
+  strangers().add(id, address);
   if (size() <= places_) return 0;
-  const ConnectionId gone = strangers_.first_to_go();
-  strangers_.remove(gone);
+  const ConnectionId gone = strangers().first_to_go();
+  strangers().remove(gone);
   return gone;
 }
 
-ConnectionId ConnectionTable::identify(ConnectionId id, const std::string& user) {
-  strangers_.remove(id);
-  if (known_.size() < known_places_) {
-    known_.add(id, user);
-    return 0;
+// Returns the rank that loses a connection to this payer, or null if the payer gets no place.
+ConnectionGroups* ConnectionTable::must_make_room(const Payer& payer) {
+  const std::size_t entitled = known_places_ / 8;
+  ConnectionGroups& own = groups_[index_of(payer.rank)];
+  const bool is_owed = own.size() < entitled;
+  ConnectionGroups* loser = is_owed ? nullptr : &own;
+  for (std::size_t i = index_of(Rank::kUser); i < kRanks; ++i) {
+    ConnectionGroups& rank = groups_[i];
+    if (rank.size() > entitled && (loser == nullptr || rank.largest() > loser->largest())) loser = &rank;
   }
-  if (known_.largest() <= known_.count(user) + 1) return id;
-  const ConnectionId gone = known_.first_to_go();
-  known_.remove(gone);
-  known_.add(id, user);
+  return is_owed || loser->largest() > own.count(payer.name) + 1 ? loser : nullptr;
+}
+
+ConnectionId ConnectionTable::identify(ConnectionId id, const Payer& payer) {
+  leave(id);
+  if (payer.rank == Rank::kStranger) return arrive(id, payer.name);
+  ConnectionId gone = 0;
+  if (size() - strangers().size() >= known_places_) {
+    ConnectionGroups* const loser = must_make_room(payer);
+    if (loser == nullptr) return id;
+    gone = loser->first_to_go();
+    loser->remove(gone);
+  }
+  groups_[index_of(payer.rank)].add(id, payer.name);
   return gone;
 }
 
 void ConnectionTable::leave(ConnectionId id) {
-  strangers_.remove(id);
-  known_.remove(id);
+  for (ConnectionGroups& rank : groups_) rank.remove(id);
 }
 
 }  // namespace coxswain::http

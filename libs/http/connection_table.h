@@ -1,13 +1,15 @@
 // Decides which connection is closed when there are more clients than places. Pure: connections are numbers,
 // and the caller closes them. Not thread-safe.
 //
-// A client that has shown a certificate is *known*. All others, including silent ones, are *strangers*. When
+// A client that has shown credentials is *known*. All others, including silent ones, are *strangers*. When
 // no place is left, a new client displaces a stranger: the longest idle one of the address that has the most
 // strangers. So a flood of silent connections displaces itself, and an honest client is a stranger only for
-// the few milliseconds of its handshake. A known client loses its place only to a known client whose user has
-// fewer connections.
+// the few milliseconds of its handshake. A known client loses its place only to a known client whose payer
+// has fewer connections. But each rank of known clients is entitled to an eighth of their places: it gets
+// them from the payers that have the most, and does not lose them to other ranks.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <list>
@@ -17,11 +19,13 @@
 #include <tuple>
 #include <unordered_map>
 
+#include "libs/http/payer.h"
+
 namespace coxswain::http {
 
 using ConnectionId = std::uint64_t;  // from 1 on; 0: none
 
-// Connections, grouped by their owner: an address or a user.
+// Connections, grouped by their owner: an address or a payer.
 class ConnectionGroups {
  public:
   void add(ConnectionId id, const std::string& owner);
@@ -57,16 +61,19 @@ class ConnectionTable {
   explicit ConnectionTable(std::size_t places);
   // Both return the connection that must be closed to make room: 0 is none, and it may be `id` itself.
   ConnectionId arrive(ConnectionId id, const std::string& address);
-  ConnectionId identify(ConnectionId id, const std::string& user);
-  void heard_from(ConnectionId id) { strangers_.refresh(id); }  // a request of a stranger
+  // Moves a connection to another payer, who may be a stranger again.
+  ConnectionId identify(ConnectionId id, const Payer& payer);
+  void heard_from(ConnectionId id) { strangers().refresh(id); }  // a request of a stranger
   void leave(ConnectionId id);
-  std::size_t size() const { return strangers_.size() + known_.size(); }
+  std::size_t size() const;
 
  private:
+  ConnectionGroups& strangers() { return groups_[index_of(Rank::kStranger)]; }
+  ConnectionGroups* must_make_room(const Payer& payer);
+
   const std::size_t places_;
   const std::size_t known_places_;  // fewer: a newcomer is a stranger until its handshake is done
-  ConnectionGroups strangers_;      // by address
-  ConnectionGroups known_;          // by user
+  std::array<ConnectionGroups, kRanks> groups_;  // by rank
 };
 
 }  // namespace coxswain::http

@@ -1,5 +1,6 @@
 #include "libs/http/connection_table.h"
 
+#include <string>
 #include <catch2/catch.hpp>
 
 using namespace coxswain::http;
@@ -8,7 +9,7 @@ TEST_CASE("a flood of silent connections displaces itself") {
   ConnectionTable table(8);
   for (ConnectionId id = 1; id <= 4; ++id) CHECK(table.arrive(id, "10.0.0.1") == 0);
   CHECK(table.arrive(5, "10.0.0.2") == 0);
-  CHECK(table.identify(5, "node") == 0);
+  CHECK(table.identify(5, {"node"}) == 0);
   CHECK(table.arrive(6, "10.0.0.3") == 0);  // one stranger of an address of its own
   for (ConnectionId id = 7; id <= 8; ++id) CHECK(table.arrive(id, "10.0.0.1") == 0);
   CHECK(table.arrive(9, "10.0.0.1") == 1);  // the oldest of the address that has the most
@@ -33,28 +34,59 @@ TEST_CASE("known clients leave a place for newcomers, and users share the rest")
   ConnectionTable table(5);
   for (ConnectionId id = 1; id <= 4; ++id) {
     CHECK(table.arrive(id, "a") == 0);
-    CHECK(table.identify(id, "greedy") == 0);
+    CHECK(table.identify(id, {"greedy"}) == 0);
   }
   CHECK(table.arrive(5, "a") == 0);
-  CHECK(table.identify(5, "greedy") == 5);  // no more for this user
+  CHECK(table.identify(5, {"greedy"}) == 5);  // no more for this user
   CHECK(table.arrive(6, "a") == 0);
-  CHECK(table.identify(6, "admin") == 1);  // but for another one
+  CHECK(table.identify(6, {"admin"}) == 1);  // but for another one
   CHECK(table.arrive(7, "a") == 0);
   CHECK(table.arrive(8, "b") == 7);  // strangers have one place between them
-  CHECK(table.identify(8, "admin") == 2);
+  CHECK(table.identify(8, {"admin"}) == 2);
   CHECK(table.arrive(9, "a") == 0);
-  CHECK(table.identify(9, "admin") == 9);  // two and two is fair
+  CHECK(table.identify(9, {"admin"}) == 9);  // two and two is fair
   table.leave(3);
   CHECK(table.arrive(10, "a") == 0);
-  CHECK(table.identify(10, "greedy") == 0);
+  CHECK(table.identify(10, {"greedy"}) == 0);
   CHECK(table.size() == 4);
 }
 
 TEST_CASE("one place is enough for one client at a time") {
   ConnectionTable table(1);
   CHECK(table.arrive(1, "a") == 0);
-  CHECK(table.identify(1, "x") == 0);
+  CHECK(table.identify(1, {"x"}) == 0);
   CHECK(table.arrive(2, "a") == 2);
   table.leave(1);
   CHECK(table.arrive(3, "a") == 0);
+}
+
+TEST_CASE("no number of users takes the places of nodes and of the control plane") {
+  ConnectionTable table(17);  // 16 for known clients, and each rank is entitled to 2
+  ConnectionId last = 0;
+  const auto connect = [&](const Payer& payer) {
+    REQUIRE(table.arrive(++last, "a") == 0);
+    return table.identify(last, payer);
+  };
+  for (int i = 1; i <= 16; ++i) CHECK(connect({"user" + std::to_string(i)}) == 0);
+  CHECK(connect({"late"}) == 17);
+  CHECK(connect({"admin", Rank::kControlPlane}) == 1);
+  CHECK(connect({"admin", Rank::kControlPlane}) == 2);
+  CHECK(connect({"admin", Rank::kControlPlane}) == 20);  // above its part, it is a payer like all others
+  CHECK(connect({"node", Rank::kNode}) == 3);
+  CHECK(connect({"node", Rank::kNode}) == 4);
+  CHECK(connect({"late"}) == 23);  // although two payers have more than it would have
+  CHECK(table.size() == 16);
+}
+
+TEST_CASE("a connection that changes its payer has one place") {
+  ConnectionTable table(3);
+  for (ConnectionId id = 1; id <= 2; ++id) {
+    CHECK(table.arrive(id, "a") == 0);
+    CHECK(table.identify(id, {"x"}) == 0);
+  }
+  CHECK(table.identify(1, {"y"}) == 0);
+  CHECK(table.identify(2, {"a", Rank::kStranger}) == 0);
+  CHECK(table.size() == 2);
+  CHECK(table.arrive(3, "b") == 0);
+  CHECK(table.arrive(4, "c") == 2);
 }

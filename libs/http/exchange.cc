@@ -2,7 +2,6 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "libs/common/base/address_group.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
@@ -11,17 +10,6 @@
 #include "libs/http/pauses.h"
 
 namespace coxswain::http {
-namespace {
-
-// The holder whose share of the budget an answer takes; the same as Connection::owner().
-std::string owner_of(const Request& request) {
-  if (!request.peer.common_name.empty()) return request.peer.common_name;
-  const std::string_view host =
-      std::string_view(request.remote_address).substr(0, request.remote_address.rfind(':'));
-  return address_group(std::string(host.starts_with('[') ? host.substr(1, host.size() - 2) : host));
-}
-
-}  // namespace
 
 std::size_t memory_of(const std::vector<Chunk>& chunks) {
   std::size_t bytes = 0;
@@ -116,7 +104,7 @@ void ExchangeImpl::fail(int status, const std::string& message) noexcept {
 }
 
 bool ExchangeImpl::hold_answer(std::size_t bytes) {
-  if (bytes > HeldBytes::kFree) return held_answer_.resize(answers_, owner_of(request_), bytes);
+  if (bytes > HeldBytes::kFree) return held_answer_.resize(answers_, *payer_, bytes);
   held_answer_.release();
   return true;
 }
@@ -238,7 +226,7 @@ void ExchangeImpl::take_turn(std::int64_t delay_ms, std::function<void()> task) 
     streams_.add(
         system_clock().now_ms() + delay_ms,
         [self = shared_from_this(), task = std::move(task)]() mutable { self->contained(task); },
-        request().peer.common_name);
+        payer_->name);
   });
   if (!added) cut_off_.store(true, std::memory_order_relaxed);
 }

@@ -169,7 +169,7 @@ TEST_CASE("bodies in transit have a memory limit, and finished bodies free their
 
 TEST_CASE("answers that clients do not read have a bound") {
   ServerOptions options;
-  options.max_answer_bytes_held = 128 * 1024 * 1024;  // of one client: four big answers
+  options.max_answer_bytes_held = 128 * 1024 * 1024;  // of one address: one big answer
   Fixture f(options);
   const std::string get = "GET /big HTTP/1.1\r\nHost: h\r\n\r\n";
   std::vector<std::unique_ptr<RawPeer>> peers;
@@ -193,7 +193,7 @@ TEST_CASE("answers that clients do not read have a bound") {
 
 TEST_CASE("unread answers have a bound also if the store holds their bytes") {
   ServerOptions options;
-  options.max_answer_bytes_held = 24 * 1024 * 1024;  // of one client: 12 MiB of such bytes
+  options.max_answer_bytes_held = 24 * 1024 * 1024;  // of all strangers: 12 MiB of such bytes
   Fixture f(options);
   const std::string get = "GET /stored HTTP/1.1\r\nHost: h\r\n\r\n";
   std::vector<std::unique_ptr<RawPeer>> peers;
@@ -215,7 +215,7 @@ TEST_CASE("unread answers have a bound also if the store holds their bytes") {
 
 TEST_CASE("an answer counts while it is made, until its request has ended") {
   ServerOptions options;
-  options.max_answer_bytes_held = 4 * 1024 * 1024;  // of one client: 1 MiB
+  options.max_answer_bytes_held = 4 * 1024 * 1024;  // of all strangers: 1 MiB
   Fixture f(options);
   const std::string get = "GET /hold HTTP/1.1\r\nHost: h\r\n\r\n";
   RawPeer one(f.port()), other(f.port());

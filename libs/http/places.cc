@@ -34,10 +34,10 @@ bool Places::settle(ConnectionId id, std::weak_ptr<Guest> guest, boost::asio::io
   return true;
 }
 
-bool Places::identify(ConnectionId id, const std::string& user) {
+bool Places::identify(ConnectionId id, const Payer& payer) {
   const std::lock_guard lock(mutex_);
   if (!seats_.contains(id)) return false;
-  const ConnectionId gone = table_.identify(id, user);
+  const ConnectionId gone = table_.identify(id, payer);
   if (gone != 0 && gone != id) close(gone);
   return gone != id;
 }

@@ -26,9 +26,9 @@ class Places {
   ConnectionId arrive(const std::string& address);
   // Attaches or replaces the object of a connection. False: the connection has lost its place meanwhile.
   bool settle(ConnectionId id, std::weak_ptr<Guest> guest, boost::asio::io_context& io);
-  // The client has shown a certificate. False: its connection must be closed.
-  bool identify(ConnectionId id, const std::string& user);
-  void heard_from(ConnectionId id);  // a client without a certificate has sent a request
+  // The connection has another payer now. False: it must be closed.
+  bool identify(ConnectionId id, const Payer& payer);
+  void heard_from(ConnectionId id);  // a stranger has sent a request
   void leave(ConnectionId id) noexcept;
 
  private:

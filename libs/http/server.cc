@@ -18,6 +18,7 @@
 #include "libs/http/connection.h"
 #include "libs/http/handshakes.h"
 #include "libs/http/io_thread.h"
+#include "libs/http/payer.h"
 #include "libs/http/renewing_tls.h"
 
 namespace coxswain::http {
@@ -105,8 +106,8 @@ struct Listener {
 
 class ServerImpl final : public Server {
  public:
-  ServerImpl(const ServerOptions& options, Handler handler, Gate gate)
-      : shared_(options, places_for(options), std::move(handler), std::move(gate)),
+  ServerImpl(const ServerOptions& options, Handler handler, Gate gate, PayerOf payer_of)
+      : shared_(options, places_for(options), std::move(handler), std::move(gate), std::move(payer_of)),
         options_(shared_.options) {}
   ~ServerImpl() override { shutdown(0); }
 
@@ -302,7 +303,13 @@ class ServerImpl final : public Server {
 }  // namespace
 
 Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler handler, Gate gate) {
-  auto server = std::make_unique<ServerImpl>(options, std::move(handler), std::move(gate));
+  return serve(options, std::move(handler), std::move(gate), nullptr);
+}
+
+Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler handler, Gate gate,
+                                      PayerOf payer_of) {
+  auto server =
+      std::make_unique<ServerImpl>(options, std::move(handler), std::move(gate), std::move(payer_of));
   COX_RETURN_IF_ERROR(server->start());
   return std::unique_ptr<Server>(std::move(server));
 }

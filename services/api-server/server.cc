@@ -17,9 +17,11 @@
 #include "libs/common/log/log.h"
 #include "libs/daemon/daemon.h"
 #include "libs/daemon/health.h"
+#include "libs/http/payer.h"
 #include "libs/http/server.h"
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/registry.h"
+#include "libs/registry/request/payer.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/store/env/env.h"
 #include "libs/store/open.h"
@@ -167,7 +169,8 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
         registry::Registry* ready = gate.load(std::memory_order_acquire);
         if (ready != nullptr) return ready->gate(head);
         return {http::Response{503, {{"Retry-After", "1"}}, {http::Chunk::literal("starting\n")}}};
-      });
+      },
+      registry::payer_of_request);
 }
 
 }  // namespace

@@ -60,6 +60,33 @@ def test_silent_connections_leave_files_to_the_store(s):
     check(s.ready(), "the server is well")
 
 
+def test_strangers_take_nothing_from_clients_with_tokens(s):
+    accounts = "/api/v1/namespaces/default/serviceaccounts"
+    equal(s.call("POST", accounts, {"metadata": {"name": "operator"}}).status, 201, "the ServiceAccount")
+    token = s.call("POST", accounts + "/operator/token", {"spec": {}}).json()["status"]["token"]
+    anonymous, held = s.tls(None), []
+
+    def begin():
+        """Sends a header whose body never comes. False: the server has no room for it."""
+        held.append(s.raw(anonymous))
+        held[-1].sendall(f"GET /livez HTTP/1.1\r\nHost: a\r\nX: {'x' * 17_000}\r\nExpect: 100-continue\r\nContent-Length: 10\r\n\r\n".encode())
+        line = first_line(held[-1])
+        check(line in ("HTTP/1.1 100 Continue", "HTTP/1.1 429 Too Many Requests"), line)
+        return "100" in line
+
+    try:
+        check(not all(begin() for _ in range(200)), "the strangers of one address have a limit")
+        review = json.dumps({"spec": {"resourceAttributes": {"name": "x" * 100_000}}})
+        # In one piece, so that the first part of the body arrives before the server knows its sender.
+        held.append(s.raw(anonymous))
+        held[-1].sendall(f"POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {token}\r\n"
+                         f"Content-Type: application/json\r\nContent-Length: {len(review)}\r\n\r\n{review}".encode())
+        equal(first_line(held[-1]), "HTTP/1.1 201 Created", "a large request with a token, from the same address")
+    finally:
+        for connection in held:
+            connection.close()
+
+
 def client_hello(groups=1, algorithms=1, shares=1):
     def sized(text):
         return struct.pack(">H", len(text)) + text

@@ -7,6 +7,7 @@
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/request/chain.h"
 #include "libs/registry/request/fairness.h"
+#include "libs/registry/request/payer.h"
 #include "libs/registry/test_cluster.h"
 
 using namespace coxswain;
@@ -139,6 +140,37 @@ TEST_CASE("impersonated users and ServiceAccounts have no share of their own") {
   REQUIRE(pass_head(impersonated, head).ok());
   CHECK(impersonated.user.name == "jane");
   CHECK(impersonated.payer == "admin");
+}
+
+TEST_CASE("the HTTP server learns the payer of a request, and its rank") {
+  using http::Rank;
+  struct Row {
+    http::PeerIdentity peer;
+    const char* payer;
+    Rank rank;
+    http::Headers headers = {};
+  };
+  const Row rows[] = {
+      {{"", {"system:masters"}}, "", Rank::kUser},  // without a name, it is a stranger
+      {{"jane", {"system:nodes"}}, "jane", Rank::kUser},
+      {{"system:serviceaccount:shop:web", {}}, "system:serviceaccount:shop", Rank::kUser},
+      {{"system:node:a", {"system:nodes"}}, "system:node:a", Rank::kNode},
+      {{"system:kube-proxy", {}}, "system:kube-proxy", Rank::kNode},
+      {{"system:kube-scheduler", {}}, "system:kube-scheduler", Rank::kControlPlane},
+      {{"system:kube-controller-manager", {}}, "system:kube-controller-manager", Rank::kControlPlane},
+      {{"admin", {"system:masters"}}, "admin", Rank::kControlPlane, {{"Impersonate-User", "jane"}}},
+  };
+  Guarded server;
+  for (const Row& row : rows) {
+    INFO(row.peer.common_name);
+    http::Request head = make_request("GET", "/version");
+    head.peer = row.peer;
+    head.headers = row.headers;
+    CHECK(payer_of_request(head).name == row.peer.common_name);
+    REQUIRE_FALSE(server.registry.gate(head).refusal);
+    CHECK(payer_of_request(head).name == row.payer);
+    CHECK(payer_of_request(head).rank == row.rank);
+  }
 }
 
 TEST_CASE("a large body that would find no room is not read") {
