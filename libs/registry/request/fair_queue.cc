@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "libs/registry/request/account_part.h"
+
 namespace coxswain::registry {
 
 bool FairQueue::has_room(const std::string& user) const {
-  if (waiting_ >= limits_.waiting) return false;
+  if (waiting_ >= usable_part(limits_.waiting, user)) return false;
   const auto own = users_.find(user);
   return own == users_.end() || own->second.waiting.size() < limits_.waiting_per_user;
 }

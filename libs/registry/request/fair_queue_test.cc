@@ -3,9 +3,12 @@
 #include <atomic>
 #include <chrono>
 #include <stdexcept>
+#include <string>
 #include <thread>
+#include <vector>
 #include <catch2/catch.hpp>
 
+#include "libs/registry/request/user_places.h"
 #include "libs/registry/request/worker_pool.h"
 
 using namespace coxswain::registry;
@@ -50,6 +53,19 @@ TEST_CASE("a user that runs as much as it may is passed over") {
   queue.done("a");
   CHECK(queue.has_work());
   CHECK(order(queue) == "a");
+}
+
+TEST_CASE("the ServiceAccounts of any number of namespaces leave room in queues and places") {
+  FairQueue queue({.waiting = 8});
+  UserPlaces places(8, 2);
+  std::vector<UserPlaces::Place> taken;
+  for (int i = 0; i < 8; ++i) {
+    const std::string payer = "system:serviceaccount:" + std::to_string(i);
+    CHECK(queue.push(payer, nothing) == (i < 6));
+    CHECK((taken.emplace_back(places.take(payer)) != nullptr) == (i < 6));
+  }
+  CHECK(queue.push("system:kube-controller-manager", nothing));
+  CHECK(places.take("admin") != nullptr);
 }
 
 TEST_CASE("the queue is bounded for each user and in all") {

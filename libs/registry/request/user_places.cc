@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "libs/common/base/text_map.h"
+#include "libs/registry/request/account_part.h"
 
 namespace coxswain::registry {
 
@@ -17,7 +18,7 @@ struct UserPlaces::Table {
   bool take(const std::string& user) {
     const std::lock_guard lock(mutex);
     const auto own = by_user.find(user);
-    if (taken >= total || (own != by_user.end() && own->second >= share)) return false;
+    if (taken >= usable_part(total, user) || (own != by_user.end() && own->second >= share)) return false;
     ++by_user[user];
     ++taken;
     return true;
