@@ -112,7 +112,7 @@ void Connection::check(std::int64_t now_ms) {
     return;
   }
   if (exchange_ != nullptr && exchange_->cut_off()) return close();
-  if (is_full_ && has_left(socket_.native_handle())) return close();
+  if (is_abandoned()) return close();
   contained([this] {
     if (!hold_unread()) close();
   });
@@ -127,6 +127,14 @@ void Connection::check(std::int64_t now_ms) {
     return;
   }
   close();
+}
+
+// A client that only closes its sending half still gets its answer. But it looks the same as one that is
+// gone, and a handler that watches its client may wait for ever, for example for a pod that does not answer.
+bool Connection::is_abandoned() {
+  const bool is_watched = exchange_ != nullptr && exchange_->watches_client();
+  if (is_watched && peer_ended_) return true;
+  return (is_full_ || (is_watched && holds_enough())) && has_left(socket_.native_handle());
 }
 
 // Counts what the client has left unread since the last check, also bytes that belong to the store: as soon

@@ -123,6 +123,7 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   bool must_not_parse() const;
   bool holds_enough() const;
   void on_peer_end();
+  bool is_abandoned();
   bool begin_stream(ExchangeImpl& exchange, int status, const Headers& headers);
   void receive_frames(std::string_view bytes);
   void pass_on(std::string_view bytes);
@@ -225,6 +226,7 @@ class ExchangeImpl final : public Exchange,
   HeldBytes take_held_answer() { return std::move(held_answer_); }
   void mark_done();
   bool done() const { return done_; }
+  bool watches_client() const { return when_closed_ != nullptr; }  // its handler has called on_closed()
 
  private:
   // Runs `task` on the I/O thread; what it throws there ends the connection.

@@ -30,11 +30,8 @@ using tcp = boost::asio::ip::tcp;
 // connections are refused for at most this time.
 constexpr std::chrono::milliseconds kTakeOver{20};
 
-// Files, the store and our own clients need descriptors, too: those are never for connections.
 std::size_t places_for(const ServerOptions& options) {
-  constexpr std::size_t kReserve = 256;
-  const std::size_t limit = raise_descriptor_limit();
-  return std::min(options.max_connections, limit - std::min(kReserve, limit / 2));
+  return std::min(options.max_connections, descriptors_for_connections(raise_descriptor_limit()));
 }
 
 // The connections of one I/O thread. About twice a second it looks for those that are over their time.

@@ -21,6 +21,7 @@
 #include "libs/http/server.h"
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/registry.h"
+#include "libs/registry/request/backend_descriptors.h"
 #include "libs/registry/request/payer.h"
 #include "libs/registry/system/service_addresses.h"
 #include "libs/store/env/env.h"
@@ -155,6 +156,9 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
   edge.address = options.bind_address;
   edge.port = options.port;
   edge.io_threads = options.io_threads;
+  const std::size_t limit = raise_descriptor_limit();
+  edge.max_connections = std::min(
+      edge.max_connections, descriptors_for_connections(limit) - registry::descriptors_for_backends(limit));
   edge.tls = {certificates.serving.certificate_path, certificates.serving.key_path,
               certificates.ca.certificate_path, false};
   edge.on_own_error = [&gate](int status) {

@@ -1,8 +1,11 @@
 """pods/proxy, services/proxy and nodes/proxy."""
+import contextlib
+
 from backends import *
 
 DEFAULT = "/api/v1/namespaces/default"
 GO_ON = threading.Event()
+SILENT = []  # for each request to /silent: a list that is empty until the api-server has hung up
 
 
 def serve(request):
@@ -15,6 +18,13 @@ def serve(request):
         request.close_connection = True
         if request.path == "/stream" and GO_ON.wait(60):
             request.wfile.write(b"7\r\nsecond\n\r\n0\r\n\r\n")
+    elif request.path == "/silent":
+        ended = []
+        SILENT.append(ended)
+        with contextlib.suppress(OSError):
+            request.rfile.read(1)
+        ended.append(True)
+        request.close_connection = True
     elif request.path == "/echo" and request.headers["Upgrade"]:
         request.wfile.write(b"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n")
         request.wfile.write(request.rfile.readline().upper())
@@ -77,6 +87,31 @@ def test_streams_and_upgrades_pass(s):
     answer = s.exchange(f"GET {proxy}/echo {upgrade}hello\n".encode())
     check(answer.startswith(b"HTTP/1.1 101") and answer.endswith(b"\r\n\r\nHELLO\n"), f"the upgrade: {answer}")
     equal(s.call("GET", f"{proxy}/missing", None, {"Connection": "Upgrade", "Upgrade": "echo"}).status, 404, "a refused upgrade")
+
+
+@starts_itself
+def test_requests_to_a_silent_backend_leave_files_and_end_with_their_clients(s):
+    limited = s.home / "limited"
+    limited.write_text(f'#!/bin/sh\nulimit -n 512\nexec "{os.path.abspath(s.binary)}" "$@"\n')
+    limited.chmod(0o755)
+    s.binary = limited
+    s.start()
+    _, proxy = start_kubelet(s)
+    clients, context = [], s.tls()
+    for _ in range(8):  # a 64th of the limit
+        clients.append(s.raw(context))
+        clients[-1].sendall(f"GET {proxy}/silent HTTP/1.1\r\nHost: a\r\n\r\n".encode())
+    wait_until("the backend has the requests", 30, lambda: len(SILENT) == 8, 0.01)
+    equal(s.call("GET", f"{proxy}/").status, 429, "one more request, with so few descriptors")
+    for client in clients:
+        client.setblocking(False)
+        with contextlib.suppress(ssl.SSLWantReadError):
+            client.recv(1)  # takes the session tickets: a socket with unread bytes is reset
+        with contextlib.suppress(OSError):
+            client.unwrap()  # sends close_notify, as kubectl does
+        client.close()
+    wait_until("the requests have ended", 30, lambda: all(SILENT), 0.05)
+    wait_until("their places are free", 30, lambda: s.call("GET", f"{proxy}/").status == 200, 0.05)
 
 
 def test_only_the_kubelet_of_the_node_is_called_with_credentials(s):

@@ -1,6 +1,7 @@
 // How many files and sockets this process may have open.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 
 namespace coxswain {
@@ -8,5 +9,10 @@ namespace coxswain {
 // Raises the limit to the highest that the system allows this process, and returns it. For the start of a
 // daemon; it may be called again.
 std::size_t raise_descriptor_limit();
+
+// How many of them may be connections. The files and the store of a daemon keep the rest.
+constexpr std::size_t descriptors_for_connections(std::size_t limit) {
+  return limit - std::min<std::size_t>(256, limit / 2);
+}
 
 }  // namespace coxswain
