@@ -133,6 +133,22 @@ class PartFile {
   std::uint64_t size_ = 0;
 };
 
+// Returns the last entry in the log of the member that is asked. 0: it does not say.
+std::uint64_t last_index_of(const Session& session) {
+  const auto status = session.api->raw("GET", "/store/v1/status");
+  return status.ok() ? static_cast<std::uint64_t>(status->get_int("lastIndex", 0)) : 0;
+}
+
+// After a crash, a member without a quorum does not know whether the end of its log is committed.
+void warn_of_unapplied(std::uint64_t last_index, const store::SnapshotHeader& header) {
+  if (last_index <= header.index) return;
+  complain(
+      "Warning: the snapshot ends at entry " + std::to_string(header.index) + ", but the log of member " +
+      std::to_string(header.member) + " ends at entry " + std::to_string(last_index) +
+      ". The snapshot may lack acknowledged writes. If the majority is lost for good, do not restore it: "
+      "coxctl store member force-alone keeps these writes.\n");
+}
+
 // ---- restore ----
 
 Result<void> make_durable_dir(const std::string& dir) {
@@ -168,6 +184,7 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
   if (!session.ok()) return fail(session.error());
   const auto part = PartFile::create(options.file);
   if (!part.ok()) return fail(part.error());
+  const std::uint64_t last_index = options.local ? last_index_of(*session) : 0;
   store::SnapshotDecoder decoder({});
   Progress progress("saving");
   Result<void> outcome;
@@ -194,6 +211,7 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
   if (!summary.ok()) return fail(summary.error());
   if (const Result<void> done = (*part)->finish(); !done.ok()) return fail(done.error());
   sayf("saved %s: %s\n", options.file.c_str(), describe(*summary).c_str());
+  warn_of_unapplied(last_index, summary->header);
   return 0;
 }
 

@@ -125,6 +125,23 @@ def test_the_way_out_of_a_lost_majority(s, group):
 
 
 @with_group
+def test_a_local_snapshot_after_a_crash_says_what_it_lacks(s, group):
+    """A member stores that an entry is committed only together with later entries."""
+    one = group.members[group.leader()]
+    put_maps(one, "m", 5)
+    for member in (one, *(m for m in group.members.values() if m is not one)):
+        member.stop(signal.SIGKILL)
+    one.launch()
+    ask = ("--kubeconfig", one.data / "kubeconfig/admin.conf", "store", "snapshot", "save", "--local", s.home / "local.snap")
+    wait_until("it answers", 30, lambda: one.call("GET", "/store/v1/status").status == 200)
+    status = one.call("GET", "/store/v1/status").json()
+    said = run_coxctl(one, *ask)
+    equal(said.returncode, 0, f"the snapshot is saved: {said.stderr}")
+    # An election just before the crash is the only way to have stored the last commit.
+    equal("force-alone keeps these writes" in said.stderr, status["lastIndex"] > status["appliedIndex"], f"the warning: {status}")
+
+
+@with_group
 def test_members_without_their_disks_begin_no_empty_cluster(s, group):
     one, two, three = (group.members[i] for i in (1, 2, 3))
     put_maps(one, "m", 30)

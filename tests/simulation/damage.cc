@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "libs/store/log/record.h"
+#include "libs/store/member/term_starts.h"
 #include "tests/simulation/member.h"
 
 namespace coxswain::simulation {
@@ -40,6 +41,7 @@ store::EngineWrite* choose_row(std::vector<store::EngineBatch>* batches, Random&
   std::string last;
   for (store::EngineBatch& batch : *batches) {
     for (store::EngineWrite& row : batch) {
+      if (row.key.starts_with(store::kTermStartPrefix)) continue;  // such a row is ignored when it is damaged
       const std::string& value = *row.value;
       const std::string key = row.key.substr(0, row.key.size() - std::min<std::size_t>(row.key.size(), 9));
       const bool newest = row.family == store::Family::kVersions && std::exchange(last, key) != key;

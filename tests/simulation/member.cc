@@ -57,6 +57,9 @@ void Member::start(Time time) {
   options.raft.max_message_bytes = random_.below(2) == 0 ? 1 : 300;
   options.raft.max_apply_bytes = 500;
   options.raft.max_uncommitted_bytes = 20'000;
+#ifdef COXSWAIN_MUTANTS
+  options.raft.heeds_commits = outside_.handshakes();  // only these runs need it
+#endif
   options.initial = initial_;
   options.level = outside_.knowledge(id_).level;
   options.first_level = outside_.knowledge(id_).first_level;
@@ -305,6 +308,8 @@ void Member::flush(std::uint64_t life) {
 
 void Member::health_changed(store::Health health, const std::string& reason) {
   check_release(reason);
+  if (reason.find("forgotten what they acknowledged") != std::string::npos)
+    fail("committed entries stay", reason);
   if (outside_.verbose()) note("health " + std::to_string(static_cast<int>(health)) + ": " + reason);
 }
 

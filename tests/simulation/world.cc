@@ -238,6 +238,7 @@ void World::settle() {
     replace_lost();
     replace_forgetful();
     if (!everything_works(before) || forgetful_ != raft::kNoMember) continue;
+    if (handshakes_) put_live_copy_back();
     if (handshakes_) return lose_most_disks();
     return damage_ ? void() : shrink();
   }

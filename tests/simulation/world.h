@@ -189,6 +189,9 @@ class World : private Outside {
   void replace_forgetful();
   void lose_most_disks();
 
+  // live_copy.cc
+  void put_live_copy_back();
+
   // shrink.cc
   void shrink();
   bool remove_one();

@@ -4,6 +4,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/store/member/member.h"
+#include "libs/store/member/term_starts.h"
 #include "libs/store/mvcc/descent.h"
 #include "libs/store/raft/mutants.h"
 
@@ -30,6 +31,7 @@ Result<void> Member::apply(const raft::Ready& ready) {
 Result<void> Member::apply_entries(const std::vector<raft::Entry>& entries, Proposals::Answers* answers,
                                    Hub::Wakes* wakes) {
   for (const raft::Entry& entry : entries) {
+    record_term_start(applied_.term, entry, &writer_.rows());
     COX_ASSIGN_OR_RETURN(Planned planned, plan_entry(entry, options_.level, state_, &applied_));
     State::Plan& plan = planned.plan;
     if (entry.kind == raft::EntryKind::kData && entry.data != nullptr && !planned.repeated) {
@@ -149,8 +151,13 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
     if (raft::planted(raft::Mutant::kBadCopyAdopted)) (void)options_.engine->adopt(std::move(incoming_));
     return loaded.error();
   }
-  const bool descends =
-      loaded->sessions.may_descend(applied_.sessions) && may_descend(state.snapshot(), state_.snapshot());
+  // The terms show a difference that later writes have replaced. The data shows it when the sender has an
+  // earlier release, or when the others have used a forgotten term again. A state without data has nothing to
+  // lose.
+  COX_ASSIGN_OR_RETURN(const bool lacks, lacks_entry(incoming_->rows(), applied_.index, applied_.term));
+  const bool descends = !(lacks && applied_.revision > 0) &&
+                        loaded->sessions.may_descend(applied_.sessions) &&
+                        may_descend(state.snapshot(), state_.snapshot());
   if (!descends && !raft::planted(raft::Mutant::kSnapshotOverNewerState))
     return make_error(ErrorCode::kDeadlineExceeded, stop(forgetful_group_error()));
   history_->set_whole(false);

@@ -5,6 +5,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/store/member/member.h"
+#include "libs/store/member/term_starts.h"
 #include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
@@ -112,6 +113,7 @@ Result<void> Member::rebuild_engine() {
     const auto entries = log_->entries(applied.index + 1, applied_.index + 1, kReplayBytes);
     if (entries.empty()) return make_error(ErrorCode::kIo, "the log cannot be read");
     for (const raft::Entry& entry : entries) {
+      record_term_start(applied.term, entry, &batch);
       COX_ASSIGN_OR_RETURN(const Planned planned, plan_entry(entry, options_.level, state, &applied));
       if (!planned.repeated) state.commit(planned.plan);
       record_planned(planned, &batch);

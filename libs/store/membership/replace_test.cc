@@ -59,6 +59,8 @@ TEST_CASE("a directory is not moved while a volume is mounted there, or where it
     const Result<void> refused = check_can_be_moved(dir);
     REQUIRE_FALSE(refused.ok());
     CHECK(refused.error().message.find("mounted at " + point) != std::string::npos);
+    CHECK(refused.error().message.find("copy its files into the folder") !=
+          std::string::npos);  // force-alone
     REQUIRE(unmount(point));
   }
   fs::remove_all(home);

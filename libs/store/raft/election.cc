@@ -7,6 +7,11 @@
 #include "libs/store/raft/raft.h"
 
 namespace coxswain::store::raft {
+namespace {
+
+constexpr int kHeardCommitTimeouts = 5;
+
+}  // namespace
 
 bool Raft::promotable() const {
   return configuration_.is_voter(options_.id) && !log_.unstable_snapshot().has_value() && !abstains_ &&
@@ -62,7 +67,8 @@ void Raft::handle_vote(const Message& m) {
   const bool pre_vote = m.kind == MessageKind::kPreVote;
   const bool free = vote_ == m.from || (vote_ == kNoMember && leader_ == kNoMember) ||
                     (pre_vote && m.term > term_) || (planted(Mutant::kVoteTwice) && role_ != Role::kLeader);
-  const bool complete = log_.up_to_date(m.index, m.log_term) || planted(Mutant::kVoteForStaleLog);
+  const bool complete = (log_.up_to_date(m.index, m.log_term) && !lacks_commit(m.index, m.log_term)) ||
+                        planted(Mutant::kVoteForStaleLog);
   Message reply;
   reply.kind = pre_vote ? MessageKind::kPreVoteReply : MessageKind::kVoteReply;
   reply.to = m.from;
@@ -92,6 +98,39 @@ void Raft::learn_commit(const Message& m) {
   if (m.commit_term > 0 && log_.matches(m.commit, m.commit_term)) log_.commit_to(m.commit);
 }
 
+// A candidate that lacks a committed entry cannot win (§3.6.3), unless a voter has forgotten that entry,
+// because it runs on an old copy of its disk. So a member that has heard of a committed entry helps no such
+// candidate, and does not lead without that entry. In a healthy group, this only ends elections that would be
+// lost anyway. The other member repeats what it knows in every election. When it is gone, the rule soon ends.
+void Raft::note_commit(const Message& m) {
+  const std::pair heard{m.commit_term, m.commit};
+  if (!options_.heeds_commits || m.commit_term == 0 || heard < heard_commit_) return;
+  heard_commit_ = heard;
+  heard_commit_ticks_ = kHeardCommitTimeouts * options_.election_ticks;
+}
+
+bool Raft::lacks_commit(Index last, Term last_term) const {
+  return std::pair(last_term, last) < heard_commit_;
+}
+
+// An old copy has just been started. An election may be over before the slowest answer arrives, so a member
+// that finds no leader asks the others before its first election. The question is a pre-vote for an empty log
+// in the present term, which changes nothing, and which every release answers. It is asked only once, because
+// a late answer would count as a refusal in the next election.
+void Raft::watch_commits() {
+  if (heard_commit_ticks_ > 0 && --heard_commit_ticks_ == 0) heard_commit_ = {};
+  const int due = options_.election_ticks / 2;
+  if (abstains_ || first_ticks_ == due || ++first_ticks_ < due) return;
+  if (!options_.heeds_commits || role_ != Role::kFollower || leader_ != kNoMember || term_ == 0) return;
+  Message question;
+  question.kind = MessageKind::kPreVote;
+  tell_commit(&question);
+  for (const MemberId id : configuration_.members()) {
+    question.to = id;
+    if (id != options_.id) send(question);
+  }
+}
+
 void Raft::handle_vote_reply(const Message& m) {
   const bool about_pre_vote = m.kind == MessageKind::kPreVoteReply;
   if (about_pre_vote != (role_ == Role::kPreCandidate)) return;
@@ -105,7 +144,8 @@ void Raft::handle_vote_reply(const Message& m) {
     if (m.reject && !about_pre_vote) hurry();
     return;
   }
-  if (result == Vote::kLost) return become_follower(term_, kNoMember);
+  if (result == Vote::kLost || lacks_commit(log_.last(), log_.last_term()))
+    return become_follower(term_, kNoMember);
   if (about_pre_vote) return start_election(Role::kCandidate, false);
   become_leader();
 }

@@ -107,3 +107,96 @@ TEST_CASE("a follower whose state is newer than the leader's accepts no state th
     if (term == 2) CHECK(replies[0].index == 4);
   }
 }
+
+namespace {
+
+// Member 2 has forgotten entries 4 and 5, and member 3 never had them. Member 1 has committed them.
+struct Forgetful {
+  Message from(MemberId id, MessageKind kind, Term term) const {
+    Message out = from_leader(kind);
+    out.from = id;
+    out.term = term;
+    return out;
+  }
+  void hear_of_commit(Index index, Term term) {
+    Message refusal = from(1, MessageKind::kPreVoteReply, term);
+    refusal.reject = true;
+    refusal.commit = index;
+    refusal.commit_term = 2;
+    raft.step(refusal);
+  }
+  std::vector<Message> sent() {
+    const Ready ready = raft.ready();
+    return ready.after_persist;
+  }
+  bool is_elected() {
+    raft.campaign();
+    raft.step(from(3, MessageKind::kPreVoteReply, raft.term() + 1));
+    raft.step(from(3, MessageKind::kVoteReply, raft.term()));
+    return raft.role() == Role::kLeader;
+  }
+  bool votes_for(Index last) {
+    Message question = from(3, MessageKind::kVote, 3);
+    question.index = last;
+    question.log_term = 2;
+    raft.step(question);
+    return !sent().back().reject;
+  }
+
+  const StoredLog log{{1, 1, 2}};
+  Raft raft = follower_of_three(log, 0);
+};
+
+}  // namespace
+
+TEST_CASE("a member that has heard of committed entries helps no member without them to lead") {
+  Forgetful member;
+  SECTION("it does not lead") {
+    member.hear_of_commit(5, 2);
+    CHECK_FALSE(member.is_elected());
+    CHECK(member.raft.term() == 2);
+  }
+  SECTION("it hears of them in the middle of its election") {
+    member.raft.campaign();
+    member.raft.step(member.from(3, MessageKind::kPreVoteReply, 3));
+    member.hear_of_commit(5, 2);  // this term is over
+    member.raft.step(member.from(3, MessageKind::kVoteReply, 3));
+    CHECK(member.raft.role() != Role::kLeader);
+  }
+  SECTION("it votes only for a candidate that has them") {
+    member.hear_of_commit(5, 2);
+    CHECK_FALSE(member.votes_for(4));
+    CHECK(member.votes_for(5));
+  }
+  SECTION("it leads if it has them") {
+    member.hear_of_commit(3, 2);
+    CHECK(member.is_elected());
+  }
+  SECTION("it does not wait forever for a member that is gone") {
+    member.hear_of_commit(5, 2);
+    for (int i = 0; i < 5 * Options().election_ticks; ++i) member.raft.tick();
+    CHECK(member.is_elected());
+  }
+}
+
+TEST_CASE("a member that starts without a leader asks what is committed before its first election") {
+  Forgetful member;
+  for (int i = 1; i < Options().election_ticks; ++i) member.raft.tick();
+  std::vector<Message> questions = member.sent();
+  REQUIRE(questions.size() == 2);
+  CHECK(member.raft.role() == Role::kFollower);
+
+  const StoredLog log({1, 1, 2, 2, 2});
+  for (const Term term : {1, 2, 3}) {  // the term of the other member is 2
+    Raft other = follower_of_three(log, 5);
+    Message question = questions[0];
+    std::swap(question.from, question.to);
+    question.term = term;
+    other.step(question);
+    const std::vector<Message> answers = other.ready().after_persist;
+    REQUIRE(answers.size() == 1);
+    CHECK(answers[0].reject);
+    CHECK(answers[0].commit == 5);
+    CHECK(other.term() == 2);
+  }
+}

@@ -69,6 +69,7 @@ void Raft::become_leader() {
 }
 
 void Raft::tick() {
+  watch_commits();
   ++election_elapsed_;
   if (role_ != Role::kLeader) {
     if (election_elapsed_ >= election_timeout_ && promotable()) {
@@ -101,6 +102,7 @@ void Raft::send(Message message) {
 void Raft::step(Message message) {
   if (message.to != options_.id || message.from == options_.id) return;
   if (message.kind == MessageKind::kHeartbeatReply && message.hint > log_.last()) forgot_ = true;
+  note_commit(message);  // what is committed stays committed, so the term of the message does not matter
   if (forgot_ || !step_term(message)) return;
   const bool question = message.kind == MessageKind::kVote || message.kind == MessageKind::kPreVote;
   if (question || message.kind == MessageKind::kVoteReply || message.kind == MessageKind::kPreVoteReply)
@@ -140,6 +142,7 @@ bool Raft::step_term(const Message& m) {
     reply.kind = from_leader ? MessageKind::kAppendReply : MessageKind::kPreVoteReply;
     reply.to = m.from;
     reply.reject = true;
+    if (!from_leader && options_.heeds_commits) tell_commit(&reply);
     send(std::move(reply));
   }
   return false;

@@ -15,6 +15,7 @@
 #include <deque>
 #include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "libs/store/raft/log.h"
@@ -33,6 +34,8 @@ struct Options {
   std::size_t max_apply_bytes = 8u << 20;          // handed out with one Ready
   std::size_t max_uncommitted_bytes = 256u << 20;  // proposed here, not committed yet
   std::size_t max_waiting_reads = 4096;
+  // See Raft::note_commit(). That rule would hide planted bugs, so the search for them switches it off.
+  bool heeds_commits = true;
 };
 
 // What the member knows when it starts.
@@ -143,6 +146,9 @@ class Raft {
   void on_lost_leader();
   void tell_commit(Message* message) const;
   void learn_commit(const Message& message);
+  void note_commit(const Message& message);
+  bool lacks_commit(Index last, Term last_term) const;
+  void watch_commits();
   void check_quorum();
 
   // replication.cc
@@ -194,6 +200,9 @@ class Raft {
   bool group_forgot_ = false;
   bool abstains_ = false;
   bool yields_ = false;
+  std::pair<Term, Index> heard_commit_;  // the latest committed entry that another member has named...
+  int heard_commit_ticks_ = 0;           // ...and for how long it still counts
+  int first_ticks_ = 0;                  // since this member could vote, until it has asked for commits
 
   // Used only by the leader.
   std::map<MemberId, Progress> progress_;  // of all other members
