@@ -3,6 +3,7 @@
 
 #include "libs/store/conformance/stores.h"
 #include "libs/store/member/member.h"
+#include "libs/store/member/term_starts.h"
 #include "libs/store/mvcc/checked_image.h"
 
 namespace coxswain::store::testing {
@@ -300,6 +301,8 @@ TEST_CASE("a copied state that is not whole is refused when it is read") {
   for (std::size_t b = 0; b < rows.size(); ++b) {
     for (std::size_t r = 0; r < rows[b].size(); ++r) {
       if (rows[b][r].family == Family::kEvents) continue;
+      // These rows may be missing, and have checksums of their own (term_starts_test.cc).
+      if (rows[b][r].key.starts_with(kTermStartPrefix)) continue;
       CAPTURE(rows[b][r].key);
       std::vector<EngineBatch> other = rows;
       std::string& value = *other[b][r].value;
