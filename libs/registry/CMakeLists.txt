@@ -1,7 +1,7 @@
 # All sources and tests of this folder. Those of admission/, kinds/*/ and subresources/*/ are also lists for C++.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 set(tests ${sources})
-list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
+list(FILTER sources EXCLUDE REGEX "(_test|/test_cluster)\\.cc$")
 list(FILTER tests INCLUDE REGEX "_test\\.cc$")
 list(FILTER tests EXCLUDE REGEX "/libs/registry/(group_test\\.cc|kinds/.*|custom/.*)$")
 coxswain_list(registry_kinds kinds/*/*.cc)
@@ -11,9 +11,12 @@ coxswain_library(registry
   SRCS ${sources}
   DEPS cox_store cox_store_backup cox_http_server cox_http_client cox_api_schema cox_api_cel cox_api_openapi cox_api_protobuf cox_api_meta cox_api_patch cox_api_apply cox_api_rules cox_yaml cox_json cox_metrics cox_pki cox_regex cox_base cox_log cox_threads)
 
-coxswain_test(registry_test SRCS ${tests} DEPS cox_registry)
+if(COXSWAIN_TESTS)
+  coxswain_library(registry_testing SRCS test_cluster.cc DEPS cox_registry)
+endif()
+coxswain_test(registry_test SRCS ${tests} DEPS cox_registry_testing)
 file(GLOB_RECURSE tests_of_kinds CONFIGURE_DEPENDS kinds/*_test.cc)
 coxswain_test(kinds_test SRCS ${tests_of_kinds} DEPS cox_registry)
 file(GLOB custom_tests CONFIGURE_DEPENDS custom/*_test.cc)
-coxswain_test(custom_test SRCS ${custom_tests} DEPS cox_registry)
-coxswain_test(registry_group_test SRCS group_test.cc DEPS cox_registry cox_store_testing TIMEOUT 300)
+coxswain_test(custom_test SRCS ${custom_tests} DEPS cox_registry_testing)
+coxswain_test(registry_group_test SRCS group_test.cc DEPS cox_registry_testing cox_store_testing TIMEOUT 300)

@@ -121,6 +121,7 @@ Registry::Answer Registry::call(const std::string& method, const std::string& ta
 }
 
 Result<void> Registry::bootstrap(std::stop_token stop) {
+  COX_CHECK(!core_->bootstrapped);  // what it reads here belongs to the threads that it starts at the end
   COX_RETURN_IF_ERROR(service_range(core_->options.settings));
   LogThrottle throttle(kLogPauseMs, core_->clock);
   while (true) {

@@ -15,33 +15,19 @@ struct Cluster {
   std::unique_ptr<store::Store> store;
   std::unique_ptr<Registry> registry;
 
-  explicit Cluster(Options options = {}) {
-    store = std::move(store::open_memory_store().value());
-    options.authenticate = false;
-    registry = std::make_unique<Registry>(*store, options);
-    REQUIRE(registry->bootstrap().ok());
-  }
+  Cluster();
+  explicit Cluster(Options options);
+  ~Cluster();
+
+  // Replaces the registry with a new one over the same store, as the restart of an api-server does.
+  void restart(Options options = {});
 
   std::shared_ptr<LocalExchange> send(const std::string& method, const std::string& target,
                                       const std::string& body = {},
-                                      const std::string& type = "application/json",
-                                      http::Headers extra = {}) {
-    http::Request request = make_request(method, target, body, type);
-    for (http::Header& header : extra) request.headers.push_back(std::move(header));
-    auto exchange = std::make_shared<LocalExchange>(std::move(request));
-    registry->handle(exchange);
-    REQUIRE(exchange->wait_done());
-    return exchange;
-  }
+                                      const std::string& type = "application/json", http::Headers extra = {});
+  // Requires the status `code`, and returns the answer.
   coxswain::json::Value json(const std::string& method, const std::string& target, int code,
-                             const std::string& body = {}, const std::string& type = "application/json") {
-    auto exchange = send(method, target, body, type);
-    INFO(method << " " << target << " -> " << exchange->status() << " " << exchange->body());
-    REQUIRE(exchange->status() == code);
-    auto value = coxswain::json::parse(exchange->body());
-    REQUIRE(value.ok());
-    return *value;
-  }
+                             const std::string& body = {}, const std::string& type = "application/json");
 };
 
 }  // namespace coxswain::registry

@@ -72,10 +72,11 @@ TEST_CASE("a cluster always has its two PriorityClasses") {
             .get_string("message")
             .ends_with("this is a system priority class and cannot be deleted"));
   // As in the store of an earlier version.
+  cluster.registry->begin_shutdown();  // else it could make the class again at once
   const std::string key = "/registry/scheduling.k8s.io/priorityclasses/system-node-critical";
   REQUIRE(cluster.store->txn_wait({{}, {{store::Op::Type::kDelete, key, {}, store::kNoSplice}}}).ok());
   cluster.json("GET", classes + "/system-node-critical", 404);
-  REQUIRE(cluster.registry->bootstrap().ok());
+  cluster.restart();
   CHECK(cluster.json("GET", classes + "/system-node-critical", 200).get_int("value") == 2'000'001'000);
 }
 
@@ -96,16 +97,13 @@ TEST_CASE("a second start corrects the endpoints and leaves the rest alone") {
   cluster.json("PATCH", kInDefault, 200, R"({"metadata":{"labels":{"team":"a"}}})",
                "application/merge-patch+json");
   const json::Value service = cluster.json("GET", kInDefault + "/services/kubernetes", 200);
-  Options options = advertising("192.0.2.8", 8443);
-  options.authenticate = false;
-  cluster.registry = std::make_unique<Registry>(*cluster.store, options);
-  REQUIRE(cluster.registry->bootstrap().ok());
+  cluster.restart(advertising("192.0.2.8", 8443));
   check_endpoints(cluster, "192.0.2.8", "8443");
   CHECK(cluster.json("GET", kInDefault + "/services/kubernetes", 200) == service);
   CHECK(cluster.json("GET", kInDefault, 200).get_string_path({"metadata", "labels", "team"}) == "a");
 
   const store::Revision before = cluster.store->revision();
-  REQUIRE(cluster.registry->bootstrap().ok());
+  cluster.restart(advertising("192.0.2.8", 8443));
   CHECK(cluster.store->revision() == before);
 }
 
@@ -131,13 +129,7 @@ TEST_CASE("an api-server that starts adds what is missing to the default roles a
                R"({"metadata":{"name":"system:monitoring"},"roleRef":{"apiGroup":)"
                R"("rbac.authorization.k8s.io","kind":"ClusterRole","name":"view"}})");
 
-  const auto start = [&] {
-    Options options;
-    options.authenticate = false;
-    cluster.registry = std::make_unique<Registry>(*cluster.store, options);
-    REQUIRE(cluster.registry->bootstrap().ok());
-  };
-  start();
+  cluster.restart();
   CHECK(text(cluster.json("GET", role, 200), {"rules"}) == text(role_before, {"rules"}));
   CHECK(text(cluster.json("GET", binding, 200), {"subjects"}) == text(binding_before, {"subjects"}));
   const json::Value replaced = cluster.json("GET", other, 200);
@@ -146,7 +138,7 @@ TEST_CASE("an api-server that starts adds what is missing to the default roles a
   CHECK(json::list_at(cluster.json("GET", mine, 200), "rules").empty());
 
   const store::Revision before = cluster.store->revision();
-  start();
+  cluster.restart();
   CHECK(cluster.store->revision() == before);
 }
 
@@ -212,7 +204,7 @@ TEST_CASE("the Service kubernetes gets back what leads pods to the API") {
       if (*patch != '\0') cluster.json("PATCH", target, 200, patch, merge);
     }
     INFO(damage[0] << " " << damage[1]);
-    REQUIRE(cluster.registry->bootstrap().ok());
+    cluster.restart(advertising("192.0.2.7", 7443));
     const json::Value restored = cluster.json("GET", target, 200);
     INFO(json::write(restored));
     CHECK(*restored.find("spec") == *good.find("spec"));
@@ -223,7 +215,7 @@ TEST_CASE("the Service kubernetes gets back what leads pods to the API") {
                    "ports":[{"name":"https","port":443,"targetPort":7444}]}})",
                merge);
   const store::Revision before = cluster.store->revision();
-  REQUIRE(cluster.registry->bootstrap().ok());
+  cluster.restart(advertising("192.0.2.7", 7443));
   CHECK(cluster.store->revision() == before);
 }
 
@@ -259,7 +251,7 @@ TEST_CASE("the Service kubernetes is restored, also when its labels leave no roo
   for (int count = 4'096; count > 0; count /= 2) add(count, 60);
   for (int length = 60; length >= 0; length -= 5) add(1, length);
   CHECK(add(1, 30) != 200);
-  REQUIRE(cluster.registry->bootstrap().ok());
+  cluster.restart(advertising("192.0.2.7", 7443));
   CHECK(*cluster.json("GET", target, 200).find("spec") == *good.find("spec"));
 }
 
@@ -429,9 +421,6 @@ TEST_CASE("the ServiceCIDR kubernetes has the range of the api-server that start
   CHECK(ranges() == R"(["10.96.0.0/16"])");
   Options options;
   options.settings.service_cluster_ip_range = "10.32.0.0/16";
-  cluster.registry.reset();
-  options.authenticate = false;
-  cluster.registry = std::make_unique<Registry>(*cluster.store, options);
-  REQUIRE(cluster.registry->bootstrap().ok());
+  cluster.restart(options);
   CHECK(ranges() == R"(["10.32.0.0/16"])");
 }

@@ -41,7 +41,6 @@ ServerEndpoints::ServerEndpoints(store::Store& store, Clock& clock, Call call, S
 ServerEndpoints::~ServerEndpoints() { stop(); }
 
 Result<void> ServerEndpoints::register_self(std::stop_token stop) {
-  if (thread_.joinable()) return {};  // the thread does this by itself
   watch_all();  // before the look: clients may change the objects while the thread starts
   COX_RETURN_IF_ERROR(renew(stop));
   COX_RETURN_IF_ERROR(look(stop, false));

@@ -314,7 +314,7 @@ TEST_CASE("a server alone writes no lease, and once all is right nothing at all"
   Cluster cluster;
   CHECK(cluster.store->count(kServerLeasePrefix) == 0);
   const store::Revision before = cluster.store->revision();
-  REQUIRE(cluster.registry->bootstrap().ok());
+  cluster.restart();
   cluster.registry->begin_shutdown();
   CHECK(cluster.store->revision() == before);
 }
