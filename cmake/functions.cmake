@@ -24,6 +24,7 @@ add_custom_target(coxswain_fuzz_targets)
 #                   set(COXSWAIN_PRECOMPILED cox_client) in its CMakeLists.txt, or in that of a folder above it.
 #   cox_test_main   cmake/precompiled_test.h, for tests
 function(coxswain_precompile target)
+  set_property(GLOBAL APPEND PROPERTY COXSWAIN_TARGETS ${target})  # for cmake/units.cmake
   set(owner cox_base)
   if(COXSWAIN_PRECOMPILED)
     set(owner ${COXSWAIN_PRECOMPILED})
@@ -109,9 +110,7 @@ function(coxswain_test name)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} cox_test_main Threads::Threads)
   coxswain_precompile(${name} cox_test_main)
   # Most of what the compiler does for a test is to optimise its checks.
-  set(tests ${ARG_SRCS})
-  list(FILTER tests INCLUDE REGEX "_test\\.cc$")
-  set_source_files_properties(${tests} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
   add_test(NAME ${name} COMMAND ${ARG_WRAPPER} $<TARGET_FILE:${name}> ${ARG_ARGS} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   if(NOT ARG_TIMEOUT)

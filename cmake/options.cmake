@@ -14,6 +14,7 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 set(COXSWAIN_SANITIZE "" CACHE STRING "Sanitizers to build with: '', 'address' (ASan+UBSan) or 'thread'")
 option(COXSWAIN_FUZZ "Build the fuzz targets with libFuzzer (needs clang)" OFF)
 option(COXSWAIN_TESTS "Offer the tests, too; OFF where only the programs are built" ON)
+option(COXSWAIN_UNITS "Compile several source files together; OFF for tools that read compile_commands.json" ON)
 option(COXSWAIN_WERROR "Treat warnings as errors" ON)
 
 find_program(COXSWAIN_CCACHE ccache)
@@ -28,6 +29,9 @@ endif()
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-maybe-uninitialized)  # GCC 12 is wrong about std::optional at -O2
+  if(COXSWAIN_UNITS)
+    add_compile_options(-Wno-subobject-linkage)  # GCC takes the source files of a unit for headers
+  endif()
   # GCC 12 is wrong about the end of std::string, and says so when <string> is in a precompiled header.
   if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
     add_compile_options(-Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread)

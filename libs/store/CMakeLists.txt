@@ -7,6 +7,7 @@ coxswain_library(raft_mutants SRCS ${RAFT_SRCS} raft/mutants.cc DEPS cox_base)
 target_compile_definitions(cox_raft_mutants PUBLIC COXSWAIN_MUTANTS)
 
 # One member: everything but threads, sockets and the operating system.
+set_source_files_properties(release.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # tests/chaos links another one in its place
 set(MEMBER_SRCS release.cc store.cc
   engine/engine_memory.cc
   log/raft_log.cc log/record.cc log/wal.cc

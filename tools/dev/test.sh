@@ -69,7 +69,7 @@ test_fuzz() {
   command -v clang++ >/dev/null || fail "fuzzing needs clang: apt-get install clang libclang-rt-14-dev"
   mkdir -p "$dir"
   build_configure "$dir" -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DCOXSWAIN_FUZZ=ON \
-    -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON
+    -DCOXSWAIN_WERROR=OFF -DCMAKE_BUILD_TYPE=Release -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DCOXSWAIN_UNITS=OFF
   build_run "$dir" coxswain_fuzz_targets
   for target in "$dir"/tests/*_fuzz; do
     name=$(basename "$target")
