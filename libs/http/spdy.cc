@@ -13,6 +13,7 @@ namespace {
 constexpr std::size_t kHeadBytes = 8;
 constexpr std::uint8_t kLast = 1;  // a flag
 constexpr std::uint32_t kMostHeaders = 100;
+constexpr std::size_t kMostGrowth = 20;  // of all headers of a session, when they are unpacked
 
 enum Type : std::uint16_t {
   kSynStream = 1,
@@ -137,7 +138,8 @@ struct Session::Packing {
         status = inflateSetDictionary(&in, bytes_of(dictionary()), static_cast<uInt>(dictionary().size()));
       if (status != Z_OK && status != Z_BUF_ERROR) return broken("the headers of a stream are damaged");
       plain.append(buffer, sizeof buffer - in.avail_out);
-      if (plain.size() > kMostHeadBytes) return broken("the headers of a stream are too long");
+      if (plain.size() > kMostHeadBytes || in.total_out > kMostHeadBytes + kMostGrowth * in.total_in)
+        return broken("the headers of a stream are too long");
       if (status == Z_BUF_ERROR) break;  // nothing is left to do
     } while (in.avail_in > 0 || in.avail_out == 0);
     return plain;

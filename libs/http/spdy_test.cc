@@ -93,3 +93,16 @@ TEST_CASE("SPDY: invalid frames end the session") {
     CHECK_FALSE(client.send(bytes).ok());
   }
 }
+
+TEST_CASE("SPDY: many small frames cannot unpack to large headers each") {
+  // Frames of the type HEADERS with 60,000 zeros. The second one can be repeated.
+  const std::string first = from_hex(
+      "80030008000000550000000178daecc13101000000c2a0f54f6d0d0fa0000000000000000000000000000000000000000000"
+      "00000000000000000000000000000000000000000000000000000000000000000000000000be0c0000ffff");
+  const std::string next = from_hex(
+      "800300080000005300000001ecc13101000000c2a0f54f6d0d0fa00000000000000000000000000000000000000000000000"
+      "0000000000000000000000000000000000000000000000000000000000000000000000be0c0000ffff");
+  Client client;
+  CHECK(client.send(first).ok());
+  CHECK_FALSE(client.send(next + next).ok());
+}
