@@ -144,3 +144,17 @@ TEST_CASE("messages are read and written, and damaged ones are refused") {
   circle[13] = '\x0c';  // the name refers to itself
   CHECK_FALSE(parse_query(circle));
 }
+
+TEST_CASE("a name cannot be a long chain of references") {
+  // Each question after the first refers to the one before it.
+  const auto chain = [](int questions) {
+    std::string message = make_query(7, {"a", kA});
+    message[5] = static_cast<char>(questions);
+    for (std::size_t before = 12; --questions > 0; before = message.size() - 6) {
+      message += {static_cast<char>(0xc0 | before >> 8), static_cast<char>(before), 0, 1, 0, 1};
+    }
+    return message;
+  };
+  CHECK(parse_answer(chain(100), kA));
+  CHECK_FALSE(parse_answer(chain(200), kA));
+}

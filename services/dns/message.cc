@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::size_t kHeadBytes = 12;
 constexpr std::size_t kMostNameBytes = 255;
+constexpr int kMostJumps = kMostNameBytes / 2;  // one for each label; more would only cost time
 constexpr std::uint32_t kSeconds = 5;  // that clients may keep an answer, as with Kubernetes' name server
 constexpr std::uint16_t kInternet = 1;
 constexpr std::uint16_t kOptions = 41;
@@ -29,16 +30,15 @@ void append(std::string& out, std::uint16_t number) {
 std::optional<std::string> read_name(std::string_view message, std::size_t& at) {
   std::string name;
   std::size_t place = at, least = at;
-  bool has_jumped = false;
+  int jumps = 0;
   while (true) {
     if (place >= message.size()) return std::nullopt;
     const auto length = static_cast<std::uint8_t>(message[place]);
     if (length >= 0xc0) {
       if (place + 2 > message.size()) return std::nullopt;
       const std::size_t target = number_at(message, place) & 0x3fff;
-      if (!has_jumped) at = place + 2;
-      has_jumped = true;
-      if (target >= least) return std::nullopt;
+      if (jumps == 0) at = place + 2;
+      if (target >= least || ++jumps > kMostJumps) return std::nullopt;
       place = least = target;
       continue;
     }
@@ -49,7 +49,7 @@ std::optional<std::string> read_name(std::string_view message, std::size_t& at) 
     if (name.size() > kMostNameBytes) return std::nullopt;
     place += 1 + length;
   }
-  if (!has_jumped) at = place + 1;
+  if (jumps == 0) at = place + 1;
   return to_lower(name);
 }
 
