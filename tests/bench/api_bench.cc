@@ -7,9 +7,9 @@
 #include <functional>
 #include <thread>
 #include <vector>
-#include <CLI/CLI.hpp>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/flags/command_line.h"
 #include "tests/bench/connection.h"
 
 namespace {
@@ -168,16 +168,16 @@ double watch_rate(const Target& target, const Options& options) {
 
 int main(int argc, char** argv) {
   Options options;
-  CLI::App app{"api_bench measures a running api-server"};
-  app.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure")->required();
-  app.add_option("--seconds", options.seconds, "Length of each measurement")->capture_default_str();
-  app.add_option("--connections", options.connections, "Connections for creates and gets")
-      ->capture_default_str();
-  app.add_option("--pods", options.pods, "Pods to create and list")->capture_default_str();
-  app.add_option("--watchers", options.watchers, "Watchers of one object")->capture_default_str();
-  app.add_option("--pid", options.pid, "Of the server: also print its processor time for a request");
-  app.add_flag("--fill-only", options.fill_only, "Only create the pods");
-  CLI11_PARSE(app, argc, argv);
+  CommandLine line("api_bench measures a running api-server");
+  line.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure").required();
+  line.add_option("--seconds", options.seconds, "Length of each measurement").capture_default_str();
+  line.add_option("--connections", options.connections, "Connections for creates and gets")
+      .capture_default_str();
+  line.add_option("--pods", options.pods, "Pods to create and list").capture_default_str();
+  line.add_option("--watchers", options.watchers, "Watchers of one object").capture_default_str();
+  line.add_option("--pid", options.pid, "Of the server: also print its processor time for a request");
+  line.add_flag("--fill-only", options.fill_only, "Only create the pods");
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   const Target target = target_of(options.kubeconfig);
   if (options.fill_only) {
     fill_pods(target, options, "/api/v1/namespaces/default/pods");
@@ -205,6 +205,9 @@ int main(int argc, char** argv) {
   const std::string pods = "/api/v1/namespaces/bench-" + run + "/pods";
   Connection(target).request(
       prepare("POST", "/api/v1/namespaces", R"({"metadata":{"name":"bench-)" + run + "\"}}"));
+  // kube-apiserver needs it for pods, and no controller runs beside it.
+  Connection(target).request(prepare("POST", "/api/v1/namespaces/bench-" + run + "/serviceaccounts",
+                                     R"({"metadata":{"name":"default"}})"));
   std::printf("| create pods, %d connections | %.0f /s | - | - | - | |\n", options.connections,
               fill_pods(target, options, pods));
   std::size_t bytes = 0;

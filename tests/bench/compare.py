@@ -7,7 +7,7 @@ A PROGRAM is an api-server of any version of Coxswain, or a kube-apiserver, whic
 All of them run on loopback, with directories in TMPDIR. In each round the clients of BUILD_DIR (api_bench and
 delivery_bench) work on one server for some seconds, while the others are stopped (SIGSTOP), and then on the next one.
 Prints the median of all rounds, and, for the others, the median of what this build had divided by what they had in the
-same round. Clients are administrators with a certificate. kube-apiserver allows everything, as Coxswain does.
+same round. Clients are administrators with a certificate. kube-apiserver runs with RBAC and its default admission plugins.
 """
 import argparse
 import contextlib
@@ -51,8 +51,8 @@ class KubeApiserver(Server):
             self.process = subprocess.Popen(
                 [self.binary, "--etcd-servers", clients, "--secure-port", str(self.port), "--bind-address", "127.0.0.1",
                  "--advertise-address", "127.0.0.1", "--endpoint-reconciler-type", "none",
-                 "--service-cluster-ip-range", "10.96.0.0/16", "--authorization-mode", "AlwaysAllow",
-                 "--disable-admission-plugins", "ServiceAccount", "--client-ca-file", pki / "ca.crt",
+                 "--service-cluster-ip-range", "10.96.0.0/16", "--authorization-mode", "Node,RBAC",
+                 "--client-ca-file", pki / "ca.crt",
                  "--tls-cert-file", pki / "server.crt", "--tls-private-key-file", pki / "server.key",
                  "--service-account-issuer", "https://bench", "--service-account-key-file", pki / "server.crt",
                  "--service-account-signing-key-file", pki / "server.key"], stdout=log, stderr=log)

@@ -9,8 +9,8 @@
 #include <cstdio>
 #include <thread>
 #include <vector>
-#include <CLI/CLI.hpp>
 
+#include "libs/common/flags/command_line.h"
 #include "tests/bench/connection.h"
 #include "tests/bench/readers.h"
 
@@ -140,15 +140,15 @@ void measure(const Target& target, const Options& options, bool waits) {
 
 int main(int argc, char** argv) {
   Options options;
-  CLI::App app{"delivery_bench measures how fast many watchers learn of a change"};
-  app.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure")->required();
-  app.add_option("--watchers", options.watchers, "All of one object")->capture_default_str();
-  app.add_option("--changes", options.changes, "By the writer that waits for none")->capture_default_str();
-  app.add_option("--waited-changes", options.waited_changes, "By the writer that waits for all")
-      ->capture_default_str();
-  app.add_option("--bytes", options.bytes, "Of the object's data")->capture_default_str();
-  app.add_option("--pid", options.pid, "Of the server: also print its processor time for an event");
-  CLI11_PARSE(app, argc, argv);
+  CommandLine line("delivery_bench measures how fast many watchers learn of a change");
+  line.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure").required();
+  line.add_option("--watchers", options.watchers, "All of one object").capture_default_str();
+  line.add_option("--changes", options.changes, "By the writer that waits for none").capture_default_str();
+  line.add_option("--waited-changes", options.waited_changes, "By the writer that waits for all")
+      .capture_default_str();
+  line.add_option("--bytes", options.bytes, "Of the object's data").capture_default_str();
+  line.add_option("--pid", options.pid, "Of the server: also print its processor time for an event");
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   if (options.watchers < 1 || options.changes < 1 || options.waited_changes < 1) fail("nothing to measure");
   const Target target = target_of(options.kubeconfig);
   measure(target, options, false);

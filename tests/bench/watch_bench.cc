@@ -13,9 +13,9 @@
 #include <thread>
 #include <utility>
 #include <vector>
-#include <CLI/CLI.hpp>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/flags/command_line.h"
 #include "tests/bench/connection.h"
 #include "tests/bench/readers.h"
 
@@ -213,14 +213,14 @@ void run(const Target& target, const Options& options) {
 
 int main(int argc, char** argv) {
   Options options;
-  CLI::App app{"watch_bench measures what stuck watchers cost the others"};
-  app.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure")->required();
-  app.add_option("--watchers", options.watchers, "All of them")->capture_default_str();
-  app.add_option("--stuck", options.stuck, "Those that never read")->capture_default_str();
-  app.add_option("--objects", options.objects, "That the measured ones watch")->capture_default_str();
-  app.add_option("--seconds", options.seconds, "Length of each measurement")->capture_default_str();
-  app.add_option("--rounds", options.rounds, "Of one without and one with them")->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  CommandLine line("watch_bench measures what stuck watchers cost the others");
+  line.add_option("--kubeconfig", options.kubeconfig, "Whose server to measure").required();
+  line.add_option("--watchers", options.watchers, "All of them").capture_default_str();
+  line.add_option("--stuck", options.stuck, "Those that never read").capture_default_str();
+  line.add_option("--objects", options.objects, "That the measured ones watch").capture_default_str();
+  line.add_option("--seconds", options.seconds, "Length of each measurement").capture_default_str();
+  line.add_option("--rounds", options.rounds, "Of one without and one with them").capture_default_str();
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   if (options.measured() < options.objects || options.stuck < 1 || options.rounds < 1)
     fail("too few watchers");
   const Target target = target_of(options.kubeconfig);

@@ -10,9 +10,9 @@
 #include <string>
 #include <thread>
 #include <vector>
-#include <CLI/CLI.hpp>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/flags/command_line.h"
 #include "tests/bench/connection.h"
 
 namespace {
@@ -131,13 +131,13 @@ void write(const Target& target, const Options& options) {
 
 int main(int argc, char** argv) {
   Options options;
-  CLI::App app{"write_load writes to a running api-server without a pause"};
-  app.add_option("--kubeconfig", options.kubeconfig, "Whose server")->required();
-  app.add_option("--clients", options.clients, "Connections, one write at a time each")
-      ->capture_default_str();
-  app.add_option("--bytes", options.bytes, "Of a value")->capture_default_str();
-  app.add_option("--fill", options.fill, "Write so many objects, once")->capture_default_str();
-  CLI11_PARSE(app, argc, argv);
+  CommandLine line("write_load writes to a running api-server without a pause");
+  line.add_option("--kubeconfig", options.kubeconfig, "Whose server").required();
+  line.add_option("--clients", options.clients, "Connections, one write at a time each")
+      .capture_default_str();
+  line.add_option("--bytes", options.bytes, "Of a value").capture_default_str();
+  line.add_option("--fill", options.fill, "Write so many objects, once").capture_default_str();
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   const Target target = target_of(options.kubeconfig);
   options.fill > 0 ? fill(target, options) : write(target, options);
   return 0;

@@ -55,6 +55,7 @@ Option CommandLine::add_option(const std::string& name, T& target, const std::st
   return Option(app_->add_option(name, target, help));
 }
 template Option CommandLine::add_option(const std::string&, int&, const std::string&);
+template Option CommandLine::add_option(const std::string&, double&, const std::string&);
 template Option CommandLine::add_option(const std::string&, std::int64_t&, const std::string&);
 template Option CommandLine::add_option(const std::string&, std::uint16_t&, const std::string&);
 template Option CommandLine::add_option(const std::string&, std::uint64_t&, const std::string&);

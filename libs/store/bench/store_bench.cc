@@ -7,9 +7,9 @@
 #include <cstdio>
 #include <filesystem>
 #include <vector>
-#include <CLI/CLI.hpp>
 
 #include "libs/common/base/check.h"
+#include "libs/common/flags/command_line.h"
 #include "libs/store/bench/sections.h"
 #include "libs/store/bench/table.h"
 #include "libs/store/conformance/etcd_server.h"
@@ -50,21 +50,23 @@ bool run(const Section& section, const bench::Settings& settings) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("Measures the store alone, beside etcd where it is installed.");
+  coxswain::CommandLine line("Measures the store alone, beside etcd where it is installed.");
   std::string dir;
   std::vector<std::string> only;
   bool quick = false;
   bool no_etcd = false;
-  app.add_option("DIR", dir, "an existing directory on the disk to measure; what is made in it is removed")
-      ->required()
-      ->check(CLI::ExistingDirectory);
-  app.add_option("--only", only, "parts: one, group, updates, keys, reads")->delimiter(',');
-  app.add_flag("--quick", quick, "a hundredth of the work: does it run at all?");
-  app.add_flag("--no-etcd", no_etcd, "quote numbers instead of measuring etcd");
-  CLI11_PARSE(app, argc, argv);
+  line.add_option("DIR", dir, "an existing directory on the disk to measure; what is made in it is removed")
+      .required();
+  line.add_option("--only", only, "parts: one, group, updates, keys, reads").delimiter(',');
+  line.add_flag("--quick", quick, "a hundredth of the work: does it run at all?");
+  line.add_flag("--no-etcd", no_etcd, "quote numbers instead of measuring etcd");
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
 
   const std::string home = dir + "/store-bench-" + std::to_string(::getpid());
-  std::filesystem::create_directory(home);
+  if (std::error_code error; !std::filesystem::create_directory(home, error)) {
+    std::fprintf(stderr, "cannot create %s: %s\n", home.c_str(), error.message().c_str());
+    return 1;
+  }
   bool ok = true;
   ::mallopt(M_ARENA_MAX, 2);  // as the api-server has it
   ::mallopt(M_TRIM_THRESHOLD, 1 << 20);
