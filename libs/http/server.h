@@ -126,11 +126,11 @@ struct ServerOptions {
   int io_threads = 2;
   std::size_t max_body_bytes = 3 * 1024 * 1024;  // 413 above (Kubernetes' limit)
   std::size_t max_header_bytes = 64 * 1024;      // 431 above
-  // At most, and never so many that fewer than 256 file descriptors are left for the rest of the process.
-  // When there are no more, a client without a certificate loses its place: see connection_table.h.
+  // At most, and never so many that they take the file descriptors of the rest of the process. When there are
+  // no more, a stranger loses its place: see connection_table.h.
   std::size_t max_connections = 20000;
-  // Bytes of requests that are here and not answered yet, and of answers that their clients do not read. A
-  // quarter of it for each user; clients without a certificate share a quarter of their own.
+  // Bytes of requests that are here and not answered yet, and of answers that their clients do not read.
+  // byte_budget.h says which part of them a payer gets.
   std::size_t max_request_bytes_held = 256 * 1024 * 1024;
   std::size_t max_answer_bytes_held = 512 * 1024 * 1024;
   std::int64_t header_timeout_ms = 10'000;  // for a handshake, the first request, and each header

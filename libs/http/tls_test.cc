@@ -444,6 +444,7 @@ TEST_CASE("a machine may begin more handshakes at once than there are places, an
     std::unique_ptr<SSL, decltype(&SSL_free)> ssl;
     bool asked = false;
   };
+  const auto began = std::chrono::steady_clock::now();
   std::vector<std::unique_ptr<Peer>> peers;
   for (int i = 0; i < 600; ++i) {  // 500 have a place
     peers.push_back(std::make_unique<Peer>(f.server->port(), context.get()));
@@ -460,7 +461,9 @@ TEST_CASE("a machine may begin more handshakes at once than there are places, an
   // On a busy machine, an answer may take longer than a peer waits for it.
   for (int round = 0; round < 5 && !peers.empty(); ++round)
     std::erase_if(peers, [&](const auto& peer) { return is_answered(*peer); });
-  CHECK(peers.empty());
+  // After Handshakes::kPatienceAmongOwnMs, the hundred that wait may take the places of others.
+  const bool was_too_slow = std::chrono::steady_clock::now() - began >= std::chrono::seconds(5);
+  CHECK(peers.size() <= (was_too_slow ? 100 : 0));
 }
 
 TEST_CASE("TLS files that cannot be used are named") {
