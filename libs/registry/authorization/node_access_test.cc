@@ -24,8 +24,9 @@ struct NodeCluster : Cluster {
 
   std::shared_ptr<LocalExchange> ask(const std::string& node, const std::string& method,
                                      const std::string& target, const std::string& body = {}) {
+    const std::string patch_type = body.starts_with('[') ? "application/json-patch+json" : kMerge;
     http::Request request =
-        make_request(method, target, body, method == "PATCH" ? kMerge : "application/json");
+        make_request(method, target, body, method == "PATCH" ? patch_type : "application/json");
     request.peer = {"system:node:" + node, {"system:nodes"}};
     auto exchange = std::make_shared<LocalExchange>(std::move(request));
     nodes.handle(exchange);
@@ -158,6 +159,10 @@ TEST_CASE("a node reads no pod of another node, and no Lease or attachment") {
   CHECK(cluster.get("n2", kPods + "/p?fieldSelector=spec.nodeName%3Dn2") == 403);
   // The answer to a write that changes nothing would contain the pod, too.
   CHECK(cluster.ask("n2", "PATCH", kPods + "/p/status", "{}")->status() == 403);
+  // The errors of these patches would tell the name of its container.
+  for (const char* patch : {R"([{"op":"copy","from":"/spec/containers/0/name","path":"/metadata/name"}])",
+                            R"([{"op":"test","path":"/spec/containers/0/name","value":"a guess"}])"})
+    CHECK(cluster.ask("n2", "PATCH", kPods + "/p/status", patch)->status() == 403);
   cluster.json("DELETE", kPods + "/p", 200);
   CHECK(cluster.ask("n2", "DELETE", kPods + "/p")->status() == 403);
 }
