@@ -6,6 +6,7 @@
 
 #include "libs/api/rules/local_volume.h"
 #include "libs/registry/authorization/pod_references.h"
+#include "libs/registry/documents/selectable.h"
 #include "libs/registry/documents/stored_object.h"
 
 namespace coxswain::registry {
@@ -33,6 +34,13 @@ json::Value read(const store::Store& store, const std::string& key) {
 }
 
 std::string pods_of(std::string_view ns) { return "/registry/core/pods/" + std::string(ns) + "/"; }
+
+// A node makes its mirror pods itself, so they give it nothing, and must not cost a parse. A pod that has
+// this key elsewhere in its metadata harms only itself.
+bool is_mirror(std::string_view pod_text) {
+  return metadata_text(pod_text).find("\"" + std::string(kMirrorAnnotation) + "\":") !=
+         std::string_view::npos;
+}
 
 }  // namespace
 
@@ -65,8 +73,10 @@ bool NodeRelations::find_pod(const Catalogue& catalogue, std::string_view node, 
     const Result<store::RangeResult> pods = store_.range(range);
     if (!pods.ok() || pods->entries.empty()) return false;
     for (const store::EntryPtr& pod : pods->entries) {
+      const std::string_view name = std::string_view(pod->key).substr(range.prefix.size());
       if (selectable_of(*kind->resource, *kind->strategy, *pod)->field("spec.nodeName") == node &&
-          may_refer_to(pod->value, access.name) && remember_if_named(*pod, node, access))
+          !is_mirror(pod->value) && may_refer_to(name, pod->value, access.resource, access.name) &&
+          remember_if_named(*pod, node, access))
         return true;
     }
     if (!pods->more) return false;
@@ -77,9 +87,7 @@ bool NodeRelations::find_pod(const Catalogue& catalogue, std::string_view node, 
 // The node will ask for the other objects of this pod, too, so all of them are remembered.
 bool NodeRelations::remember_if_named(const store::Entry& pod, std::string_view node, const Access& access) {
   const api::ApiResult<json::Value> object = decode_stored(pod);
-  // A node makes its mirror pods itself, so they give it nothing.
-  if (!object.ok() || object->find_path({"metadata", "annotations", kMirrorAnnotation}) != nullptr)
-    return false;
+  if (!object.ok()) return false;
   const std::vector<PodReference> references = references_of(*object);
   if (std::none_of(references.begin(), references.end(), [&](const PodReference& one) {
         return one.resource == access.resource && one.name == access.name;

@@ -62,12 +62,14 @@ std::vector<PodReference> references_of(const json::Value& pod) {
   return out;
 }
 
-bool may_refer_to(std::string_view pod_text, std::string_view name) {
+bool may_refer_to(std::string_view pod_name, std::string_view pod_text, std::string_view resource,
+                  std::string_view name) {
   // No object has a quote in its name. Without quotes between the first and the last one, the search takes
   // linear time.
   if (name.find('"') != std::string_view::npos) return false;
+  if (pod_text.find("\"" + std::string(name) + "\"") != std::string_view::npos) return true;
   // The claim of an ephemeral volume has a name that is not written in the pod.
-  return pod_text.find("\"" + std::string(name) + "\"") != std::string_view::npos ||
+  return resource == "persistentvolumeclaims" && name.starts_with(std::string(pod_name) + "-") &&
          pod_text.find("\"ephemeral\":") != std::string_view::npos;
 }
 

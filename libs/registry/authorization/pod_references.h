@@ -21,6 +21,7 @@ struct PodReference {
 std::vector<PodReference> references_of(const json::Value& pod);
 
 // False: the pod with these stored bytes names no object with this name. It does not parse them.
-bool may_refer_to(std::string_view pod_text, std::string_view name);
+bool may_refer_to(std::string_view pod_name, std::string_view pod_text, std::string_view resource,
+                  std::string_view name);
 
 }  // namespace coxswain::registry

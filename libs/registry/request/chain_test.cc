@@ -258,6 +258,7 @@ TEST_CASE("what costs more than a little is told from what is stored and sent") 
       {"PATCH", "/api/v1/namespaces/default/configmaps/big", 20, 40'000, 41'000},
       {"DELETE", "/api/v1/namespaces/default/configmaps/big", 0, 40'000, 41'000},
       {"DELETE", "/api/v1/namespaces/default/configmaps", 0, kNoLimit, kNoLimit},
+      {"POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", 100, kNoLimit, kNoLimit},
   };
   Options options;
   options.authenticate = false;

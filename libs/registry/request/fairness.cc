@@ -121,6 +121,8 @@ std::size_t bytes_to_parse(const Call& call) {
   }
   if (verb == "deletecollection" || !http::find_header(request.headers, "Content-Encoding").empty())
     return kUnknown;
+  if (call.resource->group == "authorization.k8s.io")
+    return kUnknown;  // the review of a node searches its pods
   // The patterns, rules and defaults of a schema can take seconds for a small body.
   const bool runs_schema =
       custom_kind(*call.resource) != nullptr || call.resource->group == "apiextensions.k8s.io";
