@@ -11,6 +11,7 @@
 #include "services/kubelet/core/etc_files.h"
 #include "services/kubelet/core/http_probe.h"
 #include "services/kubelet/core/plan.h"
+#include "services/kubelet/core/pod_references.h"
 #include "services/kubelet/core/status.h"
 #include "services/kubelet/volumes/volume_files.h"
 

@@ -152,6 +152,14 @@ TEST_CASE("a pod cannot make its node ask for thousands of tokens") {
   CHECK(refusal(pod).find("it has 64 serviceAccountToken sources") != std::string::npos);
 }
 
+TEST_CASE("a pod cannot make its node read thousands of Secrets") {
+  v1::Pod pod = pod_with("{}");
+  for (int i = 0; i < 2'000; ++i) pod.spec.imagePullSecrets.emplace_back().name = "s" + std::to_string(i / 2);
+  CHECK(refusal(pod).empty());
+  pod.spec.imagePullSecrets.emplace_back().name = "another";
+  CHECK(refusal(pod).find("it has 1001 ConfigMaps and Secrets") != std::string::npos);
+}
+
 TEST_CASE("pods set only those settings of the kernel that cannot harm others") {
   struct Row {
     const char* sysctl;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
+#include "services/kubelet/core/pod_references.h"
 
 namespace coxswain::kubelet {
 
@@ -224,6 +225,8 @@ std::string refusal(const v1::Pod& pod) {
     if (!volume.projected) continue;
     for (const auto& source : volume.projected->sources) tokens += source.serviceAccountToken ? 1 : 0;
   }
+  constexpr std::size_t kMostReferences = 1'000;  // an api-server remembers each, to let the node read it
+  const PodReferences references = references_of(pod);
   struct Count {
     const char* what;
     std::size_t has, most;
@@ -233,7 +236,9 @@ std::string refusal(const v1::Pod& pod) {
         Count{"volumes", pod.spec.volumes.size(), kMostVolumes},
         Count{"volume mounts", mounts, kMostVolumeMounts},
         Count{"volume mounts with a subPath", sub_paths, kMostSubPaths},
-        Count{"serviceAccountToken sources", tokens, kMostTokens}}) {
+        Count{"serviceAccountToken sources", tokens, kMostTokens},
+        Count{"ConfigMaps and Secrets", references.config_maps.size() + references.secrets.size(),
+              kMostReferences}}) {
     if (count.has <= count.most) continue;
     return "Pod was rejected: it has " + std::to_string(count.has) + " " + count.what +
            ", and this kubelet takes at most " + std::to_string(count.most) + " of a pod";

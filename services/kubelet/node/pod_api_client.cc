@@ -1,5 +1,6 @@
 #include "services/kubelet/node/pod_api_client.h"
 
+#include "services/kubelet/core/pod_references.h"
 #include "services/kubelet/core/pod_state.h"
 #include "services/kubelet/node/claims.h"
 #include "services/kubelet/volumes/volume_files.h"

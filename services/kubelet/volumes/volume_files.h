@@ -22,11 +22,4 @@ bool show_metadata(const v1::Pod& pod);  // its volumes have files with its labe
 // How long the first token in the pod's volumes is valid; 0: it has none.
 std::int64_t token_seconds(const v1::Pod& pod);
 
-// The ConfigMaps and Secrets that the pod's volumes and environment name.
-struct PodReferences {
-  std::vector<std::string> config_maps;
-  std::vector<std::string> secrets;
-};
-PodReferences references_of(const v1::Pod& pod);
-
 }  // namespace coxswain::kubelet
