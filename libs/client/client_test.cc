@@ -430,6 +430,24 @@ TEST_CASE("election: a leader keeps its lease at a slow server, and gives it up 
   CHECK(clock.now_ms() - written_ms <= options.lease_duration_ms - options.retry_period_ms);
 }
 
+TEST_CASE("election: a leader keeps its lease when one call hangs") {
+  LeaseServer server;
+  ManualClock clock;
+  int calls = 0, writes = 0;
+  const auto answer = [&](const http::ClientRequest& request) -> Result<http::ClientResponse> {
+    if (++calls == 4 || writes == 2) {  // the write of the first renewal, and all calls after the next one
+      clock.advance_ms(request.timeout_ms);
+      return make_error(ErrorCode::kDeadlineExceeded, "no answer");
+    }
+    writes += request.method != "GET";
+    return server(request);
+  };
+  ApiClient client(std::make_shared<FakeTransport>(answer), {});
+  const auto lead = [](std::stop_token leading) { sleep_for_ms(3'600'000, std::move(leading)); };
+  CHECK_FALSE(LeaderElector(client, {.name = "l", .identity = "a"}, clock).run({}, lead));
+  CHECK(writes == 2);
+}
+
 TEST_CASE("election: a process that has restarted in place is the same candidate") {
   ApiClient client(std::make_shared<FakeTransport>([](const auto&) { return answer_of(500, "{}"); }), {});
   CHECK(LeaderElector(client, {.name = "l"}).identity() == LeaderElector(client, {.name = "l"}).identity());

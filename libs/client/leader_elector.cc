@@ -43,15 +43,21 @@ Result<std::int64_t> positive_duration_ms(const char* flag, const std::string& t
                     std::string(flag) + " must be a duration like 10s, not '" + text + "'");
 }
 
-// The calls of one attempt. Each one gets all the time that is left, and ends when `stop` is requested.
+// The calls of one attempt. Each one gets at most `call_ms` of the time that is left, and ends when `stop` is
+// requested.
 class AttemptTransport final : public http::AsyncClient {
  public:
-  AttemptTransport(http::AsyncClient& transport, Clock& clock, std::int64_t until_ms, std::stop_token stop)
-      : transport_(transport), clock_(clock), until_ms_(until_ms), stop_(std::move(stop)) {}
+  AttemptTransport(http::AsyncClient& transport, Clock& clock, std::int64_t until_ms, std::int64_t call_ms,
+                   std::stop_token stop)
+      : transport_(transport),
+        clock_(clock),
+        until_ms_(until_ms),
+        call_ms_(call_ms),
+        stop_(std::move(stop)) {}
 
   Result<http::ClientResponse> send(const http::ClientRequest& request, std::stop_token) override {
     http::ClientRequest limited = request;
-    limited.timeout_ms = until_ms_ - clock_.now_ms();
+    limited.timeout_ms = std::min(until_ms_ - clock_.now_ms(), call_ms_);
     if (limited.timeout_ms <= 0)
       return make_error(ErrorCode::kDeadlineExceeded, "the renew deadline is over");
     return transport_.send(limited, stop_);
@@ -68,7 +74,7 @@ class AttemptTransport final : public http::AsyncClient {
  private:
   http::AsyncClient& transport_;
   Clock& clock_;
-  const std::int64_t until_ms_;
+  const std::int64_t until_ms_, call_ms_;
   const std::stop_token stop_;
 };
 
@@ -152,7 +158,9 @@ bool LeaderElector::try_acquire_or_renew(std::stop_token stop) {
 // A leader reads first, too. When its api-server hangs, a read goes on to another one, and a write cannot
 // (failover.h).
 bool LeaderElector::try_until(std::int64_t until_ms, std::stop_token stop) {
-  ApiClient client(std::make_shared<AttemptTransport>(*transport_, clock_, until_ms, stop), {});
+  // As in client-go: after a call that hangs, there is time for another attempt.
+  const std::int64_t call_ms = std::max<std::int64_t>(options_.renew_deadline_ms / 2, 1'000);
+  ApiClient client(std::make_shared<AttemptTransport>(*transport_, clock_, until_ms, call_ms, stop), {});
   auto lease = client.get_json(kLeases, options_.ns, options_.name);
   if (stop.stop_requested()) return false;
   if (!lease.ok() && !is_not_found(lease.error())) {
