@@ -9,8 +9,8 @@
 #include <map>
 #include <string>
 #include <vector>
-#include <CLI/CLI.hpp>
 
+#include "libs/common/flags/command_line.h"
 #include "libs/store/raft/mutants.h"
 #include "tests/simulation/world.h"
 
@@ -72,7 +72,7 @@ int run_seeds(std::uint64_t from, std::uint64_t count, bool verbose, bool quiet)
   return 0;
 }
 
-int run_jobs(std::uint64_t from, std::uint64_t count, unsigned jobs) {
+int run_jobs(std::uint64_t from, std::uint64_t count, std::uint64_t jobs) {
   const std::uint64_t share = (count + jobs - 1) / jobs;
   for (unsigned job = 0; job < jobs; ++job) {
     if (fork() != 0) continue;
@@ -113,7 +113,7 @@ pid_t try_mutant(raft::Mutant mutant, std::uint64_t known, std::uint64_t from, s
 }
 
 // Every planted bug must be found.
-int run_mutants(std::uint64_t from, std::uint64_t count, unsigned jobs, const std::string& only,
+int run_mutants(std::uint64_t from, std::uint64_t count, std::uint64_t jobs, const std::string& only,
                 std::map<std::string, std::uint64_t> known, const std::vector<std::string>& except) {
   int missed = 0, tried = 0;
   unsigned running = 0;
@@ -144,25 +144,26 @@ int run_mutants(std::uint64_t from, std::uint64_t count, unsigned jobs, const st
 
 int main(int argc, char** argv) {
   using namespace coxswain::simulation;
-  CLI::App app("Simulates groups of members under faults; every violation names the seed that repeats it.");
+  coxswain::CommandLine line(
+      "Simulates groups of members under faults; every violation names the seed that repeats it.");
   std::uint64_t seeds = 100;
   std::uint64_t from = 1;
-  unsigned jobs = 1;
+  std::uint64_t jobs = 1;
   bool verbose = false;
-  app.add_option("--seeds", seeds, "how many runs")->capture_default_str();
-  app.add_option("--from", from, "the first seed")->capture_default_str();
-  app.add_option("--jobs", jobs, "processes")->capture_default_str()->check(CLI::Range(1, 256));
-  app.add_flag("--verbose", verbose, "print what happens");
+  line.add_option("--seeds", seeds, "how many runs").capture_default_str();
+  line.add_option("--from", from, "the first seed").capture_default_str();
+  line.add_option("--jobs", jobs, "processes").capture_default_str().range<std::uint64_t>(1, 256);
+  line.add_flag("--verbose", verbose, "print what happens");
 #ifdef COXSWAIN_MUTANTS
   bool mutants = false;
   std::string mutant, known;
   std::vector<std::string> except;
-  app.add_option("--except", except, "NAME,NAME,...: planted bugs to leave out")->delimiter(',');
-  app.add_option("--known", known, "a file with lines NAME SEED: seeds to try first");
-  app.add_flag("--mutants", mutants, "plant every bug in turn; each must be found");
-  app.add_option("--mutant", mutant, "plant only this one");
+  line.add_option("--except", except, "NAME,NAME,...: planted bugs to leave out").delimiter(',');
+  line.add_option("--known", known, "a file with lines NAME SEED: seeds to try first");
+  line.add_flag("--mutants", mutants, "plant every bug in turn; each must be found");
+  line.add_option("--mutant", mutant, "plant only this one");
 #endif
-  CLI11_PARSE(app, argc, argv);
+  if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
 #ifdef COXSWAIN_MUTANTS
   if (mutants || !mutant.empty()) return run_mutants(from, seeds, jobs, mutant, read_known(known), except);
 #endif

@@ -44,7 +44,7 @@ HEAVY = {
     r"curl/": r"libs/http/.*\.cc",
     r"linux/netfilter": r"libs/netfilter/.*\.cc",
     r"spdlog/": r"libs/common/log/log\.cc",
-    r"CLI/": r"(libs/common/flags/command_line\.cc|cli/main\.cc|tests/(bench|simulation)/.*|.*_bench\.cc|tools/.*)",
+    r"CLI/": r"(libs/common/flags/command_line\.cc|cli/main\.cc)",
 }
 
 BANNED = [
