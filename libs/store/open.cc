@@ -27,6 +27,7 @@ namespace {
 
 constexpr std::size_t kKeptBytes = 16u << 20;  // of entries in memory, for members that are a little behind
 constexpr int kElectionTicks = 20;
+constexpr std::int64_t kTermStepMs = 1000;
 constexpr std::int64_t kLogPauseMs = 10'000;  // the same refusal may come many times a second
 // In election time-outs: how long a new group waits for a member that is late, and how long a member with a
 // new address waits for an answer at its earlier one.
@@ -356,6 +357,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   member.raft.election_ticks = kElectionTicks;
   member.raft.election_spread_ticks = kElectionTicks / 3;
   member.raft.heartbeat_ticks = 2;
+  member.term_step_ms = kTermStepMs;
   for (const GroupMember& voter : identity.voters) member.initial.voters.push_back(voter.id);
   member.level = options.release.level;
   member.first_level = kFirstLevel;  // other members may not support a higher level yet

@@ -59,6 +59,10 @@ void Member::start(Time time) {
   options.raft.max_uncommitted_bytes = 20'000;
 #ifdef COXSWAIN_MUTANTS
   options.raft.heeds_commits = outside_.handshakes();  // only these runs need it
+#else
+  // Terms that begin with the time, mixed with the consecutive ones of earlier releases. Planted bugs of
+  // elections need equal terms.
+  options.term_step_ms = options.raft.seed % 2 == 0 ? 100 : 0;
 #endif
   options.initial = initial_;
   options.level = outside_.knowledge(id_).level;

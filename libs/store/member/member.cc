@@ -6,6 +6,15 @@
 #include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
+namespace {
+
+raft::Term term_floor(const MemberOptions& options) {
+  if (options.term_step_ms == 0) return 0;
+  const std::int64_t now_ms = std::max<std::int64_t>(0, options.clock->unix_ms());
+  return static_cast<raft::Term>(now_ms - now_ms % options.term_step_ms);
+}
+
+}  // namespace
 
 Member::Member(MemberOptions options, MemberHost& host)
     : options_(std::move(options)),
@@ -83,6 +92,7 @@ void Member::start_raft() {
   }
   raft_ = std::make_unique<raft::Raft>(options_.raft, static_cast<const raft::LogReader&>(*this),
                                        raft::Start{state, applied_.index, applied_.configuration});
+  raft_->set_term_floor(term_floor(options_));
   raft_->abstain(abstains_);
   raft_->yield(awaited_history_ != kUntoldHistory);
 }
@@ -203,6 +213,7 @@ void Member::tick() {
   ++ticks_;
   leave_when_marked();
   if (health_ == Health::kStopped) return;
+  raft_->set_term_floor(term_floor(options_));
   raft_->tick();
   expire_waiting();
   ask_again(static_cast<std::uint64_t>(options_.raft.election_ticks));

@@ -66,6 +66,10 @@ struct MemberOptions {
   // make_history_number() of a random number, if this member may begin the history of a group. 0: it has no
   // others.
   std::uint64_t new_history = 0;
+  // Terms begin with the Unix time in milliseconds, rounded down to a multiple of this. So members that
+  // campaign at the same moment mostly choose the same term, and the loser does not depose the winner. 0:
+  // terms are consecutive.
+  std::int64_t term_step_ms = 0;
   Level level = this_release().level;        // the highest one that this release knows
   Level first_level = this_release().level;  // of a state that does not say its level
   int patience_ticks = 100;  // after this time without a quorum, writes and reads get an error

@@ -2,7 +2,7 @@
 // With them, a member compares its own last entry with the leader's log, although that log has been cut.
 //
 // Each row states a fact about committed entries, which stays true. So rows may be missing: earlier releases
-// write none, and the row of a term replaces that of the term 1,024 before it. A missing row can hide a
+// write none, and terms share 1,021 rows, so a later one may replace an earlier one. A missing row can hide a
 // difference, but never causes a false alarm. For the same reason, the rows need no level (release.h), and
 // are not part of the hash of the state.
 #pragma once

@@ -85,7 +85,7 @@ TEST_CASE("a copied state does not replace committed entries that it lacks") {
       {"the same term goes on", {1, 2, 2}, {1, 2, 2, 2, 2}, true},
       {"the next term begins just after its last entry", {1, 2, 2}, {1, 2, 2, 4, 4, 7}, true},
       {"its last entry begins a term", {1, 1, 2}, {1, 1, 2, 2, 3}, true},
-      {"a later term has the row of its term", {1, 2, 2}, {1, 2, 2, 1025, 1026}, true},
+      {"a later term has the row of its term", {1, 2, 2}, {1, 2, 2, 1022, 1023}, true},
       {"the last entry is forgotten", {1, 2, 2}, {1, 2, 3, 3, 3}, false},
       {"several entries are forgotten", {1, 2, 2, 2}, {1, 3, 4, 4, 4, 5}, false},
       {"a whole term is forgotten", {1, 4, 4}, {1, 2, 2, 5, 5}, false},

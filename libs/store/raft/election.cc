@@ -32,12 +32,15 @@ void Raft::yield(bool on) {
   if (on && role_ != Role::kFollower) become_follower(term_, kNoMember);
 }
 
+// Raft needs terms that rise, not consecutive ones. A majority with an old copy of a disk may have forgotten
+// a term. If it used that term again, different entries would count as equal. The floor prevents that. A
+// pre-vote always asks for the next term, so a member that is cut off does not raise its term.
 void Raft::start_election(Role role, bool transfer) {
   // A member that has not applied a committed change yet could win with a majority from before it.
   if (log_.change_unapplied()) return;
   if (planted(Mutant::kStuckAtHigherTerm)) role = Role::kCandidate;
   const bool pre_vote = role == Role::kPreCandidate;
-  reset(pre_vote ? term_ : term_ + 1);
+  reset(pre_vote ? term_ : std::max(term_ + 1, term_floor_));
   role_ = role;
   if (!pre_vote) vote_ = options_.id;
   votes_[options_.id] = true;

@@ -200,3 +200,17 @@ TEST_CASE("a member that starts without a leader asks what is committed before i
     CHECK(other.term() == 2);
   }
 }
+
+TEST_CASE("an election has at least the term of the floor, and a pre-vote changes no term") {
+  const StoredLog log({1, 1, 2});
+  for (const auto& [floor, term] : {std::pair<Term, Term>{0, 3}, {2, 3}, {3, 3}, {5000, 5000}}) {
+    CAPTURE(floor);
+    Raft raft = follower_of_three(log, 0);
+    raft.set_term_floor(floor);
+    raft.campaign();
+    CHECK(raft.term() == 2);
+    raft.step(from_leader(MessageKind::kPreVoteReply));
+    CHECK(raft.role() == Role::kCandidate);
+    CHECK(raft.term() == term);
+  }
+}

@@ -88,6 +88,8 @@ class Raft {
   void campaign();        // without waiting for the time-out
   void abstain(bool on);  // the member follows, but neither votes nor leads
   void yield(bool on);    // the member votes, but does not lead
+  // Elections that this member starts have at least this term. See start_election().
+  void set_term_floor(Term floor) { term_floor_ = floor; }
 
   // Reports from the member. report_unreachable(): the connection with `id` broke or cannot be made. If `id`
   // is the leader, a follower need not wait for a whole election time-out (on_lost_leader()).
@@ -185,6 +187,7 @@ class Raft {
   Configuration configuration_;
 
   Term term_ = 0;
+  Term term_floor_ = 0;
   MemberId vote_ = kNoMember;
   MemberId leader_ = kNoMember;
   Role role_ = Role::kFollower;

@@ -474,6 +474,31 @@ TEST_CASE("a leader that has lost its quorum still recognises a copy of a runnin
   CHECK(cluster.says(2, "an old copy?"));
 }
 
+TEST_CASE("members that have forgotten a term do not use it again", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "old").ok(); }));
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  for (std::uint64_t id = 2; id <= 3; ++id) REQUIRE(cluster.get(id, "key") == "old");
+  REQUIRE(eventually([&] { return cluster.transfer(1, 1).ok(); }));
+  cluster.close(3);
+  cluster.keep_copy(2);
+  REQUIRE(eventually([&] { return cluster.transfer(2, 2).ok(); }));  // an election that the copy lacks
+  REQUIRE(eventually([&] { return cluster.put(1, "only", "value").ok(); }));
+  const std::uint64_t forgotten = cluster.admin(1).status().term;
+  cluster.close(1);
+  cluster.put_copy_back(2);
+  REQUIRE(
+      eventually([&] { return static_cast<std::uint64_t>(system_clock().unix_ms()) > forgotten + 1000; }));
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+  REQUIRE(eventually([&] { return cluster.put(3, "fresh", "value").ok(); }));
+  REQUIRE(cluster.admin(3).status().term > forgotten);
+  cluster.open(1, cluster.of_three(1));
+  CHECK(cluster.says(1, "have forgotten what they acknowledged"));
+  CHECK(cluster.has(1, "only"));
+  CHECK(cluster.get(3, "fresh") == "value");
+}
+
 TEST_CASE("force-alone gives a member without its log no empty one", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
