@@ -194,8 +194,16 @@ void Starts::note_log() {
 
 Result<void> Starts::count_log(const std::string& folder) {
   const std::lock_guard lock(mutex_);
-  StartCounts there{life_.log_starts, {}};  // the segments of the log may have been moved without this file
+  StartCounts there;
   COX_RETURN_IF_ERROR(read(*env_, folder, "STARTS", &decode_starts, &there));
+  if (there.self == 0 && life_.log_starts > 0) {  // earlier releases did not write the file
+    return make_error(
+        ErrorCode::kCorruption,
+        folder +
+            "/STARTS is missing. If you have moved the log, move that file, too. Otherwise this "
+            "is an old copy of the log, which may lack acknowledged writes: bring the newest "
+            "one back, if you can");
+  }
   if (there.self < life_.log_starts) {
     return make_error(ErrorCode::kCorruption, folder +
                                                   " is an old copy of the log, which may lack acknowledged "

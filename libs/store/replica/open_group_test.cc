@@ -594,6 +594,17 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     REQUIRE(!opened.ok());
     CHECK(opened.error().message.find("is an old copy of the log") != std::string::npos);
   }
+  SECTION("a copy of its log from a release that did not count starts there") {
+    cluster.close(3);
+    const std::string file = cluster.dir(3) + "/raft/STARTS", aside = cluster.dir(3) + ".starts";
+    std::filesystem::rename(file, aside);
+    const auto opened = open_group_store(cluster.of_three(3));
+    REQUIRE(!opened.ok());
+    CHECK(opened.error().message.find("raft/STARTS is missing") != std::string::npos);
+    std::filesystem::rename(aside, file);
+    cluster.open(3, cluster.of_three(3));
+    CHECK(cluster.get(3, "key") == "value");
+  }
   SECTION("another member's") {
     cluster.close(3);
     GroupStoreOptions wrong = cluster.options(2, {1, 3});
