@@ -202,6 +202,8 @@ Result<void> Restore::Work::seal() {
   // Groups with different members have different histories, even if they begin with the same data.
   StateHash beginning = content;  // before the store's own rows are added
   beginning += hash_bytes(raft::encode_configuration(applied.configuration));
+  // A single member need not agree with others, so each of its restores begins another history.
+  if (applied.configuration.voters.size() == 1) beginning += hash_bytes(make_uuid(system_random()));
   const EntryPtr history = restored_history(beginning, revision);
   COX_RETURN_IF_ERROR(add(*history));
   COX_RETURN_IF_ERROR(add(*restored_level(revision)));

@@ -160,6 +160,22 @@ TEST_CASE("restores of one snapshot with different members do not become one gro
   CHECK(cluster.get(1, "key") == "value");
 }
 
+TEST_CASE("a member that is restored alone a second time reports the group of the first time",
+          "[open-group]") {
+  Cluster cluster;
+  GroupStoreOptions alone = cluster.options(1, {}), joining = cluster.options(2, {1});
+  alone.cluster_id = joining.cluster_id = "second";
+  joining.join = true;
+  cluster.restore(1, 10, /*alone=*/true);
+  cluster.open(1, alone);
+  REQUIRE(cluster.add(1, 2).ok());
+  cluster.open(2, joining);
+  REQUIRE(eventually([&] { return cluster.promote(1, 2).ok(); }));
+  cluster.restore(1, 10, /*alone=*/true);
+  cluster.open(1, alone);
+  CHECK(eventually([&] { return !cluster[1].stats().alarm.empty(); }));
+}
+
 TEST_CASE("empty members wait for a member with data that is still starting", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
