@@ -199,6 +199,13 @@ std::map<raft::MemberId, PeerAddress> addresses(const std::vector<MemberRecord>&
   return out;
 }
 
+// A restored directory has a state before its first start.
+bool may_have_data(const LocalStoreOptions& options, const OwnLife& life) {
+  Env& env = options.env != nullptr ? *options.env : posix_env();
+  const auto state = env.list(options.dir + "/state");
+  return life.has_log || (state.ok() && !state->empty());
+}
+
 Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& options,
                                                      const Identity& identity, const MemberRecord& self,
                                                      const std::shared_ptr<Roster>& roster,
@@ -210,7 +217,7 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   peer.life = {identity.data_id, {0, process}, options.release.level, starts->before()};
   peer.speaks_with = [starts](raft::MemberId id) { return starts->speaks_with(id); };
   peer.introduce = [starts](raft::MemberId to) { return starts->introduce(to); };
-  peer.has_data = starts->life_then().has_log;
+  peer.has_data = may_have_data(options.local, starts->life_then());
   peer.own_patience_ms = kOwnTimeouts * options.election_timeout_ms;
   peer.moved_patience_ms = kFoundingTimeouts * options.election_timeout_ms;
   peer.on_silence = [roster](const std::string& why) { roster->set_silence(why); };

@@ -1,10 +1,36 @@
 // Members that have lost their disks begin no empty cluster beside data, and different data does not mix.
 #include <algorithm>
 #include <filesystem>
+#include <future>
 
+#include "libs/store/env/env.h"
 #include "libs/store/replica/test_group.h"
 
 namespace coxswain::store::testing {
+namespace {
+
+// A disk on which a member begins to load its data only when `go` is ready.
+struct HeldEnv : Env {
+  Result<std::unique_ptr<File>> open(const std::string& path, bool create) override {
+    if (path.ends_with("/FORMAT")) go.wait();
+    return real.open(path, create);
+  }
+  Result<std::vector<std::string>> list(const std::string& dir) override { return real.list(dir); }
+  Result<void> make_dir(const std::string& dir) override { return real.make_dir(dir); }
+  Result<void> remove(const std::string& path) override { return real.remove(path); }
+  Result<void> rename(const std::string& from, const std::string& to) override {
+    return real.rename(from, to);
+  }
+  Result<void> sync_dir(const std::string& dir) override { return real.sync_dir(dir); }
+  Result<std::unique_ptr<File>> open_dir(const std::string& dir) override { return real.open_dir(dir); }
+  Result<DiskSpace> space(const std::string& dir) override { return real.space(dir); }
+  Result<std::unique_ptr<FileLock>> lock(const std::string& path) override { return real.lock(path); }
+
+  Env& real = posix_env();
+  std::shared_future<void> go;
+};
+
+}  // namespace
 
 TEST_CASE("a first member that has lost its disk starts no cluster beside the members that it added",
           "[open-group]") {
@@ -188,6 +214,22 @@ TEST_CASE("empty members wait for a member with data that is still starting", "[
   cluster.open(1, slow);
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
   for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "it has data, and is still starting"));
+}
+
+TEST_CASE("empty members wait for a restored member during its first start", "[open-group]") {
+  Cluster cluster;
+  cluster.restore(1, 10);  // or: it went on alone (coxctl store member force-alone)
+  HeldEnv disk;
+  GroupStoreOptions slow = cluster.of_restored(1);
+  slow.local.env = &disk;
+  std::future<bool> started;
+  std::promise<void> go;  // destroyed first, so that a failed test does not wait for the start
+  disk.go = go.get_future().share();
+  started = std::async(std::launch::async, [&slow] { return open_group_store(slow).ok(); });
+  cluster.open(2, cluster.of_three(2));
+  CHECK(cluster.says(2, "is still starting"));
+  go.set_value();
+  CHECK(started.get());
 }
 
 TEST_CASE("old copies of removed members form no cluster beside the one that goes on", "[open-group]") {
