@@ -25,7 +25,20 @@ const Standing::Refusal* objection(const Standing& standing, const Beginner& beg
   return found;
 }
 
+// A member cannot tell which of two restores is the later one.
+std::string advice_after_restore(const std::string& other) {
+  return "If a snapshot was restored here, and " + other + " still has its data from before that, stop " +
+         other + " and then restart this member, which may have the newest writes";
+}
+
 std::string why_other_data(const std::string& self, const std::string& keeper, const Beginner& beginner) {
+  if (!beginner.empty && !beginner.began_empty) {
+    return self + " neither votes nor serves: " + keeper +
+           " has data of this group, and knows another data directory of " + self + ". " +
+           advice_after_restore(keeper) + ". If the data of " + keeper +
+           " is the right one: coxctl store member replace " + std::to_string(beginner.self) +
+           ", or if a majority is lost, coxctl store member force-alone on the machine of " + keeper;
+  }
   return self +
          (beginner.empty ? " has an empty data directory, but "
                          : " began with an empty data directory, but ") +
@@ -158,9 +171,13 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
                                                   : why_refused(self, by, refusal->error.message);
   }
   // Its own state may be a copy from before the removal. With other such copies it would be a majority.
-  for (const Standing::Refusal& refusal : standing.refusals)
-    if (refusal.error.code == kRemovedMember && !beginner.empty)
-      return self + " neither votes nor serves: " + refusal.error.message;
+  for (const Standing::Refusal& refusal : standing.refusals) {
+    if (refusal.error.code != kRemovedMember || beginner.empty) continue;
+    std::string why = self + " neither votes nor serves: " + refusal.error.message;
+    if (beginner.strangers.count(refusal.by) > 0)
+      why += ". " + advice_after_restore("member " + std::to_string(refusal.by));
+    return why;
+  }
   if (!standing.silence.empty() && !beginner.alone)
     return self + " neither votes nor serves: " + standing.silence;
   if (standing.claimed_by != raft::kNoMember && beginner.alone && (beginner.empty || beginner.began_empty) &&

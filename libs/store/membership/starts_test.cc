@@ -263,6 +263,16 @@ TEST_CASE("a member with an empty directory asks the others before it votes") {
   CHECK(!why_not_to_vote(standing, beginner).empty());
 }
 
+TEST_CASE("a restored member that a member of an earlier restore refuses says how to keep its writes") {
+  for (const ErrorCode code : {kOtherDirectory, kRemovedMember}) {
+    Standing standing;
+    standing.answered(1, make_error(code, "refused"));
+    const std::string why = why_not_to_vote(standing, Beginner{3, {1}, false, true});
+    CHECK(why.find("stop member 1 and then restart this member") != std::string::npos);
+    CHECK(why.find("empty data directory") == std::string::npos);
+  }
+}
+
 TEST_CASE("of two clusters that count a member as theirs, the one with less data stops") {
   struct Row {
     std::uint64_t own, theirs;

@@ -213,7 +213,8 @@ TEST_CASE("empty members wait for a member with data that is still starting", "[
   slow.election_timeout_ms = 60'000;  // it asks at its earlier address for 15 of these
   cluster.open(1, slow);
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
-  for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "it has data, and is still starting"));
+  for (std::uint64_t id = 2; id <= 3; ++id)
+    CHECK(cluster.says(id, "it is still starting, and may have data"));
 }
 
 TEST_CASE("empty members wait for a restored member during its first start", "[open-group]") {
