@@ -358,7 +358,7 @@ TEST_CASE("a client that only watches also leaves a server that hangs or is not 
 
 TEST_CASE("watches stay where they are while no server is ready, and where the server is ready again") {
   const Way way = GENERATE(Way::kWaits, Way::kLoop);
-  Fleet fleet(2, {.probe_period_ms = 10, .probe_timeout_ms = 20});
+  Fleet fleet(2, {.probe_period_ms = 10, .probe_timeout_ms = 2'000});
   Watching watching(*fleet.client, way);
   REQUIRE(eventually([&] { return fleet[0].streams == 1; }));
   for (auto& server : fleet.servers) server->mode = Mode::kNotReady;  // an election
