@@ -97,6 +97,8 @@ TEST_CASE("the kernel takes little for clients that have not shown a certificate
     REQUIRE(getsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &limit, &size) == 0);
     CHECK(answers == 1);
     CHECK(limit == row.unsent_bytes);
+    connection->close();  // an open connection keeps itself alive
+    loop.io.poll();
   }
 }
 

@@ -7,8 +7,9 @@
 
 namespace coxswain::store {
 
-// False proves that the two have different histories. True is no proof of the opposite: later writes may have
-// replaced everything in which they differed. Values are not compared, so a damaged value does not matter.
+// Returns false if `later` cannot have come from `earlier`. It can return true for two states with different
+// histories, when later writes have replaced every key in which they differed. Values are not compared, so a
+// damaged value does not matter.
 bool may_descend(const State::Snapshot& later, const State::Snapshot& earlier);
 
 }  // namespace coxswain::store
