@@ -9,9 +9,6 @@
 namespace coxswain::store {
 namespace {
 
-// A member that gives this answer has data of this group, or of another one that began with the same members.
-bool knows_group(ErrorCode code) { return code == kOtherHistory || code == kRemovedMember; }
-
 // Returns the refusal that keeps this member from voting. A member with data is stopped only by a member that
 // knows other data, because other reasons for a refusal say nothing about its group.
 const Standing::Refusal* objection(const Standing& standing, const Beginner& beginner) {
@@ -19,7 +16,7 @@ const Standing::Refusal* objection(const Standing& standing, const Beginner& beg
   for (const Standing::Refusal& refusal : standing.refusals) {
     if (beginner.strangers.count(refusal.by) == 0) continue;
     if (refusal.error.code == kOtherDirectory) return &refusal;
-    if (beginner.began_empty && knows_group(refusal.error.code)) return &refusal;
+    if (beginner.began_empty && refusal.error.code == kOtherHistory) return &refusal;
     if (found == nullptr && beginner.empty) found = &refusal;
   }
   return found;
@@ -166,7 +163,7 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
   if (!standing.old_copy.empty()) return self + " neither votes nor serves: " + standing.old_copy;
   if (const Standing::Refusal* refusal = objection(standing, beginner)) {
     const std::string by = "member " + std::to_string(refusal->by);
-    if (knows_group(refusal->error.code) && !beginner.empty) return why_other_history(self, by);
+    if (refusal->error.code == kOtherHistory && !beginner.empty) return why_other_history(self, by);
     return refusal->error.code == kOtherDirectory ? why_other_data(self, by, beginner)
                                                   : why_refused(self, by, refusal->error.message);
   }
@@ -174,7 +171,7 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
   for (const Standing::Refusal& refusal : standing.refusals) {
     if (refusal.error.code != kRemovedMember || beginner.empty) continue;
     std::string why = self + " neither votes nor serves: " + refusal.error.message;
-    if (beginner.strangers.count(refusal.by) > 0)
+    if (!beginner.began_empty && beginner.strangers.count(refusal.by) > 0)
       why += ". " + advice_after_restore("member " + std::to_string(refusal.by));
     return why;
   }

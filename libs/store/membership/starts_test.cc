@@ -371,8 +371,10 @@ TEST_CASE("a group that began without data stops when a first member has that of
   beginner.strangers = {};
   CHECK(why_not_to_vote(standing, beginner).empty());
   beginner.strangers = {2};
-  standing.answered(2, make_error(kRemovedMember, "member 1 was removed"));  // it has data of this group
-  CHECK(why_not_to_vote(standing, beginner).find("member 1 and member 2 have the data of two clusters") == 0);
+  // Member 2 has the same history, or it would have said kOtherHistory. After a crash in its first seconds, a
+  // member has not stored yet that member 2 belongs to its group.
+  standing.answered(2, make_error(kRemovedMember, "member 1 was removed"));
+  CHECK(why_not_to_vote(standing, beginner) == "member 1 neither votes nor serves: member 1 was removed");
 }
 
 TEST_CASE("a removed member that has begun another cluster learns that there is other data") {

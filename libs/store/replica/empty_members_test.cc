@@ -250,9 +250,7 @@ TEST_CASE("old copies of removed members form no cluster beside the one that goe
     cluster.put_copy_back(id);
   }
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
-  // On a busy machine, the copies can be refused as members of another cluster instead (docs/status.md).
-  for (std::uint64_t id = 2; id <= 3; ++id)
-    CHECK((cluster.says(id, "neither votes nor serves") || cluster.says(id, "cannot be in one group")));
+  for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "neither votes nor serves"));
   CHECK_FALSE(cluster.put(2, "key", "other").ok());
 }
 
