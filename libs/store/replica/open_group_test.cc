@@ -424,7 +424,7 @@ TEST_CASE("an old copy from when the member was alone serves nothing", "[open-gr
   std::filesystem::rename(cluster.dir(1) + ".old", cluster.dir(1));
   flags.election_timeout_ms = 4'000;  // it listens for two of them: enough for a slow machine
   cluster.open(1, flags);
-  CHECK(cluster.get(1, "key") != "old");
+  CHECK(!cluster.wait_barrier(1).ok());  // a read waits for this
   CHECK(!cluster.put(1, "key", "lost").ok());
   CHECK(cluster.says(1, "is an old copy"));
 }
