@@ -866,6 +866,37 @@ def test_merging_keeps_the_entries_of_other_clusters(m):
     check("secret-of-company" in backups["config.before-coxswain.~1~"] and "first" in backups["config.before-coxswain"], f"{backups}")
 
 
+def test_merging_does_not_read_the_files_of_other_clusters(m):
+    """minikube's entries name files. A key must not be copied into the kubeconfig, and the files of a deleted cluster are gone."""
+    if not shutil.which("kubectl"):
+        print("        without kubectl, nothing can be merged")
+        return
+    ours, config = m.dir / "admin.conf", m.dir / "config"
+    ours.write_text(kubeconfig("coxswain", "kubernetes-admin", "ours"))
+    (m.dir / "client.key").write_text("key")
+    config.write_text("{apiVersion: v1, kind: Config, users: [{name: minikube, user: {client-key: client.key, client-certificate: /gone}}]}")
+    m.output('merge_kubeconfig "$(id -un)" "$1" "$2"', ours, m.dir)
+    text = config.read_text()
+    check("client-key: client.key" in text and "client-certificate: /gone" in text and "token: ours" in text, text)
+
+
+def test_commands_name_the_cluster_that_runs_in_another_folder(m):
+    for command in ("cluster_logs kubelet", "readable_kubeconfig"):
+        done = m.run(f"other_cluster() {{ printf /srv/other; }}; {command}")
+        check(done.returncode != 0 and "COXSWAIN_HOME=/srv/other" in done.stderr, f"{command}: {done.stderr}")
+
+
+def test_a_removed_api_server_keeps_its_folder_when_a_disk_is_mounted_there(m):
+    folder = m.home / "api-server-2"
+    (folder / "store").mkdir(parents=True)
+    script = 'coxctl() { :; }; daemon_stop() { :; }; home_mounts() { MOUNTS=("$POINT"); }; group_remove api-server-2'
+    for point in (folder, folder / "store"):
+        done = m.run(script, POINT=str(point))
+        check(done.returncode != 0 and "is mounted" in done.stderr and (folder / "store").exists(), done.stderr)
+    m.output(script, POINT=str(m.home / "api-server-22"))
+    check(not folder.exists(), "without a mount, the folder is deleted")
+
+
 def test_merging_uses_the_kubeconfig_that_kubectl_reads(m):
     """kubectl looks in $HOME, which is not always the folder in /etc/passwd."""
     make_cluster(m.home)

@@ -331,7 +331,7 @@ def test_one_api_server_becomes_three(dev):
     dev.run("kubectl", "create", "configmap", "before", "--from-literal=a=b")
     out = dev.run("up", "--api-servers", "3").stdout
     for name in servers:
-        check(re.search(rf"^\[\d+/11\] {name} [ .]*ready", out, re.M), f"a stage {name}: {out}")
+        check(re.search(rf"^\[\d+/12\] {name} [ .]*ready", out, re.M), f"a stage {name}: {out}")
     check("before" in dev.run("kubectl", "get", "configmaps", "-o", "name").stdout, "the old data is there")
     for name in servers:
         os.kill(int((dev.home / f"run/{name}.pid").read_text()), 9)
@@ -342,8 +342,24 @@ def test_one_api_server_becomes_three(dev):
     check(sum(f"{name}-{n}" in maps for name in servers for n in range(5)) == 15, f"nothing was lost: {maps}")
     status = store_status(dev)
     check(status.count(" leader ") == 1 and status.count(" follower ") == 2, f"one leads, two follow: {status}")
-    fewer = dev.run("up", "--api-servers", "1", ok=False)
-    check(fewer.returncode != 0 and "member remove" in fewer.stderr, f"how there would be fewer: {fewer.stderr}")
+    check("[12/12] example" in out, f"the stages are counted: {out}")
+
+
+def test_three_api_servers_become_one_and_three_again(dev):
+    dev.run("up", "--api-servers", "3")
+    dev.run("kubectl", "create", "configmap", "of-three", "--from-literal=a=b")
+    conf = str(dev.home / "kubeconfig/admin.conf")
+    subprocess.run([f"{dev.build_dir}/bin/coxctl", "--kubeconfig", conf, "store", "member", "remove", "3"], check=True)
+    removed = dev.run("up", ok=False)
+    check(removed.returncode != 0 and "api-server-3 was removed from the group" in removed.stderr, removed.stderr)
+    out = dev.run("up", "--api-servers", "1").stdout
+    check("[12/12] example" in out and not list(dev.home.glob("api-server-*")), out)
+    check("[10/10] example" in dev.run("up").stdout, "it stays one")
+    status = store_status(dev)
+    check(status.count(" leader ") == 1 and " follower " not in status, status)
+    dev.run("up", "--api-servers", "3")
+    check(store_status(dev).count(" follower ") == 2, store_status(dev))
+    check("of-three" in dev.run("kubectl", "get", "configmaps", "-o", "name").stdout, "the data is there")
 
 
 def networks(*filters):

@@ -169,7 +169,7 @@ daemon_start() {
 
 cluster_up() {
   need_root "./dev up"
-  local name wanted
+  local name wanted surplus
   case "${1:-}" in
     '') wanted= ;;
     --api-servers) wanted=${2:-none} ;;
@@ -181,8 +181,9 @@ cluster_up() {
   home_prepare
   machine_claim
   home_save_settings
-  group_prepare "${wanted:-$(api_server_count)}"
-  STEPS=$((8 + $(api_server_count)))
+  group_prepare "${wanted:=$(api_server_count)}"
+  surplus=" $(api_servers | sed "1,${wanted}d" | paste -sd' ') "
+  STEPS=$((4 + $(daemons | wc -l)))
   stage "packages"
   if [ -n "$(packages_missing)" ]; then packages_install; else stage_done; fi
   stage "build"
@@ -198,12 +199,18 @@ cluster_up() {
   fi
   for name in $(daemons); do
     stage "$name"
+    if [[ $surplus == *" $name "* ]]; then
+      group_remove "$name"
+      stage_done "removed"
+      continue
+    fi
     case "$name" in
       api-server-*) group_join "$name" ;;
       kubelet) node_credentials ;;
     esac
     daemon_start "$name"
-    case "$name" in api-server-*) wait_for 60 group_promote "$name" || fail "$(why_no_vote "$name")" ;; esac
+    [[ $name != api-server-* ]] || wait_for 60 group_promote "$name" ||
+      fail "$name has not copied all data of the store yet: see coxctl store status, then run ./dev up again"
   done
   check_dns
   stage "example: guestbook"
@@ -350,10 +357,14 @@ status_problems() {
 
 cluster_logs() {
   local name=${1:-} known
-  home_readable "./dev logs"
+  home_readable "./dev logs $*"
+  [ -d "$COXSWAIN_HOME/logs" ] || fail_without_cluster
   known="$(daemons | paste -sd' ') dockerd supervisor"
   [ -n "$name" ] || fail "usage: ./dev logs DAEMON [-f]   (one of: $known)"
-  [ -f "$COXSWAIN_HOME/logs/$name.log" ] || fail "there is no log of '$name'; choose one of: $known"
+  if [ ! -f "$COXSWAIN_HOME/logs/$name.log" ]; then
+    [[ " $known " != *" $name "* ]] || fail "$name has no log, because ./dev up has not started it"
+    fail "there is no log of '$name'; choose one of: $known"
+  fi
   if [ "${2:-}" = -f ]; then
     tail -n 100 -f "$COXSWAIN_HOME/logs/$name.log"
   else

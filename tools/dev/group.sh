@@ -33,13 +33,8 @@ api_server_arguments() { # of NAME, one a line
 
 # group_prepare N: makes the directories for N api-servers. Existing ones stay.
 group_prepare() {
-  local wanted=$1 have i
-  have=$(api_server_count)
+  local wanted=$1 i
   [[ $wanted =~ ^[1-9]$ ]] || fail "--api-servers must be a number from 1 to 9, not '$wanted'"
-  [ "$wanted" -ge "$have" ] ||
-    fail "there are $have api-servers. To have fewer, remove the last one from the group, and then its folder:
-  $BUILD_DIR/bin/coxctl --kubeconfig $(quoted "$(admin_conf)") store member remove $(member_id "api-server-$have")
-  rm -r $(quoted "$COXSWAIN_HOME/api-server-$have")"
   for ((i = 2; $(api_server_count) < wanted; i++)); do mkdir -p "$COXSWAIN_HOME/api-server-$i"; done
 }
 
@@ -51,7 +46,10 @@ member_id() { coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == nam
 group_join() {
   local name=$1 dir id list cluster
   dir=$(api_server_dir "$name")
-  [ -f "$dir/member" ] && return
+  if [ -f "$dir/member" ]; then
+    group_check_not_removed "$name"
+    return
+  fi
   mkdir -p "$dir/pki"
   chmod 700 "$dir" "$dir/pki"
   cp "$COXSWAIN_HOME/pki/ca.crt" "$COXSWAIN_HOME/pki/ca.key" "$dir/pki/"
@@ -65,12 +63,35 @@ group_join() {
   mv "$dir/member.new" "$dir/member"
 }
 
-why_no_vote() {  # NAME
-  if coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name { role = $3 } END { exit role != "removed" }'; then
-    say "$1 was removed from the group for good: delete $(api_server_dir "$1"), then run ./dev up again"
-  else
-    say "$1 has not copied all data of the store yet: see coxctl store status, then run ./dev up again"
-  fi
+# group_check_not_removed NAME: ends with an error when the user has removed this member with coxctl. Its daemon is stopped, because it
+# would make its folder again.
+group_check_not_removed() {
+  local role
+  role=$(coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name { role = $3 } END { print role }') || true
+  [ "$role" = removed ] || return 0
+  daemon_stop "$1" || true
+  fail "$1 was removed from the group for good: delete $(api_server_dir "$1"), then run ./dev up again"
+}
+
+# group_remove NAME: removes an api-server from the group, stops it, and deletes its folder. The other members have its data. When this
+# is interrupted, it can be repeated.
+group_remove() {
+  local dir point MOUNTS
+  dir=$(api_server_dir "$1")
+  home_mounts || fail "/proc/self/mountinfo cannot be read; $1 was not removed"
+  for point in "${MOUNTS[@]}"; do
+    [[ $point/ != "$dir"/* ]] || fail "$point is mounted, so $1 was not removed. Run ./dev down, unmount it, then run this again"
+  done
+  wait_for 60 group_leave "$1" || fail "$1 could not be removed from the group: see coxctl store status, then run this again"
+  daemon_stop "$1" || true
+  rm -rf --one-file-system -- "$dir"
+}
+
+# group_leave NAME: removes a member. Succeeds only when the group has answered that it is no member any more.
+group_leave() {
+  local id
+  id=$(member_id "$1") || return 1
+  [ -z "$id" ] || coxctl store member remove "$id"
 }
 
 # group_promote NAME: lets a member vote. Fails until the member has copied all data.

@@ -58,6 +58,12 @@ machine_hint() {
   fi
 }
 
+fail_without_cluster() {
+  local hint
+  hint=$(machine_hint)
+  fail "there is no cluster in $COXSWAIN_HOME: ${hint:-start a cluster with ./dev up}"
+}
+
 # machine_release STOPPED: removes the nftables tables of the cluster, the addresses of its pods that the kernel keeps, and the routes to
 # pods of other nodes, which the kubelet marks by their metric. STOPPED is "yes" when daemons of this cluster were stopped just now. When
 # it is "no", and this cluster has not run since the last reboot, all this belongs to another cluster and stays.
@@ -167,7 +173,7 @@ readable_kubeconfig() {
     admin_conf
   elif ! sh -c "${KUBECONFIG_FILES}find_written" sh "$HOME/.kube"; then
     home_readable "./dev kubectl"
-    fail "$(admin_conf) does not exist: start a cluster with ./dev up"
+    fail_without_cluster
   fi
 }
 
@@ -211,7 +217,7 @@ merge_kubeconfig() {
     ours=$(mktemp .coxswain.XXXXXX); new=$(mktemp .coxswain.XXXXXX)
     trap "rm -f $ours $new" EXIT
     KUBECONFIG=$1 kubectl config view --raw --minify --flatten -o jsonpath="$3" >$ours
-    KUBECONFIG=$ours:config kubectl config view --raw --flatten >$new
+    KUBECONFIG=$ours:config kubectl config view --raw >$new
     if cmp -s $new config; then exit; fi
     cp -p --backup=numbered config config.before-coxswain; mv $new "$(readlink -f config)"'
   local entries="apiVersion: v1
