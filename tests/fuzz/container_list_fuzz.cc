@@ -9,6 +9,7 @@
 #include "libs/common/base/check.h"
 #include "libs/common/json/json.h"
 #include "services/kubelet/runtime/docker/container_list.h"
+#include "tests/fuzz/grow.h"
 
 namespace {
 
@@ -37,11 +38,11 @@ Seen read(std::string_view text, std::size_t step) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const Seen seen = read(text, size + 1);
+  const std::string text = grow({reinterpret_cast<const char*>(data), size});
+  const Seen seen = read(text, text.size() + 1);
   const Seen slow = read(text, 1);
   COX_CHECK(seen.containers == slow.containers && seen.bytes == slow.bytes && seen.complete == slow.complete);
-  COX_CHECK(seen.bytes <= size);
+  COX_CHECK(seen.bytes <= text.size());
   const auto whole = json::parse(text);
   if (!whole.ok() || !whole->is_array()) return 0;
   for (const json::Value& item : whole->as_array())

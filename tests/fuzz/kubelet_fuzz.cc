@@ -14,6 +14,7 @@
 #include "services/kubelet/core/pod_references.h"
 #include "services/kubelet/core/status.h"
 #include "services/kubelet/volumes/volume_files.h"
+#include "tests/fuzz/grow.h"
 
 namespace {
 
@@ -174,11 +175,12 @@ void check_container(const v1::Pod& pod, const v1::Container& container, const P
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const auto value = json::parse({reinterpret_cast<const char*>(data), size});
+  const std::string text = grow({reinterpret_cast<const char*>(data), size});
+  const auto value = json::parse(text);
   if (!value.ok() || !value->is_object()) return 0;
   v1::Pod pod;
   from_json(*value, pod);
-  run_pod(pod, size);
+  run_pod(pod, text.size());
   if (!refusal(pod).empty()) return 0;
   PodFacts facts;
   facts.pod_ip = "10.0.0.1";

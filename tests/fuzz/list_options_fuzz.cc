@@ -7,11 +7,12 @@
 #include "libs/common/base/check.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/read/list_options.h"
+#include "tests/fuzz/grow.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace coxswain;  // NOLINT
   if (size == 0) return 0;
-  std::string text(reinterpret_cast<const char*>(data) + 1, size - 1);
+  const std::string text = grow({reinterpret_cast<const char*>(data) + 1, size - 1});
   http::Request request;
   switch (data[0] % 4) {
     case 0:

@@ -1,4 +1,5 @@
-// Replays every file of the corpus folders given as arguments through the fuzz target.
+// Replays every file of the corpus folders given as arguments through the fuzz target: as it is, and as a
+// long stream of more than 64 KiB.
 #include <cstdint>
 #include <cstdio>
 #include <filesystem>
@@ -7,6 +8,21 @@
 #include <string>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+
+namespace {
+
+void replay(const std::string& bytes) {
+  LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
+}
+
+// Many targets choose what to do by the first byte, so that one is not repeated.
+std::string repeated(const std::string& bytes) {
+  std::string out = bytes;
+  while (bytes.size() > 1 && out.size() < 70 * 1024) out.append(bytes, 1);
+  return out;
+}
+
+}  // namespace
 
 int main(int argc, char** argv) {
   int inputs = 0;
@@ -17,7 +33,8 @@ int main(int argc, char** argv) {
       if (!entry.is_regular_file()) continue;
       std::ifstream file(entry.path(), std::ios::binary);
       const std::string bytes((std::istreambuf_iterator<char>(file)), {});
-      LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
+      replay(bytes);
+      replay(repeated(bytes));
       ++inputs;
     }
     if (error) {

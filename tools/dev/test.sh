@@ -75,7 +75,7 @@ test_fuzz() {
     name=$(basename "$target")
     say "fuzzing $name for $seconds s"
     mkdir -p "$dir/corpus/$name"
-    "$target" -max_total_time="$seconds" -timeout=10 -rss_limit_mb=2048 -print_final_stats=0 \
+    "$target" -max_total_time="$seconds" -max_len=131072 -timeout=10 -rss_limit_mb=2048 -print_final_stats=0 \
       -artifact_prefix="$dir/$name-" "$dir/corpus/$name" "tests/fuzz/corpus/$name" 2>&1 | tail -2
     [ "${PIPESTATUS[0]}" = 0 ] || fail "$name found a failing input: see $dir/$name-*"
   done

@@ -163,6 +163,10 @@ TEST_CASE("a node reads no pod of another node, and no Lease or attachment") {
   for (const char* patch : {R"([{"op":"copy","from":"/spec/containers/0/name","path":"/metadata/name"}])",
                             R"([{"op":"test","path":"/spec/containers/0/name","value":"a guess"}])"})
     CHECK(cluster.ask("n2", "PATCH", kPods + "/p/status", patch)->status() == 403);
+  // A conflict would tell the pod's UID, or that a guess is wrong.
+  CHECK(cluster.ask("n2", "DELETE", kPods + "/p", R"({"preconditions":{"uid":"a guess"}})")->status() == 403);
+  CHECK(cluster.ask("n2", "PUT", kPods + "/p/status", R"({"metadata":{"name":"p","resourceVersion":"1"}})")
+            ->status() == 403);
   cluster.json("DELETE", kPods + "/p", 200);
   CHECK(cluster.ask("n2", "DELETE", kPods + "/p")->status() == 403);
 }

@@ -1,5 +1,6 @@
 #include "libs/registry/write/attempt.h"
 
+#include "libs/registry/authorization/node_access.h"
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/authorization.h"
@@ -7,6 +8,22 @@
 #include "libs/registry/write/definition.h"
 
 namespace coxswain::registry {
+namespace {
+
+// The errors of a write tell something about the stored object: a patch can test a value or copy it to a
+// place that an error quotes, and a conflict names the UID. Nodes are the only users that may write what they
+// may not read, and admission refuses them too late for this.
+api::ApiResult<void> check_may_read_old(const Attempt& attempt) {
+  const std::optional<std::string_view> node = node_of(attempt.call.user);
+  if (!node || !attempt.resource().group.empty() || attempt.resource().plural != "pods" ||
+      attempt.old.get_string_path({"spec", "nodeName"}) == *node)
+    return {};
+  return api::forbidden(
+      attempt.call.group_resource(), attempt.operation.name,
+      "node \"" + std::string(*node) + "\" can only write pods with spec.nodeName set to itself");
+}
+
+}  // namespace
 
 std::string Attempt::key() const { return object_key(resource(), operation.ns, operation.name); }
 
@@ -19,7 +36,7 @@ api::ApiResult<void> read_old(Attempt& attempt) {
   attempt.current = std::move(*current);
   COX_ASSIGN_OR_RETURN(attempt.old, convert_from_storage(attempt, std::move(stored)));
   attempt.operation.old = &attempt.old;
-  return {};
+  return check_may_read_old(attempt);
 }
 
 api::ApiResult<void> create_instead(Attempt& attempt) {

@@ -1,5 +1,4 @@
 // PATCH: JSON patch, merge patch, strategic merge patch or server-side apply, on the object or its status.
-#include "libs/registry/authorization/node_access.h"
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/write/apply.h"
@@ -10,22 +9,9 @@
 namespace coxswain::registry {
 namespace {
 
-// A patch can read the stored object: it can test a value, or copy it to a place that an error quotes. Nodes
-// are the only users that may patch what they may not read, and admission refuses them too late for this.
-api::ApiResult<void> check_may_read_old(const Attempt& attempt) {
-  const std::optional<std::string_view> node = node_of(attempt.call.user);
-  if (!node || !attempt.resource().group.empty() || attempt.resource().plural != "pods" ||
-      attempt.old.get_string_path({"spec", "nodeName"}) == *node)
-    return {};
-  return api::forbidden(
-      attempt.call.group_resource(), attempt.operation.name,
-      "node \"" + std::string(*node) + "\" can only write pods with spec.nodeName set to itself");
-}
-
 api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation validation) {
   if (type == PatchType::kApply) return decode_apply(attempt);
   COX_RETURN_IF_ERROR(read_old(attempt));
-  COX_RETURN_IF_ERROR(check_may_read_old(attempt));
   const std::string& patch = attempt.call.request().body;
   json::Value& object = attempt.operation.object;
   std::vector<std::string> duplicates;

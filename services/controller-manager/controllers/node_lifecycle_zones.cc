@@ -33,12 +33,13 @@ void NodeZones::set(const std::string& node, const std::string& zone, bool ready
   ++(ready ? zones_[zone].ready : zones_[zone].not_ready);
 }
 
-// A zone without nodes stays known: its last turn still counts when a node comes back.
+// A zone without nodes stays known if it has had a turn, which still counts when a node comes back.
 void NodeZones::remove(const std::string& node) {
   const auto at = nodes_.find(node);
   if (at == nodes_.end()) return;
   Zone& zone = zones_[at->second.zone];
   --(at->second.ready ? zone.ready : zone.not_ready);
+  if (zone.ready + zone.not_ready == 0 && !zone.last_turn_ms) zones_.erase(at->second.zone);
   nodes_.erase(at);
 }
 

@@ -25,6 +25,7 @@ class NodeZones {
  public:
   void set(const std::string& node, const std::string& zone, bool ready);
   void remove(const std::string& node);
+  std::size_t zone_count() const { return zones_.size(); }
   // True when there are nodes and none of them is ready.
   bool all_disrupted() const;
   // Asks for permission to evict the pods of one more node in the zone. Returns 0 if it is granted (and

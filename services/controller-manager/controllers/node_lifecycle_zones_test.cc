@@ -7,6 +7,17 @@
 namespace coxswain::controllers {
 namespace {
 
+TEST_CASE("a node that changes its zone again and again leaves no zones behind") {
+  NodeZones zones;
+  zones.set("healthy", "a", true);
+  zones.set("lost", "b", false);
+  CHECK(zones.take_turn_ms("b", 0) == 0);
+  for (int i = 0; i < 100; ++i) zones.set("lost", std::to_string(i), false);
+  zones.set("lost", "b", false);
+  CHECK(zones.zone_count() == 2);
+  CHECK(zones.take_turn_ms("b", 1) > 0);
+}
+
 TEST_CASE("the state of a zone") {
   struct Row {
     int ready, not_ready;
