@@ -600,10 +600,34 @@ def test_ready_is_said_of_our_own_process_only(m):
         listener.bind(("127.0.0.1", 0))
         listener.listen()
         port = listener.getsockname()[1]
-        for name, pid, ready in (("api-server", os.getpid(), True), ("kubelet", os.getpid(), True), ("api-server", os.getppid(), False)):
+        for name, pid, ready in (("api-server", os.getpid(), True), ("kubelet", os.getpid(), True), ("api-server", os.getppid(), False),
+                                 ("kubelet", os.getppid(), False)):
             write_state(m, name, pid)
-            done = m.run(answer + f"daemon_port() {{ printf {port}; }}; daemon_ready $1", name)
+            done = m.run(answer + f"daemon_port() {{ printf {port}; }}; KUBELET_PORT={port}; daemon_ready $1", name)
             check((done.returncode == 0) == ready, f"{name} {pid}: {done}")
+
+
+def test_a_daemon_that_waits_for_its_next_try_is_started_at_once(m):
+    (m.home / "run").mkdir(parents=True)
+    (m.home / "run/scheduler.state").write_text("phase=down\nfailures=6\n")
+    m.output("daemon_want scheduler /bin/true")
+    check((m.home / "run/wanted/scheduler").exists() and not (m.home / "run/scheduler.state").exists(), "it is wanted, without its failures")
+
+
+def test_earlier_failures_do_not_count_against_a_daemon_that_starts(m):
+    (m.home / "run/wanted").mkdir(parents=True)
+    for name, text in (("kubelet.state", "phase=up\nfailures=6\n"), ("kubelet.started", "same"), ("wanted/kubelet", "same")):
+        (m.home / "run" / name).write_text(text)
+    m.output("asked=0; daemon_current() { :; }; daemon_ready() { [ $((++asked)) = 3 ]; }; daemon_await kubelet")
+
+
+def test_further_arguments_are_refused(m):
+    """A user may believe that there is a --dry-run."""
+    make_cluster(m.home)
+    for command in ("cluster_down --purge --dry-run", "cluster_up --api-servers 3 --dry-run", "cluster_up --api-servers=3 --dry-run",
+                    "cluster_kubeconfig --merge --dry-run"):
+        done = m.run(f"need_root() {{ :; }}; check_path() {{ exit 0; }}; supervisor_pid() {{ exit 0; }}; merge_kubeconfig() {{ exit 0; }}; {command}")
+        check(done.returncode != 0 and "unknown option '--dry-run'" in done.stderr, f"{command}: {done.stderr}")
 
 
 def test_no_daemon_is_judged_by_a_port_that_other_users_can_fill(m):
@@ -611,7 +635,7 @@ def test_no_daemon_is_judged_by_a_port_that_other_users_can_fill(m):
     for name in ("scheduler", "controller-manager", "kubelet", "kube-proxy", "coxswain-dns"):
         socket_path = f"/run/coxswain/{name}.health"
         said = m.output("docker_socket() { echo /docker.sock; }; daemon_arguments $1; daemon_check $1; ask() { echo $@; }; node_ready() { echo True; }; "
-                        "daemon_pid() { :; }; daemon_ready $1", name).splitlines()
+                        "daemon_pid() { :; }; listens() { :; }; daemon_ready $1", name).splitlines()
         check(any(line.startswith("127.0.0.1:") and line.endswith(f",unix:{socket_path}") for line in said), f"where it serves health: {said}")
         check("--unix-socket" in said and socket_path in said, f"where the supervisor asks: {said}")
         check(f"--unix-socket {socket_path}" in said[-1], f"where ./dev asks: {said}")

@@ -10,6 +10,7 @@ import pathlib
 import re
 import shlex
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -41,8 +42,7 @@ class Dev:
         return {name: (self.home / f"run/{name}.pid").read_text() for name in (*DAEMONS, "dockerd")}
 
     def containers(self, *filters):
-        socket = self.home / "run/docker.sock"
-        return subprocess.run(["docker", "-H", f"unix://{socket}", "ps", "-q", *filters], capture_output=True, text=True,
+        return subprocess.run(["docker", "-H", f"unix://{self.home}/run/docker.sock", "ps", "-q", *filters], capture_output=True, text=True,
                               check=True).stdout.split()
 
 
@@ -164,6 +164,15 @@ def test_killed_daemons_come_back_by_themselves(dev):
     out = dev.run("status").stdout
     check(re.search(r"^kubelet stopped by itself at \S+Z signal 9", out, re.M), f"how it ended: {out}")
     check('E crashed program="scheduler" signal="SIGSEGV"' in out and "run_daemon" in out, f"why, and where: {out}")
+
+
+def test_up_says_why_a_daemon_does_not_start_and_starts_it_later(dev):
+    dev.run("down")
+    with socket.create_server(("0.0.0.0", 10250)):
+        taken = dev.run("up", ok=False)
+        check(taken.returncode != 0 and "10250" in taken.stderr and "kubelet stops" in taken.stderr, f"{taken.stdout}{taken.stderr}")
+    dev.run("up")  # while the supervisor waits for its next try
+    check(all_ready(dev), "all daemons are ready")
 
 
 def test_the_supervisor_may_die(dev):

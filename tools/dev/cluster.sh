@@ -7,6 +7,7 @@ done
 
 OTHER_DAEMONS=(controller-manager scheduler kubelet kube-proxy coxswain-dns)
 CLUSTER_DNS=10.96.0.10 # the ClusterIP of the Service kube-dns
+KUBELET_PORT=10250
 
 daemons() { api_servers; printf '%s\n' "${OTHER_DAEMONS[@]}"; }
 daemon_program() { case "$1" in api-server-*) printf api-server ;; *) printf '%s' "$1" ;; esac; }
@@ -81,7 +82,7 @@ daemon_port() {
 # other machines may add to it (kube-proxy's own list).
 reserved_ports() {
   local name address
-  printf '%s\n' 2379 2380 2381 2382 2383 2384 6443 10053 10250 "$COXSWAIN_PORT"
+  printf '%s\n' 2379 2380 2381 2382 2383 2384 6443 10053 "$KUBELET_PORT" "$COXSWAIN_PORT"
   for name in $(daemons); do say "$(daemon_port "$name")"; done
   for name in $(api_servers); do
     address=$(peer_address "$name")
@@ -94,7 +95,7 @@ reserved_ports() {
 daemon_listens() {
   case "$1" in
     api-server | api-server-*) printf '0.0.0.0:%s\n' "$(api_server_port "$1")" ;;
-    kubelet) say 0.0.0.0:10250 ;;
+    kubelet) say "0.0.0.0:$KUBELET_PORT" ;;
     *) return 0 ;;
   esac
   case "$1" in api-server*) ! in_group || say "0.0.0.0:$COXSWAIN_PORT" ;; esac
@@ -124,7 +125,8 @@ daemon_ready() {
       ;;
     *)
       ask --unix-socket "$(health_socket "$1")" http://localhost/healthz || return 1
-      [ "$1" != kubelet ] || [ "$(node_ready)" = True ]
+      # The kubelet answers health checks before it has opened its port, and the Node may be ready from an earlier start.
+      [ "$1" != kubelet ] || { listens "$pid" "$KUBELET_PORT" && [ "$(node_ready)" = True ]; }
       ;;
   esac
 }
@@ -142,9 +144,12 @@ daemon_launch() {
 
 # daemon_await NAME: waits until the daemon is ready. Ends with an error when it stops again and again.
 daemon_await() {
-  local name=$1 began=$SECONDS
+  local name=$1 began=$SECONDS earlier failures
+  earlier=$(state_value "$name" failures) || true # their cause may be gone
   until daemon_current "$name" && daemon_ready "$name" >/dev/null 2>&1; do
-    if cmp -s "$RUN/$name.started" "$RUN/wanted/$name" && [ "$(state_value "$name" failures)" -ge 3 ] 2>/dev/null; then
+    failures=$(state_value "$name" failures) || true
+    [ "${failures:-0}" -ge "${earlier:-0}" ] || earlier=0 # the supervisor counts from the beginning for a new command
+    if cmp -s "$RUN/$name.started" "$RUN/wanted/$name" && [ "${failures:-0}" -ge 3 ] && [ "$failures" != "$earlier" ]; then
       stage_done "failed"
       daemon_failure "$name" | cut -c1-300 | sed -n 1,8p >&2
       fail "$name stops right after its start; its log is $COXSWAIN_HOME/logs/$name.log"
@@ -171,11 +176,11 @@ cluster_up() {
   need_root "./dev up"
   local name wanted surplus
   case "${1:-}" in
-    '') wanted= ;;
-    --api-servers) wanted=${2:-none} ;;
-    --api-servers=*) wanted=${1#*=} ;;
-    *) fail "unknown option '$1'; usage: ./dev up [--api-servers N]" ;;
+    --api-servers) wanted=${2:-none} && set -- "${@:3}" ;;
+    --api-servers=*) wanted=${1#*=} && shift ;;
+    *) wanted= ;;
   esac
+  [ $# = 0 ] || fail "unknown option '$1'; usage: ./dev up [--api-servers N]"
   check_path
   check_disk
   home_prepare
@@ -261,11 +266,10 @@ cluster_down() {
   need_root "./dev down"
   local purge=no name socket stopped=no things=
   case "${1:-}" in
-    '') ;;
-    --purge) purge=yes ;;
-    --purge-docker) purge=all ;;
-    *) fail "unknown option '$1'; usage: ./dev down [--purge | --purge-docker]" ;;
+    --purge) purge=yes && shift ;;
+    --purge-docker) purge=all && shift ;;
   esac
+  [ $# = 0 ] || fail "unknown option '$1'; usage: ./dev down [--purge | --purge-docker]"
   home_check_owner
   if ! home_is_ours; then
     machine_hint

@@ -58,7 +58,7 @@ daemon_spec() {
 # daemon_want NAME COMMAND...: tells the supervisor to run the daemon with this command.
 daemon_want() {
   # After several failures the supervisor waits before it tries again. ./dev up tries at once: the user may have removed the cause.
-  if [ "$(state_value "$1" phase)" = down ]; then daemon_stop "$1"; fi
+  if [ "$(state_value "$1" phase)" = down ]; then daemon_stop "$1" || true; fi
   mkdir -p "$RUN/wanted" "$COXSWAIN_HOME/logs"
   daemon_spec "$@" >"$RUN/wanted/.new"
   if cmp -s "$RUN/wanted/.new" "$RUN/wanted/$1"; then

@@ -189,6 +189,7 @@ MERGED_NAME=coxswain-local # of the context, the cluster and the user in ~/.kube
 # ./dev kubeconfig [--merge]
 cluster_kubeconfig() {
   local conf user dir
+  [ $# -le 1 ] || fail "unknown option '$2'; usage: ./dev kubeconfig [--merge]"
   conf=$(readable_kubeconfig)
   case "${1:-}" in
     '') say "export KUBECONFIG=$(quoted "$conf")" ;;
