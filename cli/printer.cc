@@ -12,6 +12,8 @@ namespace {
 using Row = std::vector<std::string>;
 
 constexpr std::size_t kLeastWidth = 6;  // of a column with its spaces, as kubectl's
+constexpr std::size_t kMostWidth =
+    1000;  // or one user's object would add its size to the row of every other one
 
 std::string cell_text(const json::Value& cell) {
   if (cell.is_null()) return "<none>";
@@ -41,13 +43,17 @@ std::string align(const std::vector<Row>& rows, std::vector<std::size_t>& widths
     Row& line = lines.emplace_back();
     for (const std::string& cell : row) line.push_back(printable_cell(cell));
     widths.resize(std::max(widths.size(), row.size()));
-    for (std::size_t i = 0; i < line.size(); ++i) widths[i] = std::max(widths[i], display_width(line[i]));
+    for (std::size_t i = 0; i < line.size(); ++i)
+      if (const std::size_t width = display_width(line[i]); width <= kMostWidth)
+        widths[i] = std::max(widths[i], width);
   }
   std::string out;
   for (const Row& line : lines) {
     for (std::size_t i = 0; i < line.size(); ++i) {
       out += line[i];
-      if (i + 1 < line.size()) out.append(std::max(widths[i] + 3, kLeastWidth) - display_width(line[i]), ' ');
+      if (i + 1 == line.size()) break;
+      const std::size_t width = display_width(line[i]);
+      out.append(std::max({widths[i] + 3, width + 3, kLeastWidth}) - width, ' ');
     }
     out += '\n';
   }

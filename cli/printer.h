@@ -10,8 +10,8 @@
 namespace coxswain::cli {
 
 // Each column is three spaces wider than its widest cell, and at least six characters wide; the last one is
-// not padded. Control characters in cells are made visible. `widths` keeps the width of the columns for the
-// next call.
+// not padded, and very wide cells do not count. Control characters in cells are made visible. `widths` keeps
+// the width of the columns for the next call.
 std::string align(const std::vector<std::vector<std::string>>& rows, std::vector<std::size_t>& widths);
 std::string align(const std::vector<std::vector<std::string>>& rows);
 

@@ -43,6 +43,12 @@ TEST_CASE("untrusted text cannot break out of its cell") {
   CHECK(cli::format_table(table, {}) == "REASON      MESSAGE\n^[[31mred   one...\né           x\n");
 }
 
+TEST_CASE("one very wide cell does not widen all rows") {
+  const std::string wide(100'000, 'x');
+  CHECK(cli::align({{"a", "1"}, {wide, "2"}, {"longer", "3"}}) ==
+        "a        1\n" + wide + "   2\nlonger   3\n");
+}
+
 TEST_CASE("columns for labels") {
   const json::Value table = *json::parse(R"({"columnDefinitions":[{"name":"Name"}],"rows":[
     {"cells":["a"],"object":{"metadata":{"labels":{"x.io/app":"web"}}}},{"cells":["b"],"object":{"metadata":{}}}]})");

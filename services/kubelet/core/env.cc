@@ -74,7 +74,7 @@ class Builder {
       : pod_(pod), container_(container), facts_(facts), objects_(objects), ns_(pod.metadata.namespace_) {}
 
   Result<Environment> run() {
-    services();
+    COX_RETURN_IF_ERROR(services());
     for (const auto& source : container_.envFrom) {
       COX_RETURN_IF_ERROR(from(source));
       COX_RETURN_IF_ERROR(check_size());
@@ -106,8 +106,8 @@ class Builder {
   }
 
   // The API's own service is offered to every pod; the others only with enableServiceLinks.
-  void services() {
-    if (!objects_.services) return;
+  Result<void> services() {
+    if (!objects_.services) return {};
     const bool links = pod_.spec.enableServiceLinks.value_or(true);
     auto all = objects_.services();
     std::sort(all.begin(), all.end(),
@@ -119,7 +119,13 @@ class Builder {
     for (const auto& s : all) {
       const bool master = s->metadata.namespace_ == "default" && s->metadata.name == "kubernetes";
       if (s->metadata.namespace_ == ns_ && (links || master)) add_service(env_, *s);
+      if (!check_size().ok()) {
+        return make_error(ErrorCode::kInvalidArgument,
+                          "the variables for the Services of the namespace are more than Linux takes: set "
+                          "enableServiceLinks to false");
+      }
     }
+    return {};
   }
 
   Result<void> from(const v1::EnvFromSource& source) {

@@ -82,6 +82,21 @@ TEST_CASE("env: an object that a container names many times is not copied as oft
   }
 }
 
+TEST_CASE("env: the variables of Services count towards the limit") {
+  v1::Pod pod;
+  pod.metadata.namespace_ = "ns";
+  auto service = std::make_shared<v1::Service>();
+  service->metadata.namespace_ = "ns";
+  service->metadata.name = std::string(63, 's');
+  service->spec.clusterIP = "10.96.0.2";
+  for (int port = 1; port <= 30'000; ++port) service->spec.ports.emplace_back().port = port;
+  ObjectSource objects;
+  objects.services = [&] { return std::vector<std::shared_ptr<const v1::Service>>{service}; };
+  const auto made = make_environment(pod, {}, {}, objects);
+  REQUIRE_FALSE(made.ok());
+  CHECK(made.error().message.find("enableServiceLinks") != std::string::npos);
+}
+
 // The runtime keeps what each container has.
 TEST_CASE("env: all containers of a pod share one limit for commands, arguments and environments") {
   v1::Pod pod;
