@@ -101,6 +101,9 @@ bool Connection::ask_next(std::int64_t now_ms) {
   while (next_other_ < others_.size()) {
     const sockaddr_in& server = others_[next_other_++];
     other_ = Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+    // The connection ends with a reset. Otherwise each query would keep a port of the node for a minute.
+    const linger at_once{.l_onoff = 1, .l_linger = 0};
+    ::setsockopt(other_.get(), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
     if (::connect(other_.get(), generic(server), sizeof server) != 0 && errno != EINPROGRESS) continue;
     begin(kAsk, query_, now_ms);
     return true;

@@ -25,13 +25,6 @@ constexpr int kLookMs = 200;  // for what is late, and for a stop
 constexpr int kQueriesAtOnce = 16;
 constexpr std::chrono::microseconds kTimeAtOnce{500};
 
-// A program can only listen at addresses of its machine.
-bool is_of_this_machine(std::uint32_t ipv4) {
-  const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  const sockaddr_in any_port = address_of(ipv4, 0);
-  return socket && ::bind(socket.get(), generic(any_port), sizeof any_port) == 0;
-}
-
 }  // namespace
 
 std::vector<std::uint32_t> name_servers(const std::string& resolv_conf) {
@@ -44,24 +37,24 @@ std::vector<std::uint32_t> name_servers(const std::string& resolv_conf) {
   return out;
 }
 
-Server::Server(const Names& names, std::vector<Ipv4Range> clients, const Settings& settings)
+Server::Server(const Names& names, const Settings& settings)
     : names_(names),
       settings_(settings),
-      clients_allowed_(std::move(clients)),
       epoll_(::epoll_create1(EPOLL_CLOEXEC)),
       waiting_places_(settings.forwarded),
       client_places_(settings.connections) {}
 
 Result<std::unique_ptr<Server>> Server::listen(const std::string& address, std::uint16_t port,
                                                const Names& names, const std::vector<std::uint32_t>& others,
-                                               std::vector<Ipv4Range> clients, const Settings& settings) {
+                                               const std::vector<Ipv4Range>& clients,
+                                               const Settings& settings) {
   const auto ipv4 = parse_ipv4(address);
   if (!ipv4) return make_error(ErrorCode::kInvalidArgument, "\"" + address + "\" is no IPv4 address");
-  std::unique_ptr<Server> server(new Server(names, std::move(clients), settings));
+  std::unique_ptr<Server> server(new Server(names, settings));
   for (const Ipv4Address other : others)
     server->others_.push_back(address_of(other, settings.port_of_others));
-  COX_ASSIGN_OR_RETURN(server->udp_, open_queues(SOCK_DGRAM, *ipv4, port));
-  COX_ASSIGN_OR_RETURN(server->tcp_, open_queues(SOCK_STREAM, *ipv4, port));
+  COX_ASSIGN_OR_RETURN(server->udp_, open_queues(SOCK_DGRAM, *ipv4, port, clients));
+  COX_ASSIGN_OR_RETURN(server->tcp_, open_queues(SOCK_STREAM, *ipv4, port, clients));
   for (Id queue = 0; queue < kQueues; ++queue) {
     if (!server->wait_for(server->udp_[queue].get(), EPOLLIN, queue) ||
         !server->wait_for(server->tcp_[queue].get(), EPOLLIN, kQueues + queue))
@@ -78,14 +71,6 @@ bool Server::wait_for(int socket, std::uint32_t events, Id id) {
   event.data.u64 = id;
   return ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, socket, &event) == 0 ||
          (errno == EEXIST && ::epoll_ctl(epoll_.get(), EPOLL_CTL_MOD, socket, &event) == 0);
-}
-
-bool Server::may_ask(const sockaddr_in& client) const {
-  const Ipv4Address address = ipv4_of(client);
-  return clients_allowed_.empty() ||
-         std::any_of(clients_allowed_.begin(), clients_allowed_.end(),
-                     [address](const Ipv4Range& range) { return range.contains(address); }) ||
-         is_of_this_machine(address);
 }
 
 void Server::run(std::stop_token stop) {
@@ -158,7 +143,6 @@ bool Server::receive_query(const Descriptor& socket) {
   const ssize_t count =
       ::recvfrom(socket.get(), buffer, sizeof buffer, 0, reinterpret_cast<sockaddr*>(&client), &size);
   if (count < 0) return false;
-  if (!may_ask(client)) return true;
   const std::string_view message(buffer, static_cast<std::size_t>(count));
   const std::optional<Query> query = parse_query(message);
   if (!query) return true;
@@ -243,7 +227,6 @@ bool Server::accept_client(const Descriptor& socket) {
   Descriptor client(
       ::accept4(socket.get(), reinterpret_cast<sockaddr*>(&from), &size, SOCK_CLOEXEC | SOCK_NONBLOCK));
   if (!client) return false;
-  if (!may_ask(from)) return true;
   const Id id = next_id_++;
   const Places::Outcome place = client_places_.take(ipv4_of(from), id);
   if (!place.taken) return true;

@@ -47,7 +47,7 @@ class Server {
   // forge a victim's address to flood it with answers. kUnavailable: another program has the port.
   static Result<std::unique_ptr<Server>> listen(const std::string& address, std::uint16_t port,
                                                 const Names& names, const std::vector<std::uint32_t>& others,
-                                                std::vector<Ipv4Range> clients,
+                                                const std::vector<Ipv4Range>& clients,
                                                 const Settings& settings = {});
   void run(std::stop_token stop);  // until a stop is requested
 
@@ -72,9 +72,8 @@ class Server {
     std::unique_ptr<Connection> connection;
   };
 
-  Server(const Names& names, std::vector<Ipv4Range> clients, const Settings& settings);
+  Server(const Names& names, const Settings& settings);
   bool wait_for(int socket, std::uint32_t events, Id id);
-  bool may_ask(const sockaddr_in& client) const;
   void do_round();
   void handle(Id id);
   template <typename Work>
@@ -99,7 +98,6 @@ class Server {
 
   const Names& names_;
   const Settings settings_;
-  const std::vector<Ipv4Range> clients_allowed_;  // empty: all
   std::vector<sockaddr_in> others_;
   Descriptor epoll_;
   std::vector<Descriptor> udp_, tcp_;  // by queue_of()

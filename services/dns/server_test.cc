@@ -2,9 +2,14 @@
 #include "services/dns/server.h"
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
+#include <cerrno>
+#include <cstdlib>
 #include <memory>
 #include <string>
 #include <thread>
@@ -14,6 +19,7 @@
 
 #include "libs/common/base/descriptors.h"
 #include "libs/common/base/test_reserved_port.h"
+#include "services/dns/sockets.h"
 
 namespace coxswain::dns {
 namespace {
@@ -121,6 +127,60 @@ TEST_CASE("a pod that floods the name server loses only its own queries") {
   CHECK(has_address(receive(other)));
 }
 
+// Takes this thread back to the network that it was in when the object was made.
+struct WayBack {
+  Descriptor network{::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)};
+  ~WayBack() { ::setns(network.get(), CLONE_NEWNET); }
+};
+
+TEST_CASE("machines that get no answers cannot fill the queue of a pod") {
+  const WayBack home;
+  if (::unshare(CLONE_NEWNET) != 0) {
+    WARN("SKIPPED: no right to make a network namespace");
+    return;
+  }
+  const auto connect = [](int type, const char* from) {
+    Descriptor out(::socket(AF_INET, type | SOCK_CLOEXEC, 0));
+    const sockaddr_in own = address_of(parse_ipv4(from).value(), 0),
+                      server = address_of(parse_ipv4("192.0.2.10").value(), 53);
+    REQUIRE(::bind(out.get(), generic(own), sizeof own) == 0);
+    REQUIRE(::connect(out.get(), generic(server), sizeof server) == 0);
+    return out;
+  };
+  const Names names("cluster.local");
+  std::unique_ptr<Server> server;
+  Descriptor itself;
+  {
+    const WayBack others;
+    REQUIRE(::unshare(CLONE_NEWNET) == 0);
+    const std::string command = "ip link add eth0 type veth peer name eth0 netns /proc/" +
+                                std::to_string(::getpid()) + "/fd/" + std::to_string(others.network.get()) +
+                                " && ip link set lo up && ip link set eth0 up && "
+                                "ip addr add 192.0.2.10/24 dev eth0 && ip route add default dev eth0";
+    REQUIRE(std::system(command.c_str()) == 0);
+    raise_descriptor_limit();
+    auto made = Server::listen("192.0.2.10", 53, names, {},
+                               {Ipv4Range::parse("10.1.0.0/24"), Ipv4Range::parse("10.244.0.0/16")},
+                               {.step_ms = 60'000});
+    REQUIRE(made.ok());
+    server = std::move(*made);
+    itself = connect(SOCK_DGRAM, "192.0.2.10");
+  }
+  REQUIRE(std::system("ip link set eth0 up && ip addr add 192.0.2.50/24 dev eth0 && "
+                      "ip addr add 10.244.0.50/32 dev eth0") == 0);
+  const Descriptor connection = connect(SOCK_STREAM, "10.244.0.50");  // this waits until the link is up
+  const Descriptor stranger = connect(SOCK_DGRAM, "192.0.2.50"), pod = connect(SOCK_DGRAM, "10.244.0.50");
+  for (int i = 0; i < 20'000; ++i) send(stranger, kOwnQuery);
+  send(pod, kOwnQuery);
+  send(itself, kOwnQuery);
+  const std::jthread thread([&](const std::stop_token& stop) { server->run(stop); });
+  CHECK(has_address(receive(pod)));
+  CHECK(has_address(receive(itself)));
+  CHECK(is_served(connection));
+  char byte = 0;
+  CHECK(::recv(stranger.get(), &byte, 1, MSG_DONTWAIT) < 0);
+}
+
 TEST_CASE("pods that hold all TCP connections make room for another pod") {
   Node node({.connections = {.all = 4, .of_sender = 2}});
   node.start();
@@ -173,6 +233,11 @@ TEST_CASE("queries over TCP may come in pieces, and go to the first other name s
   send(asking, framed(answer_to(query)));
   CHECK(receive_framed(client) == answer_to(query));
   CHECK(has_address(receive_framed(client)));
+  // After an ordinary end, the node would keep a port for a minute, for each query of a pod.
+  char byte = 0;
+  REQUIRE(is_readable(asking));
+  const int error = ::recv(asking.get(), &byte, 1, 0) < 0 ? errno : 0;
+  CHECK(error == ECONNRESET);
 }
 
 TEST_CASE("silent clients and silent name servers are given up") {

@@ -4,7 +4,6 @@
 
 #include <cerrno>
 #include <cstring>
-#include <iterator>
 #include <string>
 #include <utility>
 
@@ -16,15 +15,45 @@ namespace {
 constexpr int kBacklog = 64;
 constexpr int kSendBytes = 64 << 10;  // what the kernel keeps for a TCP client that does not read
 
+constexpr int kSenderInHeader = 12;
+constexpr sock_filter kLoadSender{BPF_LD | BPF_W | BPF_ABS, 0, 0,
+                                  static_cast<std::uint32_t>(SKF_NET_OFF + kSenderInHeader)};
+
+// A program for the kernel that says how many bytes of a packet a socket gets: all or none.
+std::vector<sock_filter> only_from(const std::vector<Ipv4Range>& clients) {
+  constexpr sock_filter kTake{BPF_RET | BPF_K, 0, 0, ~0u}, kDrop{BPF_RET | BPF_K, 0, 0, 0};
+  constexpr std::uint32_t kLoopback = 1;  // the interface of all that this machine sends to itself
+  const auto skip_unless = [](std::uint32_t value) {
+    return sock_filter{BPF_JMP | BPF_JEQ | BPF_K, 0, 1, value};
+  };
+  std::vector<sock_filter> out{
+      {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(SKF_AD_OFF + SKF_AD_IFINDEX)},
+      skip_unless(kLoopback),
+      kTake};
+  for (const Ipv4Range& range : clients) {
+    const sock_filter keep_network{BPF_ALU | BPF_AND | BPF_K, 0, 0, ~(range.size() - 1)};
+    out.insert(out.end(), {kLoadSender, keep_network, skip_unless(range.network), kTake});
+  }
+  out.push_back(kDrop);
+  return out;
+}
+
+bool attach(const Descriptor& socket, int purpose, std::vector<sock_filter> steps) {
+  const sock_fprog program{static_cast<unsigned short>(steps.size()), steps.data()};
+  return ::setsockopt(socket.get(), SOL_SOCKET, purpose, &program, sizeof program) == 0;
+}
+
 bool set_option(const Descriptor& socket, int name, int value) {
   return ::setsockopt(socket.get(), SOL_SOCKET, name, &value, sizeof value) == 0;
 }
 
-Result<Descriptor> open_socket(int type, const sockaddr_in& place, bool shares_port) {
+Result<Descriptor> open_socket(int type, const sockaddr_in& place, bool shares_port,
+                               const std::vector<Ipv4Range>& clients) {
   Descriptor socket(::socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   const bool tcp = type == SOCK_STREAM;
   if (socket && (!shares_port || set_option(socket, SO_REUSEPORT, 1)) &&
       (!tcp || (set_option(socket, SO_REUSEADDR, 1) && set_option(socket, SO_SNDBUF, kSendBytes))) &&
+      (clients.empty() || attach(socket, SO_ATTACH_FILTER, only_from(clients))) &&
       ::bind(socket.get(), generic(place), sizeof place) == 0 &&
       (!tcp || ::listen(socket.get(), kBacklog) == 0))
     return socket;
@@ -35,13 +64,8 @@ Result<Descriptor> open_socket(int type, const sockaddr_in& place, bool shares_p
 
 // queue_of() as a program for the kernel.
 bool choose_by_sender(const Descriptor& socket) {
-  constexpr int kSenderInHeader = 12;
-  sock_filter steps[] = {
-      {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(SKF_NET_OFF + kSenderInHeader)},
-      {BPF_ALU | BPF_MOD | BPF_K, 0, 0, kQueues},
-      {BPF_RET | BPF_A, 0, 0, 0}};
-  const sock_fprog program{static_cast<unsigned short>(std::size(steps)), steps};
-  return ::setsockopt(socket.get(), SOL_SOCKET, SO_ATTACH_REUSEPORT_CBPF, &program, sizeof program) == 0;
+  return attach(socket, SO_ATTACH_REUSEPORT_CBPF,
+                {kLoadSender, {BPF_ALU | BPF_MOD | BPF_K, 0, 0, kQueues}, {BPF_RET | BPF_A, 0, 0, 0}});
 }
 
 }  // namespace
@@ -54,13 +78,15 @@ sockaddr_in address_of(Ipv4Address ipv4, std::uint16_t port) {
   return out;
 }
 
-Result<std::vector<Descriptor>> open_queues(int type, Ipv4Address address, std::uint16_t port) {
+Result<std::vector<Descriptor>> open_queues(int type, Ipv4Address address, std::uint16_t port,
+                                            const std::vector<Ipv4Range>& clients) {
   const sockaddr_in place = address_of(address, port);
   // Sockets that share their port would also share it with a name server that runs already.
-  if (const Result<Descriptor> alone = open_socket(type, place, false); !alone.ok()) return alone.error();
+  if (const Result<Descriptor> alone = open_socket(type, place, false, clients); !alone.ok())
+    return alone.error();
   std::vector<Descriptor> out;
   while (out.size() < kQueues) {
-    COX_ASSIGN_OR_RETURN(Descriptor socket, open_socket(type, place, true));
+    COX_ASSIGN_OR_RETURN(Descriptor socket, open_socket(type, place, true, clients));
     out.push_back(std::move(socket));
   }
   if (!choose_by_sender(out.front()))
