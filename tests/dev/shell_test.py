@@ -786,7 +786,8 @@ def test_two_starts_run_one_after_the_other(m):
 
 
 def test_down_leaves_the_network_of_another_cluster_alone(m):
-    m.program("nft", f'if [ "$1" = list ]; then printf "table %s\\n" "ip coxswain" "ip coxswain-mine" "ip nat" "ip coxswain-kubelet" "bridge coxswain-kubelet"; else echo "$@" >>"{m.dir}/calls"; fi')
+    # nft aborts when it lists the sets of an earlier kubelet.
+    m.program("nft", f'if [ "$1" = list ]; then exit 134; else echo "$@" >>"{m.dir}/calls"; fi')
     m.program("ip", f"""case "$1 $2" in
       "route show") printf "%s\\n" "default via 192.0.2.1 dev a metric 100" "10.244.1.0/24 via 192.0.2.11 dev a metric 10244 " "10.9.0.0/16 dev b" ;;
       "route del") echo "$@" >>"{m.dir}/calls" ;; esac""")
@@ -797,6 +798,15 @@ def test_down_leaves_the_network_of_another_cluster_alone(m):
     m.output(machine + "machine_release no", home=m.dir / "other")
     check((m.dir / "calls").read_text() == "delete table ip coxswain\ndelete table ip coxswain-kubelet\ndelete table bridge coxswain-kubelet\n"
           "route del 10.244.1.0/24 metric 10244\n", "its own")
+
+
+def test_the_manual_removes_the_same_tables_as_down(m):
+    m.program("nft", f'echo nft "$@" >>"{m.dir}/calls"')
+    m.program("ip", "true")
+    m.output(f'MACHINE="{m.dir}/machine"; machine_release yes')
+    manual = (ROOT / "docs/operations.md").read_text().replace("kube-proxy --cleanup", "nft delete table ip coxswain")
+    for call in (m.dir / "calls").read_text().splitlines():
+        check(f"{call};" in manual or f"{call}\n" in manual, f"operations.md has: {call}")
 
 
 # --- the node and the user ------------------------------------------------------------------------------------

@@ -68,12 +68,11 @@ fail_without_cluster() {
 # pods of other nodes, which the kubelet marks by their metric. STOPPED is "yes" when daemons of this cluster were stopped just now. When
 # it is "no", and this cluster has not run since the last reboot, all this belongs to another cluster and stays.
 machine_release() {
-  local table tables pods
+  local table pods
   [ "$1" = yes ] || [ "$(cat "$MACHINE/home" 2>/dev/null)" = "$COXSWAIN_HOME" ] || return 0
-  tables=$(nft list tables 2>/dev/null) || true
   for table in 'ip coxswain' 'ip coxswain-kubelet' 'bridge coxswain-kubelet'; do # of kube-proxy and of the kubelet
     # shellcheck disable=SC2086
-    ! grep -qx "table $table" <<<"$tables" || nft delete table $table
+    nft delete table $table 2>/dev/null || true # `nft list tables` aborts on the sets of an earlier kubelet
   done
   ip neigh flush dev cox0 nud permanent >/dev/null 2>&1 || true
   for pods in $(ip route show 2>/dev/null | sed -n 's/ .* metric 10244\>.*//p'); do ip route del "$pods" metric 10244 || true; done
