@@ -62,22 +62,22 @@ struct Writer {
       out.u32(NFTA_META_SREG, reg(from));
     });
   }
-
-  void operator()(const LoadField& e) {
+  void payload(const Place& place, int to) {
     expression("payload", [&] {
-      const Place& place = place_of(e.field);
-      out.u32(NFTA_PAYLOAD_DREG, reg(e.to));
+      out.u32(NFTA_PAYLOAD_DREG, reg(to));
       out.u32(NFTA_PAYLOAD_BASE, place.base);
       out.u32(NFTA_PAYLOAD_OFFSET, place.offset);
       out.u32(NFTA_PAYLOAD_LEN, place.length);
     });
   }
+
+  void operator()(const LoadField& e) { payload(place_of(e.field), e.to); }
   void operator()(const LoadProtocol& e) { meta(NFT_META_L4PROTO, e.to); }
   void operator()(const LoadMark& e) { meta(NFT_META_MARK, e.to); }
   void operator()(const LoadOutputInterface& e) { meta(NFT_META_OIFNAME, e.to); }
   void operator()(const LoadInputName& e) { meta(NFT_META_IIFNAME, e.to); }
   void operator()(const LoadInputInterface& e) { meta(NFT_META_IIF, e.to); }
-  void operator()(const LoadEtherType& e) { meta(NFT_META_PROTOCOL, e.to); }
+  void operator()(const LoadEtherType& e) { payload({NFT_PAYLOAD_LL_HEADER, 12, 2, ""}, e.to); }
   void operator()(const SetMark& e) { set_meta(NFT_META_MARK, e.from); }
   void operator()(const LoadPriority& e) { meta(NFT_META_PRIORITY, e.to); }
   void operator()(const SetPriority& e) { set_meta(NFT_META_PRIORITY, e.from); }
@@ -339,6 +339,13 @@ Rule in_range(const Range& range, bool inside) {
           Compare{inside ? Compare::kEqual : Compare::kNotEqual, 0, big_endian_32(range.network)}};
 }
 
+constexpr std::uint32_t kNew = NF_CT_STATE_BIT(IP_CT_NEW);
+
+Rule state_is_one_of(std::uint32_t states) {
+  return {LoadConnection{LoadConnection::kState, 0}, Bits{0, host_order_32(states), host_order_32(0)},
+          Compare{Compare::kNotEqual, 0, host_order_32(0)}};
+}
+
 }  // namespace
 
 Rule address_in(PacketField field, const Range& range, bool inside) {
@@ -355,11 +362,18 @@ Rule protocol_is(std::uint8_t protocol) {
   return {LoadProtocol{0}, Compare{Compare::kEqual, 0, std::string(1, static_cast<char>(protocol))}};
 }
 
-Rule connection_is_new() {
-  return {LoadConnection{LoadConnection::kState, 0},
-          Bits{0, host_order_32(NF_CT_STATE_BIT(IP_CT_NEW)), host_order_32(0)},
-          Compare{Compare::kNotEqual, 0, host_order_32(0)}};
+Rule arrives_at(std::string interface, bool there) {
+  interface.resize(IF_NAMESIZE);  // as the kernel compares names
+  return {LoadInputName{0}, Compare{there ? Compare::kEqual : Compare::kNotEqual, 0, interface}};
 }
+
+Rule packet_is_invalid() { return state_is_one_of(NF_CT_STATE_INVALID_BIT); }
+
+Rule connection_is_unknown() {
+  return state_is_one_of(kNew | NF_CT_STATE_INVALID_BIT | NF_CT_STATE_UNTRACKED_BIT);
+}
+
+Rule connection_is_new() { return state_is_one_of(kNew); }
 
 Rule packet_is_first() {
   return {LoadConnection{LoadConnection::kStatus, 0}, Bits{0, host_order_32(IPS_CONFIRMED), host_order_32(0)},

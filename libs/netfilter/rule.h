@@ -79,7 +79,7 @@ struct LoadInputInterface {  // its number, 4 bytes
   int to;
   bool operator==(const LoadInputInterface&) const = default;
 };
-struct LoadEtherType {  // IPv4, ARP, ...; 2 bytes
+struct LoadEtherType {  // IPv4, ARP, ...; 2 bytes. For a frame with a VLAN tag, it is that of the tag
   int to;
   bool operator==(const LoadEtherType&) const = default;
 };
@@ -195,8 +195,11 @@ Rule address_in(PacketField field, const Range& range, bool inside = true);
 Rule next_hop_in(const Range& range, bool inside = true);
 Rule address_is_local(PacketField field);
 Rule protocol_is(std::uint8_t protocol);
-Rule connection_is_new();  // no answer was seen yet, so it can hold for many packets
-Rule packet_is_first();    // of its connection
+Rule arrives_at(std::string interface, bool there = true);  // by its name
+Rule packet_is_invalid();      // conntrack cannot tell its connection, so it is neither new nor translated
+Rule connection_is_unknown();  // new, invalid or not tracked: all but what belongs to an accepted connection
+Rule connection_is_new();      // no answer was seen yet, so it can hold for many packets
+Rule packet_is_first();        // of its connection
 Rule destination_is_translated();
 Rule mark_is_set(std::uint32_t bit);
 Rule flip_mark(std::uint32_t bit);

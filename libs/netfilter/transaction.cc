@@ -38,8 +38,12 @@ std::uint32_t type_number(Part part) {
 }
 
 std::uint32_t type_number(const std::vector<Part>& parts) {
+  // nft's plain numbers have no length, and nft 1.0.6 aborts when it sorts keys of several parts with one of
+  // them. A mark is a number of 4 bytes in the same order.
+  constexpr std::uint32_t kMark = 19;
   std::uint32_t out = 0;
-  for (const Part part : parts) out = out << 6 | type_number(part);
+  for (const Part part : parts)
+    out = out << 6 | (part == Part::kNumber && parts.size() > 1 ? kMark : type_number(part));
   return out;
 }
 

@@ -40,12 +40,13 @@ std::vector<OwnAddress> own_addresses() {
   return out;
 }
 
-std::vector<Range> docker_networks(const std::vector<OwnAddress>& addresses) {
-  std::vector<Range> out;
+std::vector<DockerNetwork> docker_networks(const std::vector<OwnAddress>& addresses) {
+  std::vector<DockerNetwork> out;
   for (const OwnAddress& own : addresses)
     if (is_docker_bridge(own.interface) && own.mask != 0)
-      out.push_back({own.address & own.mask, std::popcount(own.mask)});
-  std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.network < b.network; });
+      out.push_back({{own.address & own.mask, std::popcount(own.mask)}, own.interface});
+  std::sort(out.begin(), out.end(),
+            [](const auto& a, const auto& b) { return a.addresses.network < b.addresses.network; });
   return out;
 }
 

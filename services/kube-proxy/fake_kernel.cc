@@ -203,7 +203,7 @@ struct FakeKernel::Walk {
     return kNext;
   }
   Step operator()(const LoadConnection& e) {
-    return load(e.to, host_order_32(e.what == LoadConnection::kState ? 8 : 0));  // new
+    return load(e.to, host_order_32(e.what == LoadConnection::kState ? packet.state : 0));
   }
   Step operator()(const LoadAddressType& e) {
     return load(
@@ -211,6 +211,7 @@ struct FakeKernel::Walk {
         host_order_32(is_local(e.address == PacketField::kSourceAddress ? packet.from : packet.to) ? 2 : 1));
   }
   Step operator()(const LoadOutputInterface& e) { return load(e.to, std::string(16, '\0')); }
+  Step operator()(const LoadInputName& e) { return load(e.to, packet.interface); }
   Step operator()(const LoadValue& e) { return load(e.to, e.value); }
   Step operator()(const Bits& e) {
     return load(e.in, host_order_32((number(one(e.in)) & number(e.keep)) ^ number(e.flip)));
@@ -287,7 +288,8 @@ struct FakeKernel::Walk {
 Outcome FakeKernel::route(const Packet& packet) const {
   Walk walk{*this, packet};
   const bool from_here = own_addresses.contains(packet.from);
-  const bool decided = walk.follow(from_here ? "nat_output" : "nat_prerouting");
+  const bool decided =
+      packet.state == Packet::kNew && walk.follow(from_here ? "nat_output" : "nat_prerouting");
   walk.out.settled = decided;
   walk.out.masqueraded = walk.marked && !walk.out.endpoints.empty();
   COX_CHECK(!walk.missed);

@@ -231,7 +231,8 @@ class Planner {
     const auto& networks = surroundings_.containers;
     return out_.name != "default/kubernetes" && !surroundings_.pods.contains(address) &&
            surroundings_.nodes.count(address) == 0 &&
-           std::any_of(networks.begin(), networks.end(), [&](const Range& r) { return r.contains(address); });
+           std::any_of(networks.begin(), networks.end(),
+                       [&](const DockerNetwork& network) { return network.addresses.contains(address); });
   }
 
   void finish_groups() {

@@ -37,6 +37,12 @@ using api::kDaemonPorts;
 
 inline constexpr std::uint16_t kSshPort = 22;  // administrators must get in to repair things
 
+struct DockerNetwork {
+  Range addresses;
+  std::string bridge;
+  bool operator==(const DockerNetwork&) const = default;
+};
+
 // What is the same for all Services.
 struct Surroundings {
   std::string node_name;
@@ -51,7 +57,7 @@ struct Surroundings {
   std::vector<Range> clients{};
   // Docker's other networks on this machine. Their containers may connect to pods, too. No Service leads to
   // them, because Docker would take it for a published port.
-  std::vector<Range> containers{};
+  std::vector<DockerNetwork> containers{};
   bool operator==(const Surroundings&) const = default;
 };
 

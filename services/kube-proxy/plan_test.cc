@@ -105,10 +105,26 @@ TEST_CASE("machines outside of the cluster reach no pod without a node port") {
   CHECK(Node({web(kPort)}, surroundings).ask(kStranger, "10.96.0.5", 80) == kBoth);
 }
 
+TEST_CASE("a packet of a stranger reaches a pod only as a part of a connection that conntrack knows") {
+  const Node node({web(kPort)});
+  for (const auto state :
+       {Packet::kNew, Packet::kInvalid, Packet::kUntracked, Packet::kEstablished, Packet::kRelated}) {
+    INFO(state);
+    const auto passes = [&](const char* from) {
+      return node.kernel.route({.from = *parse_ipv4(from), .to = *parse_ipv4("10.244.0.2"), .state = state})
+                 .otherwise == Outcome::kPasses;
+    };
+    CHECK(passes("203.0.113.7") == (state == Packet::kEstablished || state == Packet::kRelated));
+    CHECK(passes(kPod));
+    CHECK(passes(kOutside));
+  }
+}
+
 // Docker would take the packets for those to a published port, also one that is published at 127.0.0.1 only.
 TEST_CASE("no Service leads to containers in other Docker networks of the machine") {
   Surroundings surroundings = around();
-  surroundings.containers = {Range::parse("172.18.0.0/16"), Range::parse("10.244.0.0/24")};
+  surroundings.containers = {{Range::parse("172.18.0.0/16"), "docker0"},
+                             {Range::parse("10.244.0.0/24"), "br-0123456789ab"}};
   surroundings.nodes = {*parse_ipv4("172.18.0.1")};  // this machine, as its containers call it
   const auto slices = std::vector{make_slice(
       R"({"addresses":["172.18.0.2"]},{"addresses":["172.18.0.1"]},{"addresses":["10.244.0.2"]})")};
@@ -117,19 +133,24 @@ TEST_CASE("no Service leads to containers in other Docker networks of the machin
   CHECK(node.ask(kPod, "10.96.0.5", 80) == allowed);
   const auto service = make_service("default/kubernetes", R"("clusterIP":"10.96.0.1",)" + std::string(kPort));
   CHECK(Node({{"default/kubernetes", service, slices}}, surroundings).ask(kPod, "10.96.0.1", 80).size() == 3);
-  CHECK(node.ask("172.18.0.2", "10.96.0.5", 80) == allowed);  // they are clients
   for (const char* bridge : {"docker0", "br-0123456789ab"}) CHECK(is_docker_bridge(bridge));
   for (const char* other : {"", "br0", "br-lan", "br-0123456789az", "br-0123456789abc", "cox0", "docker01"})
     CHECK_FALSE(is_docker_bridge(other));
 }
 
-TEST_CASE("containers reach pods also when their Docker network was made later") {
+TEST_CASE("containers reach pods through their own bridge only, also when it was made later") {
   Surroundings surroundings = around();
   Node node({web(kPort)}, surroundings);
-  CHECK(node.ask("172.19.0.2", "10.96.0.5", 80).empty());
-  surroundings.containers = {Range::parse("172.19.0.0/16")};
+  const auto send = [&](const char* interface, const char* to) {
+    return node.kernel.route({*parse_ipv4("172.19.0.2"), *parse_ipv4(to), 80, 6, interface});
+  };
+  CHECK(send("docker0", "10.96.0.5").endpoints.empty());
+  surroundings.containers = {{Range::parse("172.19.0.0/16"), "docker0"}};
   REQUIRE(node.proxy.sync(surroundings, {}, 1).ok());
-  CHECK(node.ask("172.19.0.2", "10.96.0.5", 80) == kBoth);
+  CHECK(send("docker0", "10.96.0.5").endpoints.size() == 2);
+  CHECK(send("docker0", "10.244.0.2").otherwise == Outcome::kPasses);
+  CHECK(send("eth0", "10.96.0.5").endpoints.empty());  // a neighbour has forged the address
+  CHECK(send("eth0", "10.244.0.2").otherwise == Outcome::kRejected);
 }
 
 TEST_CASE("which endpoints are used") {

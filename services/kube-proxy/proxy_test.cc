@@ -273,7 +273,7 @@ TEST_CASE(
   REQUIRE(proxy->sync(around, all, 0).ok());
   REQUIRE(kernel.commit({netfilter::AddElement{"clients/all/ns/s0", "client", "endpoint", ""}}).ok());
   const std::size_t size = kernel.size();
-  around.containers = {Range::parse("172.18.0.0/16")};
+  around.containers = {{Range::parse("172.18.0.0/16"), "docker0"}};
   REQUIRE(proxy->sync(around, {}, 0).ok());
   CHECK(kernel.size() == size + 2);  // a rule in each of two chains
   around.containers.clear();

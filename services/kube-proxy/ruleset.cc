@@ -89,8 +89,9 @@ void add_clients(const Surroundings& around, Transaction& out) {
   rule("strangers", from_pods + Rule{Verdict{Verdict::kReturn, ""}});
   std::vector<Rule> others{address_is_local(PacketField::kSourceAddress),
                            kLoadSource + Rule{InSet{kTables[kNodes].name, 0}}};
-  for (const auto* ranges : {&around.clients, &around.containers})
-    for (const Range& range : *ranges) others.push_back(address_in(PacketField::kSourceAddress, range));
+  for (const Range& range : around.clients) others.push_back(address_in(PacketField::kSourceAddress, range));
+  for (const DockerNetwork& network : around.containers)  // a neighbour can forge their addresses
+    others.push_back(address_in(PacketField::kSourceAddress, network.addresses) + arrives_at(network.bridge));
   for (const Rule& client : others) {
     rule("cluster_ip_services", client + go_to("from_outside"));
     rule("strangers", client + Rule{Verdict{Verdict::kReturn, ""}});
@@ -138,7 +139,8 @@ void add_hooks(Transaction& out) {
   hook("nat_prerouting", {Hook::kPrerouting, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("nat_output", {Hook::kOutput, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("filter_input", {Hook::kInput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
-  hook("filter_forward", {Hook::kForward, Hook::kFilter, 0}, connection_is_new() + jump("strangers"));
+  // A pod may take a packet that is invalid for conntrack, and its answer would open the way.
+  hook("filter_forward", {Hook::kForward, Hook::kFilter, 0}, connection_is_unknown() + jump("strangers"));
   out.push_back(AddRule{"filter_forward", connection_is_new() + jump("unserved")});
   hook("filter_output", {Hook::kOutput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
   hook("nat_postrouting", {Hook::kPostrouting, Hook::kNat, 100},
@@ -375,7 +377,7 @@ void Ruleset::set_nodes(const std::set<Address>& nodes, Changes& out) {
   out.ends.emplace_back(out.commands.size(), "");
 }
 
-void Ruleset::set_containers(const std::vector<Range>& containers, Changes& out) {
+void Ruleset::set_containers(const std::vector<DockerNetwork>& containers, Changes& out) {
   if (containers == surroundings_.containers) return;
   surroundings_.containers = containers;
   for (const char* chain : {"cluster_ip_services", "from_outside", "strangers"})

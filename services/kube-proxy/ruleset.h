@@ -44,7 +44,8 @@ class Ruleset {
   void set(PlanPtr plan, Changes& out);
   // Says which addresses belong to nodes; there are none after a reset().
   void set_nodes(const std::set<Address>& nodes, Changes& out);
-  void set_containers(const std::vector<Range>& containers, Changes& out);  // Surroundings::containers
+  void set_containers(const std::vector<DockerNetwork>& containers,
+                      Changes& out);  // Surroundings::containers
   // Deletes unused objects, in the second call after their last use. The delay is needed because packets
   // in flight still use them, and kernels before 6.2 release references late. Call it at most once a
   // second.

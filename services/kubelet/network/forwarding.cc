@@ -50,15 +50,43 @@ void add_host_ports(const ForwardingOptions& options, Transaction& out) {
   const Rule translate =
       Rule{LoadProtocol{1}, LoadField{PacketField::kDestinationPort, 2}, LookUp{"host_ports", 0, 4}} +
       set_mark(kToHostPort) + Rule{TranslateDestination{4, 5}};
+  // It is always 0.0.0.0, but nft prints a constant in a key in a form that it cannot read again.
+  const Rule any_address{LoadField{PacketField::kDestinationAddress, 0},
+                         Bits{0, big_endian_32(0), big_endian_32(0)}};
   const Transaction rules{
       AddSet{"host_ports", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kAddress, Part::kPort}},
       AddChain{"host_ports", Hook{Hook::kPrerouting, Hook::kNat, kAfterServices}},
       AddRule{"host_ports", from_pods + Rule{LoadField{PacketField::kDestinationAddress, 0}} + translate},
-      AddRule{"host_ports", from_pods + address_is_local(PacketField::kDestinationAddress) +
-                                Rule{LoadValue{big_endian_32(0), 0}} + translate},
+      AddRule{"host_ports",
+              from_pods + address_is_local(PacketField::kDestinationAddress) + any_address + translate},
       AddRule{"postrouting", mark_is_set(kToHostPort) + flip_mark(kToHostPort) + Rule{Masquerade{false}}}};
   out.insert(out.end(), rules.begin(), rules.end());
   for (const auto& [port, pod] : options.host_ports) out.push_back(element(port, pod));
+}
+
+// Packets that no ordinary socket sends. These rules come after conntrack and before all translations.
+void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
+  out.push_back(AddChain{"prerouting", Hook{Hook::kPrerouting, Hook::kFilter, -150}});
+  const auto drop = [&out](const Rule& packets) {
+    out.push_back(AddRule{"prerouting", packets + Rule{Verdict{Verdict::kDrop, ""}}});
+  };
+  // Only the bridge has pods behind it. Another sender with the address of a pod would use up the connections
+  // of that pod. The first address of the pods is the node's own: it may call itself by that one.
+  const Rule from_elsewhere = arrives_at(kBridge, false) + arrives_at("lo", false);
+  drop(address_in(PacketField::kSourceAddress, options.pods) + from_elsewhere);
+  // Other nodes masquerade what their pods send to addresses outside of the cluster's range. So such a
+  // datagram is forged, and coxswain-dns would take it for that of a pod. TCP has its handshake against this.
+  drop(protocol_is(IPPROTO_UDP) + address_in(PacketField::kSourceAddress, options.cluster) +
+       address_in(PacketField::kDestinationAddress, options.cluster, false) + from_elsewhere +
+       connection_is_new());
+  // With bytes behind its end, a datagram is invalid for conntrack, but its receiver takes it. It would pass
+  // all limits and translations, and the answer would count as a connection of the receiver. Invalid segments
+  // of TCP open nothing, and may be the end of a connection that conntrack has forgotten.
+  drop(protocol_is(IPPROTO_UDP) + packet_is_invalid());
+  // The kernel refuses these only after Docker has translated them, for a port that is published at
+  // 127.0.0.1. In WSL 2, the programs of Windows reach such ports through loopback0.
+  drop(address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.0/8")) + arrives_at("lo", false) +
+       arrives_at("loopback0", false));
 }
 
 }  // namespace
@@ -68,8 +96,8 @@ void add_host_ports(const ForwardingOptions& options, Transaction& out) {
 Transaction forwarding_rules(const ForwardingOptions& options) {
   const Rule from_pods = address_in(PacketField::kSourceAddress, options.pods);
   const Rule source{LoadField{PacketField::kSourceAddress, 0}}, drop{Verdict{Verdict::kDrop, ""}};
-  std::string bridge = kBridge, itself = "lo";
-  for (std::string* interface : {&bridge, &itself}) interface->resize(16);  // as the kernel compares them
+  std::string bridge = kBridge;
+  bridge.resize(16);  // as the kernel compares names of interfaces
   Transaction out{AddTable{}, DeleteTable{}, AddTable{},
                   AddChain{"postrouting", Hook{Hook::kPostrouting, Hook::kNat, 100}}};
   add_host_ports(options, out);
@@ -79,13 +107,7 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   out.push_back(AddRule{
       "postrouting",
       from_pods + Rule{LoadOutputInterface{0}, Compare{Compare::kNotEqual, 0, bridge}, Masquerade{false}}});
-  // Only the bridge has pods behind it. Another sender with the address of a pod would use up the connections
-  // of that pod. The first address of the pods is the node's own: it may call itself by that one.
-  out.push_back(AddChain{"prerouting", Hook{Hook::kPrerouting, Hook::kFilter, -150}});
-  out.push_back(AddRule{"prerouting", from_pods +
-                                          Rule{LoadInputName{0}, Compare{Compare::kNotEqual, 0, bridge},
-                                               Compare{Compare::kNotEqual, 0, itself}} +
-                                          drop});
+  drop_forgeries(options, out);
   if (options.open_connections == 0) return out;
   // For each new connection, the kernel scans all connections that are counted with it. So a pod's
   // connections are counted in groups. The hash spreads them over all groups, even if they share a port or a

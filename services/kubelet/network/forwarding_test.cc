@@ -147,6 +147,30 @@ TEST_CASE("the limit counts connections, not the packets of one that is never an
   ::close(server);
 }
 
+TEST_CASE("nft prints the rules while pods have connections, also after an upgrade") {
+  if (!own_network()) return;
+  auto table = netfilter::Table::open("coxswain-kubelet");
+  REQUIRE(table.ok());
+  // An earlier release has left a set of this name, whose key has another type.
+  using netfilter::Part;
+  REQUIRE(
+      table
+          ->commit({netfilter::AddTable{}, netfilter::DeleteTable{}, netfilter::AddTable{},
+                    netfilter::AddSet{"open_connections", {Part::kAddress, Part::kPort}, {}, true, false}})
+          .ok());
+  REQUIRE(Forwarding::set_up("10.244.0.0/24", "10.244.0.0/16", {6443}).ok());
+  const Pod pod("veth1", "02:42:0a:f4:00:05", "10.244.0.5");
+  for (int attempt = 0; !reaches(pod.process(), ::getpid(), "10.244.0.1"); ++attempt) REQUIRE(attempt < 30);
+  REQUIRE(remembered_for_pod(pod, "10.244.0.5", 1005, 50) == 50);
+  CHECK(shell("nft list tables >/dev/null"));
+  CHECK(shell("nft list set ip coxswain-kubelet open_connections | grep -q 10.244.0.5"));
+  CHECK(shell("nft list ruleset >/dev/null"));
+  // Administrators save their firewall in this way. One line that nft cannot read keeps all of it from
+  // loading.
+  CHECK(shell("nft list table ip coxswain-kubelet | unshare --net nft -f -"));
+  if (std::getenv("PRINT_RULES")) shell("nft list ruleset");
+}
+
 // A container runtime would forward them by a process of its own, with a port of the node for each.
 TEST_CASE("pods reach the host ports of pods on their node, without the container runtime") {
   if (!own_network()) return;

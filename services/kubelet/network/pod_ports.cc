@@ -31,6 +31,7 @@ std::string row(std::uint32_t interface, const Neighbour& pod) {
   return host_order_32(interface) + pod.hardware_address + std::string(2, '\0') + key_of(pod.address);
 }
 
+// A frame with a VLAN tag is neither IPv4 nor ARP. The bridge would show it to no rule for IPv4.
 Rule ether_type_is(std::uint16_t type) {
   return {LoadEtherType{0}, Compare{Compare::kEqual, 0, big_endian_16(type)}};
 }

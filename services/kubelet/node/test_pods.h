@@ -31,11 +31,11 @@ inline std::string bytes_of(const std::string& hex) {
 }
 
 // A socket in the network of that process.
-inline int socket_in(pid_t process, int family, int type) {
+inline int socket_in(pid_t process, int family, int type, int protocol = 0) {
   int out = -1;
   std::thread([&] {
     const int space = ::open(("/proc/" + std::to_string(process) + "/ns/net").c_str(), O_RDONLY | O_CLOEXEC);
-    if (::setns(space, CLONE_NEWNET) == 0) out = ::socket(family, type | SOCK_CLOEXEC, 0);
+    if (::setns(space, CLONE_NEWNET) == 0) out = ::socket(family, type | SOCK_CLOEXEC, protocol);
     ::close(space);
   }).join();
   REQUIRE(out >= 0);

@@ -1,0 +1,158 @@
+// Packets that only a raw socket can send, with the real kernel.
+#include <catch2/catch.hpp>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/files/descriptor.h"
+#include "services/kubelet/network/forwarding.h"
+#include "services/kubelet/network/pod_ports.h"
+#include "services/kubelet/node/test_pods.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+constexpr const char *kVictim = "10.244.0.5", *kAttacker = "10.244.0.6", *kBridgeAddress = "10.244.0.1",
+                     *kMachine = "192.0.2.10", *kNeighbour = "192.0.2.50", *kRemotePod = "10.244.1.7";
+constexpr std::uint16_t kServerPort = 7002;
+
+std::string address_bytes(const char* text) { return netfilter::key_of(parse_ipv4(text).value()); }
+
+std::string checksum(const std::string& bytes) {  // of an even number of them
+  std::uint32_t sum = 0;
+  for (std::size_t i = 0; i < bytes.size(); i += 2)
+    sum += static_cast<std::uint8_t>(bytes[i]) * 256u + static_cast<std::uint8_t>(bytes[i + 1]);
+  while (sum >> 16) sum = (sum & 0xffff) + (sum >> 16);
+  return netfilter::big_endian_16(static_cast<std::uint16_t>(~sum));
+}
+
+// An IPv4 packet with a datagram to kServerPort, and `padding` behind the datagram.
+std::string datagram(const char* from, const char* to, const std::string& padding = "") {
+  using netfilter::big_endian_16;
+  static std::uint16_t port = 40'000;  // each one is a new connection
+  const std::string addresses = address_bytes(from) + address_bytes(to), length = big_endian_16(10);
+  const std::string udp = big_endian_16(++port) + big_endian_16(kServerPort) + length;
+  const std::string ip = bytes_of("4500") + big_endian_16(static_cast<std::uint16_t>(30 + padding.size())) +
+                         bytes_of("000000004011");
+  return ip + checksum(ip + addresses) + addresses + udp +
+         checksum(addresses + big_endian_16(IPPROTO_UDP) + length + udp + "hi") + "hi" + padding;
+}
+
+sockaddr_in socket_address(const char* text, std::uint16_t port) {
+  sockaddr_in out{};
+  out.sin_family = AF_INET;
+  out.sin_port = htons(port);
+  ::inet_pton(AF_INET, text, &out.sin_addr);
+  return out;
+}
+
+Descriptor server_in(pid_t process) {
+  Descriptor out(socket_in(process, AF_INET, SOCK_DGRAM));
+  const sockaddr_in any = socket_address("0.0.0.0", kServerPort);
+  REQUIRE(::bind(out.get(), reinterpret_cast<const sockaddr*>(&any), sizeof any) == 0);
+  return out;
+}
+
+bool has_received(const Descriptor& server) {
+  char byte = 0;
+  return ::recv(server.get(), &byte, 1, MSG_DONTWAIT) == 1;
+}
+
+// A node with two pods, and another machine in its network.
+struct Network {
+  Pod victim{"veth1", "02:42:0a:f4:00:05", kVictim}, attacker{"veth2", "02:42:0a:f4:00:06", kAttacker},
+      neighbour{"veth3", "02:42:0a:f4:00:07", kNeighbour};
+  Descriptor in_victim = server_in(victim.process()), in_node = server_in(::getpid());
+
+  Network() {
+    REQUIRE(
+        shell("ip link set veth3 nomaster && ip addr add 192.0.2.10/24 dev veth3 && "
+              "ip route add default via 192.0.2.50 && "
+              "for i in all cox0 veth3; do echo 0 >/proc/sys/net/ipv4/conf/$i/rp_filter; done"));
+    for (const auto& [pod, router] : {std::pair{&victim, kBridgeAddress}, {&neighbour, kMachine}})
+      REQUIRE(
+          shell("nsenter -t " + std::to_string(pod->process()) + " -n ip route add default via " + router));
+    REQUIRE(Forwarding::set_up("10.244.0.0/24", "10.244.0.0/16", {}).ok());
+    filter_bridge(kBridge);
+    // When all links are up and all neighbours are known, a packet has arrived when sendto() returns.
+    const auto are_connected = [&] {
+      return reaches(attacker.process(), victim.process(), kVictim) &&
+             reaches(attacker.process(), ::getpid(), kBridgeAddress) &&
+             reaches(neighbour.process(), victim.process(), kVictim);
+    };
+    for (int attempt = 0; !are_connected(); ++attempt) REQUIRE(attempt < 30);
+  }
+  ~Network() { shell("nft flush ruleset"); }
+
+  // Whether a server of the victim or of the node gets the packet.
+  bool delivers(const Pod& sender, const char* next_hop, const std::string& packet) const {
+    const Descriptor raw(socket_in(sender.process(), AF_INET, SOCK_RAW, IPPROTO_RAW));
+    const sockaddr_in to = socket_address(next_hop, 0);
+    REQUIRE(::sendto(raw.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
+                     sizeof to) > 0);
+    return has_received(in_victim) || has_received(in_node);
+  }
+};
+
+TEST_CASE("datagrams that conntrack takes for invalid reach neither pods nor the node") {
+  if (!own_network()) return;
+  const Network net;
+  for (const char* padding : {"", "xx"}) {
+    INFO("padding: " << padding);
+    const bool valid = *padding == '\0';
+    CHECK(net.delivers(net.neighbour, kMachine, datagram(kNeighbour, kVictim, padding)) == valid);
+    CHECK(net.delivers(net.neighbour, kMachine, datagram(kNeighbour, kMachine, padding)) == valid);
+    CHECK(net.delivers(net.attacker, kVictim, datagram(kAttacker, kVictim, padding)) == valid);
+    CHECK(net.delivers(net.attacker, kBridgeAddress, datagram(kAttacker, kMachine, padding)) == valid);
+  }
+}
+
+TEST_CASE("a port that is published at 127.0.0.1 is for the node only") {
+  if (!own_network()) return;
+  const Network net;
+  // Docker has such a rule for each published port.
+  REQUIRE(
+      shell("nft 'add table ip docker; add chain ip docker nat { type nat hook prerouting priority -100; }; "
+            "add rule ip docker nat ip daddr { 127.0.0.1, 127.0.0.2, 192.0.2.9 } dnat to 10.244.0.5'"));
+  for (const std::string published : {"192.0.2.9", "127.0.0.1", "127.0.0.2"}) {
+    INFO(published);
+    const bool open = published == "192.0.2.9";
+    CHECK(net.delivers(net.attacker, kBridgeAddress, datagram(kAttacker, published.c_str())) == open);
+    CHECK(net.delivers(net.neighbour, kMachine, datagram(kNeighbour, published.c_str())) == open);
+  }
+  CHECK(reaches(::getpid(), ::getpid(), "127.0.0.3"));
+}
+
+TEST_CASE("a neighbour cannot ask the servers of the node in the name of another node's pod") {
+  if (!own_network()) return;
+  const Network net;
+  CHECK_FALSE(net.delivers(net.neighbour, kMachine, datagram(kRemotePod, kMachine)));
+  // These are what other nodes really send: they keep the address of a pod within the cluster's range only.
+  CHECK(net.delivers(net.neighbour, kMachine, datagram(kRemotePod, kVictim)));
+  CHECK(net.delivers(net.neighbour, kMachine, datagram(kRemotePod, kBridgeAddress)));
+  // So is the answer to a datagram of the node.
+  const std::string answer = datagram(kRemotePod, kMachine);
+  sockaddr_in pod = socket_address(kRemotePod, 0);
+  answer.copy(reinterpret_cast<char*>(&pod.sin_port), 2, 20);
+  REQUIRE(::sendto(net.in_node.get(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&pod), sizeof pod) == 1);
+  CHECK(net.delivers(net.neighbour, kMachine, answer));
+}
+
+// The bridge would show it to no rule for IPv4, and the receiver ignores the tag of VLAN 0.
+TEST_CASE("a pod cannot hide a packet behind a VLAN tag") {
+  if (!own_network()) return;
+  const Network net;
+  auto ports = PodPorts::open(kBridge);
+  REQUIRE(ports.ok());
+  REQUIRE((*ports)->bind(net.attacker.process(), "02:42:0a:f4:00:06", "10.244.0.6/24").ok());
+  for (const std::string tag : {"", "81000000", "88a80000"}) {
+    INFO("tag: " << tag);
+    net.attacker.send("02420af4000502420af40006" + tag + "0800" + hex_encode(datagram(kAttacker, kVictim)));
+    CHECK(has_received(net.in_victim) == tag.empty());
+  }
+}
+
+}  // namespace
+}  // namespace coxswain::kubelet
