@@ -92,6 +92,29 @@ void Connection::contained(Task&& task) noexcept {
   }
 }
 
+void Connection::take_turn(Step step) {
+  if (closed_) return;
+  if (loop_.connections.take_turn_now(payer_->rank)) return use_turn(step);
+  contained([&] { wait_for_turn(step); });
+}
+
+// A client with a token is a stranger until its first request is read. So new connections do not wait behind
+// the old ones of their address, which may be that of many pods.
+void Connection::wait_for_turn(Step step) {
+  const bool is_new = payer_->rank == Rank::kStranger && !has_asked_;
+  loop_.connections.add(payer_->rank, is_new ? "new " + payer_->name : payer_->name,
+                        [weak = weak_from_this(), step] {
+                          if (const auto self = weak.lock()) self->use_turn(step);
+                        });
+}
+
+void Connection::use_turn(Step step) noexcept {
+  if (closed_) return;
+  has_turn_ = true;
+  contained([&] { (this->*step)(); });
+  has_turn_ = false;
+}
+
 void Connection::start() {
   self_ = shared_from_this();
   contained([this] {
@@ -101,9 +124,13 @@ void Connection::start() {
     none.peer = peer_;
     if (!find_payer(none)) return close();
     set_deadline(loop_.options.header_timeout_ms);
-    if (client_.tls) read_some();  // the first request often comes with the end of the handshake
-    drive();
+    take_turn(&Connection::on_started);
   });
+}
+
+void Connection::on_started() {
+  if (client_.tls) read_some();  // the first request often comes with the end of the handshake
+  drive();
 }
 
 void Connection::check(std::int64_t now_ms) {
@@ -187,20 +214,18 @@ void Connection::close() noexcept {
 void Connection::drive() {
   if (driving_ || will_drive_ || closed_ || phase_ == Phase::kLinger) return;
   driving_ = true;
-  bool has_handled = false;
   while (!closed_ && !will_drive_) {
     if (!flush()) break;
-    if (closed_) break;
-    if (phase_ == Phase::kReading && has_request_) {
-      if (std::exchange(has_handled, true)) {
-        drive_later();
-        break;
-      }
-      has_request_ = false;
+    if (closed_ || phase_ != Phase::kReading) break;
+    if (!has_turn_ && (has_request_ || reader_.buffered() > 0 || transport_->pending())) {
+      drive_later();
+      break;
+    }
+    if (has_request_) {
+      has_request_ = has_turn_ = false;
       dispatch();
       continue;
     }
-    if (phase_ != Phase::kReading) break;
     if (reader_.buffered() > 0) {
       const auto state = reader_.step();
       if (state != RequestReader::State::kNeedMore) {
@@ -224,11 +249,12 @@ void Connection::drive() {
 // A client that sends many requests at once has one of them handled or refused at a time. Then others on this
 // thread have their turn.
 void Connection::drive_later() {
-  if (std::exchange(will_drive_, true)) return;
-  boost::asio::post(loop_.io, [self = shared_from_this()] {
-    self->will_drive_ = false;
-    self->contained([&self] { self->drive(); });
-  });
+  if (!std::exchange(will_drive_, true)) wait_for_turn(&Connection::drive_again);
+}
+
+void Connection::drive_again() {
+  will_drive_ = false;
+  drive();
 }
 
 // True while a request or an answer is in progress, or while other connections have their turn. Bytes that
@@ -722,13 +748,15 @@ void Connection::wait_read() {
   waiting_read_ = true;
   socket_.async_wait(boost::asio::ip::tcp::socket::wait_read,
                      [self = shared_from_this()](const boost::system::error_code& error) {
-                       self->waiting_read_ = false;
-                       if (!error) self->contained([&self] { self->on_readable(); });
+                       if (error)
+                         self->waiting_read_ = false;
+                       else
+                         self->take_turn(&Connection::on_readable);
                      });
 }
 
 void Connection::on_readable() {
-  if (closed_) return;
+  waiting_read_ = false;
   if (phase_ == Phase::kLinger) return linger();
   write_blocked_ = write_blocked_ && waiting_write_;  // TLS may wait to read before it writes
   if (phase_ != Phase::kFlushClose) read_some();
@@ -742,12 +770,17 @@ void Connection::wait_write() {
   waiting_write_ = true;
   socket_.async_wait(boost::asio::ip::tcp::socket::wait_write,
                      [self = shared_from_this()](const boost::system::error_code& error) {
-                       self->waiting_write_ = false;
-                       self->write_blocked_ = false;
-                       if (error || self->closed_) return;
-                       self->count_wake_up();
-                       self->contained([&self] { self->drive(); });
+                       if (error)
+                         self->waiting_write_ = self->write_blocked_ = false;
+                       else
+                         self->take_turn(&Connection::on_writable);
                      });
+}
+
+void Connection::on_writable() {
+  waiting_write_ = write_blocked_ = false;
+  count_wake_up();
+  drive();
 }
 
 }  // namespace coxswain::http

@@ -12,6 +12,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "libs/http/byte_budget.h"
+#include "libs/http/connection_turns.h"
 #include "libs/http/pauses.h"
 #include "libs/http/payer.h"
 #include "libs/http/places.h"
@@ -52,6 +53,7 @@ struct IoLoop {
   std::string joined;                 // empty; lends its memory to the connection that writes
   StreamTurns streams;
   const std::shared_ptr<Timer> streams_due;
+  ConnectionTurns connections;
 };
 
 class ExchangeImpl;
@@ -96,8 +98,15 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
 
   template <typename Task>
   void contained(Task&& task) noexcept;
+  using Step = void (Connection::*)();
+  void take_turn(Step step);
+  void wait_for_turn(Step step);
+  void use_turn(Step step) noexcept;
   void end_soon();
+  void on_started();
   void on_readable();
+  void on_writable();
+  void drive_again();
   void drive();
   void drive_later();
   void read_some();
@@ -149,13 +158,14 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   int unsent_limit_ = kLeastUnsentBytes;
   bool closed_ = false;
   bool driving_ = false;
+  bool has_turn_ = false;    // it may handle one request now: see connection_turns.h
   bool will_drive_ = false;  // drive_later() has been called
   bool close_after_flush_ = false;
   bool linger_ = false;  // the client may still be sending: let it read the answer
   bool is_head_ = false;
   bool chunked_ = false;
-  bool waiting_read_ = false;
-  bool waiting_write_ = false;
+  bool waiting_read_ = false;   // for the socket, and then for a turn
+  bool waiting_write_ = false;  // the same
   bool write_blocked_ = false;
   bool rests_ = false;                       // waits for check() instead of the socket
   bool was_unread_ = false;                  // at the last check(), and ever since

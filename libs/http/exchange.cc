@@ -34,7 +34,8 @@ IoLoop::IoLoop(Shared& s)
           if (!error) streams.look(system_clock().now_ms());
         });
       }),
-      streams_due(std::make_shared<Timer>(io, 0)) {}
+      streams_due(std::make_shared<Timer>(io, 0)),
+      connections([this](ConnectionTurns::Task task) { boost::asio::post(io, std::move(task)); }) {}
 
 void allow_pauses(Exchange& exchange, std::int64_t longest_ms) {
   if (auto* const able = dynamic_cast<Pausable*>(&exchange)) able->allow_pauses(longest_ms);

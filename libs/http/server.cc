@@ -78,6 +78,7 @@ class ConnectionThread {
   void sweep() {
     const std::int64_t now_ms = system_clock().now_ms();
     loop_.streams.look(now_ms);
+    loop_.connections.look();
     std::size_t kept = 0;
     for (std::size_t i = 0; i < connections_.size(); ++i) {
       auto connection = connections_[i].lock();

@@ -76,12 +76,12 @@ StreamTurns::Task StreamTurns::next() {
 }
 
 void StreamTurns::serve(std::int64_t now_ms) {
-  std::array<Task, kAtATime> turns;
+  std::array<Task, kMostAtATime> turns;
   std::size_t count = 0;
   {
     const std::lock_guard lock(mutex_);
     find_due(now_ms);
-    for (; count < turns.size() && !turns_.empty(); ++count) turns[count] = next();
+    for (; count < at_a_time_ && !turns_.empty(); ++count) turns[count] = next();
   }
   for (std::size_t i = 0; i < count; ++i) std::exchange(turns[i], nullptr)();
   std::int64_t delay_ms = 0;

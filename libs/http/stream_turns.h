@@ -6,6 +6,7 @@
 // It has no thread and no clock of its own, so that a test can count turns instead of measuring time.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -24,9 +25,10 @@ class StreamTurns {
   // Schedules a call on the I/O thread: serve() after the work that is queued there, or look() after a delay.
   // A new delay replaces the previous one. May throw when there is no memory.
   using Schedule = std::function<void(std::int64_t delay_ms)>;
-  static constexpr std::size_t kAtATime = 8;
+  static constexpr std::size_t kAtATime = 8, kMostAtATime = 32;
 
-  explicit StreamTurns(Schedule schedule) : schedule_(std::move(schedule)) {}
+  explicit StreamTurns(Schedule schedule, std::size_t at_a_time = kAtATime)
+      : schedule_(std::move(schedule)), at_a_time_(std::min(at_a_time, kMostAtATime)) {}
   // Any thread. Throws when there is no memory; then the task is not here.
   void add(std::int64_t due_ms, Task task, std::string_view user = {});
   // On the I/O thread: some of the streams that are due.
@@ -54,6 +56,7 @@ class StreamTurns {
   Task next();
 
   const Schedule schedule_;
+  const std::size_t at_a_time_;
   std::mutex mutex_;
   // All below guarded by mutex_. Only add() takes memory.
   Streams waiting_;                // those that were not found to be due yet

@@ -1,0 +1,40 @@
+#include "libs/http/connection_turns.h"
+
+#include <cstdint>
+#include <utility>
+
+namespace coxswain::http {
+
+ConnectionTurns::Queue::Queue(std::size_t most, const Post& post)
+    : at_a_time(most), turns([this, post](std::int64_t) { post([this] { turns.serve(0); }); }, most) {}
+
+ConnectionTurns::ConnectionTurns(const Post& post) {
+  for (std::size_t rank = 0; rank < kRanks; ++rank) {
+    const bool is_stranger = rank == index_of(Rank::kStranger);
+    queues_[rank] = std::make_unique<Queue>(is_stranger ? kStrangersAtATime : kKnownAtATime, post);
+  }
+}
+
+// Most turns of a quiet server cost no place in a queue. Now and then one does, and a burst gathers behind
+// it.
+bool ConnectionTurns::take_turn_now(Rank rank) {
+  Queue& queue = *queues_[index_of(rank)];
+  return rank == Rank::kControlPlane || (queue.waiting == 0 && queue.taken_now++ < queue.at_a_time);
+}
+
+void ConnectionTurns::add(Rank rank, std::string_view payer, Task task) {
+  Queue& queue = *queues_[index_of(rank)];
+  auto turn = [&queue, task = std::move(task)] {
+    --queue.waiting;
+    queue.taken_now = 0;
+    task();
+  };
+  queue.turns.add(0, std::move(turn), payer);
+  ++queue.waiting;
+}
+
+void ConnectionTurns::look() {
+  for (const auto& queue : queues_) queue->turns.look(0);
+}
+
+}  // namespace coxswain::http

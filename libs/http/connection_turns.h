@@ -1,0 +1,49 @@
+// The connections of one I/O thread take turns. If each were served as soon as its socket is ready, a client
+// with 4,000 busy connections would have 4,000 turns for each turn of a daemon.
+//
+// Each rank has a queue, in which payers take turns. The thread serves a few connections of each queue, and
+// then looks at its sockets again. So a request waits for a limited amount of work, however many connections,
+// addresses and names the clients of other ranks have. Nothing is refused. The control plane does not wait.
+//
+// Only for the I/O thread. It has no clock, so that a test can count turns instead of measuring time.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string_view>
+
+#include "libs/http/payer.h"
+#include "libs/http/stream_turns.h"
+
+namespace coxswain::http {
+
+class ConnectionTurns {
+ public:
+  using Task = StreamTurns::Task;
+  // Runs a task on the I/O thread, after the work that is queued there. May throw when there is no memory.
+  using Post = std::function<void(Task)>;
+  // Fewer for strangers, because to check a made-up token costs ten times as much as a usual request.
+  static constexpr std::size_t kStrangersAtATime = 8, kKnownAtATime = 32;
+
+  explicit ConnectionTurns(const Post& post);
+  // True: a connection of this rank may be served at once. Otherwise it has to be added.
+  bool take_turn_now(Rank rank);
+  // Throws when there is no memory; then the task is not here.
+  void add(Rank rank, std::string_view payer, Task task);
+  // Called now and then. Goes on if there was no memory to post.
+  void look();
+
+ private:
+  struct Queue {
+    Queue(std::size_t most, const Post& post);
+    const std::size_t at_a_time;
+    StreamTurns turns;  // all are due at once
+    std::size_t waiting = 0;
+    std::size_t taken_now = 0;  // since the last turn that has waited
+  };
+  std::array<std::unique_ptr<Queue>, kRanks> queues_;
+};
+
+}  // namespace coxswain::http

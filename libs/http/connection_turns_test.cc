@@ -1,0 +1,160 @@
+// One client with many busy connections, and another one that asks once. The tests run the I/O thread
+// themselves, and count requests instead of measuring time.
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+#include <catch2/catch.hpp>
+
+#include "libs/http/connection.h"
+
+using namespace coxswain;
+using namespace coxswain::http;
+
+namespace {
+
+struct Sender {
+  std::string address;
+  std::string user{};  // empty: a stranger
+  Rank rank = Rank::kUser;
+};
+
+std::string request(const std::string& path, const Sender& sender) {
+  return "GET " + path + " HTTP/1.1\r\nHost: h\r\nUser: " + sender.user +
+         "\r\nRank: " + std::to_string(index_of(sender.rank)) + "\r\n\r\n";
+}
+
+// Refuses /refused, answers /later after other work of the thread, and all else at once.
+class Thread {
+ public:
+  Thread()
+      : shared_(
+            ServerOptions(), 1000,
+            [this](std::shared_ptr<Exchange> exchange) { answer(std::move(exchange)); },
+            [this](Request& head) { return judge(head); }, payer_of),
+        loop_(shared_) {}
+  ~Thread() {
+    for (const auto& connection : connections_) connection->close();
+    run();
+    for (const int socket : clients_) ::close(socket);
+  }
+
+  // Returns the socket of the client.
+  int connect(const std::string& address) {
+    int ends[2];
+    REQUIRE(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends) == 0);
+    clients_.push_back(ends[1]);
+    connections_.push_back(std::make_shared<Connection>(
+        loop_, boost::asio::ip::tcp::socket(loop_.io, boost::asio::ip::tcp::v4(), ends[0]),
+        plain_transport(ends[0]),
+        Connection::Client{shared_.places.arrive(address), address + ":1", address}));
+    connections_.back()->start();
+    return ends[1];
+  }
+
+  // Until `requests` have passed the gate in all, or /wanted has, or there is nothing to do.
+  void run(std::size_t requests = static_cast<std::size_t>(-1)) {
+    loop_.io.restart();
+    has_seen_wanted = false;
+    while (judged < requests && !has_seen_wanted && loop_.io.poll_one() > 0) {
+    }
+  }
+
+  std::size_t judged = 0;
+  bool has_seen_wanted = false;
+
+ private:
+  static NamedPayer payer_of(const Request& head) {
+    const std::string_view rank = find_header(head.headers, "Rank");
+    return {find_header(head.headers, "User"), rank.empty() ? Rank::kUser : static_cast<Rank>(rank[0] - '0')};
+  }
+  Verdict judge(const Request& head) {
+    ++judged;
+    has_seen_wanted = has_seen_wanted || head.path == "/wanted";
+    Verdict verdict;
+    if (head.path == "/refused") verdict.refusal = Response{401, {}, {}};
+    return verdict;
+  }
+  static void answer(std::shared_ptr<Exchange> exchange) {
+    if (exchange->request().path != "/later") return exchange->respond({});
+    exchange->post(0, [exchange] { exchange->respond({}); });
+  }
+
+  Shared shared_;
+  IoLoop loop_;
+  std::vector<std::shared_ptr<Connection>> connections_;
+  std::vector<int> clients_;
+};
+
+void send_all(int socket, const std::string& bytes) {
+  REQUIRE(::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(bytes.size()));
+}
+
+std::size_t answers_at(int socket) {
+  char buffer[4096];
+  const ssize_t size = recv(socket, buffer, sizeof(buffer), 0);
+  const std::string text(buffer, size > 0 ? static_cast<std::size_t>(size) : 0);
+  std::size_t count = 0;
+  for (std::size_t at = text.find("HTTP/1.1 "); at != std::string::npos; at = text.find("HTTP/1.1 ", at + 1))
+    ++count;
+  return count;
+}
+
+}  // namespace
+
+TEST_CASE("many connections of one client do not delay the request of another client") {
+  constexpr std::size_t kConnections = 300, kRequests = 4;
+  const Sender stranger{"10.0.0.1"}, pod{"10.0.0.1", "pod"}, node{"10.0.0.1", "node", Rank::kNode};
+  const Sender admin{"10.0.0.1", "admin", Rank::kControlPlane};
+  struct Row {
+    const char* name;
+    Sender busy;
+    const char* path;
+    Sender other;
+    bool has_asked;  // on the same connection
+    std::size_t most_before;
+  };
+  const Row rows[] = {
+      {"made-up tokens, and an administrator", stranger, "/refused", admin, true, 32},
+      {"made-up tokens, and a pod", stranger, "/refused", pod, true, 32},
+      {"made-up tokens, and a new pod at the same address", stranger, "/refused", pod, false, 32},
+      {"public paths, and a node", stranger, "/livez", node, true, 32},
+      {"public paths, and a health check", stranger, "/livez", {"10.0.0.2"}, true, 32},
+      {"public paths, and a new health check at the same address", stranger, "/livez", stranger, false, 32},
+      {"a pod, and another one", pod, "/refused", {"10.0.0.1", "other"}, true, 128},
+      {"a pod whose answers come later, and a node", pod, "/later", node, true, 128},
+      {"a node, and another one", node, "/now", {"10.0.0.1", "other", Rank::kNode}, true, 128},
+  };
+  for (const Row& row : rows) {
+    INFO(row.name);
+    Thread thread;
+    std::vector<int> busy;
+    for (std::size_t i = 0; i < kConnections; ++i) {
+      busy.push_back(thread.connect(row.busy.address));
+      send_all(busy.back(), request("/now", row.busy));
+    }
+    const int other = thread.connect(row.other.address);
+    if (row.has_asked) send_all(other, request("/now", row.other));
+    thread.run();
+
+    std::string burst;
+    for (std::size_t i = 0; i < kRequests; ++i) burst += request(row.path, row.busy);
+    for (const int socket : busy) send_all(socket, burst);
+    thread.run(thread.judged + kConnections);
+    const std::size_t before = thread.judged;
+    send_all(other, request("/wanted", row.other));
+    thread.run();
+    CHECK(thread.has_seen_wanted);
+    CHECK(thread.judged - before <= row.most_before);
+
+    // The busy client loses nothing: it may be many honest pods whose tokens have expired.
+    thread.run();
+    std::size_t answers = 0;
+    for (const int socket : busy) answers += answers_at(socket);
+    CHECK(answers == kConnections * (1 + kRequests));
+  }
+}
