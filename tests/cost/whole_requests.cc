@@ -1,6 +1,7 @@
 // Requests from their headers to their answers, over a store in memory: what updates do with the stored
 // object.
 #include "libs/registry/test_cluster.h"
+#include "tests/cost/counters.h"
 #include "tests/cost/requests.h"
 
 namespace coxswain::cost {
@@ -234,6 +235,41 @@ void add_whole_requests(std::vector<Row>& rows) {
   add_changes(rows);
   add_pod_changes(rows);
   add_applies(rows);
+}
+
+// The owner of the pods chooses their size and what the kubelet asks for, but the node pays for its requests.
+TEST_CASE("what a node asks for costs the same, however large its pods are") {
+  const auto operations = [](std::size_t pod_bytes, const std::string& object, int status) {
+    registry::Cluster cluster;
+    for (const std::string name : {"a", "b", "c"}) {
+      cluster.json("POST", kCore + "pods", 201,
+                   fill(pod_bytes,
+                        R"({"metadata":{"name":")" + name +
+                            R"("},"spec":{"nodeName":"n","containers":[{"name":"c","image":"i","args":["x",)",
+                        numbered("\"", "\""), "]}]}}"));
+    }
+    registry::Registry nodes(*cluster.store, registry::Options());  // asks who the sender is
+    REQUIRE(nodes.bootstrap().ok());
+    const auto ask = [&] {
+      http::Request request = registry::make_request("GET", kCore + object);
+      request.peer = {"system:node:n", {"system:nodes"}};
+      const auto exchange = std::make_shared<registry::LocalExchange>(std::move(request));
+      nodes.handle(exchange);
+      REQUIRE(exchange->wait_done());
+      REQUIRE(exchange->status() == status);
+    };
+    ask();
+    // The least of several, because the registry has other threads.
+    std::uint64_t least = measure(ask).operations;
+    for (int i = 0; i < 4; ++i) least = std::min(least, measure(ask).operations);
+    return least;
+  };
+  for (const auto& [object, status] :
+       {std::pair("configmaps/x", 403), std::pair("configmaps/y", 403), std::pair("pods/a", 200)}) {
+    INFO(object);
+    // The answer with a pod is copied once.
+    CHECK(operations(200'000, object, status) < operations(1'000, object, status) + 5'000);
+  }
 }
 
 }  // namespace coxswain::cost

@@ -139,6 +139,19 @@ TEST_CASE("a node may read as soon as a pod is bound or gets an ephemeral contai
   }
 }
 
+TEST_CASE("only the annotation makes a pod a mirror pod") {
+  NodeCluster cluster;
+  const std::string key = R"({"kubernetes.io/config.mirror":"x"})";
+  for (const auto& [member, status] : {std::pair("labels", 404), std::pair("annotations", 403)}) {
+    CAPTURE(member);
+    cluster.json("POST", kPods, 201,
+                 R"({"metadata":{"name":"p",")" + std::string(member) + "\":" + key +
+                     R"(},"spec":{"nodeName":"n1",)" + volume(R"("configMap":{"name":"x"})") + "}}");
+    CHECK(cluster.get("n1", kDefault + "/configmaps/x") == status);
+    cluster.remove_pod("p");
+  }
+}
+
 TEST_CASE("a node reads no pod of another node, and no Lease or attachment") {
   NodeCluster cluster;
   cluster.add_pod("p", "n1");

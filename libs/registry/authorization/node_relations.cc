@@ -1,6 +1,7 @@
 #include "libs/registry/authorization/node_relations.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -35,23 +36,23 @@ json::Value read(const store::Store& store, const std::string& key) {
 
 std::string pods_of(std::string_view ns) { return "/registry/core/pods/" + std::string(ns) + "/"; }
 
-// A node makes its mirror pods itself, so they give it nothing, and must not cost a parse. A pod that has
-// this key elsewhere in its metadata harms only itself.
-bool is_mirror(std::string_view pod_text) {
-  return metadata_text(pod_text).find("\"" + std::string(kMirrorAnnotation) + "\":") !=
-         std::string_view::npos;
+bool is_on(const CatalogueEntry& pods, const store::Entry& pod, std::string_view node) {
+  return selectable_of(*pods.resource, *pods.strategy, pod)->field("spec.nodeName") == node;
 }
 
 }  // namespace
 
 bool NodeRelations::find(const Catalogue& catalogue, std::string_view node, const Access& access) {
-  const auto names_node = [&](const std::string& prefix) {
-    return read(store_, prefix + std::string(access.name)).get_string_path({"spec", "nodeName"}) == node;
-  };
-  if (access.resource == "pods") return names_node(pods_of(access.ns));
-  if (access.resource == "volumeattachments")
-    return names_node("/registry/storage.k8s.io/volumeattachments/");
-  if (access.resource == "persistentvolumes") return find_volume(catalogue, node, access.name);
+  const std::string name(access.name);
+  if (access.resource == "pods") {
+    const Result<store::EntryPtr> pod = store_.get(pods_of(access.ns) + name);
+    return pod.ok() && is_on(*catalogue.find("", "v1", "pods"), **pod, node);
+  }
+  if (access.resource == "volumeattachments") {
+    return read(store_, "/registry/storage.k8s.io/volumeattachments/" + name)
+               .get_string_path({"spec", "nodeName"}) == node;
+  }
+  if (access.resource == "persistentvolumes") return find_volume(catalogue, node, name);
   return find_pod(catalogue, node, access);
 }
 
@@ -73,29 +74,37 @@ bool NodeRelations::find_pod(const Catalogue& catalogue, std::string_view node, 
     const Result<store::RangeResult> pods = store_.range(range);
     if (!pods.ok() || pods->entries.empty()) return false;
     for (const store::EntryPtr& pod : pods->entries) {
-      const std::string_view name = std::string_view(pod->key).substr(range.prefix.size());
-      if (selectable_of(*kind->resource, *kind->strategy, *pod)->field("spec.nodeName") == node &&
-          !is_mirror(pod->value) && may_refer_to(name, pod->value, access.resource, access.name) &&
-          remember_if_named(*pod, node, access))
-        return true;
+      if (is_on(*kind, *pod, node) && names(*pod, node, access)) return true;
     }
     if (!pods->more) return false;
     range.after = pods->entries.back()->key;
   }
 }
 
-// The node will ask for the other objects of this pod, too, so all of them are remembered.
-bool NodeRelations::remember_if_named(const store::Entry& pod, std::string_view node, const Access& access) {
+bool NodeRelations::names(const store::Entry& pod, std::string_view node, const Access& access) {
+  if (const std::optional<bool> named = searched_.names(pod, access.resource, access.name)) {
+    if (*named) remember_all(pod, node, access.ns, {{access.resource, std::string(access.name)}});
+    return *named;
+  }
   const api::ApiResult<json::Value> object = decode_stored(pod);
-  if (!object.ok()) return false;
-  const std::vector<PodReference> references = references_of(*object);
-  if (std::none_of(references.begin(), references.end(), [&](const PodReference& one) {
-        return one.resource == access.resource && one.name == access.name;
-      }))
-    return false;
+  std::vector<PodReference> references;
+  // A node makes its mirror pods itself, so they give it nothing.
+  if (object.ok() && object->find_path({"metadata", "annotations", kMirrorAnnotation}) == nullptr)
+    references = references_of(*object);
+  const bool named = std::any_of(references.begin(), references.end(), [&](const PodReference& one) {
+    return one.resource == access.resource && one.name == access.name;
+  });
+  // The node will ask for the other objects of this pod, too.
+  remember_all(pod, node, access.ns, references);
+  searched_.add(pod, ReferenceSet(std::move(references)));
+  return named;
+}
+
+void NodeRelations::remember_all(const store::Entry& pod, std::string_view node, std::string_view ns,
+                                 const std::vector<PodReference>& references) {
   const auto known = std::make_shared<const Pod>(Pod{std::string(pod.key), pod.create_revision});
   for (const PodReference& one : references) {
-    std::string key = key_of(node, one.resource, access.ns, one.name);
+    std::string key = key_of(node, one.resource, ns, one.name);
     Pods forgotten;  // freed without the lock
     const std::lock_guard lock(mutex_);
     if (recent_bytes_ > kMostRecentBytes) {
@@ -105,7 +114,6 @@ bool NodeRelations::remember_if_named(const store::Entry& pod, std::string_view 
     }
     remember(std::move(key), known);
   }
-  return true;
 }
 
 void NodeRelations::remember(std::string key, std::shared_ptr<const Pod> pod) {

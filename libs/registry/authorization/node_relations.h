@@ -4,7 +4,8 @@
 // Kubernetes keeps a graph of all pods for this, which lags behind the store. Here, each answer comes from
 // the store itself. So writes of pods do no work for it, and each api-server knows a pod as soon as its store
 // does. To find the pod that names an object takes a search through the pods of one namespace. The pod is
-// then remembered, and later questions only check that it still exists.
+// then remembered, and later questions only check that it still exists. A search parses only the node's pods
+// that have changed since the last one: see searched_pods.h.
 #pragma once
 
 #include <cstddef>
@@ -12,9 +13,11 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "libs/common/base/text_map.h"
 #include "libs/registry/authorization/access.h"
+#include "libs/registry/authorization/searched_pods.h"
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/store/store.h"
 
@@ -23,7 +26,7 @@ namespace coxswain::registry {
 // Thread-safe.
 class NodeRelations {
  public:
-  explicit NodeRelations(const store::Store& store) : store_(store) {}
+  explicit NodeRelations(const store::Store& store) : store_(store), searched_(store) {}
 
   // Whether the node has to do with the object of `access`. It may search and parse.
   bool find(const Catalogue& catalogue, std::string_view node, const Access& access);
@@ -40,10 +43,13 @@ class NodeRelations {
 
   bool find_pod(const Catalogue& catalogue, std::string_view node, const Access& access);
   bool find_volume(const Catalogue& catalogue, std::string_view node, std::string_view name);
-  bool remember_if_named(const store::Entry& pod, std::string_view node, const Access& access);
+  bool names(const store::Entry& pod, std::string_view node, const Access& access);
+  void remember_all(const store::Entry& pod, std::string_view node, std::string_view ns,
+                    const std::vector<PodReference>& references);
   void remember(std::string key, std::shared_ptr<const Pod> pod);  // mutex_ held
 
   const store::Store& store_;
+  SearchedPods searched_;
   std::mutex mutex_;
   // Guarded by mutex_. When `recent_` is full, it replaces `older_`: what no node has asked for is forgotten.
   Pods recent_, older_;

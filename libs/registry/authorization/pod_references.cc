@@ -1,5 +1,6 @@
 #include "libs/registry/authorization/pod_references.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "libs/common/json/members.h"
@@ -62,15 +63,30 @@ std::vector<PodReference> references_of(const json::Value& pod) {
   return out;
 }
 
-bool may_refer_to(std::string_view pod_name, std::string_view pod_text, std::string_view resource,
-                  std::string_view name) {
-  // No object has a quote in its name. Without quotes between the first and the last one, the search takes
-  // linear time.
-  if (name.find('"') != std::string_view::npos) return false;
-  if (pod_text.find("\"" + std::string(name) + "\"") != std::string_view::npos) return true;
-  // The claim of an ephemeral volume has a name that is not written in the pod.
-  return resource == "persistentvolumeclaims" && name.starts_with(std::string(pod_name) + "-") &&
-         pod_text.find("\"ephemeral\":") != std::string_view::npos;
+ReferenceSet::ReferenceSet(std::vector<PodReference> references) {
+  std::sort(references.begin(), references.end());
+  references.erase(std::unique(references.begin(), references.end()), references.end());
+  for (const PodReference& one : references) {
+    if (groups_.empty() || groups_.back().resource != one.resource) groups_.push_back({one.resource, {}});
+    groups_.back().items.push_back(
+        {static_cast<std::uint32_t>(names_.size()), static_cast<std::uint32_t>(one.name.size())});
+    names_ += one.name;
+  }
+  for (Group& group : groups_) group.items.shrink_to_fit();
+  groups_.shrink_to_fit();
+  names_.shrink_to_fit();
+}
+
+bool ReferenceSet::contains(std::string_view resource, std::string_view name) const {
+  const auto group = std::ranges::find(groups_, resource, &Group::resource);
+  const auto name_of = [this](Item item) { return std::string_view(names_).substr(item.begin, item.size); };
+  return group != groups_.end() && std::ranges::binary_search(group->items, name, {}, name_of);
+}
+
+std::size_t ReferenceSet::bytes() const {
+  std::size_t all = names_.size();
+  for (const Group& group : groups_) all += sizeof(Group) + group.items.size() * sizeof(Item);
+  return all;
 }
 
 }  // namespace coxswain::registry

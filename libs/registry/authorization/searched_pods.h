@@ -1,0 +1,43 @@
+// What the pods name that were searched for a node. So each version of a pod is parsed once, also when the
+// node asks again and again for an object that no pod names.
+//
+// It has no limit of its own, because a user could fill that and bring the parsing back. It grows with the
+// pods in the store, and forgets the others whenever its size has doubled.
+#pragma once
+
+#include <cstddef>
+#include <mutex>
+#include <optional>
+#include <string_view>
+
+#include "libs/common/base/text_map.h"
+#include "libs/registry/authorization/pod_references.h"
+#include "libs/store/store.h"
+
+namespace coxswain::registry {
+
+// Thread-safe. Not for I/O threads: it takes time to forget.
+class SearchedPods {
+ public:
+  explicit SearchedPods(const store::Store& store) : store_(store) {}
+
+  // Whether the pod names the object. nullopt: this version of the pod is not here.
+  std::optional<bool> names(const store::Entry& pod, std::string_view resource, std::string_view name);
+  void add(const store::Entry& pod, ReferenceSet references);
+
+ private:
+  struct Pod {
+    store::Revision modified = 0;  // a pod can get more references
+    ReferenceSet references;
+  };
+  void forget_old_versions();  // mutex_ held
+
+  const store::Store& store_;
+  std::mutex mutex_;
+  // Guarded by mutex_.
+  TextMap<Pod> pods_;            // by key
+  std::size_t kept_bytes_ = 0;   // by the last forget_old_versions()
+  std::size_t added_bytes_ = 0;  // since then
+};
+
+}  // namespace coxswain::registry
