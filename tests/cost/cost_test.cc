@@ -22,7 +22,9 @@ constexpr std::size_t kFirst = 48 * 1024;
 // Twice the input may cost a little more than twice as much, because of sorting and growing vectors.
 constexpr double kMaxGrowth = 2.6;
 constexpr std::size_t kMaxBytesPerByte = 20;
-constexpr std::size_t kFreeBytes = 8 * 1024 * 1024;  // the memory that every body may use
+// For the rows whose body cannot be as large as kLargestBody. See "How is Coxswain protected against new
+// faults?" in docs/security.md.
+constexpr std::size_t kFreeBytes = 8 * 1024 * 1024;
 
 Usage measure_row(const Row& row, std::size_t bytes, std::size_t* body_bytes) {
   const Work work = row.prepare(bytes);
@@ -45,7 +47,7 @@ void check_growth(const std::vector<Row>& all) {
     if (!linear) continue;  // the largest body could take hours
     const Usage largest = measure_row(row, kLargestBody, &body);
     INFO(row.name << ": " << largest.peak_bytes << " bytes of memory for a body of " << body);
-    CHECK(largest.peak_bytes < kMaxBytesPerByte * body + kFreeBytes);
+    CHECK(largest.peak_bytes < kMaxBytesPerByte * body + (body < kLargestBody / 2 ? kFreeBytes : 0));
     CHECK(static_cast<double>(largest.operations) <
           static_cast<double>(four_times.operations) * 16 * 1.5);  // 3 MiB are 16 times as much
   }

@@ -578,6 +578,8 @@ void add_newer_kinds(std::vector<Row>& rows) {
       always("{}"), R"(]}}"}}})"));
   add("LimitRange: resources", {"", "v1", "limitranges"}, R"("spec":{"limits":[{"type":"Container","max":{)",
       numbered("\"example.com/r", "\":\"1\""), "}}]}");
+  add("LimitRange: items for containers", {"", "v1", "limitranges"}, R"("spec":{"limits":[)",
+      always(R"({"type":"Container","max":{"cpu":"1","memory":"1","ephemeral-storage":"1"}})"), "]}");
   add("ResourceQuota: resources", {"", "v1", "resourcequotas"}, R"("spec":{"hard":{)",
       numbered("\"example.com/r", "\":\"1\""), "}}");
   add("CSINode: drivers", {"storage.k8s.io", "v1", "csinodes"}, R"("spec":{"drivers":[)",

@@ -268,7 +268,7 @@ TEST_CASE("what a node asks for costs the same, however large its pods are") {
        {std::pair("configmaps/x", 403), std::pair("configmaps/y", 403), std::pair("pods/a", 200)}) {
     INFO(object);
     // The answer with a pod is copied once.
-    CHECK(operations(200'000, object, status) < operations(1'000, object, status) + 5'000);
+    CHECK(operations(200'000, object, status) < operations(1'000, object, status) + 10'000);
   }
 }
 

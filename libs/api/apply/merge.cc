@@ -163,14 +163,17 @@ class ListMerge {
         live_(live.as_array()),
         wanted_at_(live_.size(), kNone),
         live_at_(wanted_.size(), kNone) {
-    const Parts wanted_parts(shape, &wanted), live_parts(shape, &live);
-    TextViewMap<std::size_t> by_name;
-    for (std::size_t w = 0; w < wanted_.size(); ++w) by_name.emplace(wanted_parts[w].name, w);
-    for (std::size_t l = 0; l < live_.size(); ++l) {
-      const auto found = by_name.find(live_parts[l].name);
-      if (found == by_name.end()) continue;
-      wanted_at_[l] = found->second;
-      live_at_[found->second] = live_at_[found->second] == kNone ? l : kSeveral;
+    // Sorted in place, because a table of the names would take half as much memory again.
+    Parts wanted_parts(shape, &wanted), live_parts(shape, &live);
+    wanted_parts.sort();
+    live_parts.sort();
+    for (std::size_t i = 0, k = 0; i < live_parts.size(); ++i) {
+      while (k < wanted_parts.size() && wanted_parts[k].name < live_parts[i].name) ++k;
+      if (k == wanted_parts.size() || wanted_parts[k].name != live_parts[i].name) continue;
+      const auto w = static_cast<std::size_t>(wanted_parts[k].value - wanted_.data());
+      const auto l = static_cast<std::size_t>(live_parts[i].value - live_.data());
+      wanted_at_[l] = w;
+      live_at_[w] = live_at_[w] == kNone ? l : kSeveral;
     }
   }
 

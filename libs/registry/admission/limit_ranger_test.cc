@@ -1,4 +1,5 @@
 #include "libs/registry/admission/test_admission.h"
+#include "libs/registry/test_cluster.h"
 
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
@@ -109,4 +110,20 @@ TEST_CASE("LimitRanger does not make a large pod of a small one") {
   json::Value item = parsed(R"({"type":"Container"})");
   for (int i = 0; i < 1'000; ++i) item["default"].set("example.com/r" + std::to_string(i), "1");
   CHECK(admit(range(json::write(item)), {"", "pods"}, pod).find("too many defaults") != std::string::npos);
+}
+
+TEST_CASE("a list of a LimitRange has at most 10,000 resources") {
+  Cluster cluster;
+  const auto create = [&](int resources, int status) {
+    std::string amounts;
+    for (int i = 0; i < resources; ++i)
+      amounts += (i == 0 ? "\"a/r" : ",\"a/r") + std::to_string(i) + "\":\"1\"";
+    return cluster.json("POST", "/api/v1/namespaces/default/limitranges", status,
+                        range(R"({"type":"Container","max":{)" + amounts + "}}"));
+  };
+  CHECK(create(10'001, 422).get_string("message").find("spec.limits[0].max: Too many: 10001") !=
+        std::string::npos);
+  const json::Value stored = create(10'000, 201);
+  CHECK(stored.find_path({"spec", "limits"})->as_array().front().find_path({"defaultRequest", "a/r9999"}) !=
+        nullptr);
 }

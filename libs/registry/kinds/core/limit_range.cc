@@ -9,6 +9,14 @@
 namespace coxswain::registry {
 namespace {
 
+// Of one list. Defaults copy a list twice, so a longer one is refused without them.
+constexpr std::size_t kMostResources = 10'000;
+
+std::size_t count_resources(const json::Value& item, const char* member) {
+  const json::Value* amounts = object_at(item, member);
+  return amounts == nullptr ? 0 : amounts->as_object().size();
+}
+
 // --- defaults --------------------------------------------------------------------------------------
 
 void add_missing(const json::Value* from, json::Value& to) {
@@ -20,7 +28,9 @@ void add_missing(const json::Value* from, json::Value& to) {
 
 // What a container gets if it says nothing follows from the limits.
 void default_item(json::Value& item) {
-  if (!item.is_object() || item.get_string("type") != "Container") return;
+  for (const char* member : {"max", "min", "default"}) {
+    if (count_resources(item, member) > kMostResources) return;
+  }
   json::Value limits = object_in(item, "default");
   add_missing(item.find("max"), limits);
   json::Value requests = object_in(item, "defaultRequest");
@@ -33,7 +43,10 @@ void default_item(json::Value& item) {
 void default_object(json::Value& object) {
   json::Value* items = object.find_path({"spec", "limits"});
   if (items == nullptr || !items->is_array()) return;
-  for (json::Value& item : items->as_array()) default_item(item);
+  // A second item for containers is refused, so it needs no defaults.
+  for (json::Value& item : items->as_array()) {
+    if (item.is_object() && item.get_string("type") == "Container") return default_item(item);
+  }
 }
 
 // --- rules -----------------------------------------------------------------------------------------
@@ -96,6 +109,8 @@ class ItemCheck {
   void check_names(const char* member) {
     const json::Value* amounts = object_at(item_, member);
     if (amounts == nullptr) return;
+    if (const std::size_t count = amounts->as_object().size(); count > kMostResources)
+      return errors_.too_many(path_ + "." + member, count, kMostResources);
     const std::string type = item_.get_string("type");
     for (const json::Member& amount : amounts->as_object()) {
       const std::string at = keyed(path_ + "." + member, amount.first);
