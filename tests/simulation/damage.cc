@@ -25,7 +25,7 @@ std::vector<Found> records_of(std::string_view bytes) {
   std::size_t at = store::kSegmentHeaderBytes;
   while (at < bytes.size()) {
     const std::optional<store::Record> record = store::parse_record(bytes.substr(at));
-    if (!record.has_value()) break;
+    if (!record.has_value() || record->index == 0) break;  // a closing record has no data
     found.push_back({at, *record});
     at += record->bytes;
   }

@@ -59,6 +59,8 @@ void Member::start(Time time) {
   options.raft.max_uncommitted_bytes = 20'000;
 #ifdef COXSWAIN_MUTANTS
   options.raft.heeds_commits = outside_.handshakes();  // only these runs need it
+  // No planted bug concerns closing records. Their writes would change the runs that mutants.txt names.
+  options.close_log_segments = false;
 #else
   // Terms that begin with the time, mixed with the consecutive ones of earlier releases. Planted bugs of
   // elections need equal terms.

@@ -84,9 +84,10 @@ Result<std::unique_ptr<RaftLog>> RaftLog::open(Options options, const Origin& or
 Result<void> RaftLog::recover(const Origin& origin) {
   // An existing log begins with a mark. A new log begins at the position of the state.
   const bool may_be_new = origin.index == 0 || origin.hard_state.term > 0;
-  auto opened =
-      Wal::open(*options_.env, {options_.dir, options_.segment_bytes, may_be_new, options_.spare_segments},
-                [this](std::uint64_t number, std::string_view payload) { return replay(number, payload); });
+  auto opened = Wal::open(
+      *options_.env,
+      {options_.dir, options_.segment_bytes, may_be_new, options_.spare_segments, options_.close_segments},
+      [this](std::uint64_t number, std::string_view payload) { return replay(number, payload); });
   if (!opened.ok()) return std::move(opened).error();
   wal_ = std::move(opened).value();
   if (!has_mark_) {

@@ -31,6 +31,7 @@ class RaftLog : public raft::LogReader {
     std::size_t segment_bytes = 16u << 20;
     std::size_t cache_bytes = 4u << 20;  // of entries that need not be read from disk again
     std::size_t spare_segments = 0;      // as of Wal
+    bool close_segments = true;          // as of Wal
   };
   // The position of the durable state. The log may begin there.
   struct Origin {

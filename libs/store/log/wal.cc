@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <utility>
 
 #include "libs/common/base/check.h"
 #include "libs/common/base/strings.h"
@@ -33,6 +34,14 @@ bool proves_damage(std::string_view bytes, std::size_t from, std::uint64_t missi
   return false;
 }
 
+// A closing record has no number, so readers pass over it. It says that record `next` was durable, so that
+// earlier releases refuse a log that ends with it, too.
+std::string closing_record(std::uint64_t next) {
+  std::string record;
+  append_record(&record, 0, next, "", "");
+  return record;
+}
+
 }  // namespace
 
 Error Wal::damaged(const std::string& where, const std::string& what) const {
@@ -59,37 +68,49 @@ Result<void> Wal::find_segments() {
 }
 
 // A crash while a segment was being made leaves a last file without a valid header. No entry was ever
-// written to it: the header is synced first.
-Result<void> Wal::drop_unfinished_segment() {
-  if (segments_.empty()) return {};
+// written to it: the header is synced first. Returns the path of such a file, or an empty text.
+Result<std::string> Wal::skip_unfinished_segment() {
+  if (segments_.empty()) return std::string();
   const Segment& last = segments_.back();
   COX_ASSIGN_OR_RETURN(std::unique_ptr<File> file, env_.open(last.path, false));
   COX_ASSIGN_OR_RETURN(const std::uint64_t size, file->size());
   COX_ASSIGN_OR_RETURN(const std::string bytes, file->read_at(0, size));
-  if (parse_segment_header(bytes).has_value()) return {};
+  if (parse_segment_header(bytes).has_value()) return std::string();
   for (std::size_t at = 0; at + kRecordHeaderBytes <= bytes.size(); at += 8) {
     if (bytes[at] != '\0' && parse_record(std::string_view(bytes).substr(at)).has_value()) {
       return damaged(last.path, "the header is damaged");
     }
   }
   if (segments_.size() == 1 && last.first != 1) return damaged(last.path, "the header is damaged");
-  COX_RETURN_IF_ERROR(env_.remove(last.path));
-  COX_RETURN_IF_ERROR(dir_->sync());
+  std::string path = last.path;
   segments_.pop_back();
-  return {};
+  return path;
 }
 
 Result<void> Wal::recover(const Replay& replay) {
   COX_RETURN_IF_ERROR(find_segments());
-  COX_RETURN_IF_ERROR(drop_unfinished_segment());
-  if (segments_.empty()) {
-    if (!options_.may_be_new) return damaged(options_.dir, "the log is missing");
-    return roll(0);
+  COX_ASSIGN_OR_RETURN(const std::string unfinished, skip_unfinished_segment());
+  if (segments_.empty() && !options_.may_be_new) return damaged(options_.dir, "the log is missing");
+  if (!segments_.empty()) last_ = segments_.front().first - 1;
+  std::unique_ptr<File> previous;  // the segment before the last one
+  std::uint64_t previous_end = 0;
+  for (std::size_t i = 0; i < segments_.size(); ++i) {
+    previous = std::move(file_);
+    previous_end = offset_;
+    COX_RETURN_IF_ERROR(recover_segment(i, replay));
   }
-  last_ = segments_.front().first - 1;
-  for (std::size_t i = 0; i < segments_.size(); ++i) COX_RETURN_IF_ERROR(recover_segment(i, replay));
   durable_ = last_;
-  return {};
+  if (!unfinished.empty()) {
+    COX_RETURN_IF_ERROR(env_.remove(unfinished));
+    COX_RETURN_IF_ERROR(dir_->sync());
+  }
+  if (segments_.empty()) return roll(0);
+  if (previous == nullptr || !options_.close_segments) return {};
+  COX_ASSIGN_OR_RETURN(const std::string tail, previous->read_at(previous_end, kRecordHeaderBytes));
+  if (tail == closing_record(segments_.back().first)) return {};
+  // An earlier release wrote this log, or a process ended in roll(), perhaps before the name was durable.
+  COX_RETURN_IF_ERROR(dir_->sync());
+  return close_segment(*previous, previous_end, segments_.back().first);
 }
 
 Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
@@ -114,6 +135,9 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
   }
   offset_ = at;
   const std::uint64_t missing = last_ + 1;
+  if (is_last && view.substr(std::min(at, view.size())).starts_with(closing_record(missing)))
+    return damaged(options_.dir + "/" + segment_name(missing),
+                   "this file of the log is missing or empty, and may have had acknowledged writes");
   const bool lost = is_last ? proves_damage(view, at, missing) : segments_[i + 1].first != missing;
   if (lost)
     return damaged(segment.path,
@@ -217,15 +241,31 @@ Result<void> Wal::roll(std::size_t need) {
   // The open segment is empty, and too short for this group or could not keep its space.
   const bool grow = !segments_.empty() && segments_.back().first == segment.first;
   if (grow) return grow_segment(size);
+  std::unique_ptr<File> previous = std::move(file_);
   Result<void> started = start_segment(segment, size);
   if (!started.ok()) {
     (void)env_.remove(segment.path);
-    if (started.error().code != ErrorCode::kResourceExhausted || spares_.empty()) return started;
-    COX_RETURN_IF_ERROR(use_spare(segment, size));
+    if (started.error().code == ErrorCode::kResourceExhausted && !spares_.empty())
+      started = use_spare(segment, size);
+  }
+  if (!started.ok()) {
+    file_ = std::move(previous);
+    return started;
   }
   segments_.push_back(segment);
-  offset_ = kSegmentHeaderBytes;
+  const std::uint64_t previous_end = std::exchange(offset_, kSegmentHeaderBytes);
   capacity_ = size;
+  if (previous == nullptr || !options_.close_segments) return {};
+  return close_segment(*previous, previous_end, segment.first);
+}
+
+// Call it when the next segment is durable, and before that one gets records. A full disk must not stop the
+// log here, because deletions need it. The next start writes the record then.
+Result<void> Wal::close_segment(File& file, std::uint64_t end, std::uint64_t next) {
+  Result<void> closed = file.write_at(end, closing_record(next));
+  if (!closed.ok() && closed.error().code == ErrorCode::kResourceExhausted) return {};
+  if (closed.ok()) closed = file.sync();
+  if (!closed.ok()) return make_error(ErrorCode::kIo, closed.error().message);
   return {};
 }
 

@@ -25,6 +25,9 @@ class Wal {
     bool may_be_new = true;  // else a log without any segment is kCorruption
     // Segments that are allocated and opened in advance, for when there is no space or no descriptor.
     std::size_t spare_segments = 0;
+    // A segment gets a closing record when the next one exists, so that the loss of the newest segment is
+    // noticed. False, for tests: as earlier releases wrote the log.
+    bool close_segments = true;
   };
   // A record in two parts, written one behind the other.
   struct Piece {
@@ -81,7 +84,8 @@ class Wal {
   Result<void> recover(const Replay& replay);
   Result<void> recover_segment(std::size_t i, const Replay& replay);
   Result<void> find_segments();
-  Result<void> drop_unfinished_segment();
+  Result<std::string> skip_unfinished_segment();
+  Result<void> close_segment(File& file, std::uint64_t end, std::uint64_t next);
   Result<void> write_again(const std::string& path, std::string_view bytes);
   Result<void> cut_tail(const std::string& bytes, std::size_t at);
   Result<void> read_segment(std::size_t i, std::uint64_t* number,

@@ -156,6 +156,29 @@ TEST_CASE("a missing segment is reported") {
   CHECK(Opened(env).wal.error().code == ErrorCode::kCorruption);
 }
 
+TEST_CASE("a newest segment that is missing or empty is reported") {
+  FaultEnv env(1);
+  Wal::Options options{"/log", 4096};
+  options.close_segments = GENERATE(true, false);
+  {
+    const auto wal = Wal::open(env, options, nullptr).value();
+    for (std::uint64_t n = 1; n <= 50; ++n) write_one(wal.get(), n);
+  }
+  // The log of an earlier release is protected from the first start on.
+  if (!options.close_segments) REQUIRE(Opened(env).entries.size() == 50);
+  FaultEnv::Files files = env.durable_files();
+  const std::string newest = files.rbegin()->first;
+  SECTION("missing") { files.erase(newest); }
+  SECTION("empty") { files[newest].clear(); }
+  SECTION("zeros") { files[newest].assign(4096, '\0'); }
+  env.replace_files(files);
+  const Opened log(env);
+  REQUIRE_FALSE(log.wal.ok());
+  CHECK(log.wal.error().code == ErrorCode::kCorruption);
+  CHECK(log.wal.error().message.starts_with(newest + ": this file of the log is missing or empty"));
+  CHECK(env.durable_files() == files);
+}
+
 TEST_CASE("a full disk refuses the group and keeps the log, and appends work again when there is room") {
   const bool reserve = GENERATE(true, false);
   FaultEnv env(1);

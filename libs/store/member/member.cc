@@ -46,9 +46,10 @@ Result<void> Member::start() {
   COX_ASSIGN_OR_RETURN(restored_, history_->restored());
   writer_.start(applied_.index, copied);
   const RaftLog::Origin origin{applied_.index, applied_.term, {}, copied};
-  auto opened = RaftLog::open({options_.env, options_.log_dir, options_.log_segment_bytes,
-                               options_.log_cache_bytes, options_.spare_log_segments},
-                              origin);
+  auto opened =
+      RaftLog::open({options_.env, options_.log_dir, options_.log_segment_bytes, options_.log_cache_bytes,
+                     options_.spare_log_segments, options_.close_log_segments},
+                    origin);
   if (!opened.ok()) return std::move(opened).error();
   log_ = std::move(opened).value();
   COX_RETURN_IF_ERROR(read_own_history());

@@ -52,6 +52,7 @@ struct MemberOptions {
   std::string log_dir;
   std::size_t log_segment_bytes = 16u << 20;
   std::size_t spare_log_segments = 2;  // for when the disk is full or no file can be opened
+  bool close_log_segments = true;      // see log/wal.h
   std::size_t log_cache_bytes = 0;     // of entries, for members that are behind
   std::size_t checkpoint_log_bytes = 32u << 20;
   // Entries that the state already contains are kept for members that are behind, unless the log is too long.

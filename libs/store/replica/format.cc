@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "libs/common/base/strings.h"
 #include "libs/store/log/raft_log.h"
+#include "libs/store/log/record.h"
 #include "libs/store/mvcc/history.h"
 
 namespace coxswain::store {
@@ -116,8 +117,13 @@ Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife&
   if (!life.has_log) return {};
   const auto names = env.list(log_dir(dir));
   if (!names.ok() && names.error().code != ErrorCode::kNotFound) return names.error();
-  const auto is_segment = [](const std::string& name) { return name.ends_with(".wal"); };
-  if (names.ok() && std::any_of(names->begin(), names->end(), is_segment)) return {};
+  for (const std::string& name : names.value_or(std::vector<std::string>())) {
+    if (!name.ends_with(".wal")) continue;
+    // The log would take an empty first segment for one that a crash has interrupted, and begin again.
+    COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env.open(log_dir(dir) + "/" + name, false));
+    COX_ASSIGN_OR_RETURN(const std::string header, file->read_at(0, kSegmentHeaderBytes));
+    if (header.find_first_not_of('\0') != std::string::npos) return {};
+  }
   return make_error(ErrorCode::kCorruption,
                     log_dir(dir) +
                         " has no log, but this store had one, perhaps with the only copy of acknowledged "
