@@ -69,7 +69,7 @@ Command member_command(const Options& o) {
                "Example:\n  coxctl store member promote 4", {member_of(o)}, &run_member_promote),
           asks(o, "remove", "Remove a member permanently",
                "Example:\n  coxctl store member remove 2\n\n"
-               "A removed member cannot come back: delete its data directory.",
+               "A removed member cannot come back: disable its service, and delete its data directory.",
                {member_of(o)}, &run_member_remove),
           asks(o, "replace",
                "Replace a member whose data is lost or damaged by a new member at the same address",

@@ -196,8 +196,10 @@ int run_member_promote(const GlobalOptions& global, const StoreOptions& options)
 int run_member_remove(const GlobalOptions& global, const StoreOptions& options) {
   return change(
       global, "DELETE", member_path(options.member), nullptr, [](Session&, const json::Value& answer) {
-        sayf("member %s (%s) is removed for good: stop its api-server and delete its data directory\n",
-             answer.get_string("id").c_str(), answer.get_string("name").c_str());
+        sayf(
+            "member %s (%s) is removed for good: stop its api-server, disable its service so that it "
+            "does not start at the next boot, and delete its data directory\n",
+            answer.get_string("id").c_str(), answer.get_string("name").c_str());
       });
 }
 

@@ -13,6 +13,7 @@
 #include "libs/store/engine/manifest.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
+#include "libs/store/founding.h"
 #include "libs/store/membership/admission.h"
 #include "libs/store/membership/identity.h"
 #include "libs/store/membership/starts.h"
@@ -29,9 +30,8 @@ constexpr std::size_t kKeptBytes = 16u << 20;  // of entries in memory, for memb
 constexpr int kElectionTicks = 20;
 constexpr std::int64_t kTermStepMs = 1000;
 constexpr std::int64_t kLogPauseMs = 10'000;  // the same refusal may come many times a second
-// In election time-outs: how long a new group waits for a member that is late, and how long a member with a
-// new address waits for an answer at its earlier one.
-constexpr int kFoundingTimeouts = 15;
+// In election time-outs:
+constexpr int kMovedTimeouts = 15;     // the wait for an answer at this member's earlier address
 constexpr int kOwnTimeouts = 2;        // the wait of a member that cannot reach its own address
 constexpr int kListeningTimeouts = 2;  // see listen_for_others()
 
@@ -219,7 +219,7 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   peer.introduce = [starts](raft::MemberId to) { return starts->introduce(to); };
   peer.has_data = may_have_data(options.local, starts->life_then());
   peer.own_patience_ms = kOwnTimeouts * options.election_timeout_ms;
-  peer.moved_patience_ms = kFoundingTimeouts * options.election_timeout_ms;
+  peer.moved_patience_ms = kMovedTimeouts * options.election_timeout_ms;
   peer.on_silence = [roster](const std::string& why) { roster->set_silence(why); };
   peer.version = options.release.peer_version;
   peer.history = [roster] { return roster->history(); };
@@ -353,6 +353,11 @@ Result<void> follow_replacement(GroupStoreOptions* options) {
 }
 
 Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
+  return open_group_store(std::move(options), std::chrono::milliseconds(0));
+}
+
+Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options,
+                                                std::chrono::milliseconds founding_timeout) {
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
   ReplicaOptions replica;
   COX_ASSIGN_OR_RETURN(replica.lock, lock_directory(env, options.local.dir));
@@ -391,7 +396,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
                        open_transport(options, identity, replica.self, replica.roster, starts, process));
   for (const GroupMember& founder : identity.voters)
     if (founder.id != identity.member) replica.founders.insert(founder.id);
-  replica.founding_ms = kFoundingTimeouts * options.election_timeout_ms;
+  replica.founding_ms = founding_timeout.count();
   replica.on_event = options.local.on_event;
   replica.on_members = [peers = transport.get()](const std::vector<MemberRecord>& records) {
     peers->set_peers(addresses(records));

@@ -34,6 +34,11 @@ void add_group_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
                   "`coxctl store member add`)")
       .one_of({"new", "existing"})
       .capture_default_str();
+  line.add_option(
+          "--initial-cluster-timeout-seconds", options.initial_cluster_timeout_seconds,
+          "After this time, a majority of members without data begins a new cluster, although a member "
+          "that has not answered may have data. Use it for the first start only (default: wait for all)")
+      .range(0, 86'400);
   line.add_option("--cluster-id", options.cluster_id,
                   "Id of the group; required with --initial-cluster-state existing");
   line.add_option("--peer-bind-address", options.peer_bind_address,

@@ -2,12 +2,14 @@
 
 #include <unistd.h>
 
+#include <chrono>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
 
 #include "libs/common/log/log.h"
 #include "libs/store/etcd/open.h"
+#include "libs/store/founding.h"
 
 namespace coxswain::apiserver {
 namespace {
@@ -88,7 +90,8 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
   // An api-server that joins a group cannot begin an empty cluster, and its directory may be that of a
   // removed member.
   if (!group.join) COX_RETURN_IF_ERROR(check_store_is_there(options));
-  auto store = store::open_group_store(std::move(group));
+  auto store = store::open_group_store(std::move(group),
+                                       std::chrono::seconds(options.initial_cluster_timeout_seconds));
   if (store.ok()) note_store(options);
   return store;
 }

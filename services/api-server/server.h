@@ -37,8 +37,9 @@ struct ServerOptions {
   // A member of a group (docs/store.md); empty initial_cluster: this api-server is alone.
   std::string initial_cluster;  // ID=HOST:PORT,...
   std::uint64_t member_id = 0;
-  std::string member_name;                    // empty: this host's name and the id
-  std::string initial_cluster_state = "new";  // or existing
+  std::string member_name;                           // empty: this host's name and the id
+  std::string initial_cluster_state = "new";         // or existing
+  std::int64_t initial_cluster_timeout_seconds = 0;  // see libs/store/founding.h
   std::string cluster_id;
   std::string peer_bind_address;  // empty: the host of this member's address in initial_cluster
   std::int64_t election_timeout_ms = 1000;

@@ -89,7 +89,14 @@ def test_one_alone_waits_for_the_others(s):
         began = time.monotonic()
         equal(a.stop(), 0, "it stops when asked to")
         check(time.monotonic() - began < 10, f"at once, not after {time.monotonic() - began:.1f} s")
-        for member in (a, b):  # two of three are a quorum
+        for member in (a, b):
+            member.spawn()
+        waits = "member 1 has an empty data directory, and waits for member 3:"
+        wait_until("/readyz names the missing member", 30, lambda: waits in a.call("GET", "/readyz?verbose").body.decode())
+        check(waits in a.log.read_text(), "and so does the log")
+        for member in (a, b):  # two of three are a quorum, if the operator says that the cluster is new
+            member.stop()
+            member.flags += ["--initial-cluster-timeout-seconds", "1"]
             member.spawn()
         for member in (a, b):
             member.wait_started()

@@ -39,7 +39,8 @@ def test_the_last_member_comes_back_alone(s, group):
     if group.leader() != 1:
         coxctl(one, "store", "transfer-leader", 1)
     for gone in (2, 3):
-        check("for good" in coxctl(one, "store", "member", "remove", gone), f"member {gone} is removed")
+        said = coxctl(one, "store", "member", "remove", gone)
+        check("for good" in said and "disable its service" in said, f"member {gone} is removed: {said}")
         member = group.members[gone]
         wait_until("it ends by itself", 20, lambda: member.process.poll() is not None)
         shutil.rmtree(member.data)
@@ -156,17 +157,19 @@ def test_members_without_their_disks_begin_no_empty_cluster(s, group):
         check("Is its disk mounted?" in member.log.read_text(), "it says why")
         (member.data / "STORE").unlink()  # as if the whole data directory were lost
         member.launch()
-    time.sleep(2)  # the one that has the data may be late
+    for member in (two, three):
+        says(member, "has an empty data directory, and waits for member 1:")
     one.launch()
     for member in (two, three):
         says(member, "has an empty data directory, but member 1 has data of this group")
         says(member, "member force-alone")
     one.stop()
-    # Without the one that knows they are a new group, for all that they can tell. Until it comes back.
+    # The operator tells them not to wait for the member with the data. They stop serving when it comes back.
     for member in (two, three):
         member.stop()
         shutil.rmtree(member.data / "store")
         (member.data / "STORE").unlink(missing_ok=True)
+        member.flags += ["--initial-cluster-timeout-seconds", "1"]
         member.launch()
     for member in (two, three):
         wait_until("the new group begins without the one that does not answer", 40, member.well)

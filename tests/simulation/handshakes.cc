@@ -12,7 +12,7 @@ namespace coxswain::simulation {
 namespace {
 
 constexpr std::int64_t kMs = 1000;
-constexpr std::int64_t kFoundingMs = 1500;  // 15 election time-outs, as in a real process
+constexpr std::int64_t kMovedMs = 1500;  // 15 election time-outs, as in a real process
 constexpr const char* kDir = "/store";
 
 std::string address_of(raft::MemberId id) { return "machine-" + std::to_string(id) + ":1"; }
@@ -66,7 +66,6 @@ Result<void> Member::meet_company() {
   care.self = {id_,     store::MemberRole::kVoter, "member-" + std::to_string(id_), address_of(id_), "",
                data_id_};
   care.roster = company.roster;
-  care.founding_ms = kFoundingMs;
   care.clock = &clock_;
   care.on_members = [](const std::vector<store::MemberRecord>&) {};
   care.on_removed = [this](const std::string&) { outside_.removed(id_); };
@@ -307,7 +306,7 @@ void World::start_copy_beside() {
   note("a copy of " + std::to_string(id) + " is started beside it");
   const store::DataLife original{member(id)->data_id(), {0, process + 2}};
   store::DataLife copy{original.data_id, {0, process}};
-  store::CopyCheck check(copy, {{"copy:1", 2000}, {address_of(id), kFoundingMs}});
+  store::CopyCheck check(copy, {{"copy:1", 2000}, {address_of(id), kMovedMs}});
   while (const store::CopyCheck::Place* place = check.next())
     check.heard(place->address == address_of(id) ? &original : &copy, now_ / kMs);
   if (!check.takes_part()) return;
@@ -372,7 +371,7 @@ void World::replace_forgetful() {
 }
 
 // The last act: most members lose their disks at once. They must not begin an empty cluster beside a member
-// that has the data and answers.
+// that has the data and answers, or beside a first member that has the data and is late.
 void World::lose_most_disks() {
   const std::vector<raft::MemberId> voters = leader()->raft().configuration().voters;
   for (const raft::MemberId id : voters)
@@ -382,9 +381,13 @@ void World::lose_most_disks() {
   for (const auto& [id, m] : members_) m->crash();
   for (std::size_t i = kept; i < voters.size(); ++i)
     member(voters[(first + i) % voters.size()])->replace_disk({});
+  if (const raft::MemberId keeper = voters[first]; member(1)->initial().is_voter(keeper) && chance(0.5)) {
+    note("member " + std::to_string(keeper) + " has the data, and cannot be reached");
+    for (const auto& [id, m] : members_) cut_.insert({{id, keeper}, {keeper, id}});
+  }
   forgetful_ = raft::kNoMember;
   all_may_forget_ = true;
-  run_until(now_ + (kFoundingMs + 1000) * kMs);
+  run_until(now_ + 2500 * kMs);
   if (const Member* chief = leader())
     fail("no empty cluster", "member " + std::to_string(chief->raft().id()) +
                                  " leads although most members have lost their data");

@@ -94,6 +94,7 @@ class Member : private store::MemberHost {
   const raft::Raft& raft() const { return member_->raft(); }
   const store::Member& store() const { return *member_; }
   std::uint64_t life() const { return life_; }
+  const raft::Configuration& initial() const { return initial_; }
   store::FaultEnv& disk() { return env_; }
   FaultyEngine& engine() { return *engine_; }
   // The state before the last step: what was counted in this step was counted by it, or by the present one.

@@ -57,7 +57,8 @@ void MemberCare::consider_voting() {
   const Standing standing = roster_.standing();
   Beginner beginner{options_.self.id, strangers_of(options_.founders, list_->records),
                     raft.last_index() == 0};
-  beginner.waited = options_.clock->now_ms() - started_ms_ >= options_.founding_ms;
+  beginner.waited =
+      options_.founding_ms > 0 && options_.clock->now_ms() - started_ms_ >= options_.founding_ms;
   const Index state = member_.state().snapshot().index;
   beginner.began_empty = began_empty(state);
   beginner.objects = static_cast<std::uint64_t>(state.size());
@@ -66,7 +67,9 @@ void MemberCare::consider_voting() {
     beginner.strangers.merge(heirs_of_founders(standing, list_->records));
   beginner.alone =
       raft.configuration().voters == std::vector{options_.self.id} && !raft.configuration().joint();
-  roster_.set_yields(beginner.alone && beginner.began_empty);
+  beginner.has_removed = std::any_of(list_->records.begin(), list_->records.end(),
+                                     [](const MemberRecord& r) { return r.role == MemberRole::kRemoved; });
+  roster_.set_yields(began_alone(beginner));
   // A member that is the only voter still serves, but it does not connect to learners and new members.
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
     notice("this member refuses connections with other members: " + silence_);

@@ -100,6 +100,19 @@ std::string why_undecided(const Standing& standing, const Beginner& beginner) {
          "wrong one. Stop the member whose data is not needed, then restart this one";
 }
 
+// Returns an empty text when all have answered.
+std::string why_waiting(const Standing& standing, const Beginner& beginner) {
+  std::string silent;
+  for (const raft::MemberId id : beginner.strangers)
+    if (standing.welcomed_by.count(id) == 0)
+      silent += (silent.empty() ? "member " : " and member ") + std::to_string(id);
+  if (silent.empty()) return "";
+  return "member " + std::to_string(beginner.self) + " has an empty data directory, and waits for " + silent +
+         ": a cluster begins only when all members in --initial-cluster have answered, because one of them "
+         "may have its data. Start them, and check their addresses. If all data is lost, restore a snapshot. "
+         "With --initial-cluster-timeout-seconds, a majority begins an empty cluster without the others";
+}
+
 }  // namespace
 
 void Standing::answered(raft::MemberId by, const Result<void>& outcome) {
@@ -177,7 +190,7 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
   }
   if (!standing.silence.empty() && !beginner.alone)
     return self + " neither votes nor serves: " + standing.silence;
-  if (standing.claimed_by != raft::kNoMember && beginner.alone && (beginner.empty || beginner.began_empty) &&
+  if (standing.claimed_by != raft::kNoMember && began_alone(beginner) &&
       has_less(beginner.objects, standing.claimed_objects))
     return why_claimed(self, "member " + std::to_string(standing.claimed_by), beginner,
                        standing.claimed_objects);
@@ -186,14 +199,7 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
     return why_other_history(self, "member " + std::to_string(standing.claimed_by));
   if (!beginner.empty) return "";
   if (std::string undecided = why_undecided(standing, beginner); !undecided.empty()) return undecided;
-  std::string silent;
-  for (const raft::MemberId id : beginner.strangers)
-    if (standing.welcomed_by.count(id) == 0) silent += (silent.empty() ? "" : ", ") + std::to_string(id);
-  if (silent.empty() || beginner.waited) return "";
-  return self +
-         " has an empty data directory and asks the others if the group is new; it waits a moment for "
-         "member " +
-         silent;
+  return beginner.waited ? "" : why_waiting(standing, beginner);
 }
 
 DataElsewhere data_elsewhere(const Standing& standing, const Beginner& beginner) {

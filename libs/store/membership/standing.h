@@ -1,7 +1,7 @@
 // Decides whether a member may take part in elections. A member with an empty data directory cannot know by
 // itself whether its group is new or whether it has lost its data. If two of three members lost their disks,
 // they would be a majority, and would begin an empty cluster although the third member still has the data.
-// So an empty member asks the others first. Pure.
+// So an empty member first waits for the answers of all other first members (docs/decisions/0028). Pure.
 #pragma once
 
 #include <map>
@@ -42,11 +42,18 @@ struct Beginner {
   raft::MemberId self = raft::kNoMember;
   std::set<raft::MemberId> strangers;  // see strangers_of()
   bool empty = false;                  // nothing was ever stored here
-  bool waited = false;                 // it has waited long enough for members that do not answer
+  bool waited = false;                 // the operator has limited its wait for others, and the time is over
   bool began_empty = false;   // its group began without data or a snapshot (membership/group_history.h)
   bool alone = false;         // it is the only voter
   std::uint64_t objects = 0;  // in its data
+  bool has_removed = false;   // its group has removed a member
 };
+
+// Whether this member may have begun its cluster only because it had lost its disk. That is not so for the
+// last member of a group that was made smaller, and the machines that it has removed must not stop it.
+inline bool began_alone(const Beginner& beginner) {
+  return beginner.alone && !beginner.has_removed && (beginner.empty || beginner.began_empty);
+}
 
 // If two clusters count the same member as theirs, the one with fewer objects has to stop. Returns whether
 // that is the one with `own` objects. `theirs` 0: unknown.

@@ -234,7 +234,7 @@ TEST_CASE("an invalid file STARTS is reported as damaged") {
 TEST_CASE("a member with an empty directory asks the others before it votes") {
   Standing standing;
   Beginner beginner{1, {2, 3}, true, false};
-  CHECK(why_not_to_vote(standing, beginner).find("waits a moment for member 2, 3") != std::string::npos);
+  CHECK(why_not_to_vote(standing, beginner).find("waits for member 2 and member 3:") != std::string::npos);
   standing.answered(2, {});
   CHECK(why_not_to_vote(standing, beginner).find("for member 3") != std::string::npos);
   beginner.waited = true;
@@ -305,7 +305,9 @@ TEST_CASE("a group of one that began empty stops when it is a member of a cluste
         std::string::npos);
   beginner.alone = false;  // others have the same data: a disk of another cluster must not stop them
   CHECK(why_not_to_vote(standing, beginner).empty());
-  beginner.alone = true;
+  beginner.alone = beginner.has_removed = true;  // it is the last one of a larger group
+  CHECK(why_not_to_vote(standing, beginner).empty());
+  beginner.has_removed = false;
   beginner.began_empty = false;  // it was restored, or went on alone (coxctl store member force-alone)
   CHECK(why_not_to_vote(standing, beginner).empty());
 }

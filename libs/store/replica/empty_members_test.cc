@@ -63,13 +63,53 @@ TEST_CASE("a first member that has lost its disk is claimed, whatever its ids ar
   CHECK(cluster.get(2, "key-0") == "value");
 }
 
+TEST_CASE("a first member that has lost its disk does not vote for one that has never met it",
+          "[open-group]") {
+  Cluster cluster;
+  cluster.open_without(3);
+  REQUIRE(eventually([&] { return cluster.put(1, "old", "value").ok(); }));
+  cluster.close(2);
+  cluster.open(3, cluster.of_three(3), milliseconds(1));
+  REQUIRE(eventually([&] { return cluster.put(1, "new", "value").ok(); }));
+  for (const std::uint64_t id : {1, 3}) cluster.close(id);
+  cluster.wipe(3);
+  for (std::uint64_t id = 2; id <= 3; ++id) {
+    GroupStoreOptions flags = cluster.of_three(id);
+    flags.election_timeout_ms = 100;
+    cluster.open(id, flags);
+  }
+  std::this_thread::sleep_for(milliseconds(2500));  // earlier releases waited for 15 election time-outs
+  REQUIRE(cluster.admin(2).status().leader == 0);
+  CHECK(cluster.says(3, "member 3 has an empty data directory, and waits for member 1:"));
+  cluster.close(2);
+  for (std::uint64_t id = 1; id <= 2; ++id) cluster.open(id, cluster.of_three(id));
+  CHECK(cluster.get(2, "new") == "value");
+}
+
+TEST_CASE("a backup that is tried on a removed machine does not stop the last member", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  for (std::uint64_t id = 2; id <= 3; ++id) {
+    REQUIRE(cluster.remove(1, id).ok());
+    cluster.close(id);
+  }
+  cluster.restore(2, 100, /*alone=*/true);  // more objects than member 1 has
+  cluster.open(2, cluster.of_restored(2));  // its flags still name member 1
+  REQUIRE(eventually([&] { return !cluster[1].stats().alarm.empty(); }));
+  std::this_thread::sleep_for(milliseconds(300));  // member 1 decides at its next tick
+  CHECK_FALSE(cluster.told("began alone"));
+  CHECK(cluster.put(1, "key", "still").ok());
+}
+
 TEST_CASE("two clusters that began with the same members do not become one", "[open-group]") {
   Cluster cluster;
-  for (std::uint64_t id = 1; id <= 2; ++id) cluster.open(id, cluster.of_three(id));  // 3 was never started
+  cluster.open_without(3);
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   for (std::uint64_t id = 1; id <= 2; ++id) cluster.close(id);
   cluster.wipe(2);
-  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+  cluster.open_without(1);
   REQUIRE(eventually([&] { return cluster.put(3, "new", "value").ok(); }));
   for (int i = 0; i < 20; ++i)
     REQUIRE(eventually([&] { return cluster.put(3, "new-" + std::to_string(i), "value").ok(); }));
@@ -86,7 +126,7 @@ TEST_CASE("two clusters that began with the same members do not become one", "[o
 
 TEST_CASE("a third member that is started with a wrong list does not stop the two others", "[open-group]") {
   Cluster cluster;
-  for (std::uint64_t id = 1; id <= 2; ++id) cluster.open(id, cluster.of_three(id));
+  cluster.open_without(3);
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   cluster.open(3, cluster.options(3, {}));
   CHECK(cluster.says(3, "has data of another cluster"));
@@ -103,7 +143,7 @@ TEST_CASE("an empty cluster does not stop a member that was alone and has data",
   for (int i = 0; i < 20; ++i)
     REQUIRE(eventually([&] { return cluster.put(1, "key-" + std::to_string(i), "value").ok(); }));
   cluster.close(1);
-  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+  cluster.open_without(1);
   REQUIRE(eventually([&] { return cluster.put(2, "new", "value").ok(); }));
   cluster.open(1, cluster.options(1, {}));
   for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "the data of two clusters"));
@@ -122,7 +162,7 @@ TEST_CASE("an empty cluster of members that were removed stops when the data is 
     cluster.wipe(id);
   }
   cluster.close(1);
-  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));  // their supervisors do
+  cluster.open_without(1);
   REQUIRE(eventually([&] { return cluster.put(2, "new", "value").ok(); }));
   const auto watcher = cluster[2].watch("", 0).value();
   cluster.open(1, cluster.of_three(1));
@@ -274,7 +314,7 @@ TEST_CASE("an empty cluster stops when the member that replaced a first one has 
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.wipe(id);
 
   SECTION("which comes later") {
-    for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+    cluster.open_without(1);
     REQUIRE(eventually([&] { return cluster.put(2, "new", "value").ok(); }));
     cluster.open(1, cluster.restarted(flags));
   }
@@ -289,7 +329,7 @@ TEST_CASE("an empty cluster stops when the member that replaced a first one has 
 
 TEST_CASE("an empty cluster stops when a first member has data of another cluster id", "[open-group]") {
   Cluster cluster;
-  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+  cluster.open_without(1);
   REQUIRE(eventually([&] { return cluster.put(2, "new", "value").ok(); }));
   cluster.restore(1, 10);  // or: it went on alone (coxctl store member force-alone)
   cluster.open(1, cluster.of_restored(1));
@@ -317,11 +357,7 @@ TEST_CASE("empty members let the restored member become the leader", "[open-grou
   for (int round = 0; round < 4; ++round) {
     Cluster cluster;
     cluster.restore(1, 10);
-    for (std::uint64_t id = 3; id >= 1; --id) {
-      GroupStoreOptions flags = cluster.of_restored(id);
-      flags.election_timeout_ms = 1000;  // after 15 of them, the empty members would begin without member 1
-      cluster.open(id, flags);
-    }
+    for (std::uint64_t id = 3; id >= 1; --id) cluster.open(id, cluster.of_restored(id));
     CHECK(cluster.leader() == 1);
     REQUIRE(eventually([&] { return cluster.put(3, "key", "value").ok(); }));
     for (std::uint64_t id = 1; id <= 3; ++id) {
@@ -350,10 +386,10 @@ TEST_CASE("members that were removed begin no cluster beside the one that goes o
     cluster.close(id);
     cluster.wipe(id);
   }
-  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));  // their supervisors do
+  const milliseconds limit(4500);
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id), limit);
   for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "member 1 refuses it"));
-  std::this_thread::sleep_for(
-      milliseconds(15 * 300 + 1000));  // it is not silent: there is nothing to wait for
+  std::this_thread::sleep_for(limit + milliseconds(1000));  // the limit is only for members that are silent
   for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.admin(id).status().leader == 0);
   REQUIRE(eventually([&] { return cluster.put(1, "key", "still").ok(); }));
 }

@@ -378,7 +378,7 @@ struct Listener : Transport::Receiver {
 
 TEST_CASE("a disk that is lost before the state knows it is noticed, too", "[open-group]") {
   Cluster cluster;
-  for (std::uint64_t id = 1; id <= 2; ++id) cluster.open(id, cluster.of_three(id));
+  cluster.open_without(3);
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   {  // Member 3 connects, and loses its disk before it can write anything.
     const GroupStoreOptions three = cluster.of_three(3);

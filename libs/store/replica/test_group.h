@@ -22,6 +22,7 @@
 #include "libs/store/backup/live_entries.h"
 #include "libs/store/backup/restore.h"
 #include "libs/store/conformance/stores.h"
+#include "libs/store/founding.h"
 #include "libs/store/membership/replace.h"
 #include "libs/store/open.h"
 #include "libs/store/peer/handshake.h"
@@ -82,8 +83,8 @@ class Cluster {
     };
     return out;
   }
-  void open(std::uint64_t id, const GroupStoreOptions& with) {
-    auto store = open_group_store(with);
+  void open(std::uint64_t id, const GroupStoreOptions& with, milliseconds founding_timeout = {}) {
+    auto store = open_group_store(with, founding_timeout);
     if (!store.ok()) FAIL(store.error().message);
     stores_[id] = *std::move(store);
   }
@@ -94,6 +95,14 @@ class Cluster {
   }
   void open_three() {
     for (std::uint64_t id = 1; id <= 3; ++id) open(id, of_three(id));
+    // A member without a log would not vote after a test has stopped another one.
+    for (std::uint64_t id = 1; id <= 3; ++id)
+      REQUIRE(eventually([&] { return admin(id).status().last_index > 0; }));
+  }
+  // Two of three members that do not wait for the third one: --initial-cluster-timeout-seconds.
+  void open_without(std::uint64_t absent) {
+    for (std::uint64_t id = 1; id <= 3; ++id)
+      if (id != absent) open(id, of_three(id), milliseconds(1));
   }
   // Member 1 starts alone and adds the others. Returns their flags, which name only earlier members.
   std::map<std::uint64_t, GroupStoreOptions> grow_to_three() {
