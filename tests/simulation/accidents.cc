@@ -47,6 +47,9 @@ void World::draw_mixture() {
   later([this] { fail_reads(); });
   later([this] { break_whole_disk(); });
   torn_changes_ = later_random_->below(5) == 0;
+  if (!handshakes_) return;
+  later([this] { remove_beside_slow_voter(); });
+  later([this] { add_with_wrong_flags(); });
 }
 
 void World::accident() {
@@ -321,11 +324,10 @@ void World::slow_disk() {
   at(between(50 * kMs, 900 * kMs), [this, id] { disk_us_.erase(id); });
 }
 
-void World::add_member(raft::MemberId id) {
+void World::add_member(raft::MemberId id, const raft::Configuration& initial) {
   upgrade(id);  // the others would not let the older release in
   if (members_.count(id) > 0) return;
-  members_[id] =
-      std::make_unique<Member>(id, raft::Configuration{}, static_cast<Outside&>(*this), checker_, *random_);
+  members_[id] = std::make_unique<Member>(id, initial, static_cast<Outside&>(*this), checker_, *random_);
   members_[id]->start();
   tick_us_[id] = between(8 * kMs, 12 * kMs);
   at(tick_us_[id], [this, id] { tick(id); });

@@ -354,6 +354,51 @@ void World::change_list() {
   chief->change_list(std::move(change->txn));
 }
 
+// The slow member answers, but the others commit without it.
+void World::remove_beside_slow_voter() {
+  Member* chief = leader();
+  if (chief == nullptr || chief->busy() || forgetful_ != raft::kNoMember) return;
+  const raft::Configuration now = chief->raft().configuration();
+  const raft::MemberId slow = any_member(), leaves = any_member();
+  if (slow == leaves || !now.is_voter(slow) || !now.is_voter(leaves)) return;
+  auto change = store::plan_remove(store::read_members(chief->store().state().snapshot()), now, leaves);
+  if (!change.ok() || change->txn.ops.empty()) return;
+  ++summary_.changes;
+  note("remove " + std::to_string(leaves) + " while " + std::to_string(slow) + " is slow");
+  disk_us_[slow] = 80 * kMs;
+  at(600 * kMs, [this, slow] { disk_us_.erase(slow); });
+  chief->change_list(std::move(change->txn));
+}
+
+// The operator forgets --initial-cluster-state existing, so the new member begins as one of the first voters.
+void World::add_with_wrong_flags() {
+  Member* chief = leader();
+  if (chief == nullptr || chief->busy() || forgetful_ != raft::kNoMember) return;
+  const raft::Configuration now = chief->raft().configuration();
+  const std::string name = "new-" + std::to_string(next_id_++);
+  auto change =
+      store::plan_add(store::read_members(chief->store().state().snapshot()), now, name, name + ":1");
+  if (!change.ok() || now.members().size() >= 7) return;
+  ++summary_.changes;
+  note("add " + std::to_string(change->record.id) + " with the flags of a first member");
+  raft::Configuration flags;
+  flags.voters = now.voters;
+  flags.voters.push_back(change->record.id);
+  add_member(change->record.id, flags);
+  chief->change_list(std::move(change->txn));
+}
+
+// The operator may delete the directory of the removed member now. In runs without handshakes, changes are
+// proposed to the Raft core directly, which does not promise this.
+void World::voter_left(const raft::Entry& entry, const raft::Configuration& after) {
+  const auto holds = [&](raft::MemberId id) -> std::optional<bool> {
+    return id == forgetful_ || member(id)->holds(entry.index, entry.term);
+  };
+  if (handshakes_ && raft::count_votes(after, holds) != raft::Vote::kWon)
+    fail("enough copies", "a voter is removed by entry " + std::to_string(entry.index) +
+                              ", which no majority of the remaining voters has");
+}
+
 void World::replace_forgetful() {
   Member* chief = leader();
   if (forgetful_ == raft::kNoMember || chief == nullptr || chief->busy()) return;

@@ -30,6 +30,16 @@ std::uint64_t hash_of(const store::State& state, const store::Sessions& sessions
   return hash;
 }
 
+// A member that is wrong about the voters may elect a leader with others that are wrong, too.
+std::uint64_t hash_of(const raft::Configuration& members) {
+  return hash_bytes(raft::encode_configuration(members));
+}
+
+bool loses_voter(const raft::Configuration& before, const raft::Configuration& after) {
+  return std::ranges::any_of(before.members(),
+                             [&](raft::MemberId id) { return before.is_voter(id) && !after.is_voter(id); });
+}
+
 }  // namespace
 
 Member::Member(raft::MemberId id, const raft::Configuration& initial, Outside& outside, Checker& checker,
@@ -336,8 +346,12 @@ void Member::stored(const std::vector<raft::Entry>& entries) {
 }
 
 void Member::applied(const raft::Entry& entry, const store::State::Plan& plan) {
-  if (entry.kind == raft::EntryKind::kConfiguration && outside_.verbose())
-    note("takes on " + describe(member_->applied().configuration));
+  const raft::Configuration& members = member_->applied().configuration;
+  if (entry.kind == raft::EntryKind::kConfiguration) {
+    if (outside_.verbose()) note("takes on " + describe(members));
+    if (raft().role() == raft::Role::kLeader && loses_voter(raft().configuration(), members))
+      outside_.voter_left(entry, members);
+  }
   const store::State::Snapshot now = member_->state().snapshot();
   hash_ ^= revisions_hash_;
   revisions_hash_ = hash_of(now.revision, now.compacted, member_->applied().sessions);
@@ -352,7 +366,8 @@ void Member::applied(const raft::Entry& entry, const store::State::Plan& plan) {
   if (outside_.verbose())
     note("applies " + std::to_string(entry.index) + " of term " + std::to_string(entry.term));
   // What a damaged value was before is not known here.
-  if (planted_ != Damage::kValueInMemory) checker_.on_applied(member_->raft(), entry, hash_);
+  if (planted_ != Damage::kValueInMemory)
+    checker_.on_applied(member_->raft(), entry, hash_ ^ hash_of(members));
 }
 
 void Member::installed(const store::Applied& applied) {
@@ -368,7 +383,7 @@ void Member::take_state() {
   const store::Applied& applied = member_->applied();
   hash_ = hash_of(member_->state(), applied.sessions);
   revisions_hash_ = hash_of(applied.revision, applied.compacted, applied.sessions);
-  checker_.on_state(id_, applied.index, hash_);
+  checker_.on_state(id_, applied.index, hash_ ^ hash_of(applied.configuration));
 }
 
 bool Member::write(std::size_t operation, const store::Txn& txn, std::string value) {

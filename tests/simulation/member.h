@@ -79,6 +79,8 @@ class Outside {  // what a machine can do to the world
   virtual void fell(raft::MemberId id) = 0;     // it has crashed or stopped; start() it again
   virtual void leads(raft::MemberId id) = 0;
   virtual void committed(raft::MemberId id, raft::Index index) = 0;
+  // The leader applies this entry, which takes a vote away and leaves the voters of `after`.
+  virtual void voter_left(const raft::Entry& entry, const raft::Configuration& after) = 0;
   virtual void finished(std::size_t operation, bool done, store::Revision revision, bool wrote,
                         std::string value) = 0;
 };

@@ -71,6 +71,7 @@ class World : private Outside {
   void state_not_sent(raft::MemberId from, raft::MemberId to) override;
   void leads(raft::MemberId id) override;
   void committed(raft::MemberId id, raft::Index index) override;
+  void voter_left(const raft::Entry& entry, const raft::Configuration& after) override;
   void finished(std::size_t operation, bool done, store::Revision revision, bool wrote,
                 std::string value) override;
 
@@ -142,7 +143,7 @@ class World : private Outside {
   void break_connections(raft::MemberId id);
   void heal();
   void settle();
-  void add_member(raft::MemberId id);
+  void add_member(raft::MemberId id, const raft::Configuration& initial = {});
   void jump_clock();
   void tick_in_bursts();
   void stop_ticks();
@@ -186,6 +187,8 @@ class World : private Outside {
   void put_old_copy_back();
   void start_copy_beside();
   void change_list();
+  void remove_beside_slow_voter();
+  void add_with_wrong_flags();
   void replace_forgetful();
   void lose_most_disks();
 

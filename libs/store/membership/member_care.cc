@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t kIntroduceMs = 1000;
 constexpr std::int64_t kLeaveMs = 10'000;     // how long a removed member waits until the others know it
-constexpr raft::Index kCaughtUp = 1000;       // entries behind, at most
+constexpr std::int64_t kKeepUpMs = 1000;      // how far a member may lag, and still count for a change
 constexpr std::size_t kReadBytes = 4u << 20;  // of the log at once
 
 }  // namespace
@@ -99,7 +99,7 @@ void MemberCare::tell_members() {
   std::vector<MemberRecord> records = list_->records;
   for (MemberRecord& record : records) {
     // Until it is gone from the configuration its vote may be needed.
-    if (configuration.contains(record.id) && record.role == MemberRole::kRemoved)
+    if (record.role == MemberRole::kRemoved && !has_left(record.id, configuration))
       record.role = MemberRole::kVoter;
   }
   roster_.update(records);
@@ -116,8 +116,8 @@ void MemberCare::notice_removal() {
   const raft::Raft& raft = member_.raft();
   if (!wanted || removed_) return;
   const Standing standing = roster_.standing();
-  const bool has_left = !raft.configuration().contains(options_.self.id);
-  if (!has_left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
+  const bool left = has_left(options_.self.id, raft.configuration());
+  if (!left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
   const std::string why =
       "member " + std::to_string(options_.self.id) +
       " was removed from this cluster; it can come back as a new member only (coxctl store "
@@ -125,8 +125,8 @@ void MemberCare::notice_removal() {
   roster_.set_refusal(why);
   const std::int64_t now_ms = options_.clock->now_ms();
   if (!leave_at_ms_.has_value()) leave_at_ms_ = now_ms + kLeaveMs;
-  removal_is_known_ = has_left && majority_knows_removal(standing, raft.configuration());
-  if (has_left && !removal_is_known_ && now_ms < *leave_at_ms_) {
+  removal_is_known_ = left && majority_knows_removal(standing, raft.configuration());
+  if (left && !removal_is_known_ && now_ms < *leave_at_ms_) {
     for (const raft::MemberId id : raft.configuration().voters) member_.tell_commit(id);
     return;
   }
@@ -161,22 +161,35 @@ void MemberCare::remind_members() {
     confirmed_[id] = std::min(progress.match(), raft.committed());
 }
 
+// While clients write, a member may never have the newest entry. So it gets some time to reach a fixed one.
+void MemberCare::renew_goal() {
+  const std::int64_t now_ms = options_.clock->now_ms();
+  const Applied& applied = member_.applied();
+  if (goal_.term != applied.term || goal_.list != list_->version || now_ms >= goal_.until_ms)
+    goal_ = {applied.index, applied.term, list_->version, now_ms + kKeepUpMs};
+}
+
+bool MemberCare::keeps_up(raft::MemberId id) const {
+  if (id == options_.self.id) return true;
+  const auto it = member_.raft().progress().find(id);
+  // At first, a new leader assumes that every member is active. Only an acknowledgement proves it. An
+  // acknowledgement may also come from a process that has ended since, whose successor may have lost the
+  // data.
+  if (it == member_.raft().progress().end() || it->second.match() == 0) return false;
+  const raft::Progress& progress = it->second;
+  return progress.match() >= goal_.index && progress.recently_active() && !progress.cut_off() &&
+         !roster_.refuses(id);
+}
+
 void MemberCare::lead_members() {
   const raft::Raft& raft = member_.raft();
-  const auto change = next_change(*list_, raft.configuration(), [&](raft::MemberId id) {
-    if (id == options_.self.id) return MemberProgress{true, true};
-    const auto it = raft.progress().find(id);
-    // At first, a new leader assumes that every member is active. Only an acknowledgement proves it. An
-    // acknowledgement may also come from a process that has ended since, whose successor may have lost the
-    // data.
-    if (it == raft.progress().end() || it->second.match() == 0) return MemberProgress{};
-    const bool active = it->second.recently_active() && !it->second.cut_off() && !roster_.refuses(id);
-    return MemberProgress{active, active && it->second.match() + kCaughtUp >= raft.last_index()};
-  });
+  renew_goal();
+  const auto change =
+      next_change(*list_, raft.configuration(), [this](raft::MemberId id) { return keeps_up(id); });
   if (!change.has_value()) return;
   if (change->kind == raft::Change::Kind::kRemove && change->id == options_.self.id)
     return member_.hand_over();
-  const auto target = raft::plan_change(raft.configuration(), {*change});
+  const auto target = plan_configuration(raft.configuration(), *change);
   if (!target.ok()) return;
   options_.before_change();
   (void)member_.change_members(*target);

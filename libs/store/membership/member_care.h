@@ -56,6 +56,8 @@ class MemberCare {
   void read_introductions();
   void introduce_self();
   void notice_removal();
+  void renew_goal();
+  bool keeps_up(raft::MemberId id) const;
   void lead_members();
   void remind_members();
   void notice(const std::string& what) const {
@@ -78,6 +80,13 @@ class MemberCare {
   std::map<raft::MemberId, raft::Index>
       confirmed_;         // the last committed entry of each member, when this one led
   bool removed_ = false;  // on_removed was called
+  // On the leader: the entry that a member must have to count for a change of members.
+  struct Goal {
+    raft::Index index = 0;
+    raft::Term term = 0;  // of that entry
+    Revision list = 0;    // the version of the list of members at that time
+    std::int64_t until_ms = 0;
+  } goal_;
   std::string why_not_to_lead_;
   std::string why_not_to_read_;
   std::string silence_;  // Standing::silence, as last reported

@@ -5,6 +5,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/wire.h"
 #include "libs/store/mvcc/command.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
@@ -266,6 +267,10 @@ std::vector<MemberRecord> introductions(const std::vector<raft::Entry>& entries)
   return found;
 }
 
+bool has_left(raft::MemberId id, const raft::Configuration& now) {
+  return !now.voters.empty() && !now.contains(id);
+}
+
 bool is_settled(const MemberRecord& record, const raft::Configuration& now) {
   if (now.joint()) return false;
   switch (record.role) {
@@ -274,21 +279,19 @@ bool is_settled(const MemberRecord& record, const raft::Configuration& now) {
     case MemberRole::kVoter:
       return now.is_voter(record.id);
     case MemberRole::kRemoved:
-      return !now.contains(record.id);
+      return has_left(record.id, now);
   }
   return true;
 }
 
 std::optional<raft::Change> next_change(const MemberList& list, const raft::Configuration& now,
-                                        const std::function<MemberProgress(raft::MemberId)>& progress) {
+                                        const std::function<bool(raft::MemberId)>& keeps_up) {
   if (now.joint()) return std::nullopt;
-  const auto reachable = [&](const raft::Change& change) {
+  const auto can_commit = [&](const raft::Change& change) {
     const auto next = raft::plan_change(now, {change});
     if (!next.ok()) return false;
     const std::vector<raft::MemberId>& voters = next->voters;
-    const auto active =
-        std::count_if(voters.begin(), voters.end(), [&](raft::MemberId id) { return progress(id).active; });
-    return static_cast<std::size_t>(active) * 2 > voters.size();
+    return static_cast<std::size_t>(std::ranges::count_if(voters, keeps_up)) * 2 > voters.size();
   };
   for (const MemberRecord& record : list.records) {
     if (is_settled(record, now)) continue;
@@ -297,13 +300,23 @@ std::optional<raft::Change> next_change(const MemberList& list, const raft::Conf
     if (record.role == MemberRole::kVoter) {
       // A member without a vote first copies the log. The number of its data directory shows that it was
       // started and has applied the log; from then on, the others notice when it loses that directory.
-      const bool ready = now.is_learner(record.id) && progress(record.id).caught_up && record.data_id != 0;
+      const bool ready = now.is_learner(record.id) && keeps_up(record.id) && record.data_id != 0;
       if (!ready && now.is_learner(record.id)) continue;
       change.kind = ready ? raft::Change::Kind::kAddVoter : raft::Change::Kind::kAddLearner;
     }
-    if (reachable(change)) return change;
+    if (can_commit(change)) return change;
   }
   return std::nullopt;
+}
+
+// Raft could remove one voter in one step. But that voter could then be part of the majority that commits the
+// step, and take the second of two copies of acknowledged writes with it. A joint configuration ends only
+// when a majority of the remaining voters has the whole log up to that end.
+Result<raft::Configuration> plan_configuration(const raft::Configuration& now, const raft::Change& change) {
+  COX_ASSIGN_OR_RETURN(raft::Configuration next, raft::plan_change(now, {change}));
+  const bool takes_vote = change.kind == raft::Change::Kind::kRemove && now.is_voter(change.id);
+  if (takes_vote && !raft::planted(raft::Mutant::kRemovalInOneStep)) next.outgoing = now.voters;
+  return next;
 }
 
 }  // namespace coxswain::store

@@ -61,20 +61,21 @@ Result<Replacement> plan_replace(const MemberList& list, const raft::Configurati
 // The transaction that updates a member's own record. Empty: the record is current, or the member is removed.
 Txn plan_introduce(const MemberList& list, const raft::Configuration& now, const MemberRecord& self);
 
-// What the leader knows of the others.
-struct MemberProgress {
-  bool active = false;     // it has answered within an election time-out
-  bool caught_up = false;  // its log is about as long as the leader's
-};
-// The next change that the configuration needs and that is safe: it leaves a majority that can be reached,
-// and gives a vote only to a member that can use it.
+// The next change that the configuration needs and that is safe: it leaves a majority that can commit at
+// once, and gives a vote only to a member that can use it. `keeps_up`: that member answers the leader, and
+// has the entries that were committed a moment ago.
 std::optional<raft::Change> next_change(const MemberList& list, const raft::Configuration& now,
-                                        const std::function<MemberProgress(raft::MemberId)>& progress);
+                                        const std::function<bool(raft::MemberId)>& keeps_up);
+// The configuration that the leader proposes for this change. The errors are those of raft::plan_change().
+Result<raft::Configuration> plan_configuration(const raft::Configuration& now, const raft::Change& change);
 
 // Returns the records that members wrote about themselves in these log entries, which are not applied yet but
 // may be committed.
 std::vector<MemberRecord> introductions(const std::vector<raft::Entry>& entries);
 
+// Whether the group goes on without this member. A new member cannot tell while it has no configuration,
+// which happens when a leader with an earlier release sends it the log from the start.
+bool has_left(raft::MemberId id, const raft::Configuration& now);
 // Whether the configuration gives the member the role that its record asks for.
 bool is_settled(const MemberRecord& record, const raft::Configuration& now);
 

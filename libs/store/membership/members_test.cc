@@ -92,13 +92,33 @@ TEST_CASE("a member gets its vote when the others know its data directory") {
   raft::Configuration now;
   now.voters = {1};
   now.learners = {2};
-  const auto all_is_well = [](raft::MemberId) { return MemberProgress{true, true}; };
+  const auto all_is_well = [](raft::MemberId) { return true; };
   CHECK_FALSE(next_change(list_of({record(1, kVoter, "a"), record(2, kVoter, "b", 0)}), now, all_is_well)
                   .has_value());
   const auto change =
       next_change(list_of({record(1, kVoter, "a"), record(2, kVoter, "b")}), now, all_is_well);
   REQUIRE(change.has_value());
   CHECK(change->kind == raft::Change::Kind::kAddVoter);
+}
+
+TEST_CASE("a voter is removed when a majority of the others keeps up, and through a joint configuration") {
+  const MemberList list = list_of({record(1, kVoter, "a"), record(2, kRemoved, "b"), record(3, kVoter, "c")});
+  raft::Configuration now;
+  now.voters = {1, 2, 3};
+  now.learners = {4};
+  CHECK_FALSE(next_change(list, now, [](raft::MemberId id) { return id != 3; }).has_value());
+  const auto change = next_change(list, now, [](raft::MemberId id) { return id != 2; });
+  REQUIRE(change.has_value());
+  const raft::Configuration joint = plan_configuration(now, *change).value();
+  CHECK(joint == raft::Configuration{{1, 3}, {1, 2, 3}, {4}, {}});
+  CHECK_FALSE(has_left(2, joint));
+  CHECK(has_left(2, raft::leave_joint(joint)));
+  CHECK_FALSE(plan_configuration(now, {raft::Change::Kind::kRemove, 4})->joint());
+}
+
+TEST_CASE("a member without a configuration takes no removal for done") {
+  CHECK_FALSE(has_left(2, {}));
+  CHECK_FALSE(is_settled(record(2, kRemoved, "b"), {}));
 }
 
 TEST_CASE("the last member that votes stays until another one votes") {

@@ -33,6 +33,11 @@ Index Log::committed_change() const {
   return next == changes_.begin() ? 0 : *std::prev(next);
 }
 
+bool Log::has_applied_change() const {
+  const std::vector<Index> changes = stored_.changes();
+  return !changes.empty() && changes.front() <= applied_;
+}
+
 Index Log::first() const { return snapshot_.has_value() ? snapshot_->index + 1 : stored_.first_index(); }
 
 Index Log::last() const {

@@ -39,7 +39,8 @@ class Log {
   Index durable() const { return durable_; }
   // Whether the first unapplied configuration entry is committed.
   bool change_unapplied() const { return !changes_.empty() && changes_.front() <= committed_; }
-  Index committed_change() const;  // the last committed one of these entries; 0: none
+  Index committed_change() const;   // the last committed one of these entries; 0: none
+  bool has_applied_change() const;  // whether one of the stored entries is an applied configuration
   Term last_term() const;
   std::optional<Term> term(Index index) const;
   bool matches(Index index, Term term) const { return this->term(index) == term; }

@@ -67,6 +67,8 @@ constexpr std::array<const char*, static_cast<std::size_t>(Mutant::kCount)> kNam
     "copies-share-folder",
     "incarnation-of-copy-ignored",
     "copied-write-denied",
+    "removal-in-one-step",
+    "new-member-replays-log",
     "floor-read-late",
     "restore-repeats-revisions",
     "restore-keeps-watches",

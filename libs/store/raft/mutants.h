@@ -67,6 +67,8 @@ enum class Mutant : std::uint8_t {
   kCopiesShareFolder,         // a second copy of the state begins in the folder of the first one
   kIncarnationOfCopyIgnored,  // a copied state shows that the clock went back, and the member misses that
   kCopiedWriteDenied,         // a write that may be in a copied state is reported as not done
+  kRemovalInOneStep,          // a voter leaves although a majority of the remaining ones lacks entries
+  kNewMemberReplaysLog,       // a new member gets the log from its start, which does not name the voters
   // The simulation has no threads, so watch/hub_race_test.cc finds this bug.
   kFloorReadLate,  // a watcher skips the events that leave the ring while it reads the history
   // Bugs in a restored store. The simulation restores no snapshots, so member/restores_test.cc finds them.

@@ -703,7 +703,7 @@ start 1
 start 9
 expect 1 log 1,1,1
 expect 1 members 1,9
-expect 9 log 1,1,1,1
+expect 9 log 1,1           # after the snapshot with which a new member begins
 expect 9 members 1+9
 campaign 1                 # 9's vote is needed, and 9 has the longer log
 deliver

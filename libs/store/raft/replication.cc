@@ -49,6 +49,10 @@ bool Raft::send_append(MemberId to, bool even_if_empty) {
   const auto it = progress_.find(to);
   if (it == progress_.end() || it->second.paused()) return false;
   Progress& progress = it->second;
+  // The log does not say with which members the group began. A member that was added later would apply its
+  // first entries without a configuration, or with a wrong one. A snapshot has the right one.
+  if (progress.next() == 1 && log_.has_applied_change() && !planted(Mutant::kNewMemberReplaysLog))
+    return send_snapshot(to, &progress);
   const std::optional<Term> before = log_.term(progress.next() - 1);
   std::vector<Entry> entries;
   if (before.has_value() && progress.next() <= log_.last()) {

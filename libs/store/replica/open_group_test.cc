@@ -211,6 +211,52 @@ TEST_CASE("a member votes until its removal takes effect", "[open-group]") {
   REQUIRE(eventually([&] { return cluster.put(3, "key", "of two").ok(); }));
 }
 
+// Writes more than one message to another member can hold. The last key is "last".
+void write_much(Cluster& cluster, std::uint64_t at) {
+  for (int i = 0; i < 40; ++i)
+    REQUIRE(eventually([&] { return cluster.put(at, "large", std::string(100'000, 'x')).ok(); }));
+  REQUIRE(eventually([&] { return cluster.put(at, "last", "value").ok(); }));
+}
+
+TEST_CASE("a new member does not take a removal that waits for done", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  cluster.close(3);
+  REQUIRE(eventually([&] { return cluster.transfer(1, 2).ok(); }));
+  write_much(cluster, 1);
+  cluster.admin(1).remove_member(2, [](const Result<MemberRecord>&) {});
+  REQUIRE(eventually(
+      [&] { return cluster.admin(2).status().members.at(1).record.role == MemberRole::kRemoved; }));
+  write_much(cluster, 1);
+  REQUIRE(cluster.add(1, 4).ok());
+  GroupStoreOptions joining = cluster.options(4, {1, 2, 3});
+  joining.join = true;
+  joining.cluster_id = cluster.admin(1).status().cluster_id;
+  cluster.open(4, joining);
+  REQUIRE(eventually([&] { return cluster.has(4, "coxswain/members/4") || cluster.told("removed: "); }));
+  REQUIRE_FALSE(cluster.told("removed: "));
+  CHECK(cluster.get(4, "last") == "value");
+  CHECK(cluster.admin(4).status().log_first_index > 1);  // it has never seen the list without the voters
+}
+
+TEST_CASE("new members with the flags of first members never take themselves for voters", "[open-group]") {
+  Cluster cluster;
+  cluster.open(1, cluster.options(1, {}));
+  write_much(cluster, 1);
+  for (std::uint64_t id = 2; id <= 3; ++id) {
+    REQUIRE(cluster.add(1, id).ok());
+    GroupStoreOptions flags = cluster.of_three(id);
+    flags.cluster_id = cluster.admin(1).status().cluster_id;
+    cluster.open(id, flags);
+    GroupStatus first;
+    REQUIRE(eventually([&] { return (first = cluster.admin(id).status()).applied_index > 0; }));
+    CHECK(first.log_first_index > 1);  // it has never had only a part of the data
+    CHECK_FALSE(first.members.at(id - 1).votes);
+    CHECK(cluster.get(id, "last") == "value");
+  }
+}
+
 TEST_CASE("members find each other when their machines have new addresses", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
