@@ -18,8 +18,8 @@ struct Eviction {
   std::string_view message = {};
   std::string_view phase = {};  // of the pod, if it will never report its end
   std::optional<std::int64_t> grace_period_seconds = std::nullopt;
-  // True: if the pod's status cannot be written, the pod stays and the error is returned. False: the pod is
-  // then deleted without the condition.
+  // True: if the pod's status cannot be written, the pod stays and the error is returned, unless the object
+  // is too large. False: the pod is then deleted without the condition.
   bool needs_condition = false;
 };
 

@@ -16,10 +16,8 @@ TEST_CASE("a pod is evicted with a condition that says why, and without it only 
     int code;  // 0: the pod is deleted
   };
   const std::vector<Row> rows = {
-      {200, true, {"PATCH", "DELETE"}, 0},
-      {200, false, {"PATCH", "DELETE"}, 0},
-      {413, true, {"PATCH"}, 413},
-      {413, false, {"PATCH", "DELETE"}, 0},
+      {200, true, {"PATCH", "DELETE"}, 0}, {200, false, {"PATCH", "DELETE"}, 0}, {403, true, {"PATCH"}, 403},
+      {413, true, {"PATCH", "DELETE"}, 0}, {413, false, {"PATCH", "DELETE"}, 0},
   };
   for (const Row& row : rows) {
     auto transport = std::make_shared<FakeTransport>([&](const http::ClientRequest& request) {
