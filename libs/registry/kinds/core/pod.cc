@@ -77,15 +77,30 @@ void prepare_create(const Context& context, json::Value& object) {
   }
 }
 
+constexpr const char* kMirrorPath = "metadata.annotations[kubernetes.io/config.mirror]";
+
+// Null: it is no mirror pod. Kubelets do not run those, so a pod is one for its whole life, or never.
+const json::Value* mirror_annotation(const json::Value& pod) {
+  return pod.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"});
+}
+
 void validate_create(const Context& context, const json::Value& object, Causes& out) {
   warn_of_pod_spec(context, object.find("spec"), "spec");
   FieldErrors errors(out);
   validate_new_pod(object, errors);
+  const json::Value* mirror = mirror_annotation(object);
+  if (mirror != nullptr && object.get_string_path({"spec", "nodeName"}).empty())
+    errors.invalid(kMirrorPath, *mirror, "must set spec.nodeName if mirror pod annotation is set");
 }
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   validate_pod(object, errors);
+  const json::Value *was_mirror = mirror_annotation(old), *mirror = mirror_annotation(object);
+  if (was_mirror == nullptr && mirror != nullptr)
+    errors.forbidden(kMirrorPath, "may not add mirror pod annotation");
+  if (was_mirror != nullptr && (mirror == nullptr || *mirror != *was_mirror))
+    errors.forbidden(kMirrorPath, "may not remove or update mirror pod annotation");
   const json::Value* before = old.find("spec");
   const json::Value* now = object.find("spec");
   if (before != nullptr && now != nullptr) validate_pod_update(*before, *now, errors);
