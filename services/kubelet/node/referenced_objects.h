@@ -31,6 +31,10 @@ class ReferencedObjects {
   static constexpr std::int64_t kRefreshMs = 10'000;
   // A container that starts never gets a copy that is older than this.
   static constexpr std::int64_t kFreshMs = 1'000;
+  // After a refusal, nothing is read for the pods that name the object for this long. The API refuses when it
+  // knows none of them on this node, so it would refuse all their other objects, too, and each refusal makes
+  // it search the pods of the node.
+  static constexpr std::int64_t kRefusedMs = 30'000;
   // The limit for all copies together. Pods can name more objects than fit into the memory of a node.
   static constexpr std::size_t kMostBytes = 64 << 20;
 
@@ -58,7 +62,8 @@ class ReferencedObjects {
     for (const std::string& name : names) {
       ItemPtr& item = items_[client::object_key(ns, name)];
       if (!item) item = std::make_shared<Item>(Item{ns, name});
-      ++item->users;
+      item->users.insert(&user);
+      ++item->additions;
       item->fresh = false;  // a new pod gets what the API has now
       user.items.push_back(item);
     }
@@ -68,7 +73,7 @@ class ReferencedObjects {
     const auto user = pods_.find(pod_uid);
     if (user == pods_.end()) return;
     for (const ItemPtr& item : user->second.items) {
-      if (--item->users > 0) continue;
+      if (item->users.erase(&user->second) == 0 || !item->users.empty()) continue;
       drop(item);
       items_.erase(client::object_key(item->ns, item->name));
     }
@@ -88,8 +93,11 @@ class ReferencedObjects {
         return item->object;
     }
     Pointer object;
-    for (int i = 0; i < kFirstTries && !read(item, object) && !is_known(*item); ++i)
-      sleep_for_ms(kFirstRetryMs, {});
+    for (int i = 0; i < kFirstTries && !is_refused(*item); ++i) {
+      if (i > 0) sleep_for_ms(kFirstRetryMs, {});
+      // An object without a copy gets a second chance, because a container would start without it.
+      if (read(item, object, i > 0 || is_known(*item)) || is_known(*item)) break;
+    }
     const std::lock_guard lock(mutex_);
     item->missed = !item->known && !object;
     return object ? object : item->object;
@@ -103,6 +111,7 @@ class ReferencedObjects {
       const std::lock_guard lock(mutex_);
       const std::int64_t now = clock_.now_ms();
       for (auto& [uid, user] : pods_) {
+        if (now < user.refused_until_ms) continue;
         for (std::size_t i = 0; i < user.items.size(); ++i) {
           const ItemPtr& item = user.items[user.next++ % user.items.size()];
           if (item->asked && now - item->read_ms < kRefreshMs) continue;
@@ -114,7 +123,7 @@ class ReferencedObjects {
     for (const ItemPtr& item : old) {
       if (stop.stop_requested() || api_is_silent()) return;
       Pointer object;
-      read(item, object);
+      read(item, object, true);
     }
   }
 
@@ -125,13 +134,15 @@ class ReferencedObjects {
   static constexpr int kFirstTries = 4;
   static constexpr std::int64_t kFirstRetryMs = 500;
 
+  struct User;
   struct Item {
     std::string ns, name;
-    std::size_t users = 0;
-    bool asked = false;   // the API has answered
-    bool known = false;   // and its answer is still here
-    bool fresh = false;   // and since then no pod was added that names it
-    bool missed = false;  // get() had to say null because the API had not answered
+    std::set<User*> users{};
+    std::size_t additions = 0;  // of users, so far
+    bool asked = false;         // the API has answered
+    bool known = false;         // and its answer is still here
+    bool fresh = false;         // and since then no pod was added that names it
+    bool missed = false;        // get() had to say null because the API had not answered
     std::int64_t read_ms = 0;
     std::string version{};  // the last one that the API had; empty: none
     Pointer object{};       // null: there is none
@@ -141,11 +152,18 @@ class ReferencedObjects {
   struct User {
     std::vector<ItemPtr> items;
     std::size_t next = 0;  // to refresh
+    std::int64_t refused_until_ms = 0;
   };
 
   bool is_known(const Item& item) {
     const std::lock_guard lock(mutex_);
     return item.known;
+  }
+  bool is_refused(const Item& item) {
+    const std::lock_guard lock(mutex_);
+    const std::int64_t now = clock_.now_ms();
+    return std::all_of(item.users.begin(), item.users.end(),
+                       [&](const User* user) { return now < user->refused_until_ms; });
   }
   bool api_is_silent() {
     const std::lock_guard lock(mutex_);
@@ -153,7 +171,12 @@ class ReferencedObjects {
   }
 
   // False: the API did not say whether there is such an object.
-  bool read(const ItemPtr& item, Pointer& object) {
+  bool read(const ItemPtr& item, Pointer& object, bool refusal_counts) {
+    std::size_t additions = 0;
+    {
+      const std::lock_guard lock(mutex_);
+      additions = item->additions;
+    }
     auto answer = client_.get<T>(item->ns, item->name);
     const std::int64_t now = clock_.now_ms();
     if (answer.ok()) object = std::make_shared<const T>(*std::move(answer));
@@ -163,6 +186,9 @@ class ReferencedObjects {
       const std::lock_guard lock(mutex_);
       if (!object && !client::is_not_found(answer.error())) {
         if (client::is_connection_error(answer.error())) silent_until_ms_ = now + kSilenceMs;
+        // A refusal says nothing about a pod that was added during the request.
+        if (answer.error().code == 403 && refusal_counts && additions == item->additions)
+          for (User* user : item->users) user->refused_until_ms = now + kRefusedMs;
         return false;
       }
       std::string version = object ? object->metadata.uid + "/" + object->metadata.resourceVersion : "";
@@ -179,7 +205,7 @@ class ReferencedObjects {
   // Needs mutex_. The largest copies make room for others: they are read again when they are needed.
   void keep(const ItemPtr& item, const Pointer& object, std::size_t bytes) {
     drop(item);
-    if (item->users == 0) return;  // its last pod has gone meanwhile
+    if (item->users.empty()) return;  // its last pod has gone meanwhile
     item->object = object;
     item->bytes = bytes;
     bytes_ += bytes;

@@ -21,7 +21,7 @@ struct Api {
     const std::string name = request.target.substr(request.target.rfind('/') + 1);
     ++asked[name];
     if (down) return make_error(ErrorCode::kUnavailable, "down");
-    if (std::exchange(refuses_once, false))
+    if (std::exchange(refuses_once, false) || (refuses && name.starts_with("refused")))
       return client::answer_of(403, R"({"code":403,"reason":"Forbidden"})");
     const auto version = versions.find(name);
     if (version == versions.end()) return client::answer_of(404, R"({"code":404,"reason":"NotFound"})");
@@ -31,7 +31,7 @@ struct Api {
   }
   std::size_t value_bytes = 1;
   std::map<std::string, int> versions, asked;
-  bool down = false, refuses_once = false;
+  bool down = false, refuses_once = false, refuses = true;
 };
 
 struct Fixture {
@@ -135,4 +135,32 @@ TEST_CASE("referenced objects: a refusal does not mean that the object is missin
   f.objects.add("a", {"one"}, "pod");
   CHECK(f.version("one") == "1");
   CHECK(f.api.asked["one"] == 2);
+}
+
+TEST_CASE("referenced objects: after a refusal, nothing is read for that pod for a while") {
+  Fixture f;
+  f.api.versions = {{"refused1", 1}, {"shared", 1}};
+  f.objects.add("a", {"refused1", "refused2", "refused3", "shared"}, "refused pod");
+  f.objects.add("a", {"shared"}, "pod");
+  CHECK(f.version("refused1") == "none");
+  CHECK(f.version("shared") == "1");
+  const std::size_t requests = f.transport->requests().size();
+  CHECK(requests == 3);
+  for (const char* name : {"refused1", "refused2", "refused3"}) {
+    CHECK(f.version(name) == "none");
+    f.objects.refresh();
+  }
+  CHECK(f.transport->requests().size() == requests);
+
+  f.api.refuses = false;
+  SECTION("a new pod does not wait for that") {
+    f.objects.add("a", {"refused1"}, "new pod");
+    CHECK(f.version("refused1") == "1");
+  }
+  SECTION("later, the pod is told that its object is there") {
+    f.clock.advance_ms(60'000);
+    f.objects.refresh();
+    CHECK(f.changes == 1);
+    CHECK(f.version("refused1") == "1");
+  }
 }
