@@ -5,7 +5,8 @@ coxswain_folder(kubelet_core core TEST kubelet_core_test
   DEPS cox_api_rules cox_api_types cox_base cox_json PRIVATE_DEPS cox_api_meta)
 coxswain_folder(kubelet_network network DEPS cox_base cox_netfilter PRIVATE_DEPS cox_files cox_log)
 coxswain_folder(kubelet_volumes volumes TEST kubelet_volumes_test TEST_DEPS cox_files DEPS cox_kubelet_core cox_files)
-coxswain_folder(kubelet_pods pods DEPS cox_kubelet_volumes cox_client cox_controllers PRIVATE_DEPS cox_grpc cox_http_client cox_log)
+coxswain_folder(kubelet_pods pods
+  DEPS cox_kubelet_volumes cox_client cox_controllers PRIVATE_DEPS cox_grpc cox_http_client cox_log OpenSSL::Crypto)
 coxswain_folder(kubelet_node node server
   DEPS cox_kubelet_network cox_kubelet_pods cox_client PRIVATE_DEPS cox_http_server cox_log cox_threads)
 coxswain_folder(kubelet_docker runtime/docker EXCEPT runtime/docker/docker_test.cc

@@ -136,6 +136,11 @@ const char* default_pull_policy(std::string_view reference) {
   return colon != std::string_view::npos && tagged.substr(colon) == ":latest" ? "Always" : "IfNotPresent";
 }
 
+std::string image_repository(std::string_view reference) {
+  const std::string name = complete_name(reference);
+  return name.substr(0, tag_separator(name));
+}
+
 bool same_image_name(std::string_view a, std::string_view b) { return complete_name(a) == complete_name(b); }
 
 const char* image_name_problem(std::string_view reference) {

@@ -21,6 +21,9 @@ const char* default_pull_policy(std::string_view reference);
 // "repository@sha256:..."; the first with a digest when none is of that repository, empty without any.
 std::string image_digest(std::string_view reference, const std::vector<std::string>& names);
 
+// Without tag and digest, and always in the same form: "docker.io/library/busybox" for "busybox:1".
+std::string image_repository(std::string_view reference);
+
 // Whether both name the same image of the same registry, in whatever way: Docker Hub's host may be left out,
 // and so may the tag "latest". A digest makes no difference.
 bool same_image_name(std::string_view a, std::string_view b);

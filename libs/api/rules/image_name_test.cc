@@ -97,6 +97,13 @@ TEST_CASE("two names of one image") {
   CHECK(same_image_name("busybox", "docker.io/library/busybox:latest"));
 }
 
+TEST_CASE("the repository of an image") {
+  for (const char* name : {"busybox", "library/busybox:1", "index.docker.io/busybox:1@sha256:12"})
+    CHECK(image_repository(name) == "docker.io/library/busybox");
+  for (const char* name : {"r.io:5000/a", "r.io:5000/a:1", "r.io:5000/a@sha256:12"})
+    CHECK(image_repository(name) == "r.io:5000/a");
+}
+
 TEST_CASE("the digest that says where an image came from") {
   const std::vector<std::string> names = {"a:1", "b@sha256:1", "r.io:5000/a@sha256:2"};
   CHECK(image_digest("r.io:5000/a:7", names) == "r.io:5000/a@sha256:2");

@@ -65,7 +65,8 @@ PodActions::PodActions(const Parts& parts)
       room_(parts.room),
       statuses_(parts.statuses),
       prober_(parts.prober),
-      images_(std::make_unique<PodImages>(runtime_, pod_api_, entries_, health_, *options_.clock)),
+      images_(
+          std::make_unique<PodImages>(runtime_, pod_api_, entries_, health_, parts.pulls, *options_.clock)),
       hooks_(kHooksAtOnce) {}
 
 PodActions::~PodActions() = default;
@@ -241,7 +242,7 @@ Result<void> PodActions::mount_images(PodEntry& entry, const std::string& contai
   for (const v1::Volume* volume : image_volumes(*entry.pod, container)) {
     const std::string folder = volumes_.volume_dir(entry.pod->metadata.uid, volume->name);
     if (is_mount_point(folder)) continue;
-    const auto mounted = runtime_.mount_image(volume->image->reference, folder);
+    const auto mounted = runtime_.mount_image(entry.image_ids[image_note_name(*volume)], folder);
     if (mounted.ok()) continue;
     // The image was removed after its pull.
     if (mounted.error().code == ErrorCode::kNotFound) entry.memory.notes.erase(image_note_name(*volume));
@@ -291,13 +292,14 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
   }
   const bool ask_image = c.securityContext || entry.pod->spec.securityContext;
   if (ask_image) {
-    COX_ASSIGN_OR_RETURN(const auto image, runtime_.find_image(c.image));
+    COX_ASSIGN_OR_RETURN(const auto image, runtime_.find_image(entry.image_ids[c.name]));
     if (image) request.image_user = image->user;
   }
   entry.programs.erase(c.name);
   for (const auto& [name, size] : entry.programs) request.other_programs.add(size);
-  auto spec = container_spec(request);
-  if (spec.ok()) entry.programs[c.name] = program_size(*spec);
+  COX_ASSIGN_OR_RETURN(ContainerSpec spec, container_spec(request));
+  spec.image = entry.image_ids[c.name];
+  entry.programs[c.name] = program_size(spec);
   return spec;
 }
 
@@ -374,15 +376,14 @@ bool PodActions::resize_container(PodEntry& entry, const Action& action) {
 void PodActions::post_start(PodEntry& entry, const v1::Container& c, const std::string& id) {
   entry.memory.post_start[id] = PostStart::kRunning;
   const std::string uid = entry.pod->metadata.uid;
-  hooks_.run(uid, [this, uid, id, pod = entry.pod, container = c,
-                   ip = facts(entry).pod_ip](const std::stop_token& stop) {
+  hooks_.run(uid, [this, uid, id, container = c, ip = facts(entry).pod_ip](const std::stop_token& stop) {
     const v1::LifecycleHandler& hook = *container.lifecycle->postStart;
     const ProbeOutcome outcome = run_hook(runtime_, id, container, hook, ip, kHookTimeoutMs, stop);
     if (stop.stop_requested()) return;
-    if (!outcome.success)
+    if (const auto pod = entries_.pod(uid); pod && !outcome.success)
       pod_api_.event(*pod, container.name, true, "FailedPostStartHook",
                      "PostStartHook failed: " + outcome.message);
-    entries_.post(uid, [id, success = outcome.success](PodEntry& e) {
+    entries_.post(uid, "postStart " + id, [id, success = outcome.success](PodEntry& e) {
       const auto state = e.memory.post_start.find(id);
       if (state == e.memory.post_start.end()) return;  // the container has ended meanwhile
       if (success) {
@@ -410,17 +411,16 @@ bool PodActions::begin_kill(PodEntry& entry, const Action& action) {
   if (!c || !c->lifecycle || !c->lifecycle->preStop || action.grace_ms == 0)
     return send_term(entry, action.id);
   const std::string uid = entry.pod->metadata.uid;
-  const auto pod = entry.pod;
-  hooks_.run(uid, [this, uid, pod, id = action.id, container = *c, ip = facts(entry).pod_ip,
+  hooks_.run(uid, [this, uid, id = action.id, container = *c, ip = facts(entry).pod_ip,
                    grace_ms = action.grace_ms](const std::stop_token& stop) {
     const v1::LifecycleHandler& hook = *container.lifecycle->preStop;
     const auto outcome = run_hook(runtime_, id, container, hook, ip, grace_ms, stop);
     if (stop.stop_requested()) return;
-    if (!outcome.success) {
+    if (const auto pod = entries_.pod(uid); pod && !outcome.success) {
       pod_api_.event(*pod, container.name, true, "FailedPreStopHook",
                      "PreStopHook failed: " + outcome.message);
     }
-    entries_.post(uid, [id](PodEntry& e) {
+    entries_.post(uid, "preStop " + id, [id](PodEntry& e) {
       if (const auto it = e.memory.kills.find(id); it != e.memory.kills.end()) it->second.hook_done = true;
     });
   });

@@ -22,6 +22,7 @@
 namespace coxswain::kubelet {
 
 class PodImages;
+class PullRecords;
 
 // Only the worker that has a pod passes its entry. The rest is thread-safe.
 class PodActions {
@@ -36,6 +37,7 @@ class PodActions {
     NodeRoom& room;
     StatusWriter& statuses;
     Prober& prober;
+    PullRecords& pulls;
   };
   explicit PodActions(const Parts& parts);
   ~PodActions();

@@ -17,7 +17,7 @@ TEST_CASE("image volumes: only the containers that mount one wait for its image,
   node.runtime.add_image("files:1", true);
   REQUIRE(node.eventually([&] { return node.ready(); }, 500));
   CHECK(node.runtime.calls("pull").size() == 2);  // the first one has failed
-  CHECK(node.runtime.calls("mount_image").front() == "files:1");
+  CHECK(node.runtime.calls("mount_image").front() == "sha256:files:1");
   const std::vector<Mount> made = node.runtime.spec_of(node.runtime.id_of("b")).mounts;
   const auto mount = std::find_if(made.begin(), made.end(), [](const Mount& m) { return m.target == "/v"; });
   REQUIRE(mount != made.end());

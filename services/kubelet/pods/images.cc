@@ -27,14 +27,39 @@ bool wants_other_image(const PodEntry& entry, const std::string& container, cons
   return now && now->image != image;
 }
 
+void note_present(PodEntry& entry, const std::string& container, const std::string& name,
+                  const ImageInfo& image) {
+  StartNote& note = entry.memory.notes[container];
+  note = {};
+  note.image = ImageStep::kPresent;
+  note.image_digest = api::image_digest(name, image.names);
+  entry.image_ids[container] = image.id;
+}
+
+// As in Kubernetes, an image is open to pods with the same credentials, and to pods with the same Secret,
+// whose password may have changed.
+PullRecords::Proofs proofs_of(const Credentials& credentials, const v1::Secret& secret) {
+  const auto& metadata = secret.metadata;
+  return {"credentials " + std::to_string(credentials.user.size()) + " " + credentials.user +
+              credentials.password,
+          "secret " + metadata.uid + " " + metadata.namespace_ + "/" + metadata.name};
+}
+
+// The runtime has answered with an error before the transfer began.
+bool is_refusal(const Error& error) {
+  return error.code == ErrorCode::kNotFound || error.code == ErrorCode::kInvalidArgument ||
+         error.code == ErrorCode::kInternal;
+}
+
 }  // namespace
 
 PodImages::PodImages(Runtime& runtime, PodApi& pod_api, PodEntries& entries, RuntimeHealth& health,
-                     const Clock& clock)
+                     PullRecords& records, const Clock& clock)
     : runtime_(runtime),
       pod_api_(pod_api),
       entries_(entries),
       health_(health),
+      records_(records),
       clock_(clock),
       pulling_(kPullsAtOnce) {}
 
@@ -61,14 +86,12 @@ void PodImages::ensure(PodEntry& entry, const v1::Container& c) {
     entry.start_failed(c.name, "ImageInspectError", image.error().message, now_ms() + kRetryMs);
     return;
   }
-  if (image->has_value()) {
-    StartNote& note = entry.memory.notes[c.name];
-    note = {};
-    note.image = ImageStep::kPresent;
-    note.image_digest = api::image_digest(c.image, (*image)->names);
+  if (image->has_value() && may_use(*entry.pod, c.image, **image)) {
+    note_present(entry, c.name, c.image, **image);
     if (!entry.observed.latest(c.name)) {
-      pod_api_.event(*entry.pod, c.name, false, "Pulled",
-                     "Container image \"" + c.image + "\" already present on machine");
+      pod_api_.event(
+          *entry.pod, c.name, false, "Pulled",
+          "Container image \"" + c.image + "\" already present on machine and can be accessed by the pod");
     }
     return;
   }
@@ -83,6 +106,15 @@ void PodImages::ensure(PodEntry& entry, const v1::Container& c) {
     return;
   }
   start_pull(entry, c);
+}
+
+bool PodImages::may_use(const v1::Pod& pod, const std::string& name, const ImageInfo& image) {
+  return records_.allows(image, [&] {
+    PullRecords::Proofs all;
+    for (const Login& login : logins_for(pod, name))
+      all.insert(all.end(), login.proofs.begin(), login.proofs.end());
+    return all;
+  });
 }
 
 void PodImages::start_pull(PodEntry& entry, const v1::Container& c) {
@@ -103,39 +135,29 @@ void PodImages::start_pull(PodEntry& entry, const v1::Container& c) {
   }
   pod_api_.event(*entry.pod, c.name, false, "Pulling", "Pulling image \"" + c.image + "\"");
   entry.memory.notes[c.name].image = ImageStep::kPulling;
-  pulling_.run(uid, [this, pod = entry.pod, name = c.name, image = c.image](const std::stop_token& stop) {
-    pull(*pod, name, image, stop);
+  pulling_.run(uid, [this, uid, name = c.name, image = c.image](const std::stop_token& stop) {
+    pull(uid, name, image, stop);
   });
 }
 
-void PodImages::pull(const v1::Pod& pod, const std::string& name, const std::string& image,
+void PodImages::pull(const std::string& uid, const std::string& name, const std::string& image,
                      const std::stop_token& stop) {
-  const std::string uid = pod.metadata.uid;
-  const std::string key = pull_key(pod, image);
+  // It is looked up only now, or each waiting pull could keep another version of the pod in memory.
+  const auto pod = entries_.pod(uid);
+  if (!pod) return;
+  const std::string key = pull_key(*pod, image), topic = "pull " + name + " " + image;
   const std::int64_t began = now_ms();
-  Result<void> pulled;
-  const std::vector<Credentials> credentials = image_credentials(pod, image);
-  if (credentials.empty()) pulled = runtime_.pull(image, std::nullopt, stop);
-  for (const Credentials& own : credentials) {
-    pulled = runtime_.pull(image, own, stop);
-    if (pulled.ok() || stop.stop_requested()) break;
-  }
+  const Result<ImageInfo> pulled = pull_and_record(image, logins_for(*pod, image), stop);
   const std::int64_t ended = now_ms();
   if (pulled.ok()) {
     {
       const std::lock_guard lock(mutex_);
       pulls_.erase(key);
     }
-    pod_api_.event(pod, name, false, "Pulled",
+    pod_api_.event(*pod, name, false, "Pulled",
                    "Successfully pulled image \"" + image + "\" in " + std::to_string(ended - began) + "ms");
-    const auto found = runtime_.find_image(image);
-    const std::string digest =
-        found.ok() && found->has_value() ? api::image_digest(image, (*found)->names) : "";
-    entries_.post(uid, [name, image, digest](PodEntry& e) {
-      if (wants_other_image(e, name, image)) return;
-      e.memory.notes[name] = {};
-      e.memory.notes[name].image = ImageStep::kPresent;
-      e.memory.notes[name].image_digest = digest;
+    entries_.post(uid, topic, [name, image, found = *pulled](PodEntry& e) {
+      if (!wants_other_image(e, name, image)) note_present(e, name, image, found);
     });
     return;
   }
@@ -149,19 +171,53 @@ void PodImages::pull(const v1::Pod& pod, const std::string& name, const std::str
     b.failed_ms = ended;
     b.message = why;
   }
-  pod_api_.event(pod, name, true, "Failed", "Failed to pull image \"" + image + "\": " + why);
-  pod_api_.event(pod, name, true, "Failed", "Error: ErrImagePull");
-  entries_.post(uid, [name, image, message, ended](PodEntry& e) {
+  pod_api_.event(*pod, name, true, "Failed", "Failed to pull image \"" + image + "\": " + why);
+  pod_api_.event(*pod, name, true, "Failed", "Error: ErrImagePull");
+  entries_.post(uid, topic, [name, image, message, ended](PodEntry& e) {
     if (wants_other_image(e, name, image)) return;
     e.memory.notes[name] = {ImageStep::kUnknown, "ErrImagePull", message, ended + kFailedPullRestMs};
   });
 }
 
+Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std::vector<Login>& logins,
+                                             const std::stop_token& stop) {
+  // A pull may replace an image that is too large to be inspected.
+  const auto before = runtime_.find_image(image);
+  if (!before.ok() && before.error().code != ErrorCode::kResourceExhausted) return before.error();
+  COX_ASSIGN_OR_RETURN(const PullRecords::Ticket ticket,
+                       records_.begin(image, before.ok() && before->has_value() ? (*before)->id : ""));
+  Result<void> pulled;
+  PullRecords::Proofs proofs;
+  bool all_refused = true;
+  const auto attempt = [&](const std::optional<Credentials>& credentials) {
+    pulled = runtime_.pull(image, credentials, stop);
+    all_refused = all_refused && !pulled.ok() && is_refusal(pulled.error());
+  };
+  if (logins.empty()) attempt(std::nullopt);
+  for (const Login& login : logins) {
+    attempt(login.credentials);
+    proofs = login.proofs;
+    if (pulled.ok() || stop.stop_requested()) break;
+  }
+  if (all_refused) {
+    records_.refused(ticket);
+    return pulled.error();
+  }
+  const auto found =
+      pulled.ok() ? runtime_.find_image(image) : Result<std::optional<ImageInfo>>(pulled.error());
+  if (!found.ok() || !found->has_value()) {
+    records_.interrupted(ticket);
+    return found.ok() ? make_error(ErrorCode::kNotFound, "the image is gone right after its pull")
+                      : found.error();
+  }
+  COX_RETURN_IF_ERROR(records_.succeeded(ticket, (*found)->id, proofs));
+  return **found;
+}
+
 // The pod's credentials for an image, best first. A pod may name one Secret many times.
-std::vector<Credentials> PodImages::image_credentials(const v1::Pod& pod, const std::string& image) {
+std::vector<PodImages::Login> PodImages::logins_for(const v1::Pod& pod, const std::string& image) {
   const ObjectSource objects = pod_api_.objects();
-  std::vector<std::shared_ptr<const v1::Secret>> secrets;  // `configs` points into them
-  std::vector<std::string_view> configs;
+  std::vector<Login> out;
   std::set<std::string_view> names;
   std::size_t bytes = 0;
   for (const auto& ref : pod.spec.imagePullSecrets) {
@@ -176,15 +232,20 @@ std::vector<Credentials> PodImages::image_credentials(const v1::Pod& pod, const 
     }
     auto secret = objects.secret(pod.metadata.namespace_, ref.name);
     if (!secret) continue;
+    std::vector<std::string_view> configs;
     for (const char* key : {".dockerconfigjson", ".dockercfg"}) {
       const auto it = secret->data.find(key);
       if (it == secret->data.end()) continue;
       configs.emplace_back(it->second);
       bytes += it->second.size();
     }
-    secrets.push_back(std::move(secret));
+    std::vector<Credentials> found = credentials_for(image, configs);
+    if (found.size() > kMaxCredentials) found.resize(kMaxCredentials);
+    for (const Credentials& one : found) out.push_back({one, proofs_of(one, *secret)});
   }
-  std::vector<Credentials> out = credentials_for(image, configs);
+  std::stable_sort(out.begin(), out.end(), [](const Login& a, const Login& b) {
+    return a.credentials.server.size() > b.credentials.server.size();
+  });
   if (out.size() > kMaxCredentials) out.resize(kMaxCredentials);
   return out;
 }

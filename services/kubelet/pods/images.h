@@ -11,6 +11,7 @@
 #include "services/kubelet/pods/lanes.h"
 #include "services/kubelet/pods/pod_api.h"
 #include "services/kubelet/pods/pod_entries.h"
+#include "services/kubelet/pods/pull_records.h"
 #include "services/kubelet/pods/runtime_health.h"
 #include "services/kubelet/runtime/runtime.h"
 
@@ -20,9 +21,10 @@ namespace coxswain::kubelet {
 class PodImages {
  public:
   PodImages(Runtime& runtime, PodApi& pod_api, PodEntries& entries, RuntimeHealth& health,
-            const Clock& clock);
+            PullRecords& records, const Clock& clock);
 
-  // Looks for the image, and begins to pull it if the pull policy says so. The note of the container
+  // Looks for the image, and begins to pull it if the pull policy says so. An image that the pod may not
+  // use counts as absent. The note of the container
   // (PodMemory::notes) has the outcome, after a pull as soon as that has ended.
   void ensure(PodEntry& entry, const v1::Container& container);
   // Ends the pod's pulls, also those that wait. Containers that still need an image begin again.
@@ -36,16 +38,24 @@ class PodImages {
     std::int64_t failed_ms = 0;
     std::string message;
   };
+  struct Login {
+    Credentials credentials;
+    PullRecords::Proofs proofs;
+  };
+  bool may_use(const v1::Pod& pod, const std::string& name, const ImageInfo& image);
   void start_pull(PodEntry& entry, const v1::Container& container);
-  void pull(const v1::Pod& pod, const std::string& container, const std::string& image,
+  void pull(const std::string& uid, const std::string& container, const std::string& image,
             const std::stop_token& stop);
-  std::vector<Credentials> image_credentials(const v1::Pod& pod, const std::string& image);
+  Result<ImageInfo> pull_and_record(const std::string& image, const std::vector<Login>& logins,
+                                    const std::stop_token& stop);
+  std::vector<Login> logins_for(const v1::Pod& pod, const std::string& image);
   std::int64_t now_ms() const { return clock_.now_ms(); }
 
   Runtime& runtime_;
   PodApi& pod_api_;
   PodEntries& entries_;
   RuntimeHealth& health_;
+  PullRecords& records_;
   const Clock& clock_;
   std::mutex mutex_;
   std::map<std::string, PullBackoff> pulls_;  // by pod uid and image; guarded by mutex_

@@ -73,15 +73,15 @@ TEST_CASE("images: the pulls of a pod end when its time is over") {
 
 TEST_CASE("images: a pull ends with its pod, and nothing of it is remembered") {
   Pulls pulls;
-  SharedManualClock clock;
-  WatchedRuntime runtime(clock);
-  FakePodApi cluster;
+  Node node;
   PodEntries entries;
   RuntimeHealth health;
-  PodImages images(runtime, cluster, entries, health, clock);
-  pulls.hang(runtime);
+  PullRecords records(node.root, node.clock);
+  PodImages images(node.runtime, node.cluster, entries, health, records, node.clock);
+  pulls.hang(node.runtime);
   PodEntry entry;
   entry.pod = pod_from(R"({"containers":[{"name":"c","image":"absent:1"}]})");
+  entries.set_pod(entry.pod);
   images.ensure(entry, entry.pod->spec.containers[0]);
   for (int i = 0; i < 12'000 && pulls.begun == 0; ++i)
     std::this_thread::sleep_for(std::chrono::milliseconds(5));

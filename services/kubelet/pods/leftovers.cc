@@ -17,6 +17,7 @@ constexpr std::int64_t kClearMs = 3000;  // that a start waits for the end of po
 
 void Leftovers::clear(const std::vector<ObservedContainer>& all, bool first) {
   if (first) report_others();
+  end_gone_pods(all);
   remove_orphans(all);
   if (first) wait_for_orphans();
   clear_remains(all);
@@ -27,7 +28,7 @@ void Leftovers::clear_remains(const std::vector<ObservedContainer>& all) {
   for (const auto& pod : entries_.pods())
     if (is_over(pod->status)) over.insert(pod->metadata.uid);
   for (const auto& uid : pods_to_clear(all, over, most_remains_bytes_))
-    entries_.post(uid, [](PodEntry& e) { e.memory.remains_go = true; });
+    entries_.post(uid, "remains", [](PodEntry& e) { e.memory.remains_go = true; });
 }
 
 // Folders that may be a user's stay. Those of pods that still run are taken over when their volumes are
@@ -40,6 +41,38 @@ void Leftovers::report_others() const {
               {{"first", volumes_.pod_dir(others.front())}, {"count", std::to_string(others.size())}});
 }
 
+// The worker of a pod that is gone from the API may be held up for minutes. The pod must not run meanwhile,
+// because it counts for no quota and takes no room. Its worker removes it later.
+void Leftovers::end_gone_pods(const std::vector<ObservedContainer>& all) {
+  std::map<std::string, std::vector<ObservedContainer>> running;  // by pod
+  for (const auto& c : all) {
+    if (c.state == RunState::kRunning && !entries_.pod(c.pod_uid) && entries_.find(c.pod_uid))
+      running[c.pod_uid].push_back(c);
+  }
+  for (auto& [uid, containers] : running) {
+    clear_aside(uid, [this, containers = std::move(containers)] {
+      for (const auto& c : containers) {
+        const auto ended = c.sandbox ? runtime_.stop_sandbox(c.id) : runtime_.kill(c.id);
+        if (!ended.ok() && ended.error().code != ErrorCode::kNotFound) health_.failed(ended.error());
+      }
+    });
+  }
+}
+
+// Each pod is cleared separately, because the runtime may take minutes for a container, or never remove it.
+// Does nothing while earlier work for the pod goes on.
+void Leftovers::clear_aside(const std::string& uid, std::function<void()> work) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (!cleared_now_.insert(uid).second) return;
+  }
+  clearing_.run(uid, [this, uid, work = std::move(work)](const std::stop_token&) {
+    work();
+    const std::lock_guard lock(mutex_);
+    cleared_now_.erase(uid);
+  });
+}
+
 // Removes the pods that were deleted from the API while this kubelet did not watch. It considers only
 // containers that were listed before it reads `entries_`, because a new pod gets its entry before its
 // containers.
@@ -47,19 +80,10 @@ void Leftovers::remove_orphans(const std::vector<ObservedContainer>& all) {
   std::map<std::string, std::vector<ObservedContainer>> gone;  // containers by pod
   for (const auto& c : all) gone[c.pod_uid].push_back(c);
   for (const auto& uid : volumes_.pods_on_disk()) gone.try_emplace(uid);
-  {
-    const std::lock_guard lock(mutex_);
-    std::erase_if(gone, [&](const auto& pod) {
-      return entries_.find(pod.first) || !cleared_now_.insert(pod.first).second;
-    });
-  }
-  // Each pod is removed separately, because the runtime may take minutes for a container, or never remove it.
   for (auto& [uid, containers] : gone) {
-    clearing_.run(uid, [this, uid = uid, containers = std::move(containers)](const std::stop_token&) {
-      remove_orphan(uid, containers);
-      const std::lock_guard lock(mutex_);
-      cleared_now_.erase(uid);
-    });
+    if (entries_.find(uid)) continue;
+    clear_aside(uid,
+                [this, uid = uid, containers = std::move(containers)] { remove_orphan(uid, containers); });
   }
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <mutex>
 #include <set>
 #include <string>
@@ -36,6 +37,8 @@ class Leftovers {
  private:
   void report_others() const;
   void clear_remains(const std::vector<ObservedContainer>& all);
+  void end_gone_pods(const std::vector<ObservedContainer>& all);
+  void clear_aside(const std::string& uid, std::function<void()> work);
   void remove_orphans(const std::vector<ObservedContainer>& all);
   void wait_for_orphans();
   void remove_orphan(const std::string& uid, const std::vector<ObservedContainer>& containers);

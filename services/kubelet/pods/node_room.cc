@@ -25,7 +25,7 @@ Result<void> NodeRoom::admit_known(const std::set<std::string>& running) {
       const bool resizing = may_be_resizing(*pod);
       const auto has = resizing ? std::make_shared<const v1::Pod>(with_reported_size(*pod)) : pod;
       adopt(*has);
-      entries_.post(pod->metadata.uid, [has, resizing](PodEntry& e) {
+      entries_.post(pod->metadata.uid, "admission", [has, resizing](PodEntry& e) {
         e.memory.admitted = true;
         e.sizes_unknown = resizing;
         if (e.pod) e.set_pod(e.pod, *has);
@@ -41,7 +41,7 @@ Result<void> NodeRoom::admit_known(const std::set<std::string>& running) {
   };
   std::sort(fresh.begin(), fresh.end(), [&](const auto& a, const auto& b) { return age(a) < age(b); });
   for (const auto& pod : fresh) {
-    entries_.post(pod->metadata.uid, [pod, ended = judge(*pod, node)](PodEntry& e) {
+    entries_.post(pod->metadata.uid, "admission", [pod, ended = judge(*pod, node)](PodEntry& e) {
       if (e.pod) e.set_pod(e.pod, *pod);
       e.memory.admitted = !ended;
       e.memory.ended = ended;

@@ -1,5 +1,7 @@
 #include "services/kubelet/pods/pod_entries.h"
 
+#include <algorithm>
+
 #include "services/kubelet/core/resize.h"
 
 namespace coxswain::kubelet {
@@ -65,12 +67,17 @@ void PodEntries::erase(const std::string& uid) {
   entries_.erase(uid);
 }
 
-void PodEntries::post(const std::string& uid, std::function<void(PodEntry&)> change) {
+void PodEntries::post(const std::string& uid, const std::string& topic, PodEntry::Change change) {
   const EntryPtr entry = find(uid);
   if (!entry) return;
   {
     const std::lock_guard lock(entry->inbox_mutex);
-    entry->inbox.push_back(std::move(change));
+    const auto waiting = std::find_if(entry->inbox.begin(), entry->inbox.end(),
+                                      [&](const auto& posted) { return posted.first == topic; });
+    if (waiting == entry->inbox.end())
+      entry->inbox.emplace_back(topic, std::move(change));
+    else
+      waiting->second.swap(change);
   }
   queue_.add(uid);
 }

@@ -1,6 +1,7 @@
 // The pods of this node, and what the kubelet remembers about each. One worker at a time has a pod and
 // changes its entry. Every other thread posts its change to the inbox of the pod, and the worker reads the
-// inbox at the start of its next turn.
+// inbox at the start of its next turn. A pod can hold up its worker for minutes, so the inbox keeps only the
+// latest change of each topic.
 #pragma once
 
 #include <functional>
@@ -10,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libs/controllers/work_queue.h"
@@ -20,6 +22,8 @@
 namespace coxswain::kubelet {
 
 struct PodEntry {
+  using Change = std::function<void(PodEntry&)>;
+  using Inbox = std::vector<std::pair<std::string, Change>>;  // with their topics
   struct Removal {
     std::int64_t pause_ms = 0;
     std::int64_t retry_at_ms = 0;
@@ -34,8 +38,8 @@ struct PodEntry {
   void set_pod(std::shared_ptr<const v1::Pod> wanted, const v1::Pod& allocated);
 
   std::mutex inbox_mutex;
-  std::vector<std::function<void(PodEntry&)>> inbox;  // guarded by inbox_mutex
-  std::set<std::string> dirty;                        // container ids to look at; guarded by inbox_mutex
+  Inbox inbox;                  // guarded by inbox_mutex
+  std::set<std::string> dirty;  // container ids to look at; guarded by inbox_mutex
   // By container name; nullopt: before the first status. Guarded by inbox_mutex.
   std::optional<std::map<std::string, LoggedRuns>> logged;
   // Only the worker that has the pod uses the fields below.
@@ -45,8 +49,11 @@ struct PodEntry {
   ObservedPod observed;
   PodMemory memory;
   std::map<std::string, ProgramSize> programs;  // by container name: of its latest attempt
-  std::map<std::string, Removal> removals;      // that have failed, by container id
-  bool forgetting = false;                      // containers are being removed: no more statuses
+  // By the name of a note that says ImageStep::kPresent: the image that the pod may use. Its name may come to
+  // mean another image before the container starts.
+  std::map<std::string, std::string> image_ids;
+  std::map<std::string, Removal> removals;  // that have failed, by container id
+  bool forgetting = false;                  // containers are being removed: no more statuses
   bool watching = false;
   std::int64_t volumes_rest_until_ms = 0;  // of the system's clock
   bool volumes_are_old = false;            // to be prepared again then
@@ -68,8 +75,9 @@ class PodEntries {
   EntryPtr find(const std::string& uid) const;  // null: there is none
   std::map<std::string, EntryPtr> all() const;  // by pod uid
   void erase(const std::string& uid);
-  // Both do nothing for a pod without an entry.
-  void post(const std::string& uid, std::function<void(PodEntry&)> change);
+  // Both do nothing for a pod without an entry. A change takes the place of one with the same topic that
+  // still waits.
+  void post(const std::string& uid, const std::string& topic, PodEntry::Change change);
   void mark_dirty(const std::string& uid, const std::string& container_id);
 
   // The uids of pods that need a turn.

@@ -8,11 +8,13 @@
 #include <utility>
 
 #include "libs/common/base/sleep.h"
+#include "libs/common/log/log.h"
 #include "services/kubelet/core/admission.h"
 #include "services/kubelet/core/plan.h"
 #include "services/kubelet/core/pod_state.h"
 #include "services/kubelet/core/rest.h"
 #include "services/kubelet/core/status.h"
+#include "services/kubelet/volumes/root_folder.h"
 #include "services/kubelet/volumes/volume_files.h"
 
 namespace coxswain::kubelet {
@@ -23,7 +25,11 @@ constexpr std::int64_t kWatchRetryMs = 1000;
 constexpr int kProbesAtOnce = 8;         // of one pod
 constexpr std::int64_t kUnreadMs = 250;  // until a container that could not be read is looked at again
 constexpr std::int64_t kMostListRestMs = 300'000;
-constexpr std::int64_t kStuckMs = 1000;  // a worker that has a pod for longer does not count
+// So long a mirror pod shows that it has failed. A controller that has made it sees that, and waits before it
+// makes the next one.
+constexpr std::int64_t kMirrorMs = 2'000;
+constexpr const char* kEviction = "eviction";  // a topic of the inbox
+constexpr std::int64_t kStuckMs = 1000;        // a worker that has a pod for longer does not count
 
 // The container that has the logs, as the API says, because this kubelet has just started and has not looked
 // at the pod yet; "": there is none. A user who may write the status must not get the logs of another pod.
@@ -47,6 +53,28 @@ Result<std::string> reported_run(Runtime& runtime, const v1::Pod& pod, const std
   return own ? seen->id : std::string();
 }
 
+// A mirror pod only shows a static pod, which a kubelet runs from a file on its machine. It must never run
+// itself, because a copy of the node's certificate is enough to create it. This kubelet has no static pods,
+// so it deletes every mirror pod, as Kubernetes does with those whose static pod is gone.
+bool is_mirror(const v1::Pod& pod) {
+  return pod.metadata.annotations.contains("kubernetes.io/config.mirror");
+}
+
+std::shared_ptr<const v1::Pod> as_deleted(v1::Pod pod, std::int64_t unix_ms) {
+  pod.metadata.deletionTimestamp = api::Time{unix_ms};
+  pod.metadata.deletionGracePeriodSeconds = 0;
+  return std::make_shared<const v1::Pod>(std::move(pod));
+}
+
+// The pod was deleted or evicted after its plan was made. The post that says so brings the next turn.
+// `latest`: what the API has, or null.
+bool is_to_end(PodEntry& entry, const v1::Pod* latest) {
+  if (!latest || latest->metadata.deletionTimestamp) return true;
+  const std::lock_guard lock(entry.inbox_mutex);
+  return std::any_of(entry.inbox.begin(), entry.inbox.end(),
+                     [](const auto& posted) { return posted.first == kEviction; });
+}
+
 }  // namespace
 
 PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes, PodManagerOptions options)
@@ -58,7 +86,7 @@ PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes
       prober_(
           runtime,
           [this](const std::string& uid, const std::string& id, ProbeVerdict verdict) {
-            entries_.post(uid, [id, verdict](PodEntry& e) { e.memory.probes[id] = verdict; });
+            entries_.post(uid, "probes " + id, [id, verdict](PodEntry& e) { e.memory.probes[id] = verdict; });
           },
           [this](const std::string& uid, const std::string& container, const std::string& kind,
                  const std::string& message) {
@@ -67,12 +95,14 @@ PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes
           }),
       disk_guard_(volumes,
                   [this](const std::string& uid, const std::string& message) { evict(uid, message); }),
-      actions_({runtime, pod_api, volumes, options_, entries_, health_, room_, statuses_, prober_}),
+      pulls_(volumes.root_dir() + "/" + kImagePulls, *options_.clock),
+      actions_({runtime, pod_api, volumes, options_, entries_, health_, room_, statuses_, prober_, pulls_}),
       leftovers_(runtime, volumes, entries_, health_, options_.most_remains_bytes) {}
 
 PodManager::~PodManager() { stop(); }
 
 Result<void> PodManager::start() {
+  COX_RETURN_IF_ERROR(pulls_.open());
   COX_RETURN_IF_ERROR(relist(true));
   statuses_.start();
   prober_.start(kProbesAtOnce);
@@ -100,8 +130,9 @@ void PodManager::stop() {
 
 void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
   const std::string uid = pod->metadata.uid;
+  if (is_mirror(*pod)) pod = as_deleted(*pod, unix_ms());
   entries_.set_pod(pod);
-  entries_.post(uid, [this, pod](PodEntry& e) {
+  entries_.post(uid, "pod", [this, pod](PodEntry& e) {
     if (e.pod && (e.pod->metadata.labels != pod->metadata.labels ||
                   e.pod->metadata.annotations != pod->metadata.annotations)) {
       e.memory.volumes_ready = e.memory.volumes_ready && !show_metadata(*pod);
@@ -126,19 +157,21 @@ void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
     std::erase_if(e.memory.notes, changed);
     e.set_pod(pod, e.pod && e.memory.admitted ? *e.pod : *pod);
     if (e.memory.first_seen_ms == 0) e.memory.first_seen_ms = unix_ms();
+    if (is_mirror(*pod))
+      e.memory.ended = Ended{"MirrorPod", "Pod was rejected: this kubelet has no static pod that it mirrors"};
   });
 }
 
 void PodManager::pod_gone(const std::string& uid) {
   entries_.pod_gone(uid);
   room_.release(uid);
-  entries_.post(uid, [](PodEntry& e) { e.memory.removed = true; });
+  entries_.post(uid, "gone", [](PodEntry& e) { e.memory.removed = true; });
 }
 
 void PodManager::references_changed(const std::string& ns) {
   for (const auto& pod : pods()) {
     if (pod->metadata.namespace_ != ns) continue;
-    entries_.post(pod->metadata.uid, [](PodEntry& e) {
+    entries_.post(pod->metadata.uid, "references", [](PodEntry& e) {
       e.memory.volumes_ready = false;  // prepare again: refreshes what changed
       e.memory.volumes.retry_at_ms = 0;
       for (auto& [name, note] : e.memory.notes) {
@@ -152,7 +185,7 @@ void PodManager::set_network_ready(bool ready, const std::string& why_not) {
   actions_.set_network_ready(ready, why_not);
   if (!ready) return;
   for (const auto& pod : pods())
-    entries_.post(pod->metadata.uid, [](PodEntry& e) { e.memory.sandbox.retry_at_ms = 0; });
+    entries_.post(pod->metadata.uid, "network", [](PodEntry& e) { e.memory.sandbox.retry_at_ms = 0; });
 }
 
 Result<std::string> PodManager::log_container(const std::string& ns, const std::string& pod,
@@ -241,8 +274,7 @@ void PodManager::sync(const std::string& uid) {
     const std::int64_t now = options_.clock->now_ms();
     const Plan plan = make_plan(*entry->pod, entry->observed, entry->memory, {now, unix_ms()});
     publish(*entry);
-    bool again = !plan.actions.empty();
-    for (const Action& action : plan.actions) again = actions_.execute(*entry, action) && again;
+    const bool again = carry_out(*entry, plan);
     if (entry->memory.object_deleted || entry->memory.removed) {
       if (entry->forgetting && entry->observed.containers.empty() && entry->observed.sandboxes.empty() &&
           entry->memory.removed) {
@@ -259,6 +291,25 @@ void PodManager::sync(const std::string& uid) {
   entries_.queue().add_after(uid, 1000);
 }
 
+bool PodManager::carry_out(PodEntry& entry, const Plan& plan) {
+  bool again = !plan.actions.empty();
+  for (const Action& action : plan.actions) {
+    // Each start of a container can take minutes, so the end of a pod does not wait for the remaining ones.
+    if (action.kind == ActionKind::kStartContainer &&
+        is_to_end(entry, entries_.pod(entry.pod->metadata.uid).get()))
+      return false;
+    if (action.kind == ActionKind::kDeleteObject && is_mirror(*entry.pod) && !entry.memory.removed) {
+      const std::int64_t age_ms = unix_ms() - entry.memory.first_seen_ms;
+      if (age_ms >= 0 && age_ms < kMirrorMs) {
+        entries_.queue().add_after(entry.pod->metadata.uid, kMirrorMs - age_ms);
+        return false;
+      }
+    }
+    again = actions_.execute(entry, action) && again;
+  }
+  return again;
+}
+
 void PodManager::forget(const std::string& uid) {
   pod_api_.unwatch_references(uid);
   statuses_.forget(uid);
@@ -272,14 +323,14 @@ void PodManager::forget(const std::string& uid) {
 // nothing is known yet, and which must not be started a second time.
 bool PodManager::refresh(PodEntry& entry) {
   bool complete = true;
-  std::vector<std::function<void(PodEntry&)>> inbox;
+  PodEntry::Inbox inbox;
   std::set<std::string> dirty;
   {
     const std::lock_guard lock(entry.inbox_mutex);
     inbox.swap(entry.inbox);
     dirty.swap(entry.dirty);
   }
-  for (const auto& change : inbox) change(entry);
+  for (const auto& [topic, change] : inbox) change(entry);
   if (entry.volumes_are_old && system_clock().now_ms() >= entry.volumes_rest_until_ms)
     entry.memory.volumes_ready = false;
   if (entry.tokens_until_ms != 0 && system_clock().now_ms() >= entry.tokens_until_ms)
@@ -350,6 +401,7 @@ void PodManager::relist_loop(std::stop_token stop) {
   while (sleep_for_ms(health_.ok() ? std::max(options_.relist_ms, rest) : 1000, stop)) {
     const std::int64_t began = system_clock().now_ms();
     if (auto seen = relist(false); !seen.ok()) health_.failed(seen.error());
+    if (auto settled = pulls_.settle(runtime_); !settled.ok()) log_warning(settled.error().message);
     rest = rest_ms(system_clock().now_ms() - began, kMostListRestMs);
   }
 }
@@ -359,7 +411,7 @@ void PodManager::disk_loop(std::stop_token stop) {
 }
 
 void PodManager::evict(const std::string& uid, const std::string& message) {
-  entries_.post(uid, [this, message](PodEntry& e) {
+  entries_.post(uid, kEviction, [this, message](PodEntry& e) {
     if (!e.pod || e.memory.ended || e.memory.removed || is_critical(*e.pod)) return;
     if (is_over(e.pod->status) && !e.observed.any_running()) return;  // its volumes are about to go
     e.memory.ended = Ended{"Evicted", message};
@@ -386,7 +438,7 @@ Result<void> PodManager::relist(bool first) {
       continue;
     }
     // Compared on the worker's turn, where `observed` may be read.
-    entries_.post(uid, [states = by_pod[uid]](PodEntry& e) {
+    entries_.post(uid, "containers", [states = by_pod[uid]](PodEntry& e) {
       std::set<std::string> look;
       for (const auto* list : {&e.observed.containers, &e.observed.sandboxes}) {
         for (const auto& c : *list) {

@@ -19,6 +19,7 @@
 #include "services/kubelet/pods/pod_api.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/pods/prober.h"
+#include "services/kubelet/pods/pull_records.h"
 #include "services/kubelet/pods/runtime_health.h"
 #include "services/kubelet/pods/status_writer.h"
 #include "services/kubelet/runtime/runtime.h"
@@ -56,6 +57,7 @@ class PodManager {
   void replace_stuck_workers(std::stop_token stop);
   void work(Worker& worker, std::stop_token stop);
   void sync(const std::string& uid);
+  bool carry_out(PodEntry& entry, const Plan& plan);  // false: there is nothing more to do now
   bool refresh(PodEntry& entry);
   void publish(PodEntry& entry);
   void forget(const std::string& uid);
@@ -76,6 +78,7 @@ class PodManager {
   StatusWriter statuses_;
   Prober prober_;
   DiskGuard disk_guard_;
+  PullRecords pulls_;
   PodActions actions_;
   Leftovers leftovers_;
   std::vector<std::jthread> threads_;

@@ -48,7 +48,7 @@ void Prober::add(const std::string& pod_uid, const std::string& container_id,
   target->id = container_id;
   target->container = container;
   target->ip = ip;
-  target->pod = pod;
+  target->spec = *spec;
   const auto track = [&](ProbeKind kind, const api::Box<v1::Probe>& probe) {
     if (probe) target->tracks.push_back({kind, *probe, ProbeCounter(kind, *probe)});
   };
@@ -138,9 +138,8 @@ void Prober::run(const std::string& key, Target& target) {
       return;
     }
   }
-  const v1::Container* spec = find_container(*target.pod, target.container);
   const ProbeOutcome outcome =
-      run_probe_action(runtime_, target.id, *spec, track.probe, target.ip, target.stop.get_token());
+      run_probe_action(runtime_, target.id, target.spec, track.probe, target.ip, target.stop.get_token());
   if (target.stop.stop_requested()) return;  // it ended meanwhile
   const std::lock_guard lock(target.mutex);
   if (!target.wants(track.kind)) return;

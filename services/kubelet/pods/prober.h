@@ -70,7 +70,7 @@ class Prober {
   };
   struct Target {
     std::string pod_uid, id, container, ip;
-    std::shared_ptr<const v1::Pod> pod;
+    v1::Container spec;     // a copy, or each container could keep another version of its pod in memory
     std::stop_source stop;  // the container is not probed any more
     std::mutex mutex;
     std::vector<Track> tracks;  // guarded by mutex

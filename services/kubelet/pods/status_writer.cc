@@ -2,21 +2,41 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "libs/client/api_client.h"
 #include "libs/common/json/json.h"
 #include "libs/common/log/log.h"
+#include "services/kubelet/core/short_status.h"
 
 namespace coxswain::kubelet {
 
 namespace {
 
-constexpr int kMostFailures = 5;  // that count
+constexpr int kMostFailures = 5;                      // that count
+constexpr std::size_t kMostStatusBytes = 1536 << 10;  // no object may have more
 
 // The API will never take this status: another try does not help.
 bool is_refused(const api::Status& answer) {
   return answer.code == 400 || answer.code == 413 || answer.code == 422;
+}
+
+// Writes the longest form of the status for which the object has room. `bytes`: the size of the whole one.
+api::ApiResult<void> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const v1::PodStatus& status,
+                                     std::size_t bytes) {
+  const auto is_too_large = [](const api::ApiResult<void>& r) { return !r.ok() && r.error().code == 413; };
+  if (bytes <= kMostStatusBytes) {
+    if (auto whole = pod_api.write_status(pod, status); !is_too_large(whole)) return whole;
+  }
+  auto written = pod_api.write_status(pod, with_short_texts(status));
+  if (is_too_large(written)) written = pod_api.write_status(pod, without_containers(status));
+  if (written.ok()) {
+    pod_api.event(pod, "", true, "StatusShortened",
+                  "Parts of the status are left out, because the Pod object has no room for them");
+  }
+  return written;
 }
 
 }  // namespace
@@ -34,9 +54,11 @@ void StatusWriter::stop() {
 void StatusWriter::set(std::shared_ptr<const v1::Pod> pod, v1::PodStatus status) {
   std::string text = json::write(to_json(status));
   const std::lock_guard lock(mutex_);
-  Item& item = items_[pod->metadata.uid];
+  const auto [place, is_new] = items_.try_emplace(pod->metadata.uid);
+  Item& item = place->second;
+  if (is_new) item.turn = turns_;
+  item.pod = std::move(pod);  // also with the same status, so that the old version is freed
   if (item.text == text) return;
-  item.pod = std::move(pod);
   item.status = std::move(status);
   item.text = std::move(text);
   changed_.notify_all();
@@ -61,12 +83,19 @@ v1::PodStatus StatusWriter::latest(const std::string& uid) const {
   return it == items_.end() ? v1::PodStatus() : it->second.status;
 }
 
-// Pods take turns: the status of one may change faster than it can be written.
+// Namespaces take turns in the order of their names, and the pods of each take turns, because statuses may
+// change, and new pods may come, faster than they can be written. Pods whose write has just failed come last.
 std::string StatusWriter::next() const {
+  const auto rank = [this](const Item& item) {
+    const std::string_view ns = item.pod->metadata.namespace_;
+    const bool has_failed = item.turn > turns_;
+    return has_failed ? std::tuple(2, std::string_view(), item.turn)
+                      : std::tuple(ns > last_namespace_ ? 0 : 1, ns, item.turn);
+  };
   const std::pair<const std::string, Item>* best = nullptr;
   for (const auto& entry : items_) {
     if (entry.second.text == entry.second.sent) continue;
-    if (!best || entry.second.turn < best->second.turn) best = &entry;
+    if (!best || rank(entry.second) < rank(best->second)) best = &entry;
   }
   return best ? best->first : "";
 }
@@ -86,8 +115,9 @@ void StatusWriter::loop(std::stop_token stop) {
       continue;
     }
     const Item item = items_[uid];
+    last_namespace_ = item.pod->metadata.namespace_;
     lock.unlock();
-    const auto written = pod_api_.write_status(*item.pod, item.status);
+    const auto written = write_what_fits(pod_api_, *item.pod, item.status, item.text.size());
     lock.lock();
     const auto it = items_.find(uid);
     if (it == items_.end()) continue;

@@ -32,7 +32,7 @@ class StatusWriter {
     std::string text;  // what `status` is as JSON
     std::string sent;  // what the API has taken
     int failures = 0;
-    std::uint64_t turn = 0;  // the one with the lowest number is next
+    std::uint64_t turn = 0;  // in its namespace, the one with the lowest number is next
   };
   std::string next() const;  // the uid of the pod to write now; "": none
   void loop(std::stop_token stop);
@@ -42,6 +42,7 @@ class StatusWriter {
   std::condition_variable_any changed_;
   std::map<std::string, Item> items_;  // by uid; guarded by mutex_
   std::uint64_t turns_ = 0;            // guarded by mutex_
+  std::string last_namespace_;         // of the pod that was written last; guarded by mutex_
   std::jthread thread_;
 };
 

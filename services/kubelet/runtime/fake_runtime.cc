@@ -64,6 +64,13 @@ std::string last_lines(const std::string& text, std::int64_t lines) {
   return text.substr(at);
 }
 
+// The id of an image is its name after "sha256:".
+std::string image_name(const std::set<std::string>& images, const std::string& name_or_id) {
+  constexpr std::string_view kPrefix = "sha256:";
+  const bool is_id = name_or_id.starts_with(kPrefix) && !images.contains(name_or_id);
+  return is_id ? name_or_id.substr(kPrefix.size()) : name_or_id;
+}
+
 }  // namespace
 
 std::optional<Error> FakeRuntime::enter(const std::string& verb, const std::string& what) {
@@ -186,7 +193,8 @@ Result<void> FakeRuntime::remove_sandbox(const std::string& id) { return remove(
 Result<std::string> FakeRuntime::create(const ContainerSpec& spec) {
   const std::lock_guard lock(mutex_);
   if (auto error = enter("create", spec.name)) return *error;
-  if (images_.count(spec.image) == 0) return make_error(ErrorCode::kNotFound, "No such image: " + spec.image);
+  const std::string image = image_name(images_, spec.image);
+  if (images_.count(image) == 0) return make_error(ErrorCode::kNotFound, "No such image: " + spec.image);
   const std::string& handler = spec.runtime_handler;
   if (!handler.empty() && std::find(kHandlers.begin(), kHandlers.end(), handler) == kHandlers.end())
     return make_error(ErrorCode::kInvalidArgument, "No such handler: " + handler);
@@ -194,7 +202,7 @@ Result<std::string> FakeRuntime::create(const ContainerSpec& spec) {
   made.spec = spec;
   static_cast<ContainerRecord&>(made.seen) = spec;
   made.seen.image = spec.image;
-  made.seen.image_id = "sha256:" + spec.image;
+  made.seen.image_id = "sha256:" + image;
   return add(std::move(made));
 }
 
@@ -344,8 +352,9 @@ Result<void> FakeRuntime::watch(const std::function<void(const RuntimeEvent&)>& 
 Result<std::optional<ImageInfo>> FakeRuntime::find_image(const std::string& reference) {
   const std::lock_guard lock(mutex_);
   if (auto error = enter("find_image", reference)) return *error;
-  if (images_.count(reference) == 0) return std::optional<ImageInfo>();
-  return std::optional<ImageInfo>(ImageInfo{"sha256:" + reference, {reference}, 1, ""});
+  const std::string name = image_name(images_, reference);
+  if (images_.count(name) == 0) return std::optional<ImageInfo>();
+  return std::optional<ImageInfo>(ImageInfo{"sha256:" + name, {name}, 1, ""});
 }
 
 Result<void> FakeRuntime::pull(const std::string& reference, const std::optional<Credentials>&,
@@ -368,7 +377,8 @@ Result<std::vector<ImageInfo>> FakeRuntime::images() {
 Result<void> FakeRuntime::mount_image(const std::string& reference, const std::string&) {
   const std::lock_guard lock(mutex_);
   if (auto error = enter("mount_image", reference)) return *error;
-  if (!images_.contains(reference)) return make_error(ErrorCode::kNotFound, "No such image: " + reference);
+  if (!images_.contains(image_name(images_, reference)))
+    return make_error(ErrorCode::kNotFound, "No such image: " + reference);
   return {};
 }
 

@@ -45,6 +45,7 @@ class VolumeManager {
   std::vector<std::string> local_volumes() const;
   Result<void> remove_local_volume(const std::string& name);
 
+  const std::string& root_dir() const { return root_dir_; }
   std::string pod_dir(const std::string& uid) const { return root_dir_ + "/pods/" + uid; }
   std::string volume_dir(const std::string& uid, const std::string& name) const;
   Result<std::string> termination_file(const std::string& uid, const std::string& container, int attempt);

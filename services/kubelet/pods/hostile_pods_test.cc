@@ -1,0 +1,242 @@
+// Pods that are made to harm their node, or to get what belongs to others.
+#include <algorithm>
+#include <atomic>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "services/kubelet/pods/test_node.h"
+
+using namespace coxswain;
+using namespace coxswain::kubelet;
+
+namespace {
+
+// Holds up the worker of the pod in each start of a container, after `good` starts. Declare it after the
+// node, which waits for its workers when it ends.
+struct HangingStarts {
+  explicit HangingStarts(Node& node, int good = 0) {
+    node.runtime.before_start = [shared = state, good](const std::string& container) {
+      if (container.empty()) return;
+      if (++shared->begun > good) shared->open.wait(false);
+    };
+  }
+  ~HangingStarts() { release(); }
+  void release() {
+    state->open = true;
+    state->open.notify_all();
+  }
+  struct State {
+    std::atomic<int> begun{0};
+    std::atomic<bool> open{false};
+  };
+  const std::shared_ptr<State> state = std::make_shared<State>();
+};
+
+// The versions of a pod that the API has had.
+struct PodVersions {
+  void add(Node& node) {
+    auto next = std::make_shared<v1::Pod>(*node.pod);
+    next->metadata.labels["version"] = std::to_string(all.size());
+    all.push_back(next);
+    node.run(std::move(next));
+  }
+  std::ptrdiff_t in_memory() const {
+    return std::count_if(all.begin(), all.end(), [](const auto& pod) { return !pod.expired(); });
+  }
+  std::vector<std::weak_ptr<v1::Pod>> all;
+};
+
+std::shared_ptr<v1::Pod> pod_with_containers(int count, const std::string& rest) {
+  std::string list;
+  for (int i = 0; i < count; ++i) list += (i == 0 ? "" : ",") + container("c" + std::to_string(i), rest);
+  return pod_from(R"({"containers":[)" + list + "]}");
+}
+
+// Takes a status only if it has `room` bytes at most.
+struct FullApi : FakePodApi {
+  api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
+    const std::size_t bytes = json::write(to_json(status)).size();
+    largest = std::max(largest, bytes);
+    if (bytes > room) return api::request_too_large("the object is too large");
+    return FakePodApi::write_status(pod, status);
+  }
+  std::size_t room = 60 << 10;  // what an api-server keeps free for daemons
+  std::size_t largest = 0;
+};
+
+}  // namespace
+
+TEST_CASE("hostile pods: a mirror pod is deleted, and nothing of it runs") {
+  Node node;
+  auto mirror = pod_from(simple());
+  mirror->metadata.annotations["kubernetes.io/config.mirror"] = "";
+  SECTION("the kubelet finds it at its start") {}
+  SECTION("it is created later") { node.boot(); }
+  node.run(mirror);
+  REQUIRE(node.eventually([&] { return node.cluster.status("uid-1").phase == "Failed" || node.ready(); }));
+  REQUIRE(node.cluster.status("uid-1").reason == "MirrorPod");
+  CHECK_FALSE(node.cluster.is_deleted("uid-1"));  // its controller has time to see that it has failed
+  CHECK(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }, 1'000));
+  CHECK(node.runtime.id_of("sandbox").empty());
+  CHECK(node.runtime.id_of("c").empty());
+}
+
+TEST_CASE("hostile pods: a mirror pod that an earlier build has started is removed") {
+  Node node;
+  node.run(pod_from(simple()));
+  REQUIRE(node.eventually([&] { return node.ready(); }));
+  node.manager.reset();
+  node.pod->metadata.annotations["kubernetes.io/config.mirror"] = "x";
+  node.boot();
+  REQUIRE(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }, 1'000));
+  CHECK(node.running("c") == 0);
+}
+
+TEST_CASE("hostile pods: only the latest version of a pod waits for a worker that is held up") {
+  Node node;
+  HangingStarts starts(node);
+  node.run(pod_from(simple()));
+  REQUIRE(node.eventually([&] { return starts.state->begun == 1; }));
+  PodVersions versions;
+  for (int i = 0; i < 100; ++i) versions.add(node);
+  CHECK(versions.in_memory() == 1);
+  node.remove_pod(0);
+  starts.release();
+  CHECK(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }));
+}
+
+TEST_CASE("hostile pods: the deletion of a pod does not wait for the starts of all its containers") {
+  Node node;
+  HangingStarts starts(node);
+  node.run(pod_with_containers(5, kServe));
+  REQUIRE(node.eventually([&] { return starts.state->begun == 1; }));
+  node.remove_pod(0);
+  starts.release();
+  REQUIRE(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }));
+  CHECK(starts.state->begun == 1);
+}
+
+TEST_CASE("hostile pods: a pod that is gone ends, also while its worker is held up") {
+  Node node;
+  HangingStarts starts(node, 1);
+  node.run(pod_with_containers(2, kStubborn));
+  REQUIRE(node.eventually([&] { return starts.state->begun == 2; }));
+  REQUIRE(node.running("c0") == 1);
+  node.manager->pod_gone("uid-1");
+  CHECK(node.eventually([&] {
+    const auto sandbox = node.runtime.inspect(node.runtime.id_of("sandbox"));
+    return node.running("c0") == 0 && sandbox.ok() && sandbox->state == RunState::kExited;
+  }));
+}
+
+TEST_CASE("hostile pods: the writer of statuses keeps no old version of a pod") {
+  FakePodApi cluster;
+  StatusWriter writer(cluster);
+  auto first = pod_from(simple());
+  const std::weak_ptr<v1::Pod> old = first;
+  writer.set(std::move(first), {});
+  writer.set(pod_from(simple()), {});
+  CHECK(old.expired());
+}
+
+TEST_CASE("hostile pods: a stream of new pods does not delay the status of another one") {
+  // With each status of the stream, two more pods come. After the fifth, the pod "victim" changes.
+  struct Stream : FakePodApi {
+    void set(const std::string& ns, const std::string& uid, const std::string& phase) {
+      auto pod = std::make_shared<v1::Pod>();
+      pod->metadata.namespace_ = ns;
+      pod->metadata.uid = uid;
+      v1::PodStatus status;
+      status.phase = phase;
+      writer->set(pod, status);
+    }
+    api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
+      if (pod.metadata.uid == "victim") {
+        if (status.phase == "Failed") before_victim = writes;
+        return {};
+      }
+      if (++writes == 5) set(victim_namespace, "victim", "Failed");
+      for (const char* name : {"a", "b"})
+        if (writes < 100) set("stream", name + std::to_string(writes), "Failed");
+      return {};
+    }
+    StatusWriter* writer = nullptr;
+    std::string victim_namespace;
+    int writes = 0, before_victim = -1;
+  };
+  Stream cluster;
+  cluster.victim_namespace = GENERATE("other", "stream");
+  StatusWriter writer(cluster);
+  cluster.writer = &writer;
+  writer.start();
+  cluster.set(cluster.victim_namespace, "victim", "Running");
+  REQUIRE(writer.flush("victim", 60'000));
+  cluster.set("stream", "first", "Failed");
+  writer.stop();  // it sends all that is queued
+  CHECK(cluster.before_victim >= 5);
+  CHECK(cluster.before_victim <= (cluster.victim_namespace == "other" ? 5 : 10));
+}
+
+TEST_CASE("hostile pods: probes do not keep the version of the pod with which their container began") {
+  constexpr int kContainers = 8;
+  Node node;
+  node.run(pod_with_containers(kContainers,
+                               kServe + std::string(R"(,"livenessProbe":{"exec":{"command":["true"]}})")));
+  REQUIRE(node.eventually([&] { return node.ready(); }));
+  PodVersions versions;
+  for (std::size_t i = 0; i < kContainers; ++i) {
+    versions.add(node);
+    node.runtime.end_container(node.runtime.id_of("c" + std::to_string(i)), 1);
+    REQUIRE(
+        node.eventually([&] { return node.status(i).restartCount == 1 && node.status(i).state.running; }));
+  }
+  CHECK(versions.in_memory() <= 2);
+}
+
+TEST_CASE("hostile pods: a status for which the object has no room is shortened") {
+  struct Row {
+    const char* what;
+    std::size_t containers, image_bytes, message_bytes, mounts, room;
+    bool lists_containers;
+  };
+  const Row row = GENERATE(Row{"a long image", 2, 900'000, 1, 0, 60 << 10, true},
+                           Row{"more than a request may have", 2, 1'400'000, 1'400'000, 0, 60 << 10, true},
+                           Row{"termination messages", 50, 10, 4096, 0, 60 << 10, true},
+                           Row{"volume mounts", 2, 10, 1, 500, 60 << 10, true},
+                           Row{"many containers", 100, 250, 250, 0, 4 << 10, false});
+  INFO(row.what);
+  v1::PodStatus status;
+  status.phase = "Running";
+  status.podIP = "10.244.0.7";
+  status.startTime = api::Time{1'700'000'000'000};
+  v1::PodCondition& ready = status.conditions.emplace_back();
+  ready.type = "Ready";
+  ready.status = "False";
+  ready.message = std::string(6'400, 'c');
+  v1::ContainerStatus one;
+  one.image = std::string(row.image_bytes, 'X');
+  one.state.waiting = v1::ContainerStateWaiting{"InvalidImageName", std::string(row.message_bytes, 'm')};
+  one.lastState.terminated = v1::ContainerStateTerminated();
+  one.lastState.terminated->message = std::string(row.message_bytes, 'm');
+  one.volumeMounts.resize(row.mounts);
+  for (auto& mount : one.volumeMounts) mount.mountPath = std::string(200, 'p');
+  status.containerStatuses.assign(row.containers, one);
+
+  FullApi cluster;
+  cluster.room = row.room;
+  StatusWriter writer(cluster);
+  writer.start();
+  writer.set(pod_from(simple()), status);
+  REQUIRE(writer.flush("uid-1", 60'000));
+  writer.stop();
+  const v1::PodStatus shown = cluster.status("uid-1");
+  REQUIRE(shown.phase == "Running");
+  CHECK(shown.startTime.has_value());  // the scheduler counts the pod from now on
+  CHECK(shown.podIP == status.podIP);
+  CHECK(shown.conditions.at(0).status == "False");
+  REQUIRE(shown.containerStatuses.size() == (row.lists_containers ? row.containers : 0));
+  if (row.lists_containers) CHECK(shown.containerStatuses[0].state.waiting->reason == "InvalidImageName");
+  CHECK(cluster.largest < 3u << 20);
+  CHECK(cluster.all_events().find("StatusShortened") != std::string::npos);
+}

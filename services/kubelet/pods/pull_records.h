@@ -1,0 +1,74 @@
+// Which pods may use the images that this kubelet has pulled. Without these records, a pod could run the
+// private image of another namespace as soon as that is on its node. An image, or a name of an image, that no
+// pull of the kubelet has brought comes from the owner of the machine, and all pods may use it. This is
+// Kubernetes' policy NeverVerifyPreloadedImages.
+//
+// Files: pull-<number> is there from before a pull until its outcome is recorded, so a kill in between leaves
+// no image open. <hash of an image id>/<hash of a repository> is the record. It has the line "everybody", or
+// one line for each proof that opens the image; an empty or damaged record opens nothing.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libs/common/base/clock.h"
+#include "services/kubelet/runtime/runtime.h"
+
+namespace coxswain::kubelet {
+
+// Thread-safe.
+class PullRecords {
+ public:
+  using Ticket = std::int64_t;
+  // Texts that only the pods with certain credentials can show. Only salted hashes of them are stored.
+  using Proofs = std::vector<std::string>;
+
+  PullRecords(std::string folder, const Clock& clock) : folder_(std::move(folder)), clock_(clock) {}
+
+  // Makes the folder, and reads which pulls an earlier kubelet has not finished. Call it first.
+  Result<void> open();
+
+  // Whether a pod may use the image without a pull. `proofs` is called only if they matter.
+  bool allows(const ImageInfo& image, const std::function<Proofs()>& proofs) const;
+
+  // A pull may start when this has succeeded. `id_before`: the image that `reference` names now; "": none.
+  Result<Ticket> begin(const std::string& reference, const std::string& id_before);
+  // Each pull ends with one of these three. Without `proofs`, it was anonymous. When the record cannot be
+  // written, the pull counts as interrupted.
+  Result<void> succeeded(Ticket ticket, const std::string& image_id, const Proofs& proofs);
+  void refused(Ticket ticket);      // it has certainly brought nothing
+  void interrupted(Ticket ticket);  // the runtime may have the image, or may still get it
+
+  // Gives empty records to the images that interrupted pulls have brought, and forgets these pulls. Call it
+  // from time to time.
+  Result<void> settle(Runtime& runtime);
+
+ private:
+  struct Pull {
+    std::string repository;
+    std::string tagged_name;  // "": it pulls by digest
+    std::string id_before;
+    std::optional<std::int64_t> interrupted_ms{};
+    bool may_have_brought(const ImageInfo& image) const;
+  };
+  std::string pull_path(Ticket ticket) const;
+  std::string image_folder(const std::string& image_id) const;
+  Result<void> add_lines(const std::string& image_id, const std::string& repository,
+                         const std::vector<std::string>& lines);
+  void forget(Ticket ticket);
+
+  const std::string folder_;
+  const Clock& clock_;
+  std::mutex writing_;  // held while a record is changed
+  mutable std::mutex mutex_;
+  std::map<Ticket, Pull> pulls_;  // guarded by mutex_
+  Ticket last_ticket_ = 0;        // guarded by mutex_
+};
+
+}  // namespace coxswain::kubelet
