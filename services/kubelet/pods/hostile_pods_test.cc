@@ -1,6 +1,8 @@
 // Pods that are made to harm their node, or to get what belongs to others.
 #include <algorithm>
 #include <atomic>
+#include <filesystem>
+#include <iterator>
 #include <memory>
 #include <string>
 #include <vector>
@@ -128,6 +130,26 @@ TEST_CASE("hostile pods: a pod that is gone ends, also while its worker is held 
     const auto sandbox = node.runtime.inspect(node.runtime.id_of("sandbox"));
     return node.running("c0") == 0 && sandbox.ok() && sandbox->state == RunState::kExited;
   }));
+}
+
+TEST_CASE("hostile pods: the workers that were added for pods that hang end again") {
+  const auto threads = [] {
+    return std::distance(std::filesystem::directory_iterator("/proc/self/task"), {});
+  };
+  Node node;
+  HangingStarts starts(node);
+  node.boot();
+  const auto before = threads();
+  for (const char* uid : {"a", "b", "c"}) {  // one more than there are workers
+    auto pod = pod_from(simple());
+    pod->metadata.name = pod->metadata.uid = uid;
+    node.manager->set_pod(pod);
+  }
+  REQUIRE(node.eventually([&] { return starts.state->begun == 3; }));
+  starts.release();
+  CHECK(node.eventually([&] { return threads() <= before; }));
+  node.run(pod_from(simple()));
+  CHECK(node.eventually([&] { return node.ready(); }));
 }
 
 TEST_CASE("hostile pods: the writer of statuses keeps no old version of a pod") {

@@ -29,6 +29,7 @@ constexpr std::int64_t kMostListRestMs = 300'000;
 // makes the next one.
 constexpr std::int64_t kMirrorMs = 2'000;
 constexpr const char* kEviction = "eviction";  // a topic of the inbox
+constexpr std::int64_t kWorkerEnded = -1;      // as Worker::since_ms
 constexpr std::int64_t kStuckMs = 1000;        // a worker that has a pod for longer does not count
 
 // The container that has the logs, as the API says, because this kubelet has just started and has not looked
@@ -236,15 +237,21 @@ void PodManager::add_worker() {
 
 // A pod can hold up its worker for minutes: a host path on a server that is gone, a container that the
 // runtime cannot start. This starts new workers, so that the other pods still have the configured number.
+// Workers above that number end when they are idle.
 void PodManager::replace_stuck_workers(std::stop_token stop) {
   while (sleep_for_ms(kStuckMs / 4, stop)) {
+    std::erase_if(workers_, [](const Worker& w) { return w.since_ms == kWorkerEnded; });
     const std::int64_t now = system_clock().now_ms();
-    const auto free = std::count_if(workers_.begin(), workers_.end(), [&](const Worker& w) {
+    int free = 0;
+    for (Worker& w : workers_) {
       const std::int64_t since = w.since_ms;
-      return since == 0 || now - since < kStuckMs;
-    });
-    for (auto missing = options_.workers - free; missing > 0 && entries_.queue().size() > 0; --missing)
-      add_worker();
+      if (w.thread.get_stop_token().stop_requested() || (since != 0 && now - since >= kStuckMs)) continue;
+      if (since == 0 && free >= options_.workers)
+        w.thread.request_stop();
+      else
+        ++free;
+    }
+    for (; free < options_.workers && entries_.queue().size() > 0; ++free) add_worker();
   }
 }
 
@@ -255,6 +262,8 @@ void PodManager::work(Worker& worker, std::stop_token stop) {
     worker.since_ms = 0;
     entries_.queue().done(*uid);
   }
+  entries_.queue().wake();  // this worker may have been woken for a pod, which another one must take now
+  worker.since_ms = kWorkerEnded;
 }
 
 void PodManager::sync(const std::string& uid) {

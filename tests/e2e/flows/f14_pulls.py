@@ -70,6 +70,25 @@ def test_credentials(c):
         registry.stop()
 
 
+def test_a_private_image_on_the_node_needs_its_credentials(c):
+    # The label makes it another image than the one that the node has already, which all pods may use.
+    registry = Registry(saved_image(c), "private/own", password="pass word", labels={"private": "yes"})
+    image = f"{registry.address}/private/own:1"
+    try:
+        c.kubectl("create", "secret", "docker-registry", "own", "-n", NS, f"--docker-server={registry.address}",
+                  "--docker-username=robot", "--docker-password=pass word")
+        c.apply(one("owner", image, "IfNotPresent", "own"))
+        c.wait_ready(NS, "app=owner", 1)
+        short_id = c.docker("images", "--quiet", image).strip()
+        c.apply("---".join([one("second", image, "Never", "own"), one("by-name", image, "Never"),
+                            one("by-id", f"sha256:{short_id}", "Never")]))
+        c.wait_ready(NS, "app=second", 1)
+        for name in ("by-name", "by-id"):
+            wait_until(f"{name} is refused", 20, lambda: events(c, name, "ErrImageNeverPull"))
+    finally:
+        registry.stop()
+
+
 def test_failures_are_said_and_end(c):
     registry = Registry(saved_image(c), "team/app")
     image = f"{registry.address}/team/none:1"
