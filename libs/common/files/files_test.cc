@@ -269,3 +269,8 @@ TEST_CASE("files: a file of another program is brought to the disk, wherever it 
 }
 
 }  // namespace coxswain
+
+// So it is also with a file in /proc whose process ends at that moment.
+TEST_CASE("a file that can be opened but not read is an error") {
+  CHECK_FALSE(coxswain::read_file("/").ok());
+}

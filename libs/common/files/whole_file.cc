@@ -9,8 +9,7 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
+#include <limits>
 
 #include "libs/common/files/descriptor.h"
 
@@ -39,26 +38,30 @@ void sync_folder_of(const std::string& path) {
   if (folder) ::fsync(folder.get());
 }
 
-}  // namespace
-
-Result<std::string> read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return make_error(ErrorCode::kNotFound, "cannot read " + path + ": " + std::strerror(errno));
-  return std::string(std::istreambuf_iterator<char>(file), {});
-}
-
-Result<std::string> read_file_at_once(const std::string& path, std::size_t most_bytes) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+// Without a stream of the standard library, which throws when a read fails.
+Result<std::string> read_start(const std::string& path, int flags, std::size_t most_bytes) {
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | flags));
   if (!file) return make_error(ErrorCode::kNotFound, "cannot read " + path + ": " + std::strerror(errno));
   std::string bytes;
   char buffer[16 * 1024];
   while (bytes.size() < most_bytes) {
     const ssize_t count = ::read(file.get(), buffer, std::min(sizeof(buffer), most_bytes - bytes.size()));
+    if (count < 0 && errno == EINTR) continue;
     if (count < 0) return make_error(ErrorCode::kIo, "cannot read " + path + ": " + std::strerror(errno));
     if (count == 0) break;
     bytes.append(buffer, static_cast<std::size_t>(count));
   }
   return bytes;
+}
+
+}  // namespace
+
+Result<std::string> read_file(const std::string& path) {
+  return read_start(path, 0, std::numeric_limits<std::size_t>::max());
+}
+
+Result<std::string> read_file_at_once(const std::string& path, std::size_t most_bytes) {
+  return read_start(path, O_NONBLOCK, most_bytes);
 }
 
 Result<void> write_file_atomic(const std::string& path, const std::string& bytes, int mode,
