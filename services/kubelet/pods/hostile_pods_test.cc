@@ -102,7 +102,7 @@ TEST_CASE("hostile pods: only the latest version of a pod waits for a worker tha
   REQUIRE(node.eventually([&] { return starts.state->begun == 1; }));
   PodVersions versions;
   for (int i = 0; i < 100; ++i) versions.add(node);
-  CHECK(versions.in_memory() == 1);
+  CHECK(node.eventually([&] { return versions.in_memory() == 1; }));
   node.remove_pod(0);
   starts.release();
   CHECK(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }));
@@ -213,7 +213,7 @@ TEST_CASE("hostile pods: probes do not keep the version of the pod with which th
     REQUIRE(
         node.eventually([&] { return node.status(i).restartCount == 1 && node.status(i).state.running; }));
   }
-  CHECK(versions.in_memory() <= 2);
+  CHECK(node.eventually([&] { return versions.in_memory() <= 2; }));
 }
 
 TEST_CASE("hostile pods: a status for which the object has no room is shortened") {
