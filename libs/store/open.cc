@@ -13,7 +13,6 @@
 #include "libs/store/engine/manifest.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
-#include "libs/store/founding.h"
 #include "libs/store/membership/admission.h"
 #include "libs/store/membership/identity.h"
 #include "libs/store/membership/starts.h"
@@ -353,11 +352,6 @@ Result<void> follow_replacement(GroupStoreOptions* options) {
 }
 
 Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
-  return open_group_store(std::move(options), std::chrono::milliseconds(0));
-}
-
-Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options,
-                                                std::chrono::milliseconds founding_timeout) {
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
   ReplicaOptions replica;
   COX_ASSIGN_OR_RETURN(replica.lock, lock_directory(env, options.local.dir));
@@ -396,7 +390,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options,
                        open_transport(options, identity, replica.self, replica.roster, starts, process));
   for (const GroupMember& founder : identity.voters)
     if (founder.id != identity.member) replica.founders.insert(founder.id);
-  replica.founding_ms = founding_timeout.count();
+  replica.founding_ms = options.founding_timeout_ms;
   replica.on_event = options.local.on_event;
   replica.on_members = [peers = transport.get()](const std::vector<MemberRecord>& records) {
     peers->set_peers(addresses(records));

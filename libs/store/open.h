@@ -81,6 +81,9 @@ struct GroupStoreOptions {
   std::string certificate_path;
   std::string key_path;
   std::int64_t election_timeout_ms = 1000;
+  // A first member without data waits until all other first members have answered, because one of them may
+  // have the data (decision 0028). Above 0, it waits only this long, and may then begin an empty cluster.
+  std::int64_t founding_timeout_ms = 0;
   Release release = this_release();                    // for tests: as if this were an older one
   std::function<void(const std::string&)> on_removed;  // called with the reason after a removal; any thread
 };

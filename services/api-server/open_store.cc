@@ -9,7 +9,6 @@
 
 #include "libs/common/log/log.h"
 #include "libs/store/etcd/open.h"
-#include "libs/store/founding.h"
 
 namespace coxswain::apiserver {
 namespace {
@@ -90,8 +89,8 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
   // An api-server that joins a group cannot begin an empty cluster, and its directory may be that of a
   // removed member.
   if (!group.join) COX_RETURN_IF_ERROR(check_store_is_there(options));
-  auto store = store::open_group_store(std::move(group),
-                                       std::chrono::seconds(options.initial_cluster_timeout_seconds));
+  group.founding_timeout_ms = options.initial_cluster_timeout_seconds * 1000;
+  auto store = store::open_group_store(std::move(group));
   if (store.ok()) note_store(options);
   return store;
 }

@@ -39,7 +39,7 @@ struct ServerOptions {
   std::uint64_t member_id = 0;
   std::string member_name;                           // empty: this host's name and the id
   std::string initial_cluster_state = "new";         // or existing
-  std::int64_t initial_cluster_timeout_seconds = 0;  // see libs/store/founding.h
+  std::int64_t initial_cluster_timeout_seconds = 0;  // see GroupStoreOptions::founding_timeout_ms
   std::string cluster_id;
   std::string peer_bind_address;  // empty: the host of this member's address in initial_cluster
   std::int64_t election_timeout_ms = 1000;

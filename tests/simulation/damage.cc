@@ -126,7 +126,9 @@ bool Member::damage_log() {
   const auto names = env_.list("/log");
   if (!names.ok()) return false;
   std::vector<std::string> paths;
-  for (const std::string& name : *names) paths.push_back("/log/" + name);
+  for (const std::string& name : *names)
+    if (!store::has_prefix(name, "spare-")) paths.push_back("/log/" + name);
+  if (paths.empty()) return false;
   std::sort(paths.begin(), paths.end());
   const std::string& path = paths[random_.below(paths.size())];
   const auto read = [&](const std::string& from) {

@@ -22,7 +22,6 @@
 #include "libs/store/backup/live_entries.h"
 #include "libs/store/backup/restore.h"
 #include "libs/store/conformance/stores.h"
-#include "libs/store/founding.h"
 #include "libs/store/membership/replace.h"
 #include "libs/store/open.h"
 #include "libs/store/peer/handshake.h"
@@ -83,8 +82,9 @@ class Cluster {
     };
     return out;
   }
-  void open(std::uint64_t id, const GroupStoreOptions& with, milliseconds founding_timeout = {}) {
-    auto store = open_group_store(with, founding_timeout);
+  void open(std::uint64_t id, GroupStoreOptions with, milliseconds founding_timeout = {}) {
+    with.founding_timeout_ms = founding_timeout.count();
+    auto store = open_group_store(std::move(with));
     if (!store.ok()) FAIL(store.error().message);
     stores_[id] = *std::move(store);
   }
