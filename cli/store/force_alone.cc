@@ -6,17 +6,23 @@ namespace coxswain::cli {
 namespace {
 
 void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
-  sayf("Member %llu of cluster %s has %lld keys, at revision %lld, in %s/store.\n\n",
+  sayf("Member %llu of cluster %s has %lld keys, at revision %lld, in %s/store.\n",
        static_cast<unsigned long long>(alone.member()), alone.cluster().c_str(),
        static_cast<long long>(alone.keys()), static_cast<long long>(alone.revision()),
        options.data_dir.c_str());
+  sayf(
+      "Its log ends with term %llu, index %llu. If several members are left, choose the one with the "
+      "highest\n"
+      "term, and among those the one with the highest index.\n\n",
+      static_cast<unsigned long long>(alone.last_term()),
+      static_cast<unsigned long long>(alone.last_index()));
   sayf(
       "It can continue alone, as a new cluster. The price:\n"
       "  - Every acknowledged write that this member has not received is lost. There is no list of these "
       "writes.\n"
       "  - Writes that failed or got no answer may have been stored.\n"
       "  - The other members must never start again: together they would continue the old cluster.\n"
-      "    Delete their data directories (store/) first:\n");
+      "    Move their data directories (store/) away first, and delete them when the new cluster works:\n");
   for (const store::MemberRecord& other : alone.others())
     sayf("      member %llu (%s) at %s\n", static_cast<unsigned long long>(other.id), other.name.c_str(),
          other.peer_address.c_str());

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """What happens to operators of a group: it shrinks and the power goes, disks are lost, an old copy of a directory comes
 back. Nothing that was acknowledged may be missing without a word, and there is a way out."""
+import re
+
 from server import *
 from test_store_admin import Member, coxctl, maps, put_maps, revision, with_group
 
@@ -97,6 +99,7 @@ def test_the_way_out_of_a_lost_majority(s, group):
     put_maps(one, "m", 30)
     wait_until("all agree", 20, lambda: "equal: 3 members" in coxctl(one, "store", "hash"))
     data = ("--data-dir", one.data)
+    status = one.call("GET", "/store/v1/status").json()
     check("another process" in coxctl(one, "store", "member", "force-alone", *data, code=1), "not while it runs")
     for member in (one, two, three):
         member.stop(signal.SIGKILL)
@@ -104,6 +107,8 @@ def test_the_way_out_of_a_lost_majority(s, group):
     said = run_coxctl(one, "store", "member", "force-alone", *data)
     equal(said.returncode, 1, "without --yes")
     check("The price" in said.stdout and "is lost" in said.stdout and two.peer in said.stdout, f"what it costs: {said.stdout}")
+    term, index = map(int, re.search(r"ends with term (\d+), index (\d+)", said.stdout).groups())
+    check(term > 1_000_000 > index >= int(status["appliedIndex"]), f"how to choose among members: {status} {said.stdout}")
     check("nothing was changed" in said.stderr, f"what it did: {said.stderr}")
     check(set(before) <= set(tree(one.data / "store")), "everything is still there")
     check("It is alone now" in coxctl(one, "store", "member", "force-alone", "--yes", *data), "done")

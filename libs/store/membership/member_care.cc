@@ -67,8 +67,8 @@ void MemberCare::consider_voting() {
     beginner.strangers.merge(heirs_of_founders(standing, list_->records));
   beginner.alone =
       raft.configuration().voters == std::vector{options_.self.id} && !raft.configuration().joint();
-  beginner.has_removed = std::any_of(list_->records.begin(), list_->records.end(),
-                                     [](const MemberRecord& r) { return r.role == MemberRole::kRemoved; });
+  beginner.has_had_others = std::any_of(list_->records.begin(), list_->records.end(),
+                                        [this](const MemberRecord& r) { return r.id != options_.self.id; });
   roster_.set_yields(began_alone(beginner));
   // A member that is the only voter still serves, but it does not connect to learners and new members.
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())

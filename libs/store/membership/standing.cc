@@ -97,7 +97,8 @@ std::string why_undecided(const Standing& standing, const Beginner& beginner) {
   return self + " has an empty data directory, and members " + std::to_string(data.at) + " and " +
          std::to_string(other->first) +
          " have the data of two clusters: it neither votes nor serves, because its vote could choose the "
-         "wrong one. Stop the member whose data is not needed, then restart this one";
+         "wrong one. Start the member whose data is not needed with an empty data directory, too, then "
+         "restart this one";
 }
 
 // Returns an empty text when all have answered.
@@ -109,7 +110,8 @@ std::string why_waiting(const Standing& standing, const Beginner& beginner) {
   if (silent.empty()) return "";
   return "member " + std::to_string(beginner.self) + " has an empty data directory, and waits for " + silent +
          ": a cluster begins only when all members in --initial-cluster have answered, because one of them "
-         "may have its data. Start them, and check their addresses. If all data is lost, restore a snapshot. "
+         "may have its data. Start them. If the list was wrong, correct it, and delete the folder store and "
+         "the file STORE of this member, which has saved the list. If all data is lost, restore a snapshot. "
          "With --initial-cluster-timeout-seconds, a majority begins an empty cluster without the others";
 }
 
@@ -209,8 +211,8 @@ DataElsewhere data_elsewhere(const Standing& standing, const Beginner& beginner)
     const std::string self = "member " + std::to_string(beginner.self), at = "member " + std::to_string(id);
     return {id, history,
             self + " has an empty data directory, and waits for " + at +
-                " or another member with the same data to lead. If that data is not needed: stop " + at +
-                ", then restart this member"};
+                " or another member with the same data to lead. If that data is not needed: start " + at +
+                " with an empty data directory, too, then restart this member"};
   }
   return {};
 }

@@ -43,16 +43,16 @@ struct Beginner {
   std::set<raft::MemberId> strangers;  // see strangers_of()
   bool empty = false;                  // nothing was ever stored here
   bool waited = false;                 // the operator has limited its wait for others, and the time is over
-  bool began_empty = false;   // its group began without data or a snapshot (membership/group_history.h)
-  bool alone = false;         // it is the only voter
-  std::uint64_t objects = 0;  // in its data
-  bool has_removed = false;   // its group has removed a member
+  bool began_empty = false;     // its group began without data or a snapshot (membership/group_history.h)
+  bool alone = false;           // it is the only voter
+  std::uint64_t objects = 0;    // in its data
+  bool has_had_others = false;  // its group has a learner, or has removed a member
 };
 
-// Whether this member may have begun its cluster only because it had lost its disk. That is not so for the
-// last member of a group that was made smaller, and the machines that it has removed must not stop it.
+// Whether this member may have begun its cluster only because it had lost its disk. That is not so for a
+// member whose group has had others, and what is tried on their machines must not stop it.
 inline bool began_alone(const Beginner& beginner) {
-  return beginner.alone && !beginner.has_removed && (beginner.empty || beginner.began_empty);
+  return beginner.alone && !beginner.has_had_others && (beginner.empty || beginner.began_empty);
 }
 
 // If two clusters count the same member as theirs, the one with fewer objects has to stop. Returns whether

@@ -305,9 +305,9 @@ TEST_CASE("a group of one that began empty stops when it is a member of a cluste
         std::string::npos);
   beginner.alone = false;  // others have the same data: a disk of another cluster must not stop them
   CHECK(why_not_to_vote(standing, beginner).empty());
-  beginner.alone = beginner.has_removed = true;  // it is the last one of a larger group
+  beginner.alone = beginner.has_had_others = true;  // it is the last one of a larger group
   CHECK(why_not_to_vote(standing, beginner).empty());
-  beginner.has_removed = false;
+  beginner.has_had_others = false;
   beginner.began_empty = false;  // it was restored, or went on alone (coxctl store member force-alone)
   CHECK(why_not_to_vote(standing, beginner).empty());
 }

@@ -360,9 +360,9 @@ Result<Hello> TlsTransportImpl::greet(TlsStream& stream) {
   }
   if (!speaks()) {
     if (options_.has_data && hello.ok() && hello->history == kNoHistory && is_of_members(stream)) {
-      const Error wait = make_error(ErrorCode::kPermissionDenied,
-                                    "it is still starting, and may have data (if it had none and is gone, "
-                                    "restart the members that it has refused)");
+      const Error wait =
+          make_error(ErrorCode::kPermissionDenied,
+                     "it is still starting, and may have data (if it has failed, start it again)");
       COX_RETURN_IF_ERROR(stream.write(frame(encode_welcome(wait, hello->version, options_.version))));
     }
     return make_error(ErrorCode::kUnavailable, "this member does not speak with other members yet");

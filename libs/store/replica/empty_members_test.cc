@@ -103,6 +103,19 @@ TEST_CASE("a backup that is tried on a removed machine does not stop the last me
   CHECK(cluster.put(1, "key", "still").ok());
 }
 
+TEST_CASE("a backup that is tried on the machine of a learner does not stop the only voter", "[open-group]") {
+  Cluster cluster;
+  cluster.open(1, cluster.options(1, {}));
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  REQUIRE(cluster.add(1, 2).ok());
+  cluster.restore(2, 100, /*alone=*/true);
+  cluster.open(2, cluster.of_restored(2));
+  REQUIRE(eventually([&] { return !cluster[1].stats().alarm.empty(); }));
+  std::this_thread::sleep_for(milliseconds(300));  // member 1 decides at its next tick
+  CHECK_FALSE(cluster.told("began alone"));
+  CHECK(cluster.put(1, "key", "still").ok());
+}
+
 TEST_CASE("two clusters that began with the same members do not become one", "[open-group]") {
   Cluster cluster;
   cluster.open_without(3);
