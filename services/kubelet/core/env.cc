@@ -128,20 +128,23 @@ class Builder {
     return {};
   }
 
+  template <typename Ref>
+  Result<void> do_without(const std::string& kind, const Ref& ref) const {
+    const std::string why = objects_.why_needed(kind, ns_, ref.name, ref.optional.value_or(false));
+    if (why.empty()) return {};
+    return config_error(why);
+  }
+
   Result<void> from(const v1::EnvFromSource& source) {
     if (source.configMapRef) {
       const auto map = objects_.config_map(ns_, source.configMapRef->name);
-      if (!map && !source.configMapRef->optional.value_or(false)) {
-        return config_error("configmap \"" + source.configMapRef->name + "\" not found");
-      }
+      if (!map) COX_RETURN_IF_ERROR(do_without("configmap", *source.configMapRef));
       if (map)
         for (const auto& [key, value] : map->data) env_.set(source.prefix + key, value);
     }
     if (source.secretRef) {
       const auto secret = objects_.secret(ns_, source.secretRef->name);
-      if (!secret && !source.secretRef->optional.value_or(false)) {
-        return config_error("secret \"" + source.secretRef->name + "\" not found");
-      }
+      if (!secret) COX_RETURN_IF_ERROR(do_without("secret", *source.secretRef));
       if (secret)
         for (const auto& [key, value] : secret->data) env_.set(source.prefix + key, value);
     }
@@ -151,17 +154,13 @@ class Builder {
   template <typename Object, typename Ref>
   Result<void> from_key(const std::string& variable, const std::string& kind, const Object& object,
                         const Ref& ref) {
-    const bool optional = ref.optional.value_or(false);
-    if (!object) {
-      if (optional) return {};
-      return config_error(kind + " \"" + ref.name + "\" not found");
-    }
+    if (!object) return do_without(kind, ref);
     const auto it = object->data.find(ref.key);
     if (it != object->data.end()) {
       env_.set(variable, it->second);
       return {};
     }
-    if (optional) return {};
+    if (ref.optional.value_or(false)) return {};
     return config_error("couldn't find key " + ref.key + " in " +
                         (kind == "secret" ? "Secret " : "ConfigMap ") + ns_ + "/" + ref.name);
   }
@@ -283,6 +282,13 @@ Result<std::string> expand(const std::string& text, const Environment& environme
   return make_error(ErrorCode::kInvalidArgument, "\"" + text.substr(0, 64) + "\" has more than the " +
                                                      std::to_string(kMostArgumentBytes >> 10) +
                                                      " KiB that Linux takes for one argument or variable");
+}
+
+std::string ObjectSource::why_needed(const std::string& kind, const std::string& ns, const std::string& name,
+                                     bool optional) const {
+  if (is_unread && is_unread(kind, ns, name))
+    return kind + " \"" + name + "\" could not be read from the API";
+  return optional ? "" : kind + " \"" + name + "\" not found";
 }
 
 Result<Environment> make_environment(const v1::Pod& pod, const v1::Container& container,

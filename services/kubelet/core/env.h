@@ -22,7 +22,7 @@ struct ClaimedVolume {
   std::string host_path;
 };
 
-// Look-ups answer nullptr when the object does not exist.
+// Look-ups answer nullptr when the object does not exist, or could not be read.
 struct ObjectSource {
   std::function<std::shared_ptr<const v1::ConfigMap>(const std::string& ns, const std::string& name)>
       config_map;
@@ -35,6 +35,12 @@ struct ObjectSource {
       token;
   // The handler of a RuntimeClass; nullopt: there is no such class.
   std::function<std::optional<std::string>(const std::string& name)> runtime_handler;
+  // Whether a look-up has failed only because the API gave no answer. `kind` is "configmap" or "secret".
+  std::function<bool(const std::string& kind, const std::string& ns, const std::string& name)> is_unread{};
+
+  // What it means for a pod that a look-up has answered nullptr. Empty: it can do without the object.
+  std::string why_needed(const std::string& kind, const std::string& ns, const std::string& name,
+                         bool optional) const;
 };
 
 struct PodFacts {

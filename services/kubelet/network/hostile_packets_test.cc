@@ -1,7 +1,10 @@
 // Packets that only a raw socket can send, with the real kernel.
 #include <catch2/catch.hpp>
 
+#include <poll.h>
+
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -31,13 +34,14 @@ std::string checksum(const std::string& bytes) {  // of an even number of them
 // An IPv4 packet with a datagram to kServerPort, and `padding` behind the datagram.
 std::string datagram(const char* from, const char* to, const std::string& padding = "") {
   using netfilter::big_endian_16;
-  static std::uint16_t port = 40'000;  // each one is a new connection
+  static std::uint16_t port = 40'000;  // each one is a new connection, and has its port as its payload
   const std::string addresses = address_bytes(from) + address_bytes(to), length = big_endian_16(10);
-  const std::string udp = big_endian_16(++port) + big_endian_16(kServerPort) + length;
+  const std::string payload = big_endian_16(++port);
+  const std::string udp = payload + big_endian_16(kServerPort) + length;
   const std::string ip = bytes_of("4500") + big_endian_16(static_cast<std::uint16_t>(30 + padding.size())) +
                          bytes_of("000000004011");
   return ip + checksum(ip + addresses) + addresses + udp +
-         checksum(addresses + big_endian_16(IPPROTO_UDP) + length + udp + "hi") + "hi" + padding;
+         checksum(addresses + big_endian_16(IPPROTO_UDP) + length + udp + payload) + payload + padding;
 }
 
 sockaddr_in socket_address(const char* text, std::uint16_t port) {
@@ -55,9 +59,13 @@ Descriptor server_in(pid_t process) {
   return out;
 }
 
-bool has_received(const Descriptor& server) {
-  char byte = 0;
-  return ::recv(server.get(), &byte, 1, MSG_DONTWAIT) == 1;
+std::string payload_of(const std::string& packet) { return packet.substr(28, 2); }
+
+void send_raw(const Pod& sender, const char* next_hop, const std::string& packet) {
+  const Descriptor raw(socket_in(sender.process(), AF_INET, SOCK_RAW, IPPROTO_RAW));
+  const sockaddr_in to = socket_address(next_hop, 0);
+  REQUIRE(::sendto(raw.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
+                   sizeof to) > 0);
 }
 
 // A node with two pods, and another machine in its network.
@@ -76,7 +84,7 @@ struct Network {
           shell("nsenter -t " + std::to_string(pod->process()) + " -n ip route add default via " + router));
     REQUIRE(Forwarding::set_up("10.244.0.0/24", "10.244.0.0/16", {}).ok());
     filter_bridge(kBridge);
-    // When all links are up and all neighbours are known, a packet has arrived when sendto() returns.
+    // No packet is lost when all links are up and all neighbours are known.
     const auto are_connected = [&] {
       return reaches(attacker.process(), victim.process(), kVictim) &&
              reaches(attacker.process(), ::getpid(), kBridgeAddress) &&
@@ -86,13 +94,29 @@ struct Network {
   }
   ~Network() { shell("nft flush ruleset"); }
 
-  // Whether a server of the victim or of the node gets the packet.
-  bool delivers(const Pod& sender, const char* next_hop, const std::string& packet) const {
-    const Descriptor raw(socket_in(sender.process(), AF_INET, SOCK_RAW, IPPROTO_RAW));
-    const sockaddr_in to = socket_address(next_hop, 0);
-    REQUIRE(::sendto(raw.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
-                     sizeof to) > 0);
-    return has_received(in_victim) || has_received(in_node);
+  // Checks whether a server of the victim or of the node gets the packet.
+  void check_delivery(const Pod& sender, const char* next_hop, const std::string& packet,
+                      bool arrives) const {
+    send_raw(sender, next_hop, packet);
+    check_arrival(sender, next_hop, packet, arrives);
+  }
+
+  // The kernel may deliver a packet after sendto() has returned. So this waits for the packet or, if it must
+  // not arrive, for a valid one that follows it.
+  void check_arrival(const Pod& sender, const char* next_hop, const std::string& packet, bool arrives) const {
+    INFO("packet: " << hex_encode(packet));
+    const std::string last =
+        arrives ? packet : datagram(&sender == &neighbour ? kNeighbour : kAttacker, kVictim);
+    if (!arrives) send_raw(sender, next_hop, last);
+    std::set<std::string> received;
+    while (!received.contains(payload_of(last))) {
+      pollfd servers[] = {{in_victim.get(), POLLIN, 0}, {in_node.get(), POLLIN, 0}};
+      REQUIRE(::poll(servers, 2, 30'000) > 0);
+      for (const pollfd& server : servers)
+        for (std::string payload(2, '\0'); ::recv(server.fd, payload.data(), 2, MSG_DONTWAIT) == 2;)
+          received.insert(payload);
+    }
+    CHECK(received.contains(payload_of(packet)) == arrives);
   }
 };
 
@@ -102,10 +126,10 @@ TEST_CASE("datagrams that conntrack takes for invalid reach neither pods nor the
   for (const char* padding : {"", "xx"}) {
     INFO("padding: " << padding);
     const bool valid = *padding == '\0';
-    CHECK(net.delivers(net.neighbour, kMachine, datagram(kNeighbour, kVictim, padding)) == valid);
-    CHECK(net.delivers(net.neighbour, kMachine, datagram(kNeighbour, kMachine, padding)) == valid);
-    CHECK(net.delivers(net.attacker, kVictim, datagram(kAttacker, kVictim, padding)) == valid);
-    CHECK(net.delivers(net.attacker, kBridgeAddress, datagram(kAttacker, kMachine, padding)) == valid);
+    net.check_delivery(net.neighbour, kMachine, datagram(kNeighbour, kVictim, padding), valid);
+    net.check_delivery(net.neighbour, kMachine, datagram(kNeighbour, kMachine, padding), valid);
+    net.check_delivery(net.attacker, kVictim, datagram(kAttacker, kVictim, padding), valid);
+    net.check_delivery(net.attacker, kBridgeAddress, datagram(kAttacker, kMachine, padding), valid);
   }
 }
 
@@ -119,8 +143,8 @@ TEST_CASE("a port that is published at 127.0.0.1 is for the node only") {
   for (const std::string published : {"192.0.2.9", "127.0.0.1", "127.0.0.2"}) {
     INFO(published);
     const bool open = published == "192.0.2.9";
-    CHECK(net.delivers(net.attacker, kBridgeAddress, datagram(kAttacker, published.c_str())) == open);
-    CHECK(net.delivers(net.neighbour, kMachine, datagram(kNeighbour, published.c_str())) == open);
+    net.check_delivery(net.attacker, kBridgeAddress, datagram(kAttacker, published.c_str()), open);
+    net.check_delivery(net.neighbour, kMachine, datagram(kNeighbour, published.c_str()), open);
   }
   CHECK(reaches(::getpid(), ::getpid(), "127.0.0.3"));
 }
@@ -128,16 +152,16 @@ TEST_CASE("a port that is published at 127.0.0.1 is for the node only") {
 TEST_CASE("a neighbour cannot ask the servers of the node in the name of another node's pod") {
   if (!own_network()) return;
   const Network net;
-  CHECK_FALSE(net.delivers(net.neighbour, kMachine, datagram(kRemotePod, kMachine)));
+  net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kMachine), false);
   // These are what other nodes really send: they keep the address of a pod within the cluster's range only.
-  CHECK(net.delivers(net.neighbour, kMachine, datagram(kRemotePod, kVictim)));
-  CHECK(net.delivers(net.neighbour, kMachine, datagram(kRemotePod, kBridgeAddress)));
+  net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kVictim), true);
+  net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kBridgeAddress), true);
   // So is the answer to a datagram of the node.
   const std::string answer = datagram(kRemotePod, kMachine);
   sockaddr_in pod = socket_address(kRemotePod, 0);
   answer.copy(reinterpret_cast<char*>(&pod.sin_port), 2, 20);
   REQUIRE(::sendto(net.in_node.get(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&pod), sizeof pod) == 1);
-  CHECK(net.delivers(net.neighbour, kMachine, answer));
+  net.check_delivery(net.neighbour, kMachine, answer, true);
 }
 
 // The bridge would show it to no rule for IPv4, and the receiver ignores the tag of VLAN 0.
@@ -149,8 +173,9 @@ TEST_CASE("a pod cannot hide a packet behind a VLAN tag") {
   REQUIRE((*ports)->bind(net.attacker.process(), "02:42:0a:f4:00:06", "10.244.0.6/24").ok());
   for (const std::string tag : {"", "81000000", "88a80000"}) {
     INFO("tag: " << tag);
-    net.attacker.send("02420af4000502420af40006" + tag + "0800" + hex_encode(datagram(kAttacker, kVictim)));
-    CHECK(has_received(net.in_victim) == tag.empty());
+    const std::string packet = datagram(kAttacker, kVictim);
+    net.attacker.send("02420af4000502420af40006" + tag + "0800" + hex_encode(packet));
+    net.check_arrival(net.attacker, kVictim, packet, tag.empty());
   }
 }
 

@@ -102,6 +102,9 @@ ObjectSource PodApiClient::objects() {
     return config_maps_.get(ns, name);
   };
   out.secret = [this](const std::string& ns, const std::string& name) { return secrets_.get(ns, name); };
+  out.is_unread = [this](const std::string& kind, const std::string& ns, const std::string& name) {
+    return kind == "secret" ? secrets_.is_unread(ns, name) : config_maps_.is_unread(ns, name);
+  };
   out.services = [this] { return services_.lister().list(); };
   out.claim = [this](const std::string& ns, const std::string& claim) {
     return find_claimed_volume(client_, node_name_, ns, claim);

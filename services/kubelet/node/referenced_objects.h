@@ -80,7 +80,8 @@ class ReferencedObjects {
     pods_.erase(user);
   }
 
-  // Null: there is no such object, or no pod has named it. Without an answer of the API it is the last copy.
+  // Null: there is no such object, no pod has named it, or is_unread(). Without an answer of the API it is
+  // the last copy.
   Pointer get(const std::string& ns, const std::string& name) {
     ItemPtr item;
     {
@@ -101,6 +102,13 @@ class ReferencedObjects {
     const std::lock_guard lock(mutex_);
     item->missed = !item->known && !object;
     return object ? object : item->object;
+  }
+
+  // After get() has said null: whether the object may exist all the same.
+  bool is_unread(const std::string& ns, const std::string& name) {
+    const std::lock_guard lock(mutex_);
+    const auto it = items_.find(client::object_key(ns, name));
+    return it != items_.end() && (!it->second->asked || !it->second->version.empty());
   }
 
   // Refreshes one old copy for each pod, so a pod that names many objects delays only its own updates. Called

@@ -8,6 +8,7 @@
 
 #include "api/types/core_v1.h"
 #include "libs/client/fake_transport.h"
+#include "services/kubelet/core/pod_references.h"
 
 using namespace coxswain;
 using namespace coxswain::kubelet;
@@ -57,6 +58,7 @@ TEST_CASE("referenced objects: a container gets what the API has, and the last c
   f.objects.add("a", {"one", "later"}, "pod");
   CHECK(f.version("one") == "1");
   CHECK(f.version("later") == "none");
+  CHECK_FALSE(f.objects.is_unread("a", "later"));
   CHECK(f.version("one") == "1");
   CHECK(f.api.asked["one"] == 1);
 
@@ -137,6 +139,17 @@ TEST_CASE("referenced objects: a refusal does not mean that the object is missin
   CHECK(f.api.asked["one"] == 2);
 }
 
+// The API would refuse them, and the pod would get none of its other objects then.
+TEST_CASE("referenced objects: names that no object can have are not read") {
+  v1::Pod pod;
+  for (const char* name : {"", "a/b", "..", "UPPER", "good"}) {
+    pod.spec.imagePullSecrets.emplace_back().name = name;
+    pod.spec.volumes.emplace_back().configMap.emplace().name = name;
+  }
+  CHECK(references_of(pod).secrets == std::vector<std::string>{"good"});
+  CHECK(references_of(pod).config_maps == std::vector<std::string>{"good"});
+}
+
 TEST_CASE("referenced objects: after a refusal, nothing is read for that pod for a while") {
   Fixture f;
   f.api.versions = {{"refused1", 1}, {"shared", 1}};
@@ -148,6 +161,7 @@ TEST_CASE("referenced objects: after a refusal, nothing is read for that pod for
   CHECK(requests == 3);
   for (const char* name : {"refused1", "refused2", "refused3"}) {
     CHECK(f.version(name) == "none");
+    CHECK(f.objects.is_unread("a", name));
     f.objects.refresh();
   }
   CHECK(f.transport->requests().size() == requests);

@@ -315,6 +315,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
       pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + spec.error().message);
       entry.start_failed(c->name, "CreateContainerConfigError", spec.error().message,
                          now_ms() + pause_ms(system_clock().now_ms() - began));
+      entry.memory.notes[c->name].image = ImageStep::kUnknown;  // it may be built again meanwhile
       return true;
     }
     auto made = runtime_.create(*spec);

@@ -61,6 +61,9 @@ class FakePodApi : public PodApi {
       const auto it = secrets.find(name);
       return it == secrets.end() ? nullptr : std::make_shared<const v1::Secret>(it->second);
     };
+    out.is_unread = [this](const std::string&, const std::string&, const std::string&) {
+      return refuses.load();
+    };
     out.services = [this] {
       const std::lock_guard lock(mutex_);
       return services;
@@ -111,6 +114,7 @@ class FakePodApi : public PodApi {
   std::map<std::string, v1::Secret> secrets;
   std::map<std::string, std::string> runtime_handlers;  // by RuntimeClass
   std::vector<std::shared_ptr<const v1::Service>> services;
+  std::atomic<bool> refuses = false;  // to say whether the other objects exist
   int status_writes = 0;
   int secret_reads = 0;
   std::atomic<int> config_map_reads = 0;

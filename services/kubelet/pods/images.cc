@@ -45,6 +45,15 @@ PullRecords::Proofs proofs_of(const Credentials& credentials, const v1::Secret& 
           "secret " + metadata.uid + " " + metadata.namespace_ + "/" + metadata.name};
 }
 
+// Docker also finds an image by the beginning of its id. A pod could guess the id of a private image digit by
+// digit in this way.
+bool is_found_by_prefix(const std::string& name, const ImageInfo& image) {
+  if (name == image.id || !(image.id.starts_with(name) || image.id.starts_with("sha256:" + name)))
+    return false;
+  return std::none_of(image.names.begin(), image.names.end(),
+                      [&](const std::string& own) { return api::same_image_name(own, name); });
+}
+
 // The runtime has answered with an error before the transfer began.
 bool is_refusal(const Error& error) {
   return error.code == ErrorCode::kNotFound || error.code == ErrorCode::kInvalidArgument ||
@@ -109,9 +118,11 @@ void PodImages::ensure(PodEntry& entry, const v1::Container& c) {
 }
 
 bool PodImages::may_use(const v1::Pod& pod, const std::string& name, const ImageInfo& image) {
-  return records_.allows(image, [&] {
+  if (is_found_by_prefix(name, image)) return false;
+  return records_.allows(name, image, [&] {
     PullRecords::Proofs all;
-    for (const Login& login : logins_for(pod, name))
+    // An event would tell the pod that the image is on the node.
+    for (const Login& login : logins_for(pod, name, /*warn=*/false))
       all.insert(all.end(), login.proofs.begin(), login.proofs.end());
     return all;
   });
@@ -147,7 +158,7 @@ void PodImages::pull(const std::string& uid, const std::string& name, const std:
   if (!pod) return;
   const std::string key = pull_key(*pod, image), topic = "pull " + name + " " + image;
   const std::int64_t began = now_ms();
-  const Result<ImageInfo> pulled = pull_and_record(image, logins_for(*pod, image), stop);
+  const Result<ImageInfo> pulled = pull_and_record(image, logins_for(*pod, image, /*warn=*/true), stop);
   const std::int64_t ended = now_ms();
   if (pulled.ok()) {
     {
@@ -179,13 +190,26 @@ void PodImages::pull(const std::string& uid, const std::string& name, const std:
   });
 }
 
+Result<std::vector<std::string>> PodImages::ids_in_repository(const std::string& image) {
+  std::vector<std::string> ids;
+  // A pull may replace an image that is too large to be inspected.
+  const auto named = runtime_.find_image(image);
+  if (!named.ok() && named.error().code != ErrorCode::kResourceExhausted) return named.error();
+  if (named.ok() && named->has_value()) ids.push_back((*named)->id);
+  // A hostile image can make the list unreadable, and that must not stop all pulls.
+  const auto all = runtime_.images();
+  if (!all.ok()) return ids;
+  const std::string repository = api::image_repository(image);
+  const auto is_in_it = [&](const std::string& name) { return api::image_repository(name) == repository; };
+  for (const ImageInfo& one : *all)
+    if (std::any_of(one.names.begin(), one.names.end(), is_in_it)) ids.push_back(one.id);
+  return ids;
+}
+
 Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std::vector<Login>& logins,
                                              const std::stop_token& stop) {
-  // A pull may replace an image that is too large to be inspected.
-  const auto before = runtime_.find_image(image);
-  if (!before.ok() && before.error().code != ErrorCode::kResourceExhausted) return before.error();
-  COX_ASSIGN_OR_RETURN(const PullRecords::Ticket ticket,
-                       records_.begin(image, before.ok() && before->has_value() ? (*before)->id : ""));
+  COX_ASSIGN_OR_RETURN(const std::vector<std::string> before, ids_in_repository(image));
+  COX_ASSIGN_OR_RETURN(const PullRecords::Ticket ticket, records_.begin(image, before));
   Result<void> pulled;
   PullRecords::Proofs proofs;
   bool all_refused = true;
@@ -215,7 +239,7 @@ Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std
 }
 
 // The pod's credentials for an image, best first. A pod may name one Secret many times.
-std::vector<PodImages::Login> PodImages::logins_for(const v1::Pod& pod, const std::string& image) {
+std::vector<PodImages::Login> PodImages::logins_for(const v1::Pod& pod, const std::string& image, bool warn) {
   const ObjectSource objects = pod_api_.objects();
   std::vector<Login> out;
   std::set<std::string_view> names;
@@ -223,6 +247,7 @@ std::vector<PodImages::Login> PodImages::logins_for(const v1::Pod& pod, const st
   for (const auto& ref : pod.spec.imagePullSecrets) {
     if (!names.insert(ref.name).second) continue;
     if (bytes > kMostPullSecretBytes) {
+      if (!warn) break;
       pod_api_.event(
           pod, "", true, "FailedToRetrieveImagePullSecret",
           "The imagePullSecret \"" + ref.name +

@@ -48,7 +48,8 @@ class PodImages {
             const std::stop_token& stop);
   Result<ImageInfo> pull_and_record(const std::string& image, const std::vector<Login>& logins,
                                     const std::stop_token& stop);
-  std::vector<Login> logins_for(const v1::Pod& pod, const std::string& image);
+  Result<std::vector<std::string>> ids_in_repository(const std::string& image);
+  std::vector<Login> logins_for(const v1::Pod& pod, const std::string& image, bool warn);
   std::int64_t now_ms() const { return clock_.now_ms(); }
 
   Runtime& runtime_;

@@ -17,8 +17,8 @@ namespace {
 const std::string kPrivateImage = "r.io/private:1", kPublicImage = "r.io/public:1";
 const std::string kPassword = "correct-horse";
 
-// Like Docker, it finds an image by each of its names and by its id. Its registry has kPublicImage for all,
-// and kPrivateImage for those with the password.
+// Like Docker, it finds an image by each of its names and by the beginning of its id. Its registry has
+// kPublicImage for all, and kPrivateImage for those with the password.
 class RuntimeWithRegistry : public FakeRuntime {
  public:
   using FakeRuntime::FakeRuntime;
@@ -26,6 +26,10 @@ class RuntimeWithRegistry : public FakeRuntime {
     const std::lock_guard lock(images_mutex_);
     for (const auto& [id, names] : names_) {
       if (id == reference || names.contains(reference))
+        return std::optional(ImageInfo{id, {names.begin(), names.end()}, 1, ""});
+    }
+    for (const auto& [id, names] : names_) {
+      if (id.starts_with(reference) || id.starts_with("sha256:" + reference))
         return std::optional(ImageInfo{id, {names.begin(), names.end()}, 1, ""});
     }
     return std::optional<ImageInfo>();
@@ -218,17 +222,71 @@ TEST_CASE("private images: a record has no credentials, and a damaged one opens 
   CHECK(node.docker.pulls == 2);
 }
 
-TEST_CASE("private images: a container gets the image that was checked, also when its name has moved") {
+TEST_CASE("private images: the image of a container that had to wait is checked again") {
   NodeWithRegistry node;
   node.docker.put("sha256:01", {kPrivateImage});
-  auto waiting = node.new_pod(kPrivateImage);
+  auto waiting = node.new_pod(kPrivateImage, "", "Never");
+  const std::string uid = waiting->metadata.uid;
   waiting->spec.containers[0].envFrom =
       pod_from(R"({"containers":[{"envFrom":[{"configMapRef":{"name":"m"}}]}]})")->spec.containers[0].envFrom;
   REQUIRE(node.outcome(waiting) == "CreateContainerConfigError");
-  REQUIRE(node.outcome(kPrivateImage, "right", "Always") == "Running");
+  const bool rebuilt = GENERATE(true, false);
+  if (rebuilt)
+    node.docker.put("sha256:02", {kPrivateImage});
+  else
+    REQUIRE(node.outcome(kPrivateImage, "right", "Always") == "Running");
   node.cluster.put_config_map("m", {});
   node.manager->references_changed("default");
-  REQUIRE(node.eventually([&] { return node.cluster.was_ready(waiting->metadata.uid); }));
-  const std::string shown = node.cluster.status(waiting->metadata.uid).containerStatuses.at(0).containerID;
-  CHECK(node.docker.spec_of(shown.substr(shown.rfind('/') + 1)).image == "sha256:01");
+  v1::ContainerStatus status;
+  REQUIRE(node.eventually([&] {
+    status = node.cluster.status(uid).containerStatuses.at(0);
+    return status.state.running ||
+           (status.state.waiting && status.state.waiting->reason == "ErrImageNeverPull");
+  }));
+  REQUIRE(static_cast<bool>(status.state.running) == rebuilt);
+  const std::string id = status.containerID.substr(status.containerID.rfind('/') + 1);
+  if (rebuilt) CHECK(node.docker.spec_of(id).image == "sha256:02");
+}
+
+TEST_CASE("private images: an interrupted pull does not close the images that were there before") {
+  NodeWithRegistry node;
+  const std::string pinned = "r.io/private@sha256:" + std::string(64, '0');
+  node.docker.put("sha256:01", {pinned});
+  node.docker.hangs = true;
+  node.manager->set_pod(node.new_pod(kPrivateImage, "right"));
+  REQUIRE(node.eventually([&] { return node.docker.hanging.load(); }));
+  CHECK(node.outcome(pinned, "", "Never") == "Running");
+  const auto begun = node.records();
+  REQUIRE(begun.size() == 1);
+  node.restart();
+  REQUIRE(node.eventually([&] { return !std::filesystem::exists(begun[0]); }, 1'000));
+  CHECK(node.outcome(pinned, "", "Never") == "Running");
+}
+
+TEST_CASE("private images: the beginning of an id names no image") {
+  NodeWithRegistry node;
+  node.docker.put("sha256:abcd", {"built:1"});
+  node.docker.put("sha256:cafe01", {"cafe"});
+  for (const char* name : {"sha256:ab", "ab"}) CHECK(node.outcome(name, "", "Never") == "ErrImageNeverPull");
+  for (const char* name : {"sha256:abcd", "cafe"}) CHECK(node.outcome(name, "", "Never") == "Running");
+}
+
+TEST_CASE("private images: no event tells a closed image from an absent one") {
+  NodeWithRegistry node;
+  node.manager.reset();
+  node.cluster.secrets["large"].data[".dockercfg"] = std::string(3 << 20, ' ');
+  node.restart();
+  REQUIRE(node.outcome(kPrivateImage, "right") == "Running");
+  const auto pod = node.new_pod(kPrivateImage, "large", "Never");
+  pod->spec.imagePullSecrets.emplace_back().name = "wrong";
+  CHECK(node.outcome(pod) == "ErrImageNeverPull");
+  CHECK(node.cluster.all_events().find("FailedToRetrieveImagePullSecret") == std::string::npos);
+}
+
+TEST_CASE("private images: a name stays closed when its image gets an open name in another repository") {
+  NodeWithRegistry node;
+  REQUIRE(node.outcome(kPrivateImage, "right") == "Running");
+  node.docker.put("sha256:bb", {"other:1"});
+  CHECK(node.outcome("other:1", "", "Never") == "Running");
+  CHECK(node.outcome(kPrivateImage, "", "Never") == "ErrImageNeverPull");
 }

@@ -41,3 +41,21 @@ TEST_CASE("a pod that asks for an unsupported feature does not start") {
   CHECK(node.eventually([&] { return node.cluster.all_events().find(why) != std::string::npos; }));
   CHECK(node.runtime.calls("start").empty());
 }
+
+TEST_CASE("a container does not start without an optional object that could not be read") {
+  const std::string uses = GENERATE(
+      R"("envFrom":[{"secretRef":{"name":"s","optional":true}}]}])",
+      R"("env":[{"name":"A","valueFrom":{"configMapKeyRef":{"name":"m","key":"k","optional":true}}}]}])",
+      R"("volumeMounts":[{"name":"v","mountPath":"/v"}]}],
+         "volumes":[{"name":"v","configMap":{"name":"m","optional":true}}])");
+  Node node;
+  node.cluster.refuses = true;
+  node.run(pod_from(R"({"containers":[{"name":"c",)" + std::string(kServe) + "," + uses + "}"));
+  REQUIRE(node.eventually([&] {
+    return node.ready() || node.cluster.all_events().find("could not be read") != std::string::npos;
+  }));
+  REQUIRE_FALSE(node.ready());
+  node.cluster.refuses = false;
+  node.manager->references_changed("default");
+  CHECK(node.eventually([&] { return node.ready(); }));
+}

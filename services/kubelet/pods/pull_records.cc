@@ -59,7 +59,7 @@ Result<void> make_closed_folder(const std::string& path) {
 // A pull gives its image a name with a digest, and then the tag. An image that was built on the machine has
 // no such name, and one with other tags of the repository was there before.
 bool PullRecords::Pull::may_have_brought(const ImageInfo& image) const {
-  if (image.id == id_before) return false;
+  if (has_line(ids_before, image.id)) return false;
   bool has_digest = false, has_tag = false, has_other_tag = false;
   for (const std::string& name : image.names) {
     if (api::image_repository(name) != repository) continue;
@@ -85,16 +85,17 @@ Result<void> PullRecords::open() {
     COX_ASSIGN_OR_RETURN(const std::string text, read_file(file->path()));
     std::vector<std::string> lines = split(text, '\n');
     lines.resize(3);
-    pulls_[*ticket] = {lines[0], lines[1], lines[2], clock_.now_ms()};
+    pulls_[*ticket] = {lines[0], lines[1], split(lines[2], ' '), clock_.now_ms()};
     last_ticket_ = std::max(last_ticket_, *ticket);
   }
   if (ec) return make_error(ErrorCode::kIo, "cannot read " + folder_ + ": " + ec.message());
   return {};
 }
 
-// All names of an image give the same files, so one that is open to the pod is enough. This also covers pods
-// that name an image by its id.
-bool PullRecords::allows(const ImageInfo& image, const std::function<Proofs()>& proofs) const {
+// Only the repository that the pod names counts: Docker lets any registry add a name to an image whose id it
+// knows. For a pod that names the id, one open repository is enough.
+bool PullRecords::allows(const std::string& reference, const ImageInfo& image,
+                         const std::function<Proofs()>& proofs) const {
   // The pulls come first, because a pull is forgotten only after its record is written.
   std::set<std::string> being_pulled;
   {
@@ -107,6 +108,8 @@ bool PullRecords::allows(const ImageInfo& image, const std::function<Proofs()>& 
   if (image.names.empty()) return is_absent(folder);
   std::set<std::string> repositories;
   for (const std::string& name : image.names) repositories.insert(api::image_repository(name));
+  if (const std::string named = api::image_repository(reference); repositories.contains(named))
+    repositories = {named};
   std::optional<Proofs> shown;
   for (const std::string& repository : repositories) {
     const std::string path = folder + "/" + hex_hash(repository);
@@ -121,9 +124,10 @@ bool PullRecords::allows(const ImageInfo& image, const std::function<Proofs()>& 
   return false;
 }
 
-Result<PullRecords::Ticket> PullRecords::begin(const std::string& reference, const std::string& id_before) {
+Result<PullRecords::Ticket> PullRecords::begin(const std::string& reference,
+                                               const std::vector<std::string>& ids_before) {
   const bool by_digest = reference.find('@') != std::string::npos;
-  const Pull pull{api::image_repository(reference), by_digest ? "" : reference, id_before};
+  const Pull pull{api::image_repository(reference), by_digest ? "" : reference, ids_before};
   Ticket ticket = 0;
   {
     const std::lock_guard lock(mutex_);
@@ -131,7 +135,8 @@ Result<PullRecords::Ticket> PullRecords::begin(const std::string& reference, con
     pulls_[ticket] = pull;
   }
   const auto written = write_file_atomic(
-      pull_path(ticket), pull.repository + "\n" + pull.tagged_name + "\n" + pull.id_before + "\n", 0600);
+      pull_path(ticket), pull.repository + "\n" + pull.tagged_name + "\n" + join(ids_before, " ") + "\n",
+      0600);
   if (written.ok()) return ticket;
   forget(ticket);
   return written.error();

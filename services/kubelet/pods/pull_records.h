@@ -34,11 +34,13 @@ class PullRecords {
   // Makes the folder, and reads which pulls an earlier kubelet has not finished. Call it first.
   Result<void> open();
 
-  // Whether a pod may use the image without a pull. `proofs` is called only if they matter.
-  bool allows(const ImageInfo& image, const std::function<Proofs()>& proofs) const;
+  // Whether a pod that asks for `reference` may use the image without a pull. `proofs` is called only if they
+  // matter.
+  bool allows(const std::string& reference, const ImageInfo& image,
+              const std::function<Proofs()>& proofs) const;
 
-  // A pull may start when this has succeeded. `id_before`: the image that `reference` names now; "": none.
-  Result<Ticket> begin(const std::string& reference, const std::string& id_before);
+  // A pull may start when this has succeeded. `ids_before`: the images that its repository has now.
+  Result<Ticket> begin(const std::string& reference, const std::vector<std::string>& ids_before);
   // Each pull ends with one of these three. Without `proofs`, it was anonymous. When the record cannot be
   // written, the pull counts as interrupted.
   Result<void> succeeded(Ticket ticket, const std::string& image_id, const Proofs& proofs);
@@ -53,7 +55,7 @@ class PullRecords {
   struct Pull {
     std::string repository;
     std::string tagged_name;  // "": it pulls by digest
-    std::string id_before;
+    std::vector<std::string> ids_before;
     std::optional<std::int64_t> interrupted_ms{};
     bool may_have_brought(const ImageInfo& image) const;
   };

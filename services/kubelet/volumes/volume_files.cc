@@ -20,13 +20,13 @@ class Collector {
   Result<void> config_map(const std::string& name, const std::vector<v1::KeyToPath>& items, int mode,
                           bool optional) {
     const auto map = objects_.config_map(pod_.metadata.namespace_, name);
-    if (!map) return optional ? Result<void>() : missing("configmap \"" + name + "\" not found");
+    if (!map) return do_without("configmap", name, optional);
     return take(map, {&map->binaryData, &map->data}, items, mode, optional, "configmap");
   }
   Result<void> secret(const std::string& name, const std::vector<v1::KeyToPath>& items, int mode,
                       bool optional) {
     const auto secret = objects_.secret(pod_.metadata.namespace_, name);
-    if (!secret) return optional ? Result<void>() : missing("secret \"" + name + "\" not found");
+    if (!secret) return do_without("secret", name, optional);
     return take(secret, {&secret->data}, items, mode, optional, "secret");
   }
   Result<void> downward(const std::vector<v1::DownwardAPIVolumeFile>& items, int mode) {
@@ -49,6 +49,10 @@ class Collector {
   VolumeFiles files;
 
  private:
+  Result<void> do_without(const std::string& kind, const std::string& name, bool optional) const {
+    const std::string why = objects_.why_needed(kind, pod_.metadata.namespace_, name, optional);
+    return why.empty() ? Result<void>() : missing(why);
+  }
   Result<void> put(const std::string& path, Text value, int mode) {
     const auto folders = static_cast<std::size_t>(std::count(path.begin(), path.end(), '/'));
     const std::size_t bytes = (value->size() / kPageBytes + 1 + folders) * kPageBytes;

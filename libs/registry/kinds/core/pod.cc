@@ -93,14 +93,18 @@ void validate_create(const Context& context, const json::Value& object, Causes& 
     errors.invalid(kMirrorPath, *mirror, "must set spec.nodeName if mirror pod annotation is set");
 }
 
-void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
-  FieldErrors errors(out);
-  validate_pod(object, errors);
+void validate_mirror_update(const json::Value& old, const json::Value& object, FieldErrors& errors) {
   const json::Value *was_mirror = mirror_annotation(old), *mirror = mirror_annotation(object);
   if (was_mirror == nullptr && mirror != nullptr)
     errors.forbidden(kMirrorPath, "may not add mirror pod annotation");
   if (was_mirror != nullptr && (mirror == nullptr || *mirror != *was_mirror))
     errors.forbidden(kMirrorPath, "may not remove or update mirror pod annotation");
+}
+
+void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
+  FieldErrors errors(out);
+  validate_pod(object, errors);
+  validate_mirror_update(old, object, errors);
   const json::Value* before = old.find("spec");
   const json::Value* now = object.find("spec");
   if (before != nullptr && now != nullptr) validate_pod_update(*before, *now, errors);
@@ -115,6 +119,7 @@ void prepare_status(const Context&, const json::Value& old, json::Value& object)
 
 void validate_status(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
+  validate_mirror_update(old, object, errors);
   validate_pod_status(old, object, errors);
 }
 

@@ -44,6 +44,10 @@ api::ApiResult<json::Value> read_binding(Attempt& attempt) {
     errors.required("target.name");
   else  // The pod could not be changed any more, and no controller could ask for its node.
     errors.invalid_each("target.name", node, api::check_dns1123_subdomain(node));
+  // The pod would get it, and its kubelet would delete it.
+  if (binding.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) != nullptr)
+    errors.forbidden("metadata.annotations[kubernetes.io/config.mirror]",
+                     "may not add mirror pod annotation");
   if (!causes.empty()) return api::invalid({"", "Binding"}, pod, std::move(causes));
   return binding;
 }

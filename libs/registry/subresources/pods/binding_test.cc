@@ -23,6 +23,8 @@ TEST_CASE("a binding leaves a pod that can still be changed") {
   }
   cluster.json("POST", kPods + "/p/binding", 422,
                R"({"metadata":{"annotations":{"a b":"c"}},"target":{"name":"n"}})");
+  cluster.json("POST", kPods + "/p/binding", 422,
+               R"({"metadata":{"annotations":{"kubernetes.io/config.mirror":""}},"target":{"name":"n"}})");
   cluster.json("POST", kPods + "/p/binding", 201,
                R"({"metadata":{"annotations":{"a":"b"}},"target":{"name":"n"}})");
 }
