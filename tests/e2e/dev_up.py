@@ -315,8 +315,8 @@ def test_called_with_sudo(dev):
     as_visitor = ["runuser", "-u", "visitor", "--"]
     nodes = subprocess.run([*as_visitor, f"{dev.build_dir}/bin/coxctl", "--kubeconfig", conf, "get", "nodes"], capture_output=True, text=True)
     check("e2e-node" in nodes.stdout, f"it works for them: {nodes}")
-    for command in ("status", "logs"):
-        said = subprocess.run([*as_visitor, str(ROOT / "dev"), command, "kubelet"], capture_output=True, text=True, env=dev.environment)
+    for command in ("status", "logs kubelet"):
+        said = subprocess.run([*as_visitor, str(ROOT / "dev"), *command.split()], capture_output=True, text=True, env=dev.environment)
         check(said.returncode != 0 and f"sudo COXSWAIN_HOME={escaped(dev.home)} " in said.stderr and f"./dev {command}\n" in said.stderr, f"what to do: {said}")
 
 
