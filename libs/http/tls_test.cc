@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <functional>
@@ -30,6 +31,7 @@ constexpr std::int64_t kYearMs = 365LL * 24 * 3600 * 1000;
 
 struct Authority {
   explicit Authority(std::int64_t now_ms = system_clock().unix_ms()) : now_ms(now_ms) {
+    std::signal(SIGPIPE, SIG_IGN);  // as in every daemon: OpenSSL writes to connections that may be closed
     std::string pattern = (std::filesystem::temp_directory_path() / "coxswain-tls-XXXXXX").string();
     dir = mkdtemp(pattern.data());
     ca = *pki::ensure_ca(dir, now_ms);
