@@ -202,7 +202,9 @@ TEST_CASE("a group is restored a second time, one member after the other", "[ope
     std::this_thread::sleep_for(milliseconds(500));
   }
   for (std::uint64_t id = 1; id <= 3; ++id) {
-    CHECK(eventually([&] { return cluster.put(id, "key", "again").ok(); }));
+    const bool writes = eventually([&] { return cluster.put(id, "key", "again").ok(); });
+    INFO("member " << id << " says: " << cluster[id].stats().not_serving_reason);
+    CHECK(writes);
     CHECK(cluster.has(id, "key-110"));
   }
 }
