@@ -249,7 +249,7 @@ TEST_CASE("a node cannot make its pods name other objects") {
   const auto write_status = [&](const std::string& pod, const std::string& patch) {
     return cluster.ask("n1", "PATCH", kPods + "/" + pod + "/status", patch)->status();
   };
-  CHECK(write_status("p", R"({"metadata":{"annotations":null}})") == 403);
+  CHECK(write_status("p", R"({"metadata":{"annotations":null}})") == 422);  // refused for every user
 
   const std::string claims = "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims/";
   cluster.add_pod("q", "n1",
