@@ -12,8 +12,8 @@ namespace {
 using Row = std::vector<std::string>;
 
 constexpr std::size_t kLeastWidth = 6;  // of a column with its spaces, as kubectl's
-constexpr std::size_t kMostWidth =
-    1000;  // or one user's object would add its size to the row of every other one
+// A wider cell does not widen its column. Otherwise one large object would add its size to every row.
+constexpr std::size_t kMostWidth = 1000;
 
 std::string cell_text(const json::Value& cell) {
   if (cell.is_null()) return "<none>";

@@ -145,7 +145,7 @@ daemon_launch() {
 # daemon_await NAME: waits until the daemon is ready. Ends with an error when it stops again and again.
 daemon_await() {
   local name=$1 began=$SECONDS earlier failures
-  earlier=$(state_value "$name" failures) || true # their cause may be gone
+  earlier=$(state_value "$name" failures) || true # the user may have removed the cause of these failures
   until daemon_current "$name" && daemon_ready "$name" >/dev/null 2>&1; do
     failures=$(state_value "$name" failures) || true
     [ "${failures:-0}" -ge "${earlier:-0}" ] || earlier=0 # the supervisor counts from the beginning for a new command
@@ -367,7 +367,7 @@ cluster_logs() {
   [ -n "$name" ] || fail "usage: ./dev logs DAEMON [-f]   (one of: $known)"
   if [ ! -f "$COXSWAIN_HOME/logs/$name.log" ]; then
     [[ " $known " != *" $name "* ]] || fail "$name has no log, because ./dev up has not started it"
-    fail "there is no log of '$name'; choose one of: $known"
+    fail "'$name' is not the name of a daemon. Run ./dev logs with one of these names: $known"
   fi
   if [ "${2:-}" = -f ]; then
     tail -n 100 -f "$COXSWAIN_HOME/logs/$name.log"

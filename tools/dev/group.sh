@@ -87,7 +87,7 @@ group_remove() {
   rm -rf --one-file-system -- "$dir"
 }
 
-# group_leave NAME: removes a member. Succeeds only when the group has answered that it is no member any more.
+# group_leave NAME: removes a member. Returns false until the group has confirmed the removal.
 group_leave() {
   local id
   id=$(member_id "$1") || return 1
