@@ -135,14 +135,10 @@ Surroundings ClusterChanges::surroundings() const {
   out.containers = docker_networks(own);
   for (const OwnAddress& each : own) out.nodes.insert(each.address);
   const auto nodes = nodes_.lister().list();
-  for (const auto& node : nodes) {
-    // The Node of this machine may have an address from a network that it has left.
-    if (node->metadata.name != options_.node_name)
-      out.nodes.insert(node->addresses.begin(), node->addresses.end());
-    // Without other nodes, a packet from another address of the cluster is forged.
-    else if (nodes.size() == 1 && node->pods.length != 0)
-      out.pods = node->pods;
-  }
+  for (const auto& node : nodes) add_node(node->metadata.name, node->addresses, out);
+  // Without other nodes, a packet from another address of the cluster is forged.
+  if (nodes.size() == 1 && nodes[0]->metadata.name == options_.node_name && nodes[0]->pods.length != 0)
+    out.pods = nodes[0]->pods;
   for (const Address address : out.nodes) out.machines.emplace(address, kSshPort);
   // The ClusterIP of this Service comes from the api-server's range: with another one configured here,
   // traffic to machines that have nothing to do with the cluster would be dropped.

@@ -318,6 +318,10 @@ bool is_docker_bridge(std::string_view interface) {
          interface.find_first_not_of("0123456789abcdef", 3) == std::string_view::npos;
 }
 
+void add_node(std::string_view name, const std::vector<Address>& addresses, Surroundings& out) {
+  if (name != out.node_name) out.nodes.insert(addresses.begin(), addresses.end());
+}
+
 void add_api_servers(const std::vector<EndpointSlicePtr>& slices, Surroundings& out) {
   for (const EndpointSlicePtr& slice : slices) {
     if (!is_of_api_servers(slice->metadata.name)) continue;

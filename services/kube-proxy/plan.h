@@ -64,6 +64,10 @@ struct Surroundings {
 // "docker0", or "br-" with the first characters of the network's id.
 bool is_docker_bridge(std::string_view interface);
 
+// Adds the addresses that a Node reports. Those of this machine's own Node do not count, because it may still
+// have one from a network that the machine has left: the caller takes them from the network cards.
+void add_node(std::string_view name, const std::vector<Address>& addresses, Surroundings& out);
+
 // Adds the addresses of the api-servers, from the slices of the Service `kubernetes`. It trusts only slices
 // whose names are reserved for api-servers: any other slice could claim the address of another Service.
 void add_api_servers(const std::vector<EndpointSlicePtr>& slices, Surroundings& out);

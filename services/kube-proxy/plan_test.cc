@@ -105,6 +105,15 @@ TEST_CASE("machines outside of the cluster reach no pod without a node port") {
   CHECK(Node({web(kPort)}, surroundings).ask(kStranger, "10.96.0.5", 80) == kBoth);
 }
 
+TEST_CASE("a neighbour that has got the earlier address of this machine is a stranger") {
+  Surroundings surroundings = around("n1");
+  add_node("n1", {*parse_ipv4("203.0.113.1")}, surroundings);
+  add_node("n2", {*parse_ipv4("203.0.113.2")}, surroundings);
+  const Node node({web(kPort)}, surroundings);
+  CHECK(node.send("203.0.113.1", "10.244.0.2", 8080).otherwise == Outcome::kRejected);
+  CHECK(node.send("203.0.113.2", "10.244.0.2", 8080).otherwise == Outcome::kPasses);
+}
+
 TEST_CASE("a packet of a stranger reaches a pod only as a part of a connection that conntrack knows") {
   const Node node({web(kPort)});
   for (const auto state :

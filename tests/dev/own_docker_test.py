@@ -67,6 +67,7 @@ def test_without_things_of_the_user(m):
     dev(m, "echo 300 >/proc/self/oom_score_adj; home_prepare; supervisor_start; docker_start_own")
     process = pathlib.Path("/proc", (m.home / "run/dockerd-own.pid").read_text().strip())
     check((process / "oom_score_adj").read_text() == "0\n", "the kernel may end dockerd when it takes too much memory")
+    check("\0--max-concurrent-downloads\000100\0" in (process / "cmdline").read_text(), "one slow registry leaves places for the downloads of others")
     dev(m, "example_image; cluster_down --purge")
     check(not m.home.exists(), "everything is deleted")
 

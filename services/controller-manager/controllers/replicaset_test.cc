@@ -48,6 +48,33 @@ TEST_CASE("a ReplicaSet adopts pods of its namespace, and makes the ones that ar
   CHECK(owned_by(cluster, "other", uid) == 1);
 }
 
+TEST_CASE("a ReplicaSet goes on without a pod that it cannot adopt") {
+  TestCluster cluster;
+  cluster.api.json("POST", pods_in("default"), 201,
+                   R"({"metadata":{"name":"frozen","labels":{"a":"b"}},)" + kSpec + "}");
+  const std::string group = "/apis/admissionregistration.k8s.io/v1/";
+  cluster.api.json("POST", group + "validatingadmissionpolicies", 201, R"({"metadata":{"name":"frozen"},
+    "spec":{"validations":[{"expression":"false"}],"matchConstraints":{"resourceRules":[
+      {"apiGroups":[""],"apiVersions":["v1"],"operations":["UPDATE"],"resources":["pods"]}]}}})");
+  cluster.api.json(
+      "POST", group + "validatingadmissionpolicybindings", 201,
+      R"({"metadata":{"name":"frozen"},"spec":{"policyName":"frozen","validationActions":["Deny"]}})");
+  REQUIRE(eventually([&] {
+    return cluster.api
+               .send("PATCH", pods_in("default") + "/frozen?dryRun=All",
+                     R"({"metadata":{"labels":{"c":"d"}}})", "application/merge-patch+json")
+               ->status() == 422;
+  }));
+  const json::Value set = cluster.api.json(
+      "POST", kSets, 201,
+      R"({"metadata":{"name":"r"},"spec":{"replicas":2,"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},)" +
+          kSpec + "}}}");
+  cluster.run("replicaset");
+  const std::string uid = set.get_string_path({"metadata", "uid"});
+  CHECK(eventually([&] { return owned_by(cluster, "default", uid) == 2; }));
+  CHECK(cluster.api.json("GET", pods_in("default"), 200).find("items")->as_array().size() == 3);
+}
+
 TEST_CASE("a ReplicaSet whose pods are refused says why, and goes on as soon as they are accepted") {
   TestCluster cluster;
   cluster.api.json("POST", kSets, 201, R"({"metadata":{"name":"r"},"spec":{"replicas":5,

@@ -1,0 +1,35 @@
+#include "services/controller-manager/test_cluster.h"
+
+namespace coxswain::controllers {
+namespace {
+
+TEST_CASE("the running pods of a tainted node are evicted before the finished ones") {
+  const std::string pods = "/api/v1/namespaces/default/pods";
+  TestCluster cluster;
+  cluster.api.json(
+      "POST", "/api/v1/nodes", 201,
+      R"({"metadata":{"name":"n"},"spec":{"taints":[{"key":"example.com/lost","effect":"NoExecute"}]}})");
+  // The finalizer keeps each pod, so that its resourceVersion tells when it was deleted.
+  for (const std::string name : {"a", "b", "running", "y", "z"}) {
+    cluster.api.json("POST", pods, 201,
+                     R"({"metadata":{"name":")" + name + R"(","finalizers":["example.com/keep"]},
+                         "spec":{"nodeName":"n","containers":[{"name":"c","image":"i"}]}})");
+    if (name != "running")
+      cluster.api.json("PATCH", pods + "/" + name + "/status", 200, R"({"status":{"phase":"Succeeded"}})",
+                       "application/merge-patch+json");
+  }
+  const auto deleted_at = [&](const std::string& name) {
+    json::Value pod;
+    REQUIRE(eventually([&] {
+      pod = cluster.api.json("GET", pods + "/" + name, 200);
+      return pod.find_path({"metadata", "deletionTimestamp"}) != nullptr;
+    }));
+    return std::stoll(pod.get_string_path({"metadata", "resourceVersion"}));
+  };
+  cluster.run("node_lifecycle");
+  const auto running = deleted_at("running");
+  for (const char* finished : {"a", "b", "y", "z"}) CHECK(running < deleted_at(finished));
+}
+
+}  // namespace
+}  // namespace coxswain::controllers
