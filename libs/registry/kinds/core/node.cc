@@ -66,17 +66,19 @@ void selectable_fields(const json::Value& object, FieldValues& out) {
                    spec != nullptr && spec->get_bool("unschedulable") ? "true" : "false");
 }
 
-// podCIDR and the first of podCIDRs are one thing, by two names.
+// podCIDR and the first of podCIDRs are one thing, by two names. If they differ, podCIDR counts, as in
+// Kubernetes. Only podCIDRs is validated, so they must never differ afterwards.
 void default_object(json::Value& object) {
   json::Value* spec = object.find("spec");
   if (spec == nullptr || !spec->is_object()) return;
   const std::string cidr = spec->get_string("podCIDR");
-  const json::Value* list = spec->find("podCIDRs");
-  const bool empty = list == nullptr || !list->is_array() || list->as_array().empty();
-  if (!cidr.empty() && empty)
+  const json::Array& list = list_at(*spec, "podCIDRs");
+  const std::string first(!list.empty() && list[0].is_string() ? list[0].as_string() : "");
+  if (cidr == first) return;
+  if (cidr.empty())
+    spec->set("podCIDR", first);
+  else
     spec->set("podCIDRs", json::Value::array({cidr}));
-  else if (cidr.empty() && !empty && list->as_array()[0].is_string())
-    spec->set("podCIDR", std::string(list->as_array()[0].as_string()));
 }
 
 // The path is metadata's, as upstream has it.
@@ -136,10 +138,7 @@ void validate_addresses(const json::Value* old, const json::Value& node, FieldEr
 
 const json::Array& pod_cidrs(const json::Value& node) { return list_at_path(node, {"spec", "podCIDRs"}); }
 
-void rules(const json::Value& object, FieldErrors& errors) {
-  validate_taints(object, errors);
-  validate_amounts(object, errors);
-  validate_addresses(nullptr, object, errors);
+void validate_pod_cidrs(const json::Value& object, FieldErrors& errors) {
   const json::Array& cidrs = pod_cidrs(object);
   std::set<std::string> seen;
   for (std::size_t i = 0; i < cidrs.size(); ++i) {
@@ -156,6 +155,13 @@ void rules(const json::Value& object, FieldErrors& errors) {
                    "may specify no more than one CIDR for each IP family");
 }
 
+void rules(const json::Value& object, FieldErrors& errors) {
+  validate_taints(object, errors);
+  validate_amounts(object, errors);
+  validate_addresses(nullptr, object, errors);
+  validate_pod_cidrs(object, errors);
+}
+
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   validate_amounts(object, errors);
@@ -167,9 +173,10 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
       errors.duplicate(indexed("status.addresses", i), addresses[i]);
   }
   const json::Array& before = pod_cidrs(old);
-  if (!before.empty() && !(pod_cidrs(object) == before)) {
+  if (before.empty())
+    validate_pod_cidrs(object, errors);
+  else if (!(pod_cidrs(object) == before))
     errors.forbidden("spec.podCIDRs", "node updates may not change podCIDR except from \"\" to valid");
-  }
   const std::string provider = old.get_string_path({"spec", "providerID"});
   if (!provider.empty() && provider != object.get_string_path({"spec", "providerID"}))
     errors.forbidden("spec.providerID", "node updates may not change providerID except from \"\" to valid");
