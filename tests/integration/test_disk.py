@@ -104,7 +104,30 @@ def test_full_disk_can_be_emptied(s):
 
 
 QUOTA_MIB = 4
-FLAGS = {"test_full_store_starts_again": ["--store-memory-quota-bytes", str(QUOTA_MIB << 20)]}
+FLAGS = dict.fromkeys(("test_full_store_starts_again", "test_large_objects_with_finalizers_leave_a_full_store"),
+                      ["--store-memory-quota-bytes", str(QUOTA_MIB << 20)])
+
+
+def test_large_objects_with_finalizers_leave_a_full_store(s):
+    """A client goes on with small changes after new objects were refused, until the store takes none of them either."""
+    def patch(name, body):
+        return s.call("PATCH", f"{MAPS}/{name}", body, {"Content-Type": "application/merge-patch+json"}).status
+
+    names = []
+    while s.call("POST", MAPS, {"metadata": {"name": f"m{len(names)}", "finalizers": ["example.com/a", "example.com/b"]},
+                                "data": {"v": "x" * 200_000}}).status == 201:
+        names.append(f"m{len(names)}")
+        check(len(names) < 1000, "the store refuses new objects at last")
+    steps = 0
+    while patch(names[steps % len(names)], {"data": {f"k{steps}": "x" * 3_500}}) == 200:
+        steps += 1
+        check(steps < 1000, "the store refuses changes at last")
+    check(steps > 0, "some changes were accepted")
+    for name in names:
+        equal(delete(s, f"{MAPS}/{name}").status, 200, f"{name} is marked")
+        equal(patch(name, {"metadata": {"finalizers": ["example.com/b"]}}), 200, f"{name} loses a finalizer")
+        equal(patch(name, {"metadata": {"finalizers": []}}), 200, f"{name} loses its last finalizer")
+    wait_until("new data is taken again", 30, lambda: s.put_map("after", {"v": "x" * 100_000}).status == 201)
 
 
 def test_full_store_starts_again(s):

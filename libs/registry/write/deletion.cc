@@ -124,7 +124,11 @@ bool advances_deletion(const json::Value& before, const json::Value& now) {
   const auto finalizers = [](const json::Value& object) {
     return json::list_at_path(object, {"metadata", "finalizers"}).size();
   };
-  return is_marked(now) && (!is_marked(before) || finalizers(now) < finalizers(before));
+  // A large object can have thousands of finalizers, and each of these writes takes its whole size on the
+  // disk.
+  constexpr std::size_t kLastFinalizers = 8;
+  if (!is_marked(now)) return false;
+  return !is_marked(before) || finalizers(now) < std::min(finalizers(before), kLastFinalizers);
 }
 
 api::ApiResult<void> put_successor(Attempt& attempt) {

@@ -10,8 +10,8 @@ namespace coxswain::registry {
 // A deletion of the object that the request names. It is answered as Write::done says.
 Write deletion_of(const CallPtr& call, const DeleteOptions& options);
 
-// Whether a change marks the object for deletion, or takes a finalizer off one that is marked. Each of them
-// happens a limited number of times.
+// Whether a change marks the object for deletion, or takes one of its last finalizers off one that is marked.
+// This happens only a few times for each object.
 bool advances_deletion(const json::Value& before, const json::Value& now);
 
 // If the object goes with this write, and its kind has a successor for it, that one takes its place.

@@ -147,13 +147,14 @@ bool may_write(Room room, const Weight& weight) {
   // repeated.
   const bool makes_room = -weight.growth >= static_cast<std::int64_t>(weight.put_bytes);
   if (room == Room::kEnough || makes_room) return true;
-  const bool small_step = !weight.creates && weight.growth <= kMarkGrowth && weight.put_bytes <= kSmallBytes;
+  const bool hardly_grows = !weight.creates && weight.growth <= kMarkGrowth;
+  // The size of the object does not matter here. Otherwise large objects with finalizers could never leave.
+  if (weight.deletes && hardly_grows) return true;
   if (room == Room::kLast)
-    return (weight.deletes && small_step) ||
-           (weight.vital && weight.put_bytes <= (weight.creates ? kRowBytes : kVitalBytes));
+    return weight.vital && weight.put_bytes <= (weight.creates ? kRowBytes : kVitalBytes);
   if (weight.vital && weight.put_bytes <= kVitalBytes) return true;
   if (room == Room::kShort) return !weight.creates && weight.growth <= kStatusGrowth;
-  return small_step;
+  return hardly_grows && weight.put_bytes <= kSmallBytes;
 }
 
 Room room_of_group(std::vector<MemberRoom> voters) {

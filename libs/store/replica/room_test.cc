@@ -134,6 +134,7 @@ TEST_CASE("which writes are accepted at each level of room") {
       {"a vital object", {put("/registry/vital", value(300))}, Room::kScarce},
       {"one whose name begins like that", {put("/registry/vital-1", value(300))}, Room::kEnough},
       {"the same for a big object", {put("/registry/big", value(1'000'100))}, Room::kShort},
+      {"a mark on a big object", {put("/registry/big", value(1'000'100))}, Room::kLast, true},
       {"an object that doubles", {put("/registry/a", value(20'000))}, Room::kEnough},
       {"a byte less of a big one, again and again", {put("/registry/big", value(999'999))}, Room::kShort},
       {"nearly all of a big one", {put("/registry/big", value(10))}, Room::kLast},
