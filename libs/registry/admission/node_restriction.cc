@@ -100,8 +100,6 @@ std::string refuse_references(const json::Value& mirror_pod, const std::string& 
 std::string refuse_for_status(const Operation& operation, const std::string& self) {
   if (!changed_label(operation, [](std::string_view) { return true; }).empty())
     return self + "cannot update labels through pod status";
-  if (changes_member(operation, {"metadata", "annotations", kMirrorAnnotation}))
-    return self + "cannot add, remove or update the mirror pod annotation";
   if (changes_list(operation, {"status", "resourceClaimStatuses"}))
     return self + "cannot update resource claim statues";  // as Kubernetes spells it
   if (changes_member(operation, {"status", "extendedResourceClaimStatus"}))
@@ -136,6 +134,10 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
     return self + "is not allowed to modify taints";
   if (changes_list(operation, {"metadata", "ownerReferences"}))
     return self + "is not allowed to modify ownerReferences";
+  // A Node that is as large as the store allows could not be tainted or cordoned.
+  constexpr std::size_t kMostBytes = 1 << 20;
+  if (json::write_start(operation.object, kMostBytes + 1).size() > kMostBytes)
+    return self + "is not allowed to write a Node of more than 1 MiB";
   return {};
 }
 

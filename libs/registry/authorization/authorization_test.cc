@@ -267,6 +267,12 @@ TEST_CASE("kubelets write the objects of their own node") {
   const json::Value taint = json::Value::object({{"key", "a"}, {"effect", "NoSchedule"}});
   node.set("spec", json::Value::object({{"taints", json::Value::array({taint})}}));
   CHECK(as_node("PUT", "/api/v1/nodes/n1", json::write(node)) == "403");
+  // It leaves room for the taints of others.
+  const auto with_status = [](std::size_t bytes) {
+    return R"({"metadata":{"name":"n1"},"status":{"volumesInUse":[")" + std::string(bytes, 'v') + R"("]}})";
+  };
+  CHECK(as_node("PUT", "/api/v1/nodes/n1/status", with_status(1'560'000)) == "403");
+  CHECK(as_node("PUT", "/api/v1/nodes/n1/status", with_status(1'000'000)) == "200");
   CHECK(as_node("GET", "/api/v1/pods?fieldSelector=spec.nodeName%3Dn1") == "200");
   CHECK(as_node("GET", "/api/v1/pods") == "403");
   CHECK(as_node("GET", "/api/v1/secrets") == "403");
