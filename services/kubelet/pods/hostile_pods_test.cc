@@ -78,6 +78,8 @@ TEST_CASE("hostile pods: a mirror pod is deleted, and nothing of it runs") {
   node.run(mirror);
   REQUIRE(node.eventually([&] { return node.cluster.status("uid-1").phase == "Failed" || node.ready(); }));
   REQUIRE(node.cluster.status("uid-1").reason == "MirrorPod");
+  // The informer has the pod, and a second copy would double its memory.
+  for (const auto& kept : node.manager->pods()) CHECK(kept->spec.containers.empty());
   CHECK_FALSE(node.cluster.is_deleted("uid-1"));  // its controller has time to see that it has failed
   CHECK(node.eventually([&] { return node.cluster.is_deleted("uid-1"); }, 1'000));
   CHECK(node.runtime.id_of("sandbox").empty());

@@ -61,7 +61,11 @@ bool is_mirror(const v1::Pod& pod) {
   return pod.metadata.annotations.contains("kubernetes.io/config.mirror");
 }
 
-std::shared_ptr<const v1::Pod> as_deleted(v1::Pod pod, std::int64_t unix_ms) {
+// Copies only what the deletion needs, because the informer keeps the whole pod.
+std::shared_ptr<const v1::Pod> as_deleted(const v1::Pod& whole, std::int64_t unix_ms) {
+  v1::Pod pod;
+  pod.metadata = whole.metadata;
+  pod.spec.nodeName = whole.spec.nodeName;
   pod.metadata.deletionTimestamp = api::Time{unix_ms};
   pod.metadata.deletionGracePeriodSeconds = 0;
   return std::make_shared<const v1::Pod>(std::move(pod));
