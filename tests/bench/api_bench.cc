@@ -215,6 +215,9 @@ int main(int argc, char** argv) {
   row(("LIST " + std::to_string(options.pods) + " pods (" + std::to_string(bytes / 1'000'000) + " MB)")
           .c_str(),
       ms, "ms", 515, 60, false);
+  // Servers add more or less to the same pods, such as managedFields and the volume for the token.
+  if (options.pid != 0)
+    std::printf("| LIST: bytes of the answer | %.0f MB/s |\n", static_cast<double>(bytes) / ms / 1000);
   row((std::to_string(options.watchers) + " watchers of one object").c_str(), watch_rate(target, options),
       "events/s", 28500, 200000, true);
   return 0;
