@@ -13,12 +13,13 @@
 #include "libs/registry/custom/definition_watch.h"
 #include "libs/registry/request/body.h"
 #include "libs/registry/request/chain.h"
-#include "libs/registry/request/identity.h"
 #include "libs/registry/request/exit.h"
+#include "libs/registry/request/identity.h"
 #include "libs/registry/request/local_exchange.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/system/bootstrap.h"
 #include "libs/registry/system/event_expiry.h"
+#include "libs/registry/system/server_endpoints.h"
 #include "libs/registry/system/service_addresses.h"
 
 namespace coxswain::registry {
@@ -38,10 +39,8 @@ Registry::Registry(store::Store& store, Options options)
     : core_(std::make_unique<Core>(store, std::move(options))),
       event_expiry_(std::make_unique<EventExpiry>(core_->store, core_->clock, core_->options.event_ttl_ms)),
       role_watch_(std::make_unique<RoleWatch>(core_->store, core_->roles)) {
-  const ServerEndpoints::Call ask = [this](const std::string& method, const std::string& target,
-                                           const std::string& body, std::stop_token stop) {
-    return call(method, target, body, std::move(stop));
-  };
+  const OwnCall ask = [this](const std::string& method, const std::string& target, const std::string& body,
+                             std::stop_token stop) { return call(method, target, body, std::move(stop)); };
   definition_watch_ = std::make_unique<DefinitionWatch>(core_->store, core_->catalogue, core_->clock, ask);
   api_service_watch_ = std::make_unique<ApiServiceWatch>(*core_, ask);
   ServerEndpoints::Settings settings;

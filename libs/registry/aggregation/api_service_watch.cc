@@ -63,7 +63,7 @@ Result<json::Value> read_resource_list(const http::ClientOptions& server, const 
 
 }  // namespace
 
-ApiServiceWatch::ApiServiceWatch(Core& core, ServerEndpoints::Call call)
+ApiServiceWatch::ApiServiceWatch(Core& core, OwnCall call)
     : core_(core),
       call_(std::move(call)),
       follower_(core.store, kPrefix, [this](const std::stop_token& stop) { return look(stop); }) {}

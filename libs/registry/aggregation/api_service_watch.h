@@ -8,15 +8,15 @@
 #include <string>
 
 #include "libs/registry/request/core.h"
+#include "libs/registry/system/own_call.h"
 #include "libs/registry/system/prefix_follower.h"
-#include "libs/registry/system/server_endpoints.h"
 
 namespace coxswain::registry {
 
 class ApiServiceWatch {
  public:
   // `core` outlives it.
-  ApiServiceWatch(Core& core, ServerEndpoints::Call call);
+  ApiServiceWatch(Core& core, OwnCall call);
 
   // Before the first request is served, and not after start(). It asks no other server.
   Result<void> read();
@@ -36,7 +36,7 @@ class ApiServiceWatch {
   void report(const Known& known, std::stop_token stop) const;
 
   Core& core_;
-  const ServerEndpoints::Call call_;
+  const OwnCall call_;
   std::map<std::string, Known> known_;  // by the key in the store
   PrefixFollower follower_;             // last: its thread uses the others
 };

@@ -23,8 +23,7 @@ Value content_of(const std::string& ca_pem) {
 
 }  // namespace
 
-void keep_authentication_map(const std::string& ca_pem, const ServerEndpoints::Call& call,
-                             std::stop_token stop) {
+void keep_authentication_map(const std::string& ca_pem, const OwnCall& call, std::stop_token stop) {
   if (ca_pem.empty()) return;
   const std::string maps = "/api/v1/namespaces/kube-system/configmaps";
   const Value content = content_of(ca_pem);

@@ -6,13 +6,12 @@
 #include <string>
 
 #include "libs/registry/registry.h"
-#include "libs/registry/system/server_endpoints.h"
+#include "libs/registry/system/own_call.h"
 
 namespace coxswain::registry {
 
 // Makes it and the Role for its readers if they are missing, and restores its content. What fails is done by
 // the next call. Does nothing without `ca_pem`.
-void keep_authentication_map(const std::string& ca_pem, const ServerEndpoints::Call& call,
-                             std::stop_token stop);
+void keep_authentication_map(const std::string& ca_pem, const OwnCall& call, std::stop_token stop);
 
 }  // namespace coxswain::registry

@@ -48,7 +48,7 @@ bool is_being_deleted(const store::Entry& entry) {
 
 }  // namespace
 
-DefinitionController::DefinitionController(store::Store& store, Clock& clock, Call call)
+DefinitionController::DefinitionController(store::Store& store, Clock& clock, OwnCall call)
     : store_(store), clock_(clock), call_(std::move(call)), throttle_(kLogPauseMs, clock) {}
 
 void DefinitionController::set(KnownDefinitions definitions) {

@@ -16,6 +16,7 @@
 #include "libs/common/log/throttle.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/registry.h"
+#include "libs/registry/system/own_call.h"
 #include "libs/registry/system/wake.h"
 #include "libs/store/store.h"
 
@@ -33,12 +34,8 @@ using KnownDefinitions = std::vector<std::shared_ptr<const KnownDefinition>>;
 
 class DefinitionController {
  public:
-  // Registry::call()
-  using Call = std::function<Registry::Answer(const std::string& method, const std::string& target,
-                                              const std::string& body, std::stop_token stop)>;
-
   // The store and the clock outlive it.
-  DefinitionController(store::Store& store, Clock& clock, Call call);
+  DefinitionController(store::Store& store, Clock& clock, OwnCall call);
   ~DefinitionController() { stop(); }
 
   // All definitions as they are now. The thread starts with the first one. From one thread at a time.
@@ -56,7 +53,7 @@ class DefinitionController {
 
   store::Store& store_;
   Clock& clock_;
-  const Call call_;
+  const OwnCall call_;
   LogThrottle throttle_;
   Wake wake_;
   std::mutex mutex_;

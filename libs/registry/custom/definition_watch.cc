@@ -42,8 +42,7 @@ std::shared_ptr<const KnownDefinition> load(const store::EntryPtr& entry, const 
 
 }  // namespace
 
-DefinitionWatch::DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock,
-                                 DefinitionController::Call call)
+DefinitionWatch::DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock, OwnCall call)
     : store_(store),
       catalogue_(catalogue),
       controller_(store, clock, std::move(call)),

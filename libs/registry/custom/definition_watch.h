@@ -17,8 +17,7 @@ namespace coxswain::registry {
 class DefinitionWatch {
  public:
   // The store, the catalogue and the clock outlive it.
-  DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock,
-                  DefinitionController::Call call);
+  DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock, OwnCall call);
 
   // Publishes a catalogue if a definition has changed. Before the first request is served, and not after
   // start().

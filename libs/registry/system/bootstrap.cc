@@ -4,6 +4,7 @@
 #include "libs/common/log/log.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/request/call.h"
+#include "libs/registry/system/server_endpoints.h"
 #include "libs/registry/system/service_addresses.h"
 
 namespace coxswain::registry {
@@ -47,7 +48,7 @@ bool leads_to_the_api(const json::Value& spec, const json::Value& wanted, const 
 }
 
 // Takes away what users have added to the metadata and the status of an object that has become too large.
-void leave_out_extras(const ServerEndpoints::Call& call, const std::string& target, json::Value metadata,
+void leave_out_extras(const OwnCall& call, const std::string& target, json::Value metadata,
                       json::Value& object, std::stop_token stop) {
   metadata.set("resourceVersion", object.get_string_path({"metadata", "resourceVersion"}));
   object.set("metadata", std::move(metadata));
@@ -61,7 +62,7 @@ void leave_out_extras(const ServerEndpoints::Call& call, const std::string& targ
 
 // Puts right what would keep pods from the API. The rest of the Service belongs to its users, unless it
 // leaves no room for that.
-Result<void> repair_service(const ServerEndpoints::Call& call, const json::Value& service_at_first,
+Result<void> repair_service(const OwnCall& call, const json::Value& service_at_first,
                             const Ipv4Range& service_range, std::stop_token stop) {
   const json::Value& wanted = *service_at_first.find("spec");
   const std::string target = "/api/v1/namespaces/default/services/kubernetes";
@@ -93,8 +94,8 @@ std::string target_of(const std::string& collection, const json::Value& object) 
 }
 
 // Unless it is there: then the result is the object as it is stored.
-Result<std::string> make_object(const ServerEndpoints::Call& call, const std::string& collection,
-                                const json::Value& object, std::stop_token stop) {
+Result<std::string> make_object(const OwnCall& call, const std::string& collection, const json::Value& object,
+                                std::stop_token stop) {
   const std::string target = target_of(collection, object);
   Registry::Answer refused;
   // Whatever a refusal says: another server may have made the object meanwhile, so look again.
@@ -110,8 +111,8 @@ Result<std::string> make_object(const ServerEndpoints::Call& call, const std::st
 
 using Update = decltype(Strategy::update_system_object);
 
-Registry::Answer replace_object(const ServerEndpoints::Call& call, const std::string& collection,
-                                const json::Value& known, const json::Value& object, std::stop_token stop) {
+Registry::Answer replace_object(const OwnCall& call, const std::string& collection, const json::Value& known,
+                                const json::Value& object, std::stop_token stop) {
   const json::Value options = json::Value::object(
       {{"preconditions", json::Value::object({{"uid", known.get_string_path({"metadata", "uid"})}})}});
   const Registry::Answer deleted = call("DELETE", target_of(collection, object), json::write(options), stop);
@@ -119,9 +120,8 @@ Registry::Answer replace_object(const ServerEndpoints::Call& call, const std::st
 }
 
 // `stored` is the object as it was read.
-Result<void> update_object(const ServerEndpoints::Call& call, const std::string& collection,
-                           const json::Value& wanted, Update update, std::string stored,
-                           std::stop_token stop) {
+Result<void> update_object(const OwnCall& call, const std::string& collection, const json::Value& wanted,
+                           Update update, std::string stored, std::stop_token stop) {
   const std::string target = target_of(collection, wanted);
   Registry::Answer refused;
   for (int i = 0; i < kAttempts; ++i) {
@@ -148,8 +148,8 @@ Result<void> update_object(const ServerEndpoints::Call& call, const std::string&
 
 // The ServiceCIDR `kubernetes` tells clients the range of the addresses of Services. Its range cannot change,
 // so an api-server that starts with another one replaces it.
-Result<void> make_service_cidr(const ServerEndpoints::Call& call, const std::string& range,
-                               KnownObjects known, std::stop_token stop) {
+Result<void> make_service_cidr(const OwnCall& call, const std::string& range, KnownObjects known,
+                               std::stop_token stop) {
   const std::string collection = "/apis/networking.k8s.io/v1/servicecidrs";
   const json::Value object =
       json::Value::object({{"apiVersion", "networking.k8s.io/v1"},
@@ -215,8 +215,8 @@ std::vector<std::string> vital_keys() {
   return keys;
 }
 
-Result<void> make_system_objects(const Options& options, const ServerEndpoints::Call& call,
-                                 KnownObjects known, std::stop_token stop) {
+Result<void> make_system_objects(const Options& options, const OwnCall& call, KnownObjects known,
+                                 std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const Ipv4Range range, service_range(options.settings));
   Result<void> result;
   for (const SystemObject& object : system_objects(*Catalogue::built_in())) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "libs/registry/registry.h"
-#include "libs/registry/system/server_endpoints.h"
+#include "libs/registry/system/own_call.h"
 
 namespace coxswain::registry {
 
@@ -18,8 +18,8 @@ enum class KnownObjects { kUpdated, kAsTheyAre };
 // Creates the objects that are missing, and restores the Service if it no longer leads to the API. When one
 // object is refused, the others are created all the same, and the result is the first error. An object that
 // cannot be brought up to date stays as it is, and the log says why.
-Result<void> make_system_objects(const Options& options, const ServerEndpoints::Call& call,
-                                 KnownObjects known, std::stop_token stop);
+Result<void> make_system_objects(const Options& options, const OwnCall& call, KnownObjects known,
+                                 std::stop_token stop);
 
 // The keys that api-servers must be able to write when the store is full: for StoreLimits::vital_keys.
 std::vector<std::string> vital_keys();

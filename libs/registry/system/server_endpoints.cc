@@ -31,7 +31,7 @@ Error error_of(const std::string& what, const Registry::Answer& answer) {
                     what + ": " + (told.empty() ? std::string(trim(answer.body)) : told));
 }
 
-ServerEndpoints::ServerEndpoints(store::Store& store, Clock& clock, Call call, Settings settings)
+ServerEndpoints::ServerEndpoints(store::Store& store, Clock& clock, OwnCall call, Settings settings)
     : store_(store),
       clock_(clock),
       call_(std::move(call)),

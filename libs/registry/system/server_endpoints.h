@@ -13,6 +13,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/result.h"
 #include "libs/registry/registry.h"
+#include "libs/registry/system/own_call.h"
 #include "libs/registry/system/server_endpoints_plan.h"
 #include "libs/registry/system/wake.h"
 #include "libs/store/store.h"
@@ -24,9 +25,6 @@ Error error_of(const std::string& what, const Registry::Answer& answer);
 
 class ServerEndpoints {
  public:
-  // One request to the API as the system itself; returns early, with 503, when `stop` is requested.
-  using Call = std::function<Registry::Answer(const std::string& method, const std::string& target,
-                                              const std::string& body, std::stop_token stop)>;
   struct Settings {
     ServerAddress self;
     // Whether others may share the store. If not, there are no leases: what leads elsewhere is left over from
@@ -38,7 +36,7 @@ class ServerEndpoints {
     std::int64_t removal_timeout_ms = 3'000;
   };
   // `store` and `clock` outlive it.
-  ServerEndpoints(store::Store& store, Clock& clock, Call call, Settings settings);
+  ServerEndpoints(store::Store& store, Clock& clock, OwnCall call, Settings settings);
   ~ServerEndpoints();
 
   // Renews the lease and brings the objects into line: before the first request is served. Waits for the
@@ -70,7 +68,7 @@ class ServerEndpoints {
 
   store::Store& store_;
   Clock& clock_;
-  const Call call_;
+  const OwnCall call_;
   const Settings settings_;
   const std::shared_ptr<Wake> wake_;
   // Used by the thread, once start() has started it; before that and after its end, by the caller.

@@ -1,0 +1,17 @@
+// How the api-server's own loops write: through its API, so that all rules hold for them, too.
+#pragma once
+
+#include <functional>
+#include <stop_token>
+#include <string>
+
+#include "libs/registry/registry.h"
+
+namespace coxswain::registry {
+
+// One request as the system itself, as Registry::call() makes it. Returns early, with 503, when `stop` is
+// requested.
+using OwnCall = std::function<Registry::Answer(const std::string& method, const std::string& target,
+                                               const std::string& body, std::stop_token stop)>;
+
+}  // namespace coxswain::registry
