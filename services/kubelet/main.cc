@@ -64,6 +64,14 @@ Result<NodeAgentOptions> node_options(const Flags& flags, const std::string& roo
   return out;
 }
 
+ServerSettings server_settings(const Flags& flags) {
+  ServerSettings out;
+  out.address = flags.address;
+  out.port = static_cast<std::uint16_t>(flags.port);
+  out.tls = {flags.cert, flags.key, flags.client_ca, true};
+  return out;
+}
+
 std::optional<std::set<Route>> known_routes(const Flags& flags, const client::Informer<NodePlace>& nodes) {
   if (!nodes.synced()) return std::nullopt;
   return routes_from(flags.node_name, flags.cluster_cidr, nodes.lister().list());
@@ -91,22 +99,21 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
     return prepare_sandbox(sandbox, *runtime, machine.capacity, network);
   };
   options.limit = [&](const ObservedContainer& running) { limit_memory(running, *runtime); };
+  NodeAgent* node_agent = nullptr;  // set before the pods start
+  options.shortages = [&] { return node_agent->shortages(); };
   PodManager* manager = nullptr;
   PodApiClient cluster(*client, flags.node_name,
                        [&](const std::string& ns) { manager->references_changed(ns); });
   PodManager pods(*runtime, cluster, volumes, options);
   manager = &pods;
 
-  ServerSettings server_settings;
-  server_settings.address = flags.address;
-  server_settings.port = static_cast<std::uint16_t>(flags.port);
-  server_settings.tls = {flags.cert, flags.key, flags.client_ca, true};
-  COX_ASSIGN_OR_RETURN(auto server, serve_kubelet(server_settings, pods, *runtime));
+  COX_ASSIGN_OR_RETURN(auto server, serve_kubelet(server_settings(flags), pods, *runtime));
 
   COX_ASSIGN_OR_RETURN(const NodeAgentOptions node, node_options(flags, root, server->port()));
   NodeAgent agent(
       *client, *runtime, network, node, [&] { return pods.runtime_ok(); },
       [&](bool ready, const std::string& why) { pods.set_network_ready(ready, why); });
+  node_agent = &agent;
   agent.start();
   const auto runtime_check = daemon.add_health_check(
       "runtime", [&] { return pods.runtime_ok() ? "" : "the container runtime does not answer"; });
@@ -168,7 +175,8 @@ int main_with(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--max-pods", flags.max_pods, "How many pods the node takes").capture_default_str();
   line.add_option("--eviction-hard", flags.eviction_hard,
-                  "SIGNAL<AMOUNT,...: the node takes no new pods when less is left; empty: no limit")
+                  "SIGNAL<AMOUNT,...: when less is left, the node takes no new pods and evicts large ones; "
+                  "empty: no limit")
       .capture_default_str();
   line.add_option(
           "--reserved-ports", flags.reserved_ports,

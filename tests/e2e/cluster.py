@@ -27,6 +27,7 @@ class Cluster:
         self.socket = self.home / "docker.sock"
         self.processes = {}
         self.extra = {}  # kind of daemon -> extra flags
+        self.eviction_hard = EVICTION_HARD
         self.plane = KINDS[control_plane](self)
         self.daemons = [*self.plane.processes(), "kubelet", "kube-proxy", "coxswain-dns"]
         self.kubectl_binary = os.environ.get("COXSWAIN_KUBECTL") or shutil.which("kubectl")
@@ -49,7 +50,7 @@ class Cluster:
             "coxswain-dns": ["--node-name", NODE, "--node-ip", NODE_IP],
             "kubelet": ["--node-name", NODE, "--node-ip", NODE_IP, "--root-dir", self.home / "kubelet", "--docker-socket", self.socket,
                         "--tls-cert-file", pki / f"kubelet-{NODE}.crt", "--tls-private-key-file", pki / f"kubelet-{NODE}.key",
-                        "--client-ca-file", pki / "ca.crt", "--eviction-hard", EVICTION_HARD, "--cluster-dns", "10.96.0.10"],
+                        "--client-ca-file", pki / "ca.crt", "--eviction-hard", self.eviction_hard, "--cluster-dns", "10.96.0.10"],
         }.get(kind, [])
         if number(name) > 1:
             flags = ["--healthz-bind-address", health_address(name)]

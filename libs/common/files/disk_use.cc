@@ -29,7 +29,10 @@ class Counter {
  public:
   Counter(std::int64_t enough, const std::stop_token& stop) : enough_(enough), stop_(stop) {}
 
-  std::int64_t bytes() const { return too_deep_ ? std::numeric_limits<std::int64_t>::max() : bytes_; }
+  DiskUse use() const {
+    constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
+    return too_deep_ ? DiskUse{kMost, kMost} : DiskUse{bytes_, files_};
+  }
 
   void count(Descriptor fd, int level) {
     const Folder folder(::fdopendir(fd.get()));
@@ -56,6 +59,7 @@ class Counter {
     // remembered.
     const std::int64_t names = is_folder ? 1 : std::max<std::int64_t>(1, seen.stx_nlink);
     bytes_ += static_cast<std::int64_t>(seen.stx_blocks) * kBlockBytes / names;
+    ++files_;
     if (!is_folder) return;
     if (level == kDeepest) too_deep_ = true;
     if (done()) return;
@@ -69,19 +73,19 @@ class Counter {
 
   const std::int64_t enough_;
   const std::stop_token& stop_;
-  std::int64_t bytes_ = 0;
+  std::int64_t bytes_ = 0, files_ = 0;
   bool too_deep_ = false;
 };
 
 }  // namespace
 
-Result<std::int64_t> disk_use(const std::string& folder, std::int64_t enough, const std::stop_token& stop) {
+Result<DiskUse> disk_use(const std::string& folder, std::int64_t enough, const std::stop_token& stop) {
   Descriptor top(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  if (!top && errno == ENOENT) return 0;
+  if (!top && errno == ENOENT) return DiskUse();
   if (!top) return make_error(ErrorCode::kIo, "cannot open " + folder + ": " + std::strerror(errno));
   Counter counter(enough, stop);
   counter.count(std::move(top), 1);
-  return counter.bytes();
+  return counter.use();
 }
 
 }  // namespace coxswain

@@ -179,14 +179,15 @@ TEST_CASE("files: an unmount does not reach the disks of the host, of which ther
 TEST_CASE("files: what a folder takes on its disk") {
   const Scratch scratch;
   const std::string folder = scratch.folder("volume");
-  const auto use = [&](std::int64_t enough = 1 << 30) { return disk_use(folder, enough).value(); };
+  const auto use = [&](std::int64_t enough = 1 << 30) { return disk_use(folder, enough).value().bytes; };
   const auto write = [](const std::string& path, std::size_t bytes) {
     std::ofstream(path) << std::string(bytes, 'x');
   };
   const std::int64_t empty = use();
-  CHECK(disk_use(folder + "/absent", 1).value() == 0);
+  CHECK(disk_use(folder + "/absent", 1).value().bytes == 0);
   write(scratch.folder("volume/a/b") + "/file", 1 << 20);
   const std::int64_t one = use();
+  CHECK(disk_use(folder, 1 << 30).value().files == 3);
   CHECK(one >= empty + (1 << 20));
   CHECK(one < empty + (2 << 20));
   // Another name, a link to much else, and a hole.
@@ -223,7 +224,7 @@ TEST_CASE("files: what is mounted below a folder is not counted as its own") {
   std::ofstream(scratch.path + "/volume/file") << "";
   bind_mount(other, folder);  // the same device
   bind_mount(other + "/large", scratch.path + "/volume/file");
-  CHECK(disk_use(scratch.path + "/volume", 1 << 30).value() < 1 << 20);
+  CHECK(disk_use(scratch.path + "/volume", 1 << 30).value().bytes < 1 << 20);
 }
 
 TEST_CASE("files: a folder is opened inside of another one only") {

@@ -2,25 +2,10 @@
 
 #include <algorithm>
 
-#include "libs/api/meta/quantity.h"
 #include "libs/api/rules/resources.h"
 #include "services/kubelet/core/resources.h"
 
 namespace coxswain::kubelet {
-
-std::vector<VolumeLimit> volume_limits(const v1::Pod& pod) {
-  std::vector<VolumeLimit> out;
-  for (const auto& volume : pod.spec.volumes) {
-    if (!volume.emptyDir || !volume.emptyDir->sizeLimit || volume.emptyDir->medium == "Memory") continue;
-    const auto limit = api::Quantity::parse(*volume.emptyDir->sizeLimit);
-    if (!limit.ok() || limit->sign() <= 0) continue;
-    out.push_back({volume.name, limit->value(),
-                   "Usage of EmptyDir volume \"" + volume.name + "\" exceeds the limit \"" +
-                       limit->to_string() + "\". "});
-  }
-  return out;
-}
-
 namespace {
 
 constexpr std::int64_t kLeastBytes = 4096;  // a tmpfs with the size 0 has no limit

@@ -1,25 +1,14 @@
-// How much disk and memory a pod may use for volumes and for shared memory, beside the limits of its
+// How much memory a pod may use for volumes and for shared memory, beside the limits of its
 // containers. Pure.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string>
-#include <vector>
 
 #include "services/kubelet/core/model.h"
 
 namespace coxswain::kubelet {
-
-struct VolumeLimit {
-  std::string volume;
-  std::int64_t bytes = 0;
-  std::string exceeded;  // upstream's message when the limit is exceeded
-};
-
-// Returns the limits of the emptyDir volumes that have a sizeLimit. Volumes in memory are left out, because
-// their tmpfs enforces the limit.
-std::vector<VolumeLimit> volume_limits(const v1::Pod& pod);
 
 // The size of the tmpfs of an emptyDir in memory: its sizeLimit, and never more than the memory limits of the
 // pod, or than half of the node's memory. All such volumes of a pod together get at most twice that, because

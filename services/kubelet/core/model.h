@@ -72,6 +72,7 @@ enum class PostStart { kRunning, kFailed };
 struct Ended {
   std::string reason;
   std::string message;
+  bool disruption = false;  // the node is the cause, so the pod gets the condition DisruptionTarget
 };
 
 // Why the node has not given a pod the resources that it asks for now.
@@ -101,11 +102,13 @@ struct PodMemory {
   bool volumes_ready = false;
   bool empty_dirs_removed = false;  // the pod is over
   bool remains_go = false;          // the pod has ended, and its containers are removed to make room
-  StartNote volumes;                // why the volumes are not ready
-  StartNote sandbox;                // why it could not be made
-  std::int64_t first_seen_ms = 0;   // unix time: startTime when the API has none yet
-  bool removed = false;             // the object is gone from the API
-  bool object_deleted = false;      // we asked the API to drop the object
+  bool files_go = false;            // the disk is needed at once: the containers and the folder are removed
+  bool folder_removed = false;
+  StartNote volumes;               // why the volumes are not ready
+  StartNote sandbox;               // why it could not be made
+  std::int64_t first_seen_ms = 0;  // unix time: startTime when the API has none yet
+  bool removed = false;            // the object is gone from the API
+  bool object_deleted = false;     // we asked the API to drop the object
 };
 
 }  // namespace coxswain::kubelet

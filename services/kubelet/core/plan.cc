@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "services/kubelet/core/eviction.h"
 #include "services/kubelet/core/image_volumes.h"
 #include "services/kubelet/core/resize.h"
 #include "services/kubelet/core/status.h"
@@ -148,15 +149,23 @@ class Planner {
         if (s.state == RunState::kRunning) add({.kind = ActionKind::kStopSandbox, .id = s.id});
       }
       if (plan_.actions.empty() && !memory_.empty_dirs_removed) add({.kind = ActionKind::kRemoveEmptyDirs});
-      // Wait until the API has the final status, because it is the only record once the containers are
-      // removed.
-      if (plan_.actions.empty() && memory_.remains_go && is_over(pod_.status)) remove_containers();
+      if (plan_.actions.empty()) remove_remains();
       return;
     }
     if (memory_.object_deleted) return;
     remove_containers();
     add({.kind = ActionKind::kTearDownVolumes});
     add({.kind = ActionKind::kDeleteObject});
+  }
+
+  // This usually waits until the API has the final status, because that is the only record once the
+  // containers are removed. An eviction cannot wait: the store may refuse the status until the disk has room
+  // again.
+  void remove_remains() {
+    const bool recorded = is_over(pod_.status);
+    const bool all = memory_.files_go || (recorded && pod_.status.reason == kEvicted);
+    if (all || (recorded && memory_.remains_go)) remove_containers();
+    if (all && plan_.actions.empty() && !memory_.folder_removed) add({.kind = ActionKind::kTearDownVolumes});
   }
 
   void remove_containers() {

@@ -136,6 +136,7 @@ struct World {
         break;
       case ActionKind::kTearDownVolumes:
         memory.volumes_ready = false;
+        memory.folder_removed = true;
         break;
       case ActionKind::kDeleteObject:
         memory.object_deleted = deleted = true;
@@ -577,6 +578,23 @@ TEST_CASE("a pod over a limit is stopped soon, however long its owner wants it t
     CHECK_FALSE(w.observed.any_running());
     CHECK(w.deleted == deleted);
   }
+}
+
+TEST_CASE("an evicted pod loses its containers and its folder, also after a restart of the kubelet") {
+  World w(pod_from(kTwo));
+  w.settle();
+  w.memory.ended = Ended{"Evicted", "The node was low on resource: memory. ", true};
+  CHECK(condition(w.status(), "DisruptionTarget").empty());  // not while its containers run
+  w.exit("a", 137);
+  w.exit("b", 137);
+  w.pod.status = w.status();
+  CHECK(w.status().conditions.size() == w.pod.status.conditions.size());
+  w.restart_kubelet();
+  w.settle();
+  CHECK(w.observed.containers.empty());
+  CHECK(w.memory.folder_removed);
+  CHECK(condition(w.status(), "DisruptionTarget") == "True");
+  CHECK(w.status().containerStatuses[0].state.terminated);
 }
 
 TEST_CASE("a dead sandbox takes its containers along, and all of them start again") {

@@ -387,8 +387,11 @@ class StatusBuilder {
     condition("ContainersReady", all_ready, all_ready ? "" : reason, all_ready || over ? "" : unready_text);
     condition("PodScheduled", true);
     if (!over) resize_conditions();
+    const std::optional<Ended>& ended = in_.memory.ended;
+    const bool disrupted = over && ended && ended->disruption && out_.reason == ended->reason;
+    if (disrupted) condition("DisruptionTarget", true, "TerminationByKubelet", ended->message);
     for (const auto& c : old().conditions) {
-      if (foreign(c.type)) out_.conditions.push_back(c);
+      if (foreign(c.type) && !(disrupted && c.type == "DisruptionTarget")) out_.conditions.push_back(c);
     }
   }
 

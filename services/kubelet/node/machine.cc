@@ -52,7 +52,7 @@ std::optional<DiskSpace> disk_space(const std::string& path) {
   const auto block = static_cast<std::int64_t>(fs.f_frsize);
   return DiskSpace{static_cast<std::int64_t>(fs.f_blocks) * block,
                    static_cast<std::int64_t>(fs.f_bavail) * block, static_cast<std::int64_t>(fs.f_files),
-                   static_cast<std::int64_t>(fs.f_favail)};
+                   static_cast<std::int64_t>(fs.f_favail), fs.f_fsid};
 }
 
 std::string os_name() {

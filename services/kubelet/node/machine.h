@@ -12,6 +12,7 @@ namespace coxswain::kubelet {
 struct DiskSpace {
   std::int64_t bytes = 0, free_bytes = 0;
   std::int64_t files = 0, free_files = 0;  // 0 files: the file system has no limit
+  std::uint64_t device = 0;                // tells file systems apart
 };
 
 inline constexpr std::int64_t kLowMemoryBytes = 100LL << 20;  // kept free of pods

@@ -166,7 +166,7 @@ void NodeAgent::report() {
   if (info.ok()) images = list_images();
   const std::int64_t now = system_clock().now_ms();  // the other clock may be set back
   const Machine machine = read_machine(options_.root_dir, image_folder(!images.empty()));
-  const Pressure pressure = pressure_.update(pressure_of(options_.eviction_hard, machine), now);
+  const Pressure pressure = note_pressure(machine);
   v1::NodeStatus status = make_status(options_, machine, pressure, info.ok() ? &*info : nullptr, problem,
                                       images, node->status, system_clock().unix_ms());
   v1::NodeStatus timeless = status;
@@ -190,6 +190,22 @@ void NodeAgent::report() {
   reported_ms_ = now;
 }
 
+std::vector<Shortage> NodeAgent::shortages() {
+  std::string images;
+  {
+    const std::lock_guard lock(mutex_);
+    images = image_folder_.value_or("");
+  }
+  const Machine machine = read_machine(options_.root_dir, images);
+  note_pressure(machine);
+  return shortages_of(options_.eviction_hard, machine);
+}
+
+Pressure NodeAgent::note_pressure(const Machine& machine) {
+  const std::lock_guard lock(mutex_);
+  return pressure_.update(pressure_of(options_.eviction_hard, machine), system_clock().now_ms());
+}
+
 // Listing is slow, because the list has all labels of all images, and it delays the check of the packet
 // rules.
 const std::vector<ImageInfo>& NodeAgent::list_images() {
@@ -206,7 +222,9 @@ const std::vector<ImageInfo>& NodeAgent::list_images() {
 // does not answer must not delay the report that it is down.
 std::string NodeAgent::image_folder(bool has_images) {
   if (!image_folder_ && has_images) {
-    if (auto found = runtime_.image_folder(); found.ok()) image_folder_ = *std::move(found);
+    auto found = runtime_.image_folder();
+    const std::lock_guard lock(mutex_);
+    if (found.ok()) image_folder_ = *std::move(found);
   }
   return image_folder_.value_or("");
 }

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "libs/client/api_client.h"
 #include "services/kubelet/network/pod_network.h"
@@ -38,6 +39,9 @@ class NodeAgent {
   ~NodeAgent() { stop(); }
   void start();
   void stop();
+  // Reads the machine, and needs neither the API nor the runtime. The conditions of the node will show what
+  // it finds, also when an eviction ends the shortage before the next report. Thread-safe.
+  std::vector<Shortage> shortages();
 
   // Pure: the Node to register. `pod_cidr`: the range of the pods that run here; empty: not known yet.
   static v1::Node make_node(const NodeAgentOptions& options, const std::string& pod_cidr);
@@ -52,6 +56,7 @@ class NodeAgent {
   void lease_loop(std::stop_token stop);
   bool ensure_registered();
   void report();
+  Pressure note_pressure(const Machine& machine);
   void beat();
   const std::vector<ImageInfo>& list_images();  // may be old
   std::string image_folder(bool has_images);
@@ -65,11 +70,12 @@ class NodeAgent {
   const NodeAgentOptions options_;
   const std::function<bool()> runtime_ok_;
   const OnNetwork on_network_;
+  std::mutex mutex_;
+  LastingPressure pressure_;                 // guarded by mutex_
+  std::optional<std::string> image_folder_;  // the node thread writes it with mutex_, and reads it without
   // Node thread only.
-  LastingPressure pressure_;
   std::vector<ImageInfo> images_;
   std::int64_t images_rest_until_ms_ = 0;
-  std::optional<std::string> image_folder_;
   bool registered_ = false;
   bool network_ready_ = false;
   std::string pod_cidr_;  // empty until the network is ready

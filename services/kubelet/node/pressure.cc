@@ -25,11 +25,6 @@ Result<Threshold> parse_threshold(const std::string& text) {
   return Threshold{0, static_cast<double>(*milli) / 100'000};
 }
 
-bool is_low(const Threshold& bytes, const Threshold& files, const DiskSpace& disk) {
-  return bytes.is_met(disk.free_bytes, disk.bytes) ||
-         (disk.files > 0 && files.is_met(disk.free_files, disk.files));
-}
-
 }  // namespace
 
 Result<EvictionHard> parse_eviction_hard(const std::string& text) {
@@ -54,10 +49,27 @@ Result<EvictionHard> parse_eviction_hard(const std::string& text) {
   return out;
 }
 
+std::vector<Shortage> shortages_of(const EvictionHard& limits, const Machine& machine) {
+  using Of = Shortage::Of;
+  const DiskSpace &disk = machine.disk, &images = machine.image_disk;
+  const bool same = disk.device == images.device;
+  std::vector<Shortage> out = {
+      {Of::kMemory, limits.memory.of(machine.capacity.memory_bytes), machine.memory_available_bytes},
+      {Of::kBytes, limits.disk.of(disk.bytes), disk.free_bytes, true, same},
+      {Of::kBytes, limits.image_disk.of(images.bytes), images.free_bytes, same, true}};
+  if (disk.files > 0)
+    out.push_back({Of::kFiles, limits.disk_files.of(disk.files), disk.free_files, true, same});
+  if (images.files > 0)
+    out.push_back({Of::kFiles, limits.image_disk_files.of(images.files), images.free_files, same, true});
+  std::erase_if(out, [](const Shortage& s) { return s.available >= s.threshold; });
+  return out;
+}
+
 Pressure pressure_of(const EvictionHard& limits, const Machine& machine) {
-  return {limits.memory.is_met(machine.memory_available_bytes, machine.capacity.memory_bytes),
-          is_low(limits.disk, limits.disk_files, machine.disk) ||
-              is_low(limits.image_disk, limits.image_disk_files, machine.image_disk)};
+  Pressure out;
+  for (const Shortage& s : shortages_of(limits, machine))
+    (s.what == Shortage::Of::kMemory ? out.memory : out.disk) = true;
+  return out;
 }
 
 Pressure LastingPressure::update(const Pressure& seen, std::int64_t now_ms) {

@@ -1,10 +1,12 @@
-// When a node has too little memory or disk left for more pods (--eviction-hard). Pure.
+// When a node has too little memory or disk left (--eviction-hard). Pure.
 #pragma once
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "libs/common/base/result.h"
+#include "services/kubelet/core/eviction.h"
 #include "services/kubelet/node/machine.h"
 
 namespace coxswain::kubelet {
@@ -13,8 +15,8 @@ namespace coxswain::kubelet {
 struct Threshold {
   std::int64_t amount = 0;
   double share = 0;
-  bool is_met(std::int64_t available, std::int64_t whole) const {
-    return available < amount || static_cast<double>(available) < share * static_cast<double>(whole);
+  std::int64_t of(std::int64_t whole) const {
+    return amount + static_cast<std::int64_t>(share * static_cast<double>(whole));
   }
 };
 
@@ -26,6 +28,9 @@ inline constexpr const char* kDefaultEvictionHard =
     "memory.available<100Mi,nodefs.available<10%,nodefs.inodesFree<5%,"
     "imagefs.available<15%,imagefs.inodesFree<5%";
 Result<EvictionHard> parse_eviction_hard(const std::string& text);
+
+// Memory comes first, because the kernel ends programs when there is none.
+std::vector<Shortage> shortages_of(const EvictionHard& limits, const Machine& machine);
 
 struct Pressure {
   bool memory = false;

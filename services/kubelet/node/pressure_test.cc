@@ -40,6 +40,26 @@ TEST_CASE("a node is short of disk below the limits of --eviction-hard") {
   }
 }
 
+TEST_CASE("a shortage says what is short, and which files of pods are on that disk") {
+  const EvictionHard usual = parse_eviction_hard(kDefaultEvictionHard).value();
+  Machine machine;
+  machine.disk = {1000, 99, 1000, 50, 1};
+  machine.image_disk = {1000, 150, 1000, 49, 2};
+  const auto shown = [&] {
+    std::string out;
+    for (const Shortage& s : shortages_of(usual, machine)) {
+      out += resource_name(s) + " " + std::to_string(s.available) + "<" + std::to_string(s.threshold);
+      if (s.what != Shortage::Of::kMemory)
+        out += std::string(s.has_folders ? " F" : "") + (s.has_containers ? " C" : "");
+      out += "; ";
+    }
+    return out;
+  };
+  CHECK(shown() == "memory 0<104857600; ephemeral-storage 99<100 F; inodes 49<50 C; ");
+  machine.image_disk.device = 1;
+  CHECK(shown() == "memory 0<104857600; ephemeral-storage 99<100 F C; inodes 49<50 F C; ");
+}
+
 TEST_CASE("a wrong --eviction-hard is refused") {
   for (const char* text : {"nodefs.available", "nodefs.available>10%", "disk<10%", "nodefs.available<ten",
                            "nodefs.available<101%", "nodefs.available<-1", "memory.available<1Gi,"}) {

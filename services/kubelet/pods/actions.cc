@@ -126,6 +126,7 @@ bool PodActions::execute(PodEntry& entry, const Action& action) {
     case ActionKind::kTearDownVolumes: {
       auto gone = volumes_.tear_down(entry.pod->metadata.uid);
       if (!gone.ok()) log_warning(gone.error().message);
+      entry.memory.folder_removed = true;
       return true;
     }
     case ActionKind::kDeleteObject:
@@ -457,6 +458,8 @@ bool PodActions::remove_container(PodEntry& entry, const Action& action) {
   if (entry.pod->metadata.deletionTimestamp || entry.memory.removed) {
     if (!entry.forgetting && !entry.memory.removed) statuses_.flush(entry.pod->metadata.uid, 2000);
     entry.forgetting = true;
+  } else if (entry.memory.files_go && !std::exchange(entry.keeps_status, true)) {
+    statuses_.flush(entry.pod->metadata.uid, 2000);
   }
   if (const auto failed = entry.removals.find(action.id);
       failed != entry.removals.end() && now_ms() < failed->second.retry_at_ms) {
@@ -547,6 +550,8 @@ void PodActions::observe(PodEntry& entry, ObservedContainer container) {
   if (ended && !container.sandbox) container_ended(entry, container);
   if (!ended && it != list.end()) container.message = it->message;
   if (container.sandbox && container.ip.empty() && it != list.end()) container.ip = it->ip;
+  // A runtime may tell some folders only while the container runs.
+  if (it != list.end() && container.folders.size() < it->folders.size()) container.folders = it->folders;
   if (it == list.end()) {
     list.push_back(std::move(container));
   } else {

@@ -3,9 +3,12 @@
 
 #include <unistd.h>
 
+#include <atomic>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <functional>
+#include <map>
 #include <thread>
 
 #include "libs/common/json/json.h"
@@ -41,7 +44,12 @@ struct SmallNode {
     options.host_ip = "127.0.0.1";
     options.workers = 2;
     options.relist_ms = 50;
-    options.disk_ms = 50;
+    options.eviction_ms = 50;
+    options.shortages = [this] {
+      ++looks;
+      return is_short && is_short() ? std::vector<Shortage>{{Shortage::Of::kBytes, 4 << 20, 0}}
+                                    : std::vector<Shortage>();
+    };
     manager = std::make_unique<PodManager>(runtime, cluster, *volumes, options);
     manager->set_network_ready(true, "");
     for (const auto& pod : pods) manager->set_pod(as_in_the_api(*pod));
@@ -95,6 +103,8 @@ struct SmallNode {
     });
   }
 
+  std::function<bool()> is_short;  // of disk
+  std::atomic<int> looks = 0;
   std::filesystem::path root;
   FakeRuntime runtime{system_clock()};
   FakePodApi cluster;
@@ -174,6 +184,42 @@ TEST_CASE("a pod that is being deleted cannot outgrow its sizeLimit either") {
   REQUIRE(node.eventually([&] { return !node.runtime.calls("signal").empty(); }));
   std::ofstream(node.volumes->volume_dir("greedy", "cache") + "/file") << std::string(2 << 20, 'x');
   CHECK(node.eventually([&] { return node.cluster.is_deleted("greedy"); }));
+}
+
+// The kubelet never sees these statuses come back from the API, as with a store whose disk is full.
+TEST_CASE("a node that is short of disk evicts one pod at a time, and spares small ones") {
+  std::atomic<bool> begun = false, lasting = false;
+  SmallNode node("9");
+  const auto file = [&node](const std::string& uid) { return node.volumes->volume_dir(uid, "v") + "/file"; };
+  node.is_short = [&, largest = file("largest")] {
+    return lasting || (begun && std::filesystem::exists(largest));
+  };
+  const std::map<std::string, std::size_t> sizes = {
+      {"largest", 4 << 20}, {"large", 2 << 20}, {"small", 1000}};
+  for (const auto& [uid, bytes] : sizes) node.make(uid, 1, R"([{"name":"v","emptyDir":{}}])");
+  node.pods[2]->spec.priority = -1;
+  node.boot();
+  for (const auto& [uid, bytes] : sizes) {
+    REQUIRE(node.becomes(uid, "Running"));
+    std::ofstream(file(uid)) << std::string(bytes, 'x');
+  }
+  const auto is_evicted = [&](const std::string& uid, std::size_t containers_left) {
+    const bool cleared =
+        node.eventually([&] { return !std::filesystem::exists(node.volumes->pod_dir(uid)); });
+    const int later = node.looks + 5;
+    return cleared && node.becomes(uid, "Evicted") && node.eventually([&] { return node.looks >= later; }) &&
+           node.runtime.list()->size() == containers_left;
+  };
+  begun = true;
+  CHECK(is_evicted("largest", 4));
+  const v1::PodStatus status = node.cluster.status("largest");
+  CHECK(status.message ==
+        "The node was low on resource: ephemeral-storage. Threshold quantity: 4Mi, available: 0. ");
+  CHECK(status.conditions.back().type == "DisruptionTarget");
+  CHECK(status.containerStatuses.at(0).state.terminated);
+  lasting = true;
+  CHECK(is_evicted("large", 2));
+  CHECK(node.becomes("small", "Running"));
 }
 
 TEST_CASE("after a restart what runs stays, and the oldest of the others come first") {

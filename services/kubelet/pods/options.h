@@ -12,6 +12,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/result.h"
 #include "services/kubelet/core/etc_files.h"
+#include "services/kubelet/core/eviction.h"
 #include "services/kubelet/core/remains.h"
 #include "services/kubelet/core/resources.h"
 #include "services/kubelet/runtime/containers.h"
@@ -29,7 +30,9 @@ struct PodManagerOptions {
   std::string seccomp_dir = "/var/lib/kubelet/seccomp";  // as other kubelets have it; see seccomp_file()
   int workers = 12;                                      // more while some are held up
   std::int64_t relist_ms = 10'000;
-  std::int64_t disk_ms = 10'000;  // between two looks at what volumes take on the disk
+  std::int64_t eviction_ms = 10'000;  // between two looks for pods to evict
+  // What the node is short of now, the most urgent first.
+  std::function<std::vector<Shortage>()> shortages;
   std::size_t most_remains_bytes = kMostRemainsBytes;
   // Called with each sandbox that runs, before programs of its pod start. If it fails, they do not start.
   std::function<Result<void>(const ObservedContainer& sandbox)> prepare;

@@ -21,6 +21,8 @@
 
 namespace coxswain::kubelet {
 
+struct Footprint;
+
 struct PodEntry {
   using Change = std::function<void(PodEntry&)>;
   using Inbox = std::vector<std::pair<std::string, Change>>;  // with their topics
@@ -42,6 +44,7 @@ struct PodEntry {
   std::set<std::string> dirty;  // container ids to look at; guarded by inbox_mutex
   // By container name; nullopt: before the first status. Guarded by inbox_mutex.
   std::optional<std::map<std::string, LoggedRuns>> logged;
+  std::shared_ptr<const Footprint> footprint;  // null: before the first status; guarded by inbox_mutex
   // Only the worker that has the pod uses the fields below.
   std::shared_ptr<const v1::Pod> pod;      // with the size that the node has given to it (core/resize.h)
   std::shared_ptr<const v1::Pod> resized;  // as the API has it, when that is another size; else null
@@ -54,6 +57,7 @@ struct PodEntry {
   std::map<std::string, std::string> image_ids;
   std::map<std::string, Removal> removals;  // that have failed, by container id
   bool forgetting = false;                  // containers are being removed: no more statuses
+  bool keeps_status = false;                // the same, but only until the API has the final status
   bool watching = false;
   std::int64_t volumes_rest_until_ms = 0;  // of the system's clock
   bool volumes_are_old = false;            // to be prepared again then

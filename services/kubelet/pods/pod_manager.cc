@@ -80,6 +80,12 @@ bool is_to_end(PodEntry& entry, const v1::Pod* latest) {
                      [](const auto& posted) { return posted.first == kEviction; });
 }
 
+void show_footprint(PodEntry& entry, bool finished) {
+  auto footprint = std::make_shared<const Footprint>(footprint_of(entry.observed, entry.memory, finished));
+  const std::lock_guard lock(entry.inbox_mutex);
+  entry.footprint = std::move(footprint);
+}
+
 }  // namespace
 
 PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes, PodManagerOptions options)
@@ -98,8 +104,7 @@ PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes
             if (const auto pod = entries_.pod(uid))
               pod_api_.event(*pod, container, true, "Unhealthy", kind + " probe failed: " + message);
           }),
-      disk_guard_(volumes,
-                  [this](const std::string& uid, const std::string& message) { evict(uid, message); }),
+      evictions_(entries_, volumes, options_, [this](const Eviction& eviction) { evict(eviction); }),
       pulls_(volumes.root_dir() + "/" + kImagePulls, *options_.clock),
       actions_({runtime, pod_api, volumes, options_, entries_, health_, room_, statuses_, prober_, pulls_}),
       leftovers_(runtime, volumes, entries_, health_, options_.most_remains_bytes) {}
@@ -115,7 +120,7 @@ Result<void> PodManager::start() {
   threads_.emplace_back([this](std::stop_token stop) { replace_stuck_workers(stop); });
   threads_.emplace_back([this](std::stop_token stop) { watch_loop(stop); });
   threads_.emplace_back([this](std::stop_token stop) { relist_loop(stop); });
-  threads_.emplace_back([this](std::stop_token stop) { disk_loop(stop); });
+  threads_.emplace_back([this](std::stop_token stop) { eviction_loop(stop); });
   for (const auto& pod : pods()) entries_.queue().add(pod->metadata.uid);
   return {};
 }
@@ -125,7 +130,7 @@ void PodManager::stop() {
   entries_.queue().shutdown();
   for (auto& t : threads_) t.request_stop();
   threads_.clear();
-  disk_guard_.stop();
+  evictions_.stop();
   for (auto& w : workers_) w.thread.request_stop();
   actions_.stop();
   leftovers_.stop();
@@ -221,9 +226,12 @@ Result<std::string> PodManager::log_container(const std::string& ns, const std::
   }
   const v1::PodStatus status = looked_at ? statuses_.latest(uid) : known->status;
   if (has_ended(status, container)) {
-    return make_error(ErrorCode::kNotFound, "the logs of container \"" + container + "\" in pod \"" + pod +
-                                                "\" were removed, because a node keeps those of the latest "
-                                                "pods only");
+    const char* why = status.reason == kEvicted
+                          ? "the pod was evicted"
+                          : "a node keeps those of the latest pods only, and only while its disk has room";
+    // With kNotFound, the api-server would say that there is no such pod.
+    return make_error(ErrorCode::kInvalidArgument, "the logs of container \"" + container + "\" in pod \"" +
+                                                       pod + "\" were removed, because " + why);
   }
   return make_error(ErrorCode::kInvalidArgument,
                     "container \"" + container + "\" in pod \"" + pod +
@@ -327,7 +335,7 @@ void PodManager::forget(const std::string& uid) {
   pod_api_.unwatch_references(uid);
   statuses_.forget(uid);
   actions_.forget(uid);
-  disk_guard_.end(uid);
+  evictions_.end(uid);
   room_.release(uid);
   entries_.erase(uid);
 }
@@ -360,7 +368,10 @@ bool PodManager::refresh(PodEntry& entry) {
 }
 
 void PodManager::publish(PodEntry& entry) {
-  if (entry.memory.removed || entry.forgetting) return;
+  if (entry.memory.removed) return;
+  // Without the containers, a new status would no longer say how they have ended.
+  if (entry.forgetting || (entry.keeps_status && !is_over(entry.pod->status)))
+    return show_footprint(entry, true);
   // Containers that run and are not probed yet: fresh ones whose postStart hook is done, and adopted ones.
   const auto* sandbox = entry.observed.sandbox();
   const std::string ip = entry.pod->spec.hostNetwork ? options_.host_ip : sandbox ? sandbox->ip : "";
@@ -391,6 +402,7 @@ void PodManager::publish(PodEntry& entry) {
     const std::lock_guard lock(entry.inbox_mutex);
     entry.logged = logged_runs(entry.observed, status);
   }
+  show_footprint(entry, is_over(status) && !entry.observed.any_running());
   // Before the scheduler hears of it, and sends another pod.
   if (is_over(status) && !entry.observed.any_running()) room_.release(entry.pod->metadata.uid);
   statuses_.set(entry.pod, std::move(status));
@@ -419,16 +431,23 @@ void PodManager::relist_loop(std::stop_token stop) {
   }
 }
 
-void PodManager::disk_loop(std::stop_token stop) {
-  while (sleep_for_ms(options_.disk_ms, stop)) disk_guard_.look(pods());
+void PodManager::eviction_loop(std::stop_token stop) {
+  std::int64_t pause_ms = options_.eviction_ms;
+  while (sleep_for_ms(pause_ms, stop)) pause_ms = evictions_.look();
 }
 
-void PodManager::evict(const std::string& uid, const std::string& message) {
-  entries_.post(uid, kEviction, [this, message](PodEntry& e) {
-    if (!e.pod || e.memory.ended || e.memory.removed || is_critical(*e.pod)) return;
-    if (is_over(e.pod->status) && !e.observed.any_running()) return;  // its volumes are about to go
-    e.memory.ended = Ended{"Evicted", message};
-    pod_api_.event(*e.pod, "", true, "Evicted", message);
+// A pod that is over keeps its status, and only loses its containers and files.
+void PodManager::evict(const Eviction& eviction) {
+  entries_.post(eviction.pod_uid, kEviction, [this, why = eviction.why](PodEntry& e) {
+    if (!e.pod || e.memory.files_go || e.memory.removed) return;
+    const bool over = is_over(statuses_.latest(e.pod->metadata.uid)) && !e.observed.any_running();
+    if (!over && is_critical(*e.pod)) return;
+    log_info(over ? "removing the containers and files of a finished pod" : "evicting a pod",
+             {{"pod", e.pod->metadata.namespace_ + "/" + e.pod->metadata.name}, {"reason", why.message}});
+    e.memory.files_go = true;
+    if (over || e.memory.ended) return;
+    e.memory.ended = why;
+    pod_api_.event(*e.pod, "", true, why.reason, why.message);
   });
 }
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "services/kubelet/pods/actions.h"
-#include "services/kubelet/pods/disk_guard.h"
+#include "services/kubelet/pods/evictions.h"
 #include "services/kubelet/pods/leftovers.h"
 #include "services/kubelet/pods/node_room.h"
 #include "services/kubelet/pods/options.h"
@@ -64,8 +64,8 @@ class PodManager {
 
   void watch_loop(std::stop_token stop);
   void relist_loop(std::stop_token stop);
-  void disk_loop(std::stop_token stop);
-  void evict(const std::string& uid, const std::string& message);
+  void eviction_loop(std::stop_token stop);
+  void evict(const Eviction& eviction);
   Result<void> relist(bool first);
   std::int64_t unix_ms() const { return options_.clock->unix_ms(); }
 
@@ -77,7 +77,7 @@ class PodManager {
   NodeRoom room_;
   StatusWriter statuses_;
   Prober prober_;
-  DiskGuard disk_guard_;
+  Evictions evictions_;
   PullRecords pulls_;
   PodActions actions_;
   Leftovers leftovers_;

@@ -63,7 +63,9 @@ struct ObservedContainer : ContainerRecord {
   std::string hardware_address;    // sandboxes; "02:42:0a:f4:00:05"
   std::vector<PortBinding> ports;  // sandboxes; only inspect() tells
   std::int64_t process = 0;        // the first one, as the node sees it; 0: it does not run
-  std::size_t listed_bytes = 0;    // what it takes in the runtime's list of all containers; only list() tells
+  // The folders of the node with its logs and with the files that it writes; only inspect() tells.
+  std::vector<std::string> folders;
+  std::size_t listed_bytes = 0;  // what it takes in the runtime's list of all containers; only list() tells
 };
 
 // "docker://ID", as the pod's status shows it.

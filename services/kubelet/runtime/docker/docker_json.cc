@@ -255,6 +255,10 @@ ObservedContainer from_docker_inspect(const json::Value& body) {
       out.finished_ms = out.created_ms;
     }
   }
+  for (WrittenFolder& folder : written_folders(body)) out.folders.push_back(std::move(folder.path));
+  if (const std::string log = body.get_string("LogPath");
+      log.ends_with("/" + out.id + "/" + out.id + "-json.log"))
+    out.folders.push_back(log.substr(0, log.rfind('/')));
   out.ports = read_ports(body.find_path({"HostConfig", "PortBindings"}));
   if (const json::Value* networks = body.find_path({"NetworkSettings", "Networks"});
       networks && networks->is_object()) {
@@ -296,6 +300,17 @@ std::vector<WrittenFolder> written_folders(const json::Value& body) {
       add(mount.get_string("Source"), "/" + name + "/_data", name);
   }
   return out;
+}
+
+std::string upper_folder(std::string_view mountinfo, const std::string& container) {
+  constexpr std::string_view kOption = ",upperdir=";
+  const std::size_t point = mountinfo.find("/" + container + " ");
+  if (point == std::string_view::npos) return "";
+  const std::string_view line = mountinfo.substr(point, mountinfo.find('\n', point) - point);
+  const std::size_t option = line.find(kOption);
+  if (option == std::string_view::npos) return "";
+  const std::string_view rest = line.substr(option + kOption.size());
+  return rest.starts_with('/') ? std::string(rest.substr(0, rest.find(','))) : "";
 }
 
 RuntimeEvent from_docker_event(const json::Value& body) {

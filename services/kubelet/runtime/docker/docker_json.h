@@ -33,6 +33,9 @@ struct WrittenFolder {
 };
 // From the answer to an inspection. Only what Docker removes together with the container.
 std::vector<WrittenFolder> written_folders(const json::Value& body);
+// With containerd's store, an inspection does not tell where the files of a container are. While it runs, the
+// text of /proc/self/mountinfo does. "": it is not there.
+std::string upper_folder(std::string_view mountinfo, const std::string& container);
 // An item of /events. Without an id: nothing that concerns a container.
 RuntimeEvent from_docker_event(const json::Value& body);
 std::string registry_auth_header(const Credentials& credentials);  // X-Registry-Auth

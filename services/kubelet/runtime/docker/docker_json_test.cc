@@ -203,6 +203,18 @@ TEST_CASE("what a container has written is found, and nothing that Docker would 
   CHECK(written_folders(json::Value::object()).empty());
 }
 
+TEST_CASE("the table of mounts tells where the files of a running container are") {
+  const std::string table =
+      "1 0 0:1 / /d/rootfs/overlayfs/abc rw - overlay overlay "
+      "rw,lowerdir=/s/1/fs,upperdir=/s/2/fs,workdir=/w\n"
+      "2 0 0:2 / /d/rootfs/other/def rw - btrfs /dev/a rw\n"
+      "3 0 0:3 / /d/rootfs/overlayfs/ghi rw - overlay overlay rw,upperdir=/s/3/fs";
+  CHECK(upper_folder(table, "abc") == "/s/2/fs");
+  CHECK(upper_folder(table, "ghi") == "/s/3/fs");
+  CHECK(upper_folder(table, "def").empty());
+  CHECK(upper_folder(table, "ab").empty());
+}
+
 TEST_CASE("a long line has one time, although Docker writes one for each of its parts") {
   const auto frame = [](char stream, const std::string& text) {
     return std::string{stream, 0, 0, 0, 0, 0, 0, static_cast<char>(text.size())} + text;

@@ -14,6 +14,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/remove_tree.h"
+#include "libs/common/files/whole_file.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/runtime/docker/container_list.h"
@@ -92,6 +93,11 @@ class DockerRuntime : public Runtime {
     ObservedContainer seen = from_docker_inspect(body);
     if (!named_by_kubelet(body.get_string("Name"), seen.pod_uid))
       return make_error(ErrorCode::kNotFound, "container " + id + " was not made by the kubelet");
+    const bool is_told = !body.get_string_path({"GraphDriver", "Data", "UpperDir"}).empty();
+    if (!is_told && !seen.sandbox && seen.state == RunState::kRunning) {
+      std::string upper = upper_folder(read_file("/proc/self/mountinfo").value_or(""), seen.id);
+      if (!upper.empty()) seen.folders.push_back(std::move(upper));
+    }
     return seen;
   }
 

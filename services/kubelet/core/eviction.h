@@ -1,0 +1,82 @@
+// Decides which pods are evicted: those that exceed their limits on the disk, and those that take what the
+// node is short of. The messages and the ranking are those of Kubernetes. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "services/kubelet/core/model.h"
+
+namespace coxswain::kubelet {
+
+inline constexpr const char* kEvicted = "Evicted";  // the reason in the status, and of the event
+
+struct Use {
+  std::int64_t bytes = 0;  // on the disk
+  std::int64_t files = 0;
+  std::int64_t memory_bytes = 0;
+};
+
+struct ContainerUse : Use {  // on the disk: its own files and its logs
+  std::string name;
+  bool running = false;
+};
+
+// What was not measured is 0.
+struct PodUse {
+  std::vector<ContainerUse> containers;  // also those that have ended
+  // The folder of the pod with its volumes. Their memory also counts for the containers that have written it,
+  // for as long as those run.
+  Use folder;
+  std::map<std::string, std::int64_t> volume_bytes;  // of those with a sizeLimit, by name
+};
+
+// --- Limits -------------------------------------------------------------------------------------------
+
+struct DiskLimits {
+  // The emptyDir volumes with a sizeLimit, by name. Those in memory are left out, because their tmpfs
+  // enforces the limit.
+  std::map<std::string, std::int64_t> volume_bytes;
+  std::int64_t pod_bytes = 0;  // ephemeral-storage of all containers together; 0: none has a limit
+};
+DiskLimits disk_limits(const v1::Pod& pod);
+
+// Containers that have ended do not count.
+std::optional<Ended> exceeded_limit(const v1::Pod& pod, const PodUse& use);
+
+// --- Pressure -----------------------------------------------------------------------------------------
+
+// A signal of --eviction-hard that is below its threshold.
+struct Shortage {
+  enum class Of { kMemory, kBytes, kFiles };
+  Of what = Of::kMemory;
+  std::int64_t threshold = 0;
+  std::int64_t available = 0;
+  bool has_folders = true;     // the folders of pods are on this disk
+  bool has_containers = true;  // the files and logs of containers are on this disk
+};
+std::string resource_name(const Shortage& shortage);  // "memory", "ephemeral-storage", "inodes"
+
+struct Candidate {
+  const v1::Pod* pod = nullptr;
+  bool over = false;          // it has finished, or has been evicted, and still holds something
+  std::optional<PodUse> use;  // nullopt: it has so many files that they could not be counted in time
+};
+
+struct Eviction {
+  std::string pod_uid;
+  Ended why;
+};
+
+// The next step against a shortage. It is one of these, and the first that is possible:
+// - All pods that are over give up what they hold.
+// - One other pod is evicted. Pods that use more than they request come first, then those with the lowest
+//   priority, then those that are furthest above their requests. Critical pods are never evicted.
+// - Nothing, because pods are not the cause: the smallest ones are always spared, as long as they use little
+//   together (decision 0030).
+std::vector<Eviction> relieve(const Shortage& shortage, const std::vector<Candidate>& pods);
+
+}  // namespace coxswain::kubelet

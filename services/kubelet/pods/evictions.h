@@ -1,0 +1,78 @@
+// Measures pods now and then, and evicts those that core/eviction.h chooses. A pod without limits is measured
+// only while the node is short of something. The files of each pod are counted in a lane of its own, and a
+// pod with so many files that this takes long is measured less often: it costs a small part of one processor.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "services/kubelet/core/eviction.h"
+#include "services/kubelet/pods/footprint.h"
+#include "services/kubelet/pods/lanes.h"
+#include "services/kubelet/pods/options.h"
+#include "services/kubelet/pods/pod_entries.h"
+#include "services/kubelet/volumes/volume_manager.h"
+
+namespace coxswain::kubelet {
+
+// Only one thread calls look(). The rest is thread-safe.
+class Evictions {
+ public:
+  using Evict = std::function<void(const Eviction&)>;
+  Evictions(const PodEntries& entries, const VolumeManager& volumes, const PodManagerOptions& options,
+            Evict evict)
+      : entries_(entries), volumes_(volumes), options_(options), evict_(std::move(evict)) {}
+
+  // Begins the measurements that are due, and takes one step against a shortage. It waits for neither.
+  // Returns the pause before the next call.
+  std::int64_t look();
+  void end(const std::string& pod_uid) { lanes_.end(pod_uid); }
+  void stop() { lanes_.stop(); }
+
+ private:
+  struct Subject {
+    std::shared_ptr<const v1::Pod> pod;
+    std::shared_ptr<const Footprint> footprint;
+  };
+  using Subjects = std::map<std::string, Subject>;  // by pod uid
+  struct Measurement {
+    std::optional<std::int64_t> busy_since_ms;
+    std::int64_t due_ms = 0;
+    std::int64_t processor_ms = 0;  // that the last one took
+    PodUse use;
+    int shortage = 0;   // the value of disk_shortage_ when the last one began
+    bool over = false;  // the pod was over by then
+  };
+
+  Subjects subjects() const;
+  void begin_measurements(const Subjects& pods);
+  void measure(const Subject& subject, int shortage, const std::stop_token& stop);
+  bool is_current(const Measurement& measurement, const Subject& subject) const;
+  bool waits_for_victims(const Subjects& pods);
+  // nullopt: a measurement is still awaited.
+  std::optional<std::vector<Candidate>> candidates(const Shortage& shortage, const Subjects& pods);
+
+  const PodEntries& entries_;
+  const VolumeManager& volumes_;
+  const PodManagerOptions& options_;
+  const Evict evict_;
+  // Only look() uses these.
+  int disk_shortages_ = 0;         // how many have begun
+  int disk_shortage_ = 0;          // the number of the present one; 0: there is none
+  bool said_spared_ = false;       // during the present shortage
+  std::set<std::string> victims_;  // of shortages, until they are cleared
+  std::int64_t victims_until_ms_ = 0;
+  std::mutex mutex_;
+  std::map<std::string, Measurement> measurements_;  // by pod uid; guarded by mutex_
+  Lanes lanes_{1};
+};
+
+}  // namespace coxswain::kubelet
