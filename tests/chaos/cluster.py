@@ -218,7 +218,9 @@ class Cluster:
     def levels(self):
         """What the members say about the level of the group (docs/store.md), and what their releases know."""
         answers = [self.status(member.slot) for member in self.members]
-        return [(answer["level"], [m["level"] for m in answer["members"] if m["inGroup"]]) for answer in answers if answer]
+        # A release from before levels reports none.
+        return [(answer["level"], [m["level"] for m in answer["members"] if m["inGroup"]])
+                for answer in answers if answer and "level" in answer]
 
     def check_level(self):
         """It has risen if all members have the new release, and has not if one of them has the older one."""
