@@ -237,7 +237,9 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   std::set<raft::MemberId> founders;
   for (const GroupMember& founder : identity.voters) founders.insert(founder.id);
   const auto admission = std::make_shared<Admission>(std::move(founders), roster, starts);
-  peer.admit = [admission](raft::MemberId id, const DataLife& life) { return admission->admit(id, life); };
+  peer.admit = [admission](raft::MemberId id, const DataLife& life, Contact contact) {
+    return admission->admit(id, life, contact);
+  };
   peer.on_answer = [admission](raft::MemberId id, const Result<void>& outcome) {
     admission->answered(id, outcome);
   };

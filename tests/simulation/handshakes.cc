@@ -108,8 +108,8 @@ Result<store::DataLife> Member::introduce(raft::MemberId to) {
   });
 }
 
-Result<void> Member::admit(raft::MemberId id, const store::DataLife& life) {
-  return at_the_door([&] { return company_->admission->admit(id, life); });
+Result<void> Member::admit(raft::MemberId id, const store::DataLife& life, store::Contact contact) {
+  return at_the_door([&] { return company_->admission->admit(id, life, contact); });
 }
 
 void Member::answered(raft::MemberId id, const Result<void>& outcome) {
@@ -179,14 +179,15 @@ bool World::call(raft::MemberId from, raft::MemberId to, Line* line) {
                           life->before,
                           life->history};
   const store::Hello hello = store::decode_hello(store::encode_hello(said)).value();
-  const Result<void> welcome = called.admit(from, hello.life());
+  const Result<void> welcome = called.admit(from, hello.life(), store::Contact::kCaller);
   if (!called.up()) return false;
   Result<store::DataLife> own =
       welcome.ok() ? called.introduce(from) : Result<store::DataLife>(welcome.error());
   if (!called.up()) return false;
   const Result<store::DataLife> answer =
       store::decode_welcome(store::encode_welcome(std::move(own), hello.version));
-  const Result<void> known = answer.ok() ? caller.admit(to, *answer) : Result<void>(answer.error());
+  const Result<void> known =
+      answer.ok() ? caller.admit(to, *answer, store::Contact::kMutual) : Result<void>(answer.error());
   if (caller.up()) caller.answered(to, answer.ok() ? Result<void>() : Result<void>(answer.error()));
   if (!answer.ok()) check_refusal(from, to, answer.error());
   if (answer.ok() && !known.ok()) check_refusal(to, from, known.error());
@@ -214,7 +215,7 @@ bool World::lets_through(const Envelope& envelope) {
   Member& to = *member(m.to);
   if (!line.open || line.from_life != envelope.life || !to.up() || line.to_life != to.life()) return false;
   line.said.history = m.history;
-  const Result<void> admitted = to.admit(m.from, line.said);
+  const Result<void> admitted = to.admit(m.from, line.said, store::Contact::kMutual);
   if (!admitted.ok()) check_refusal(m.from, m.to, admitted.error());
   line.open = admitted.ok();
   return line.open;
@@ -314,7 +315,7 @@ void World::start_copy_beside() {
     const Result<store::Start> start = (*starts)->introduce(to);
     if (to == id || !m->up() || !start.ok()) continue;
     copy = {original.data_id, *start, store::this_release().level, (*starts)->before(), store::kNoHistory};
-    if (m->admit(id, copy).ok())
+    if (m->admit(id, copy, store::Contact::kCaller).ok())
       fail("forgotten data", "member " + std::to_string(to) + " lets in a copy of member " +
                                  std::to_string(id) + ", which runs");
   }

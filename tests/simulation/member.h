@@ -130,7 +130,7 @@ class Member : private store::MemberHost {
   bool stands_still() const { return paused_; }
   std::uint64_t data_id() const { return data_id_; }
   Result<store::DataLife> introduce(raft::MemberId to);
-  Result<void> admit(raft::MemberId id, const store::DataLife& life);
+  Result<void> admit(raft::MemberId id, const store::DataLife& life, store::Contact contact);
   void answered(raft::MemberId id, const Result<void>& outcome);
   bool knows_directory(raft::MemberId id) const;  // whether its connections know what data that one has
   void change_list(store::Txn txn);               // of members: what an operator asks for

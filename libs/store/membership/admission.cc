@@ -2,14 +2,14 @@
 
 namespace coxswain::store {
 
-Result<void> Admission::admit(raft::MemberId id, const DataLife& life) const {
+Result<void> Admission::admit(raft::MemberId id, const DataLife& life, Contact contact) const {
   COX_RETURN_IF_ERROR(starts_->speaks_with(id));
-  Result<void> judged = judge(id, life);
+  Result<void> judged = judge(id, life, contact);
   roster_->judged(id, judged.ok());
   return judged;
 }
 
-Result<void> Admission::judge(raft::MemberId id, const DataLife& life) const {
+Result<void> Admission::judge(raft::MemberId id, const DataLife& life, Contact contact) const {
   const Result<void> admitted = roster_->admit(id, life);
   if (!admitted.ok()) {
     // The other member would refuse this one for the same reason, but it may not know this one's address.
@@ -24,7 +24,7 @@ Result<void> Admission::judge(raft::MemberId id, const DataLife& life) const {
   // the group has a history.
   const bool begun = history_number(roster_->history()) != kNoHistory;
   if (founders_.count(id) > 0)
-    COX_RETURN_IF_ERROR(starts_->know(id, life.data_id, begun, roster_->knows_directory(id)));
+    COX_RETURN_IF_ERROR(starts_->know(id, life.data_id, contact, begun, roster_->knows_directory(id)));
   roster_->met(id, life);
   return {};
 }

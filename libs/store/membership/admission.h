@@ -18,12 +18,12 @@ class Admission {
 
   // To be asked for both sides of a connection, and again for each message: the other member may have been
   // removed since.
-  Result<void> admit(raft::MemberId id, const DataLife& life) const;
+  Result<void> admit(raft::MemberId id, const DataLife& life, Contact contact) const;
   // Records the answer of member `id` to this member's handshake.
   void answered(raft::MemberId id, const Result<void>& outcome) const;
 
  private:
-  Result<void> judge(raft::MemberId id, const DataLife& life) const;
+  Result<void> judge(raft::MemberId id, const DataLife& life, Contact contact) const;
 
   const std::set<raft::MemberId> founders_;
   const std::shared_ptr<Roster> roster_;

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "libs/common/base/strings.h"
+#include "libs/store/membership/levels.h"
 #include "libs/store/mvcc/command.h"
 #include "libs/store/raft/mutants.h"
 
@@ -39,6 +40,13 @@ EntryPtr restored_history(const StateHash& content, Revision at) {
 bool began_empty(const Index& state) {
   const EntryPtr entry = state.find(kHistoryKey);
   return entry != nullptr && entry->create_revision == 1;
+}
+
+// Only a restore creates these two keys at the same revision, which is that of the snapshot.
+bool runs_after_restore(const State::Snapshot& state) {
+  const EntryPtr history = state.index.find(kHistoryKey), level = state.index.find(kLevelKey);
+  return history != nullptr && level != nullptr && history->create_revision == level->create_revision &&
+         state.revision > history->create_revision;
 }
 
 void OwnHistory::applied(const Index& state) {

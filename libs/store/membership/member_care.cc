@@ -59,9 +59,10 @@ void MemberCare::consider_voting() {
                     raft.last_index() == 0};
   beginner.waited =
       options_.founding_ms > 0 && options_.clock->now_ms() - started_ms_ >= options_.founding_ms;
-  const Index state = member_.state().snapshot().index;
-  beginner.began_empty = began_empty(state);
-  beginner.objects = static_cast<std::uint64_t>(state.size());
+  const State::Snapshot state = member_.state().snapshot();
+  beginner.began_empty = began_empty(state.index);
+  beginner.runs_after_restore = runs_after_restore(state);
+  beginner.objects = static_cast<std::uint64_t>(state.index.size());
   roster_.set_objects(beginner.objects);
   if (!beginner.strangers.empty() && (beginner.empty || beginner.began_empty))
     beginner.strangers.merge(heirs_of_founders(standing, list_->records));

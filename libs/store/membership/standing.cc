@@ -10,8 +10,10 @@ namespace coxswain::store {
 namespace {
 
 // Returns the refusal that keeps this member from voting. A member with data is stopped only by a member that
-// knows other data, because other reasons for a refusal say nothing about its group.
+// knows other data, because other reasons for a refusal say nothing about its group. When a majority was
+// restored and has begun to work, the operator has given up all other data.
 const Standing::Refusal* objection(const Standing& standing, const Beginner& beginner) {
+  if (beginner.runs_after_restore && !beginner.began_empty) return nullptr;
   const Standing::Refusal* found = nullptr;
   for (const Standing::Refusal& refusal : standing.refusals) {
     if (beginner.strangers.count(refusal.by) == 0) continue;

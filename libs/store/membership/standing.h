@@ -43,10 +43,11 @@ struct Beginner {
   std::set<raft::MemberId> strangers;  // see strangers_of()
   bool empty = false;                  // nothing was ever stored here
   bool waited = false;                 // the operator has limited its wait for others, and the time is over
-  bool began_empty = false;     // its group began without data or a snapshot (membership/group_history.h)
-  bool alone = false;           // it is the only voter
-  std::uint64_t objects = 0;    // in its data
-  bool has_had_others = false;  // its group has a learner, or has removed a member
+  bool began_empty = false;         // its group began without data or a snapshot (membership/group_history.h)
+  bool alone = false;               // it is the only voter
+  std::uint64_t objects = 0;        // in its data
+  bool has_had_others = false;      // its group has a learner, or has removed a member
+  bool runs_after_restore = false;  // see membership/group_history.h
 };
 
 // Whether this member may have begun its cluster only because it had lost its disk. That is not so for a

@@ -219,27 +219,21 @@ Result<void> Starts::count_log(const std::string& folder) {
 void Starts::answered(std::uint64_t by, const Result<void>& outcome) {
   const std::lock_guard lock(mutex_);
   if (outcome.ok()) {
-    unsure_.erase(by);
-    strangers_.erase(by);
     if (life_.refused_by != by) return;
     life_.refused_by = 0;
     life_.refusal.clear();
     (void)save_life();
     return count();
   }
-  const ErrorCode code = outcome.error().code;
-  if (code == kOldCopy && life_.refused_by == 0) {
-    life_.refused_by = by;
-    life_.refusal = outcome.error().message;
-    std::replace(life_.refusal.begin(), life_.refusal.end(), '\n', ' ');
-    (void)save_life();
-  }
-  if (code != kOtherDirectory && code != kOtherHistory) return;
-  strangers_.insert(by);
-  if (unsure_.erase(by) > 0 && life_.met.erase(by) > 0) (void)save_life();
+  if (outcome.error().code != kOldCopy || life_.refused_by != 0) return;
+  life_.refused_by = by;
+  life_.refusal = outcome.error().message;
+  std::replace(life_.refusal.begin(), life_.refusal.end(), '\n', ' ');
+  (void)save_life();
 }
 
-Result<void> Starts::know(std::uint64_t member, std::uint64_t data_id, bool begun, bool confirms) {
+Result<void> Starts::know(std::uint64_t member, std::uint64_t data_id, Contact contact, bool begun,
+                          bool confirms) {
   const std::lock_guard lock(mutex_);
   const auto known = life_.met.find(member);
   if (known != life_.met.end()) {
@@ -254,8 +248,9 @@ Result<void> Starts::know(std::uint64_t member, std::uint64_t data_id, bool begu
   } else if (life_.met.size() >= kMostOthers) {
     return {};
   }
-  if (strangers_.count(member) > 0) return {};
-  unsure_.insert(member);
+  // A caller has not voted or acknowledged anything here. It may still have its directory from before a
+  // restore, and its restored directory must not be refused because of that.
+  if (contact == Contact::kCaller) return {};
   life_.met[member] = data_id;
   (void)save_life();  // if the disk is full, only this process remembers it
   return {};

@@ -32,7 +32,6 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -57,6 +56,12 @@ struct DataLife {
   // The processes of the starts before `start`, the latest first. 0: this one and older ones are not known.
   std::vector<std::uint64_t> before = {};
   HistoryMark history = kUntoldHistory;  // of its data, now
+};
+
+// How far a connection with another member has come.
+enum class Contact {
+  kCaller,  // it has only sent its hello, and may refuse this member when it gets the answer
+  kMutual,  // it has accepted this member: it has answered the hello of this one, or has sent a message
 };
 
 // The error codes of refusals to which the refused member reacts. Other refusals have other codes.
@@ -109,11 +114,11 @@ class Starts {
   Result<void> count_log(const std::string& folder);
   // Takes the answer of member `by` to the introduction of this one. Any thread.
   void answered(std::uint64_t by, const Result<void>& outcome);
-  // Notes which directory a member has, on the disk when this returns. Members that refuse this directory
-  // are not noted. kOtherDirectory: the member had another directory before, and may have lost acknowledged
-  // writes. This is no error if the group has not `begun`, or if the state `confirms` the new directory. Any
-  // thread.
-  Result<void> know(std::uint64_t member, std::uint64_t data_id, bool begun, bool confirms);
+  // Notes which directory a member has, on the disk when this returns. kOtherDirectory: the member had
+  // another directory before, and may have lost acknowledged writes. This is no error if the group has not
+  // `begun`, or if the state `confirms` the new directory. The directory of a mere caller is only compared.
+  // Any thread.
+  Result<void> know(std::uint64_t member, std::uint64_t data_id, Contact contact, bool begun, bool confirms);
   // Compares what a member reports with what is known of its directory, and records it on disk. kOldCopy: a
   // later start of that directory is known. Any thread.
   Result<void> meet(const DataLife& life);
@@ -135,9 +140,6 @@ class Starts {
   bool introduced_ = false;  // guarded by mutex_
   StartCounts counts_;       // guarded by mutex_
   OwnLife life_;             // guarded by mutex_
-  // Guarded by mutex_. Members that have not answered this process yet, and members that have refused this
-  // directory because they know another one of this member.
-  std::set<std::uint64_t> unsure_, strangers_;
 };
 
 }  // namespace coxswain::store

@@ -194,32 +194,29 @@ TEST_CASE("a member remembers the first data directory of another member") {
   const auto begin = [&] { return Starts::begin(files(), directory.path(), 5).value(); };
   {
     const auto starts = begin();
-    CHECK(starts->know(2, 70, false, false).ok());
-    CHECK(starts->know(2, 71, false, false).ok());  // the group has not begun: nothing can be lost
-    CHECK(starts->know(3, 80, true, false).ok());
+    CHECK(starts->know(2, 70, Contact::kMutual, false, false).ok());
+    CHECK(starts->know(2, 71, Contact::kMutual, false, false)
+              .ok());  // the group has not begun: nothing can be lost
+    CHECK(starts->know(3, 80, Contact::kMutual, true, false).ok());
   }
   const auto starts = begin();
-  CHECK(starts->know(2, 71, true, false).ok());
-  CHECK(starts->know(2, 72, true, false).error().code == kOtherDirectory);
-  CHECK(starts->know(3, 81, true, false).error().code == kOtherDirectory);
-  CHECK(starts->know(3, 81, true, true).ok());  // the state says so, and it is right
-  CHECK(starts->know(3, 80, true, false).error().code == kOtherDirectory);
+  CHECK(starts->know(2, 71, Contact::kMutual, true, false).ok());
+  CHECK(starts->know(2, 72, Contact::kMutual, true, false).error().code == kOtherDirectory);
+  CHECK(starts->know(3, 81, Contact::kMutual, true, false).error().code == kOtherDirectory);
+  CHECK(starts->know(3, 81, Contact::kMutual, true, true).ok());  // the state says so, and it is right
+  CHECK(starts->know(3, 80, Contact::kMutual, true, false).error().code == kOtherDirectory);
 }
 
-TEST_CASE("a member does not record the directory of a member that refuses it") {
+TEST_CASE("a member does not record the directory of a member that has only called it") {
   const testing::TempDir directory;  // restored; the others still have the data from before
   {
     const auto starts = Starts::begin(files(), directory.path(), 5).value();
-    CHECK(starts->know(2, 70, true, false).ok());
-    starts->answered(2, make_error(kOtherDirectory, "another one"));
-    CHECK(starts->know(2, 70, true, false).ok());  // it calls again
-    CHECK(starts->know(3, 80, true, false).ok());
-    starts->answered(3, {});
-    starts->answered(3, make_error(kOtherDirectory, "another one"));  // it has acknowledged something before
+    CHECK(starts->know(2, 70, Contact::kCaller, true, false).ok());
+    CHECK(starts->know(3, 80, Contact::kMutual, true, false).ok());
   }
   const auto starts = Starts::begin(files(), directory.path(), 6).value();
-  CHECK(starts->know(2, 71, true, false).ok());
-  CHECK(starts->know(3, 81, true, false).error().code == kOtherDirectory);
+  CHECK(starts->know(2, 71, Contact::kMutual, true, false).ok());
+  CHECK(starts->know(3, 81, Contact::kCaller, true, false).error().code == kOtherDirectory);
 }
 
 TEST_CASE("an invalid file STARTS is reported as damaged") {
@@ -271,6 +268,15 @@ TEST_CASE("a restored member that a member of an earlier restore refuses says ho
     CHECK(why.find("stop member 1 and then restart this member") != std::string::npos);
     CHECK(why.find("empty data directory") == std::string::npos);
   }
+}
+
+TEST_CASE("a restored group that has begun to work goes on when a member of an earlier restore refuses it") {
+  Standing standing;
+  Beginner beginner{.self = 3, .strangers = {1}, .runs_after_restore = true};
+  standing.answered(1, make_error(kOtherDirectory, "refused"));
+  CHECK(why_not_to_vote(standing, beginner).empty());
+  standing.answered(1, make_error(kOldCopy, "an old copy"));
+  CHECK(!why_not_to_vote(standing, beginner).empty());
 }
 
 TEST_CASE("of two clusters that count a member as theirs, the one with less data stops") {

@@ -77,7 +77,8 @@ Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& 
   // that this group began without.
   if (other) return refuse(!answer.ok() && answer.error().code == kOtherHistory ? answer.error() : that_is);
   // Record what the member reports about its data first, because its answer may allow this member to vote.
-  const Result<void> known = answer.ok() ? options.admit(to, *answer) : Result<void>(answer.error());
+  const Result<void> known =
+      answer.ok() ? options.admit(to, *answer, Contact::kMutual) : Result<void>(answer.error());
   options.on_answer(to, answer.ok() ? Result<void>() : Result<void>(answer.error()));
   if (!known.ok()) return named(known.error());
   return Line{*std::move(stream), std::move(hello), answer->start.process};

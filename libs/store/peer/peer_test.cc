@@ -471,7 +471,7 @@ TEST_CASE("a certificate followed by twenty more is refused, even from a member"
 TEST_CASE("an old copy is refused as such, also when its clock is wrong") {
   Authority authority;
   Peer one(authority, 1, [](PeerOptions& options) {
-    options.admit = [](MemberId, const DataLife&) -> Result<void> {
+    options.admit = [](MemberId, const DataLife&, Contact) -> Result<void> {
       return make_error(kOldCopy, "an old copy");
     };
   });

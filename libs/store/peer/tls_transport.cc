@@ -416,7 +416,12 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
                   std::to_string(options_.id) + ": check the addresses");
   // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
   // keeps it from voting, so that comes first.
-  COX_RETURN_IF_ERROR(options_.admit(hello.from, hello.life()));
+  const Result<void> admitted = options_.admit(hello.from, hello.life(), Contact::kCaller);
+  // Two restores of one snapshot have the same history, and differ only in their directories.
+  if (!admitted.ok() && admitted.error().code == kOtherDirectory && is_settled(hello.history) &&
+      hello.history == options_.history())
+    options_.on_claim(hello.from, hello.objects, same_id);
+  COX_RETURN_IF_ERROR(admitted);
   return check_clock(hello, options_.clock->unix_ms());
 }
 
@@ -444,11 +449,12 @@ Result<void> TlsTransportImpl::take_mail(TlsStream& stream, const Hello& first) 
     if (hello.version >= kHistoryPeerVersion && is_hello(bytes)) {
       COX_ASSIGN_OR_RETURN(const Hello again, decode_hello(bytes, options_.version));
       life.history = hello.history = again.history;
-      COX_RETURN_IF_ERROR(options_.admit(hello.from, life));
+      COX_RETURN_IF_ERROR(options_.admit(hello.from, life, Contact::kMutual));
       continue;
     }
     COX_ASSIGN_OR_RETURN(raft::Message message, message_of(hello, bytes));
-    COX_RETURN_IF_ERROR(options_.admit(hello.from, life));  // it may have been removed since
+    COX_RETURN_IF_ERROR(
+        options_.admit(hello.from, life, Contact::kMutual));  // it may have been removed since
     if (message.kind == raft::MessageKind::kSnapshot)
       return make_error(ErrorCode::kCorruption,
                         "a snapshot came over the connection for other Raft messages");
@@ -459,6 +465,7 @@ Result<void> TlsTransportImpl::take_mail(TlsStream& stream, const Hello& first) 
 Result<void> TlsTransportImpl::take_state(TlsStream& stream, const Hello& hello) {
   COX_ASSIGN_OR_RETURN(const std::string bytes, read_frame(stream, options_.io_timeout_ms));
   COX_ASSIGN_OR_RETURN(raft::Message message, message_of(hello, bytes));
+  COX_RETURN_IF_ERROR(options_.admit(hello.from, hello.life(), Contact::kMutual));
   if (message.kind != raft::MessageKind::kSnapshot)
     return make_error(ErrorCode::kCorruption, "the first message of a transfer is not a snapshot");
   COX_ASSIGN_OR_RETURN(const std::string number, read_frame(stream, options_.io_timeout_ms));

@@ -53,9 +53,8 @@ struct PeerOptions {
   // The present history of this member's data, which is told to other members. Any thread.
   std::function<HistoryMark()> history = [] { return kUntoldHistory; };
   // Whether a member, known by its certificate, may speak with this one; asked by both sides. Any thread.
-  std::function<Result<void>(raft::MemberId, const DataLife&)> admit = [](raft::MemberId, const DataLife&) {
-    return Result<void>();
-  };
+  std::function<Result<void>(raft::MemberId, const DataLife&, Contact)> admit =
+      [](raft::MemberId, const DataLife&, Contact) { return Result<void>(); };
   // Called with the answer of a member to which this one has introduced itself: success, or the reason of
   // the refusal. It is also a refusal if another member is at that address, or if the answer cannot be read.
   // Any thread.

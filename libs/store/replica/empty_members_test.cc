@@ -1,5 +1,6 @@
 // Members that have lost their disks begin no empty cluster beside data, and different data does not mix.
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <future>
 
@@ -29,6 +30,14 @@ struct HeldEnv : Env {
   Env& real = posix_env();
   std::shared_future<void> go;
 };
+
+// Restores a group of three, and waits until all its members know the directories of each other.
+void restore_three(Cluster& cluster) {
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.restore(id, 10);
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.open(id, cluster.of_restored(id));
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  for (std::uint64_t id = 1; id <= 3; ++id) REQUIRE(cluster.all_have_said_who_they_are(id));
+}
 
 }  // namespace
 
@@ -192,10 +201,7 @@ TEST_CASE("an empty cluster of members that were removed stops when the data is 
 
 TEST_CASE("a group is restored a second time, one member after the other", "[open-group]") {
   Cluster cluster;
-  for (std::uint64_t id = 1; id <= 3; ++id) cluster.restore(id, 10);
-  for (std::uint64_t id = 1; id <= 3; ++id) cluster.open(id, cluster.of_restored(id));
-  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
-  REQUIRE(cluster.all_have_said_who_they_are(1));
+  restore_three(cluster);
   for (std::uint64_t id = 1; id <= 3; ++id) {
     cluster.restore(id, 10);  // with the same cluster id, and the others still run
     cluster.open(id, cluster.of_restored(id));
@@ -207,6 +213,60 @@ TEST_CASE("a group is restored a second time, one member after the other", "[ope
     CHECK(writes);
     CHECK(cluster.has(id, "key-110"));
   }
+}
+
+TEST_CASE("a restored member does not remember members of an earlier restore that only call it",
+          "[open-group]") {
+  std::atomic<bool> refused[4] = {};
+  Cluster cluster;
+  restore_three(cluster);
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
+  for (std::uint64_t id = 2; id <= 3; ++id) {
+    GroupStoreOptions unreachable = cluster.of_restored(id);
+    unreachable.listen_address = "127.0.0.2";  // so member 1 never hears that they refuse it
+    unreachable.local.on_event = [&refused, id](const std::string& text) {
+      if (text.find("member 1 had another data directory") != std::string::npos) refused[id] = true;
+    };
+    cluster.open(id, unreachable);
+  }
+  cluster.restore(1, 10);
+  cluster.open(1, cluster.of_restored(1));
+  REQUIRE(eventually([&] { return refused[2] && refused[3]; }));
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.restore(id, 10);
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_restored(id));
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "again").ok(); }));
+  for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.get(id, "key") == "again");
+}
+
+TEST_CASE("a member of an earlier restore that comes back does not stop the later group", "[open-group]") {
+  Cluster cluster;
+  restore_three(cluster);
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.restore(id, 10);
+  for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_restored(id));
+  for (std::uint64_t id = 2; id <= 3; ++id)
+    REQUIRE(eventually([&] { return cluster.put(id, "second", "value").ok(); }));
+  cluster.open(1, cluster.of_restored(1));
+  REQUIRE(eventually([&] {
+    return cluster.told("member 2 had another data directory") &&
+           cluster.told("member 3 had another data directory");
+  }));
+  std::this_thread::sleep_for(milliseconds(300));  // members 2 and 3 decide at their next tick
+  REQUIRE_FALSE(cluster.told("neither votes nor serves"));
+  for (std::uint64_t id = 2; id <= 3; ++id)
+    CHECK(eventually([&] { return cluster.put(id, "second", "still").ok(); }));
+  CHECK(eventually([&] { return !cluster[1].stats().alarm.empty(); }));
+  CHECK(cluster.has(1, "key"));
+  CHECK_FALSE(cluster.has(1, "second"));
+}
+
+TEST_CASE("a member that is restored beside its running group neither votes nor serves", "[open-group]") {
+  Cluster cluster;
+  restore_three(cluster);
+  cluster.restore(1, 10);
+  cluster.open(1, cluster.of_restored(1));
+  CHECK(cluster.says(1, "knows another data directory of member 1"));
+  CHECK(cluster.get(2, "key") == "value");
 }
 
 TEST_CASE("a member of an earlier restore of the same snapshot stops, and keeps its writes", "[open-group]") {
