@@ -9,7 +9,7 @@ target_compile_definitions(cox_raft_mutants PUBLIC COXSWAIN_MUTANTS)
 # One member: everything but threads, sockets and the operating system.
 set_source_files_properties(release.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # tests/chaos links another one in its place
 set(MEMBER_SRCS release.cc store.cc
-  engine/engine_memory.cc
+  backup/restored_state.cc engine/engine_memory.cc
   log/raft_log.cc log/record.cc log/wal.cc
   mvcc/checked_image.cc mvcc/checks.cc mvcc/command.cc mvcc/descent.cc mvcc/history.cc mvcc/index.cc mvcc/scrub.cc
   mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc

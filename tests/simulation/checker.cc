@@ -109,6 +109,8 @@ void Checker::on_write(const std::vector<std::shared_ptr<const store::Event>>& e
   std::vector<Write> writes;
   for (const auto& event : events) writes.push_back(write_of(*event));
   const store::Revision revision = events.front()->revision;
+  if (revision <= restored_.revision)
+    fail("new revisions", "revision " + std::to_string(revision) + " is not above that of the snapshot");
   const auto [it, first] = writes_.emplace(revision, writes);
   if (!first && it->second != writes)
     fail("one history", "revision " + number(static_cast<std::uint64_t>(revision)) + " is two writes");
@@ -140,7 +142,31 @@ std::optional<std::string> Checker::value_at(const std::string& key, store::Revi
       return write.deleted ? std::nullopt : std::optional(write.value);
     }
   }
+  for (const store::EntryPtr& entry : restored_.entries)
+    if (entry->key == key) return std::string(entry->value);
   return std::nullopt;
+}
+
+Snapshot Checker::snapshot_at(store::Revision revision) const {
+  std::map<std::string, store::EntryPtr, std::less<>> live;
+  for (const store::EntryPtr& entry : restored_.entries) live[std::string(entry->key)] = entry;
+  for (auto it = writes_.begin(); it != writes_.end() && it->first <= revision; ++it) {
+    for (const Write& write : it->second) {
+      if (write.deleted)
+        live.erase(write.key);
+      else
+        live[write.key] = store::make_entry(write.key, write.value, it->first, it->first, 1);
+    }
+  }
+  Snapshot snapshot{revision, {}};
+  for (const auto& [key, entry] : live) snapshot.entries.push_back(entry);
+  return snapshot;
+}
+
+std::vector<store::Revision> Checker::given_revisions() const {
+  std::vector<store::Revision> given;
+  for (const auto& [revision, writes] : writes_) given.push_back(revision);
+  return given;
 }
 
 // Exactly what happened behind `position` up to what it was told that it has, of its prefix, and in that

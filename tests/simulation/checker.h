@@ -12,6 +12,7 @@
 
 #include "libs/store/raft/raft.h"
 #include "libs/store/store.h"
+#include "tests/simulation/restores.h"
 
 namespace coxswain::simulation {
 
@@ -74,6 +75,11 @@ class Checker {
   void check_history_read(const std::string& key, store::Revision revision,
                           const store::EntryPtr& found) const;
 
+  // The history of a restored group begins with the snapshot.
+  void on_restore(const Snapshot& snapshot) { restored_ = snapshot; }
+  Snapshot snapshot_at(store::Revision revision) const;
+  std::vector<store::Revision> given_revisions() const;  // of the writes in this world, in their order
+
   raft::Index last_applied() const { return applied_.empty() ? 0 : applied_.rbegin()->first; }
 
  private:
@@ -100,6 +106,7 @@ class Checker {
   std::map<store::Revision, std::vector<Write>> writes_;  // the one true history
   std::set<std::string> values_;                          // every one is written by one operation
   std::set<raft::MemberId> damaged_;
+  Snapshot restored_;  // its revision is 0 if the group began empty
 };
 
 std::string describe(const raft::Configuration& configuration);  // [voters|outgoing|learners]

@@ -29,29 +29,12 @@ extern "C" void on_abort(int) {
   _exit(3);
 }
 
-void add(Summary* sum, const Summary& one) {
-  sum->virtual_ms += one.virtual_ms;
-  sum->events += one.events;
-  sum->writes += one.writes;
-  sum->reads += one.reads;
-  sum->unknown += one.unknown;
-  sum->crashes += one.crashes;
-  sum->partitions += one.partitions;
-  sum->changes += one.changes;
-  sum->snapshots += one.snapshots;
-  sum->watched += one.watched;
-  sum->damages += one.damages;
-  sum->lost += one.lost;
-  sum->unrepairable += one.unrepairable;
-  sum->forgotten += one.forgotten;
-}
-
 int run_seeds(std::uint64_t from, std::uint64_t count, bool verbose, bool quiet) {
   std::signal(SIGABRT, on_abort);
   Summary sum;
   for (current_seed = from; current_seed < from + count; ++current_seed) {
     try {
-      add(&sum, World(current_seed, verbose).run());
+      sum += run_seed(current_seed, verbose);
     } catch (const Violation& violation) {
       std::printf("%s%sseed %llu: %s\n", planted_bug, *planted_bug != 0 ? ": " : "",
                   static_cast<unsigned long long>(current_seed), violation.what());
@@ -63,11 +46,12 @@ int run_seeds(std::uint64_t from, std::uint64_t count, bool verbose, bool quiet)
     std::printf(
         "seeds %llu to %llu: no violation in %.0f s of virtual time: %zu events, %zu writes, %zu reads, "
         "%zu unknown, %zu crashes, %zu partitions, %zu membership changes, %zu snapshots, "
-        "%zu watched, %zu damages, %zu members lost by that, %zu quorums, %zu disks lost or set back\n",
+        "%zu watched, %zu damages, %zu members lost by that, %zu quorums, %zu disks lost or set back, "
+        "%zu restores\n",
         static_cast<unsigned long long>(from), static_cast<unsigned long long>(from + count - 1),
         static_cast<double>(sum.virtual_ms) / 1000, sum.events, sum.writes, sum.reads, sum.unknown,
         sum.crashes, sum.partitions, sum.changes, sum.snapshots, sum.watched, sum.damages, sum.lost,
-        sum.unrepairable, sum.forgotten);
+        sum.unrepairable, sum.forgotten, sum.restores);
   }
   return 0;
 }

@@ -90,8 +90,8 @@ void Member::start(Time time) {
   options.clock = &clock_;
   options.engine = engine_;
   options.env = &env_;
-  options.log_dir = "/log";
-  options.log_segment_bytes = 2048;
+  options.log_dir = kLogDir;
+  options.log_segment_bytes = kLogSegmentBytes;
   options.log_cache_bytes = random_.below(2) == 0 ? 0 : 4096;
   options.checkpoint_log_bytes = 500 + random_.below(4000);
   options.keep_entries = random_.below(30);

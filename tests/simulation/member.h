@@ -64,6 +64,7 @@ class Outside {  // what a machine can do to the world
  public:
   virtual ~Outside() = default;
   virtual std::int64_t now_us() const = 0;
+  virtual std::int64_t first_unix_ms() const = 0;  // what a right clock shows when now_us() is 0
   virtual bool verbose() const = 0;
   virtual void note(const std::string& what) = 0;
   virtual void send(Envelope envelope, std::int64_t later_us) = 0;
@@ -109,6 +110,8 @@ class Member : private store::MemberHost {
   Damage planted() const { return planted_; }
   bool lost() const { return lost_; }  // it refuses to start, for good
 
+  void restore(const Snapshot& snapshot);  // before its first start (restores.cc)
+
   enum class Time { kByChance, kAhead, kRight };  // what the clock of a new process shows
   void start(Time time = Time::kByChance);        // after the world knows it
   void crash();                                   // at once
@@ -149,6 +152,9 @@ class Member : private store::MemberHost {
   }
 
  private:
+  static constexpr const char* kLogDir = "/log";
+  static constexpr std::size_t kLogSegmentBytes = 2048;
+
   // MemberHost
   void send(raft::Message message) override;
   void flush_engine() override;
@@ -164,7 +170,7 @@ class Member : private store::MemberHost {
    public:
     explicit WorldClock(Outside& outside) : outside_(outside) {}
     std::int64_t now_ms() const override { return outside_.now_us() / 1000 + jumped_ms_; }
-    std::int64_t unix_ms() const override { return now_ms(); }
+    std::int64_t unix_ms() const override { return outside_.first_unix_ms() + now_ms(); }
     void jump(std::int64_t ms) { jumped_ms_ += ms; }
     void set_right() { jumped_ms_ = 0; }  // between two lives of a process
 

@@ -13,6 +13,10 @@ void World::draw_releases() {
   histories_ = release > 0.62 && release < 0.74;  // no seed of mutants.txt is one of these
   clock_goes_back_ = release > 0.40 && release < 0.50;
   handshakes_ = release > 0.91 && release < 0.98;  // nor one of these, but for bugs of the handshake
+  if (restoration_ != nullptr) {                   // a restored state has a history and the newest level
+    mixed_ = false;
+    histories_ = true;
+  }
   for (raft::MemberId id = 1; mixed_ && id <= 8; ++id)
     if (random->unit() < 0.7) older_.insert(id);
 }

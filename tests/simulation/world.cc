@@ -13,20 +13,42 @@ constexpr std::int64_t kLearnUs = 5000 * kMs;
 
 }  // namespace
 
-World::World(std::uint64_t seed, bool verbose)
-    : seed_(seed), verbose_(verbose), random_(seeded_random(seed)) {
+Summary& Summary::operator+=(const Summary& other) {
+  virtual_ms += other.virtual_ms;
+  events += other.events;
+  writes += other.writes;
+  reads += other.reads;
+  unknown += other.unknown;
+  crashes += other.crashes;
+  partitions += other.partitions;
+  changes += other.changes;
+  snapshots += other.snapshots;
+  watched += other.watched;
+  damages += other.damages;
+  lost += other.lost;
+  unrepairable += other.unrepairable;
+  forgotten += other.forgotten;
+  restores += other.restores;
+  return *this;
+}
+
+World::World(std::uint64_t seed, bool verbose, const Restoration* restoration)
+    : seed_(seed), verbose_(verbose), restoration_(restoration), random_(seeded_random(seed)) {
   draw_releases();
   const std::uint64_t sizes[] = {1, 3, 3, 3, 5, 5, 7};
   raft::Configuration configuration;
   for (std::uint64_t id = 1; id <= sizes[random_->below(std::size(sizes))]; ++id)
     configuration.voters.push_back(id);
-  if (chance(0.3)) configuration.learners.push_back(configuration.voters.size() + 1);
+  if (chance(0.3) && restoration_ == nullptr)
+    configuration.learners.push_back(configuration.voters.size() + 1);
   if (handshakes_)
     configuration = {seed_ % 3 == 0 ? std::vector<raft::MemberId>{1, 2, 3, 4, 5}
                                     : std::vector<raft::MemberId>{1, 2, 3}};
+  if (restoration_ != nullptr) checker_.on_restore(restoration_->snapshot);
   for (const raft::MemberId id : configuration.members()) {
     members_[id] =
         std::make_unique<Member>(id, configuration, static_cast<Outside&>(*this), checker_, *random_);
+    if (restoration_ != nullptr) members_[id]->restore(restoration_->snapshot);
     members_[id]->start();
     tick_us_[id] = between(kTickUs * 8 / 10, kTickUs * 12 / 10);
     at(between(0, kTickUs), [this, id] { tick(id); });
@@ -38,6 +60,12 @@ World::World(std::uint64_t seed, bool verbose)
   viewers_.resize(random_->below(4));
   for (Viewer& viewer : viewers_)
     viewer.prefix = chance(0.5) ? "key-" : "key-" + std::to_string(random_->below(4));
+  if (restoration_ == nullptr) return;
+  // A watcher at the revision of the snapshot has exactly the restored state, so it may continue.
+  const store::Revision restored = restoration_->snapshot.revision;
+  for (Viewer& viewer : viewers_) viewer.position = restored;
+  for (const store::Revision revision : restoration_->watched)
+    if (revision != restored) old_viewers_.emplace_back().position = revision;
 }
 
 World::~World() = default;
@@ -71,6 +99,7 @@ Summary World::run() {
     at(between(0, 50 * kMs), [this, client] { client_step(client); });
   for (std::size_t viewer = 0; viewer < viewers_.size(); ++viewer)
     at(between(0, 50 * kMs), [this, viewer] { view(viewer); });
+  for (std::size_t viewer = 0; viewer < old_viewers_.size(); ++viewer) view_from_before(viewer);
   at(between(100 * kMs, 400 * kMs), [this] { accident(); });
   begin_badly();
   if (clock_goes_back_) at(between(300 * kMs, 1200 * kMs), [this] { set_clock_back(); });

@@ -12,6 +12,7 @@
 
 #include "tests/simulation/checker.h"
 #include "tests/simulation/member.h"
+#include "tests/simulation/restores.h"
 
 namespace coxswain::simulation {
 
@@ -30,13 +31,18 @@ struct Summary {
   std::size_t lost = 0;          // members that were found to be damaged, for good
   std::size_t unrepairable = 0;  // runs in which a quorum was lost by that
   std::size_t forgotten = 0;     // disks that were lost, or set back
+  std::size_t restores = 0;
+
+  Summary& operator+=(const Summary& other);
 };
 
 class World : private Outside {
  public:
-  World(std::uint64_t seed, bool verbose);
+  // `restoration` must outlive the world. Null: its members begin empty.
+  World(std::uint64_t seed, bool verbose, const Restoration* restoration = nullptr);
   ~World() override;
   Summary run();  // throws Violation
+  const Checker& checker() const { return checker_; }
 
  private:
   struct Happening {
@@ -56,6 +62,7 @@ class World : private Outside {
 
   // Outside
   std::int64_t now_us() const override { return now_; }
+  std::int64_t first_unix_ms() const override { return restoration_ == nullptr ? 0 : restoration_->unix_ms; }
   bool verbose() const override { return verbose_; }
   void note(const std::string& what) override;
   void send(Envelope envelope, std::int64_t later_us) override;
@@ -108,6 +115,9 @@ class World : private Outside {
   void view(std::size_t viewer);
   bool connect(Viewer* viewer);
   void read_history();
+
+  // restores.cc
+  void view_from_before(std::size_t viewer);
 
   // accidents.cc
   struct Accident {
@@ -206,6 +216,7 @@ class World : private Outside {
 
   const std::uint64_t seed_;
   const bool verbose_;
+  const Restoration* const restoration_;
   std::unique_ptr<Random> random_;
   // For accidents that came later: runs without them are what they were before.
   const std::unique_ptr<Random> later_random_ = seeded_random(~seed_);
@@ -237,6 +248,7 @@ class World : private Outside {
   std::vector<Operation> operations_;
   std::vector<Client> clients_;
   std::vector<Viewer> viewers_;
+  std::vector<Viewer> old_viewers_;  // they come from before the restore
   std::vector<Accident> accidents_;
   bool damage_ = false;  // bits flip in this run
   raft::MemberId next_id_ = 101;

@@ -8,35 +8,14 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/files/owner.h"
 #include "libs/common/files/remove_tree.h"
+#include "libs/store/backup/restored_state.h"
 #include "libs/store/engine/engine.h"
-#include "libs/store/log/raft_log.h"
-#include "libs/store/membership/group_history.h"
 #include "libs/store/membership/identity.h"
-#include "libs/store/membership/levels.h"
-#include "libs/store/membership/members.h"
 #include "libs/store/membership/replace.h"
-#include "libs/store/mvcc/history.h"
-#include "libs/store/mvcc/index.h"
 #include "libs/store/replica/format.h"
 
 namespace coxswain::store {
 namespace {
-
-constexpr std::string_view kOwnPrefix = "coxswain/";  // the store's own keys: members of the old group
-constexpr std::size_t kBatchBytes = 1u << 20;
-// The log begins after an entry that only a restored directory has. So a member without this state always
-// gets a copy of the state, never just the entries that follow.
-constexpr raft::Index kFirstIndex = 1;
-constexpr raft::Term kFirstTerm = 1;
-
-// Raft takes entries with the same index and term for equal. A snapshot may be restored a second time on most
-// machines of a group, and a member of the first restore may come back later. So the terms of a restored
-// group begin with the time in milliseconds: that member then sees that the leader's log is another one, and
-// stops.
-raft::Term term_after_restore(const raft::Configuration& group) {
-  if (group.voters.size() == 1) return kFirstTerm;
-  return std::max(kFirstTerm, static_cast<raft::Term>(system_clock().unix_ms()));
-}
 
 std::string parent_of(const std::string& dir) {
   const std::string parent = std::filesystem::path(dir).parent_path().string();
@@ -100,13 +79,10 @@ struct Restore::Work {
         env(options.env != nullptr ? *options.env : posix_env()),
         dir(options.dir + ".restoring"),
         decoder({[this](const SnapshotHeader& header) { return begin(header); },
-                 [this](const EntryPtr& entry) { return take(*entry); }}) {}
+                 [this](const EntryPtr& entry) { return state->take(*entry); }}) {}
 
   Result<void> prepare();
   Result<void> begin(const SnapshotHeader& header);
-  Result<void> take(const Entry& entry);
-  Result<void> add(const Entry& entry);
-  Result<void> write();
   Result<void> seal();
   void discard();
 
@@ -116,13 +92,8 @@ struct Restore::Work {
   std::optional<Identity> identity;
   SnapshotDecoder decoder;
   std::unique_ptr<FileLock> lock, name_lock;
-  std::shared_ptr<Engine> engine;
-  StateHash content;
-  EngineBatch batch;
-  std::size_t batch_bytes = 0;
-  Revision revision = 0;
-  std::uint64_t dropped = 0;
-  bool ours = false;  // this restore has created `dir`
+  std::optional<RestoredState> state;  // there when the header has been read
+  bool ours = false;                   // this restore has created `dir`
 };
 
 // Removes what an earlier restore has left, unless that restore is still running.
@@ -164,66 +135,24 @@ Result<void> Restore::Work::prepare() {
 Result<void> Restore::Work::begin(const SnapshotHeader& header) {
   if (header.revision > std::numeric_limits<Revision>::max() - options.bump_revision)
     return make_error(ErrorCode::kInvalidArgument, "the revision cannot be bumped by so much");
-  revision = std::max<Revision>(header.revision, 1);  // the keys that seal() adds need a revision
   COX_RETURN_IF_ERROR(check_format(env, dir));
-  COX_ASSIGN_OR_RETURN(engine, open_rocksdb_engine(dir + "/state"));
+  COX_ASSIGN_OR_RETURN(std::shared_ptr<Engine> engine, open_rocksdb_engine(dir + "/state"));
+  state.emplace(std::move(engine), header.revision);
   return {};
 }
 
-Result<void> Restore::Work::take(const Entry& entry) {
-  if (has_prefix(entry.key, kOwnPrefix)) {
-    ++dropped;
-    return {};
-  }
-  return add(entry);
-}
-
-Result<void> Restore::Work::add(const Entry& entry) {
-  content += hash_entry(entry);
-  batch_bytes += entry.key.size() + entry.value.size();
-  batch.push_back(History::version_row(entry));
-  return batch_bytes < kBatchBytes ? Result<void>() : write();
-}
-
-Result<void> Restore::Work::write() {
-  COX_RETURN_IF_ERROR(engine->write(batch));
-  batch.clear();
-  batch_bytes = 0;
-  return {};
-}
-
-// Writes the metadata rows and an empty log, syncs everything, and then gives the directory its final name.
+// Completes the state and the log, syncs everything, and then gives the directory its final name.
 Result<void> Restore::Work::seal() {
-  Applied applied;
+  RestoredGroup group;
   if (!identity.has_value())
-    applied.configuration.voters = {1};
+    group.voters = {1};
   else
-    for (const GroupMember& voter : identity->voters) applied.configuration.voters.push_back(voter.id);
-  // Groups with different members have different histories, even if they begin with the same data.
-  StateHash beginning = content;  // before the store's own rows are added
-  beginning += hash_bytes(raft::encode_configuration(applied.configuration));
-  // A single member need not agree with others, so each of its restores begins another history.
-  if (applied.configuration.voters.size() == 1) beginning += hash_bytes(make_uuid(system_random()));
-  const EntryPtr history = restored_history(beginning, revision);
-  COX_RETURN_IF_ERROR(add(*history));
-  COX_RETURN_IF_ERROR(add(*restored_level(revision)));
-  if (options.highest_id > options.member_id)
-    COX_RETURN_IF_ERROR(add(*removed_member(options.highest_id, revision)));
-  applied.index = kFirstIndex;
-  applied.term = kFirstTerm;
-  applied.revision = applied.compacted = applied.swept = revision;
-  applied.content = content;
-  History::record_applied(applied, &batch);
-  History::record_restored(options.bump_revision, &batch);
-  COX_RETURN_IF_ERROR(write());
-  COX_RETURN_IF_ERROR(engine->flush());
-  engine.reset();
-  COX_RETURN_IF_ERROR(env.make_dir(log_dir(dir)));
-  const raft::HardState state{term_after_restore(applied.configuration), raft::kNoMember, kFirstIndex};
-  auto log = RaftLog::open({&env, log_dir(dir)}, {kFirstIndex, kFirstTerm, state});
-  if (!log.ok()) return std::move(log).error();
-  log->reset();
-  COX_RETURN_IF_ERROR(env.sync_dir(log_dir(dir)));
+    for (const GroupMember& voter : identity->voters) group.voters.push_back(voter.id);
+  if (options.highest_id > options.member_id) group.removed = options.highest_id;
+  group.bump_revision = options.bump_revision;
+  group.random = make_uuid(system_random());
+  group.unix_ms = system_clock().unix_ms();
+  COX_RETURN_IF_ERROR(state->finish(group, {&env, log_dir(dir)}));
   if (identity.has_value()) COX_RETURN_IF_ERROR(save_identity(env, dir, *identity));
   COX_RETURN_IF_ERROR(give_to_owner_of(dir, parent_of(options.dir)));  // the api-server may not run as root
   COX_RETURN_IF_ERROR(env.sync_dir(dir));
@@ -235,7 +164,7 @@ Result<void> Restore::Work::seal() {
 }
 
 void Restore::Work::discard() {
-  engine.reset();
+  state.reset();
   if (ours) (void)remove_tree(dir);  // whatever stays is taken away by the next attempt
 }
 
@@ -255,7 +184,7 @@ Result<void> Restore::feed(std::string_view bytes) { return work_->decoder.feed(
 Result<Restored> Restore::finish() {
   COX_ASSIGN_OR_RETURN(SnapshotSummary summary, work_->decoder.finish());
   COX_RETURN_IF_ERROR(work_->seal());
-  return Restored{std::move(summary), work_->revision, work_->dropped,
+  return Restored{std::move(summary), work_->state->revision(), work_->state->dropped(),
                   work_->identity.has_value() ? work_->identity->cluster : std::string()};
 }
 

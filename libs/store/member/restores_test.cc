@@ -8,10 +8,9 @@
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/clock.h"
+#include "libs/store/backup/restored_state.h"
 #include "libs/store/env/fault_env.h"
-#include "libs/store/log/raft_log.h"
 #include "libs/store/member/member.h"
-#include "libs/store/membership/levels.h"
 #include "libs/store/raft/mutants.h"
 
 namespace coxswain::store::testing {
@@ -41,7 +40,6 @@ class Restored : private MemberHost {
   bool goes_on(Revision watched) { return member_.hub()->watch("", watched).ok(); }
 
  private:
-  // What backup/restore.cc writes.
   MemberOptions options(Revision snapshot, Clock* clock) {
     MemberOptions options;
     options.raft.id = 1;
@@ -52,20 +50,9 @@ class Restored : private MemberHost {
     options.log_dir = "/log";
     options.log_segment_bytes = 16 << 10;
     options.incarnation = static_cast<std::uint64_t>(clock->unix_ms());
-    Applied applied;
-    applied.index = applied.term = 1;
-    applied.configuration = options.initial;
-    applied.revision = applied.compacted = applied.swept = snapshot;
-    const EntryPtr level = restored_level(snapshot);
-    applied.content = hash_entry(*level);
-    EngineBatch rows = {History::version_row(*level)};
-    History::record_applied(applied, &rows);
-    History::record_restored(1'000'000'000, &rows);
-    REQUIRE(options.engine->write(rows).ok());
-    REQUIRE(options.engine->flush().ok());
-    REQUIRE(disk_.make_dir("/log").ok());
-    const raft::HardState state{applied.term, raft::kNoMember, applied.index};
-    REQUIRE(RaftLog::open({&disk_, "/log", options.log_segment_bytes}, {applied.index, applied.term, state})
+    const RestoredGroup group{{1}, raft::kNoMember, 1'000'000'000, "random", clock->unix_ms()};
+    REQUIRE(RestoredState(options.engine, snapshot)
+                .finish(group, {&disk_, "/log", options.log_segment_bytes})
                 .ok());
     return options;
   }

@@ -71,7 +71,7 @@ enum class Mutant : std::uint8_t {
   kNewMemberReplaysLog,       // a new member gets the log from its start, which does not name the voters
   // The simulation has no threads, so watch/hub_race_test.cc finds this bug.
   kFloorReadLate,  // a watcher skips the events that leave the ring while it reads the history
-  // Bugs in a restored store. The simulation restores no snapshots, so member/restores_test.cc finds them.
+  // Bugs in a restored store.
   kRestoreRepeatsRevisions,  // each restore of the same snapshot goes on at the same revision
   kRestoreKeepsWatches,      // watches from before the restore go on
   // Bugs in the handshake between members.

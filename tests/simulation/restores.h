@@ -1,0 +1,30 @@
+// The operator restores a snapshot, several times. Each restored group is a world of its own, with all the
+// accidents of any other one. Only the snapshot, the time and the clients' revisions connect these worlds.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libs/store/store.h"
+
+namespace coxswain::simulation {
+
+struct Summary;
+
+struct Snapshot {
+  store::Revision revision = 0;
+  std::vector<store::EntryPtr> entries;
+};
+
+// What a restored world begins with.
+struct Restoration {
+  Snapshot snapshot;
+  std::int64_t unix_ms = 0;              // what its clocks show at its beginning
+  std::vector<store::Revision> watched;  // watchers of earlier worlds try to continue after these revisions
+};
+
+// Runs the world of this seed. For some seeds, restored worlds follow it. Throws Violation.
+Summary run_seed(std::uint64_t seed, bool verbose);
+
+}  // namespace coxswain::simulation
