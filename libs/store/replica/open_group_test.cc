@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
+#include <fstream>
 
 #include "libs/store/backup/force_alone.h"
 #include "libs/store/replica/test_group.h"
@@ -426,15 +427,13 @@ TEST_CASE("a disk that is lost before the state knows it is noticed, too", "[ope
   Cluster cluster;
   cluster.open_without(3);
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
-  {  // Member 3 connects, and loses its disk before it can write anything.
+  {  // Member 3 sends a message, and loses its disk before it can write anything.
     const GroupStoreOptions three = cluster.of_three(3);
-    std::atomic<int> welcomes{0};
     PeerOptions options;
     options.id = 3;
     options.cluster = cluster.admin(1).status().cluster_id;
     options.life = {12345, {1, 1}, this_release().level};
     options.tls = {three.ca_path, three.certificate_path, three.key_path};
-    options.on_answer = [&](raft::MemberId, const Result<void>& outcome) { welcomes += outcome.ok(); };
     Listener listener;
     const auto transport = TlsTransport::open(std::move(options));
     REQUIRE(transport.ok());
@@ -445,7 +444,18 @@ TEST_CASE("a disk that is lost before the state knows it is noticed, too", "[ope
       if (member.id != 3) peers[member.id] = {"127.0.0.1", static_cast<std::uint16_t>(port)};
     }
     (*transport)->set_peers(peers);
-    REQUIRE(eventually([&] { return welcomes >= 2; }));
+    raft::Message late;  // of an old term, so it changes nothing
+    late.kind = raft::MessageKind::kHeartbeatReply;
+    late.from = 3;
+    late.term = 1;
+    for (late.to = 1; late.to <= 2; ++late.to) {
+      REQUIRE(eventually([&] {
+        (*transport)->send(late);
+        std::string life;
+        std::getline(std::ifstream(cluster.dir(late.to) + "/LIFE"), life, '\0');
+        return life.find("met 3 12345\n") != std::string::npos;
+      }));
+    }
     (*transport)->stop();
   }
   for (std::uint64_t id = 1; id <= 2; ++id) cluster.close(id);
