@@ -50,6 +50,13 @@ void set_corked(int socket, bool corked) {
   setsockopt(socket, IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
 }
 
+// Linux lets the receive buffer of a fast client grow to megabytes, and no budget counts that memory. It
+// doubles this number, which gives the size that a buffer has at first.
+void limit_unread_bytes(int socket) {
+  constexpr int kBytes = 64 * 1024;
+  setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &kBytes, sizeof(kBytes));
+}
+
 }  // namespace
 
 Shared::Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
@@ -423,7 +430,7 @@ void Connection::judge() {
   head.remote_address = client_.name;
   head.tls = client_.tls;
   is_head_ = head.method == "HEAD";
-  has_asked_ = true;
+  const bool is_first = !std::exchange(has_asked_, true);
   Verdict verdict;
   try {
     if (loop_.shared.gate) verdict = loop_.shared.gate(head);
@@ -433,6 +440,7 @@ void Connection::judge() {
   }
   if (!find_payer(head)) return close();
   if (payer_->rank == Rank::kStranger) loop_.shared.places.heard_from(client_.id);
+  if (payer_->rank == Rank::kStranger && is_first) limit_unread_bytes(socket_.native_handle());
   if (verdict.refusal) return refuse(std::move(*verdict.refusal));
   if (!hold_request()) return;
   handle_state(reader_.step_with_limit(verdict.max_body_bytes));

@@ -102,6 +102,37 @@ TEST_CASE("the kernel takes little for clients that have not shown a certificate
   }
 }
 
+// Linux lets the buffer of a fast client grow to megabytes, unless a program has set its size.
+TEST_CASE("the kernel keeps little of what a stranger has sent") {
+  for (const Rank rank : {Rank::kStranger, Rank::kUser}) {
+    int answers = 0;
+    const auto answer = [&](const std::shared_ptr<Exchange>& exchange) {
+      exchange->respond({200, {}, {Chunk::literal("hello")}});
+      ++answers;
+    };
+    const auto payer_of = [rank](const Request&) { return NamedPayer{"someone", rank}; };
+    Shared shared(ServerOptions(), 10, answer, nullptr, payer_of);
+    IoLoop loop(shared);
+    tcp::acceptor acceptor(loop.io, tcp::endpoint(boost::asio::ip::address_v4::loopback(), 0));
+    const testing::RawPeer peer(acceptor.local_endpoint().port());
+    tcp::socket socket = acceptor.accept();
+    const int fd = socket.native_handle();
+    int bytes = 1 << 20;  // as if it had grown
+    REQUIRE(setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes)) == 0);
+    Connection::Client client{shared.places.arrive("127.0.0.1"), "127.0.0.1:1", "127.0.0.1", true};
+    const auto connection = std::make_shared<Connection>(
+        loop, std::move(socket), std::make_unique<WillingTransport>(""), std::move(client));
+    connection->start();
+    for (int i = 0; i < 60'000 && answers == 0; ++i) loop.io.run_one_for(std::chrono::milliseconds(1));
+    socklen_t size = sizeof(bytes);
+    REQUIRE(getsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, &size) == 0);
+    CHECK(answers == 1);
+    CHECK((bytes <= 128 * 1024) == (rank == Rank::kStranger));
+    connection->close();  // an open connection keeps itself alive
+    loop.io.poll();
+  }
+}
+
 TEST_CASE("a socket that is always ready does not keep a thread busy when nothing can be read") {
   for (const auto status : {Transport::Status::kWantRead, Transport::Status::kWantWrite}) {
     INFO(static_cast<int>(status));
