@@ -133,7 +133,8 @@ Surroundings ClusterChanges::surroundings() const {
   out.clients = *client_networks(options_.client_cidrs);
   const std::vector<OwnAddress> own = own_addresses();
   out.containers = docker_networks(own);
-  for (const OwnAddress& each : own) out.nodes.insert(each.address);
+  for (const OwnAddress& each : own) out.own.insert(each.address);
+  out.nodes = out.own;
   const auto nodes = nodes_.lister().list();
   for (const auto& node : nodes) add_node(node->metadata.name, node->addresses, out);
   // Without other nodes, a packet from another address of the cluster is forged.

@@ -226,11 +226,12 @@ class Planner {
     if (node.empty() || node == surroundings_.node_name) out_.neighbours.push_back(*address);
   }
 
-  // The first address of such a network is the machine's own. An api-server may run in a container.
+  // The first address of such a network is the machine's own. An api-server may run in a container. The
+  // addresses of other nodes are no exception, because a node can claim any address.
   bool is_foreign_container(Address address) const {
     const auto& networks = surroundings_.containers;
     return out_.name != "default/kubernetes" && !surroundings_.pods.contains(address) &&
-           surroundings_.nodes.count(address) == 0 &&
+           !surroundings_.own.contains(address) &&
            std::any_of(networks.begin(), networks.end(),
                        [&](const DockerNetwork& network) { return network.addresses.contains(address); });
   }

@@ -58,6 +58,7 @@ struct Surroundings {
   // Docker's other networks on this machine. Their containers may connect to pods, too. No Service leads to
   // them, because Docker would take it for a published port.
   std::vector<DockerNetwork> containers{};
+  std::set<Address> own{};  // the addresses of this machine's network cards
   bool operator==(const Surroundings&) const = default;
 };
 

@@ -134,7 +134,9 @@ TEST_CASE("no Service leads to containers in other Docker networks of the machin
   Surroundings surroundings = around();
   surroundings.containers = {{Range::parse("172.18.0.0/16"), "docker0"},
                              {Range::parse("10.244.0.0/24"), "br-0123456789ab"}};
-  surroundings.nodes = {*parse_ipv4("172.18.0.1")};  // this machine, as its containers call it
+  surroundings.own = {*parse_ipv4("172.18.0.1")};  // this machine, as its containers call it
+  surroundings.nodes = {*parse_ipv4("172.18.0.1"),
+                        *parse_ipv4("172.18.0.2")};  // a node can claim any address
   const auto slices = std::vector{make_slice(
       R"({"addresses":["172.18.0.2"]},{"addresses":["172.18.0.1"]},{"addresses":["10.244.0.2"]})")};
   const Node node({web(kPort, slices)}, surroundings);
