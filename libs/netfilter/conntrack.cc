@@ -1,6 +1,8 @@
 #include "libs/netfilter/conntrack.h"
 
 #include <arpa/inet.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netlink.h>
@@ -18,7 +20,7 @@
 namespace coxswain::netfilter {
 namespace {
 
-constexpr std::size_t kBatchBytes = 1 << 20;
+constexpr std::size_t kBatchBytes = 64 << 10;  // the acknowledgements must fit into the socket
 
 constexpr std::uint16_t message_type(int message) { return (NFNL_SUBSYS_CTNETLINK << 8) | message; }
 
@@ -28,7 +30,13 @@ std::uint32_t address_of(const AttributeReader& tuple, std::uint16_t which) {
   return ip ? AttributeReader(*ip).u32(which).value_or(0) : 0;
 }
 
-// The flow in an entry, if it is one of IPv4.
+bool is_closed(const AttributeReader& entry) {
+  const auto tcp = AttributeReader(entry.find(CTA_PROTOINFO).value_or("")).find(CTA_PROTOINFO_TCP);
+  const auto state = AttributeReader(tcp.value_or("")).find(CTA_PROTOINFO_TCP_STATE);
+  return state && state->size() == 1 &&
+         ((*state)[0] == TCP_CONNTRACK_TIME_WAIT || (*state)[0] == TCP_CONNTRACK_CLOSE);
+}
+
 bool read_flow(const AttributeReader& entry, Flow& out) {
   const auto original = entry.find(CTA_TUPLE_ORIG), reply = entry.find(CTA_TUPLE_REPLY);
   if (!original || !reply) return false;
@@ -43,13 +51,19 @@ bool read_flow(const AttributeReader& entry, Flow& out) {
   out.source = address_of(AttributeReader(*original), CTA_IP_V4_SRC);
   out.destination = address_of(AttributeReader(*original), CTA_IP_V4_DST);
   out.answers = address_of(AttributeReader(*reply), CTA_IP_V4_SRC);
+  const auto addresses = AttributeReader(*original).find(CTA_TUPLE_IP);
+  out.source_ipv6 = AttributeReader(addresses.value_or("")).find(CTA_IP_V6_SRC).value_or("");
+  const std::uint32_t status = entry.u32(CTA_STATUS).value_or(0);
+  out.answered = (status & IPS_SEEN_REPLY) != 0;
+  out.assured = (status & IPS_ASSURED) != 0;
+  out.closed = is_closed(entry);
   return true;
 }
 
 // One message that deletes the entry, and no other that took its place.
-std::string delete_message(const AttributeReader& entry) {
+std::string delete_message(const AttributeReader& entry, std::uint8_t family) {
   MessageWriter out;
-  out.begin(message_type(IPCTNL_MSG_CT_DELETE), NLM_F_ACK, 1, AF_INET);
+  out.begin(message_type(IPCTNL_MSG_CT_DELETE), NLM_F_ACK, 1, family);
   out.bytes(CTA_TUPLE_ORIG | NLA_F_NESTED, entry.find(CTA_TUPLE_ORIG).value_or(""));
   for (const int type : {CTA_ID, CTA_ZONE}) {
     if (const auto value = entry.find(static_cast<std::uint16_t>(type)))
@@ -59,16 +73,10 @@ std::string delete_message(const AttributeReader& entry) {
   return out.take();
 }
 
-}  // namespace
-
-Result<std::size_t> forget_udp_flows(const std::function<bool(const Flow&)>& stale) {
-  return forget_flows([&](const Flow& flow) { return flow.protocol == IPPROTO_UDP && stale(flow); });
-}
-
-Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale) {
+Result<std::size_t> forget(std::uint8_t family, const std::function<bool(const Flow&)>& stale) {
   COX_ASSIGN_OR_RETURN(Socket socket, Socket::open());
   MessageWriter request;
-  request.begin(message_type(IPCTNL_MSG_CT_GET), NLM_F_DUMP, 1, AF_INET);
+  request.begin(message_type(IPCTNL_MSG_CT_GET), NLM_F_DUMP, 1, family);
   request.end();
   std::vector<std::string> deletions(1);
   std::size_t count = 0;
@@ -77,7 +85,7 @@ Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale) 
     Flow flow;
     if (!read_flow(entry, flow) || !stale(flow)) return;
     if (deletions.back().size() > kBatchBytes) deletions.emplace_back();
-    deletions.back() += delete_message(entry);
+    deletions.back() += delete_message(entry, flow.source_ipv6.empty() ? AF_INET : AF_INET6);
     ++count;
   }));
   for (const std::string& messages : deletions) {
@@ -90,6 +98,20 @@ Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale) 
     }
   }
   return count;
+}
+
+}  // namespace
+
+Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale) {
+  return forget(AF_INET, stale);
+}
+
+Result<std::size_t> forget_flows_with_ipv6(const std::function<bool(const Flow&)>& stale) {
+  return forget(AF_UNSPEC, stale);
+}
+
+Result<std::size_t> forget_udp_flows(const std::function<bool(const Flow&)>& stale) {
+  return forget_flows([&](const Flow& flow) { return flow.protocol == IPPROTO_UDP && stale(flow); });
 }
 
 }  // namespace coxswain::netfilter

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <string_view>
 
 #include "libs/common/base/result.h"
 
@@ -15,10 +16,16 @@ struct Flow {
   std::uint32_t answers = 0;      // who answers: the same address when nothing was translated
   std::uint32_t source = 0;       // the client
   std::uint8_t protocol = 0;
+  bool answered = false;
+  bool assured = false;            // it went on after an answer: a full table does not give its place away
+  bool closed = false;             // a TCP connection that has ended
+  std::string_view source_ipv6{};  // 16 bytes, valid during the call; the other addresses are 0 then
 };
 
 // Forgets the flows of IPv4 for which `stale` holds, and returns how many those were.
 Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale);
+// Also those of IPv6.
+Result<std::size_t> forget_flows_with_ipv6(const std::function<bool(const Flow&)>& stale);
 // Only those of UDP. (TCP connections end by themselves.)
 Result<std::size_t> forget_udp_flows(const std::function<bool(const Flow&)>& stale);
 

@@ -111,7 +111,7 @@ TEST_CASE("the kernel takes every expression, and nft can print the table") {
        AddSet{"clients", {Part::kAddress}, {Part::kAddress}, true},
        AddElement{"pairs", key_of(kNode) + key_of(kNode), "", ""},
        AddElement{"ports", key_of(6, 30080), "", "pick"},
-       AddRule{"post", mark_is_set(0x4000) + flip_mark(0x4000) + Rule{Masquerade{true}}},
+       AddRule{"post", mark_is_set(0x4000) + flip_mark(0x4000) + masquerade_rules().front()},
        AddRule{"post", Rule{LoadConnection{LoadConnection::kStatus, 0}} + source +
                            Rule{LoadField{PacketField::kDestinationAddress, 1}, InSet{"pairs", 0},
                                 Masquerade{false}}},

@@ -226,8 +226,13 @@ struct Writer {
     });
   }
   void operator()(const Masquerade& e) {
+    if (!e.random_ports) return expression("masq", [] {});
+    (*this)(LoadValue{big_endian_16(32768), 0});  // the first port behind the node ports
+    (*this)(LoadValue{big_endian_16(65535), 1});
     expression("masq", [&] {
-      if (e.random_ports) out.u32(NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY);
+      out.u32(NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY | NF_NAT_RANGE_PROTO_SPECIFIED);
+      out.u32(NFTA_MASQ_REG_PROTO_MIN, reg(0));
+      out.u32(NFTA_MASQ_REG_PROTO_MAX, reg(1));
     });
   }
   void operator()(const Reject& e) {
@@ -397,6 +402,14 @@ Rule flip_mark(std::uint32_t bit) {
 // (mark & ~bit) ^ bit is mark | bit.
 Rule set_mark(std::uint32_t bit) {
   return {LoadMark{0}, Bits{0, host_order_32(~bit), host_order_32(bit)}, SetMark{0}};
+}
+
+std::vector<Rule> masquerade_rules() {
+  std::vector<Rule> out;
+  for (const int protocol : {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP})
+    out.push_back(protocol_is(static_cast<std::uint8_t>(protocol)) + Rule{Masquerade{true}});
+  out.push_back({Masquerade{false}});
+  return out;
 }
 
 }  // namespace coxswain::netfilter

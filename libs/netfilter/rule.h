@@ -169,8 +169,8 @@ struct TranslateDestination {  // no other program's rule translates the connect
   int port = -1;  // -1: the port stays what it is
   bool operator==(const TranslateDestination&) const = default;
 };
-struct Masquerade {
-  bool random_ports;
+struct Masquerade {   // see masquerade_rules()
+  bool random_ports;  // from 32768 on; it uses registers 0 and 1
   bool operator==(const Masquerade&) const = default;
 };
 struct Reject {
@@ -204,6 +204,11 @@ Rule destination_is_translated();
 Rule mark_is_set(std::uint32_t bit);
 Rule flip_mark(std::uint32_t bit);
 Rule set_mark(std::uint32_t bit);
+
+// A whole chain that gives connections the address of this machine as their source. Their sender must not
+// choose the port: what the receiver sends to that port counts as an answer, so the sender would get the
+// traffic for a node port or for a server of the machine.
+std::vector<Rule> masquerade_rules();
 
 std::string host_order_32(std::uint32_t value);
 

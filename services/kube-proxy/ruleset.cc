@@ -144,11 +144,13 @@ void add_hooks(Transaction& out) {
   out.push_back(AddRule{"filter_forward", connection_is_new() + jump("unserved")});
   hook("filter_output", {Hook::kOutput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
   hook("nat_postrouting", {Hook::kPostrouting, Hook::kNat, 100},
-       mark_is_set(kMasquerade) + flip_mark(kMasquerade) + Rule{Masquerade{false}});
+       mark_is_set(kMasquerade) + flip_mark(kMasquerade) + go_to("hide_source"));
   // A pod that reaches itself must see another source, or it would answer itself directly.
-  out.push_back(AddRule{"nat_postrouting", destination_is_translated() + kLoadSource +
-                                               Rule{LoadField{PacketField::kDestinationAddress, 1},
-                                                    InSet{"neighbours", 0}, Masquerade{false}}});
+  out.push_back(AddRule{"nat_postrouting",
+                        destination_is_translated() + kLoadSource +
+                            Rule{LoadField{PacketField::kDestinationAddress, 1}, InSet{"neighbours", 0}} +
+                            go_to("hide_source")});
+  for (Rule& rule : masquerade_rules()) out.push_back(AddRule{"hide_source", std::move(rule)});
 }
 
 std::string chain_name(const char* kind, const ServicePlan& plan, const PortPlan& port) {
@@ -356,9 +358,9 @@ void Ruleset::reset(const Surroundings& surroundings, Clients clients, Changes& 
   // between.
   out.commands = {AddTable{}, DeleteTable{}, AddTable{}};
   for (const AddSet& table : kTables) out.commands.push_back(table);
-  for (const char* chain :
-       {"services", "cluster_ip_services", "unserved", "unserved_cluster_ip", "mark_masquerade",
-        "keep_destination", "reject_service", "drop_service", "leave", "from_outside", "strangers"})
+  for (const char* chain : {"services", "cluster_ip_services", "unserved", "unserved_cluster_ip",
+                            "mark_masquerade", "keep_destination", "reject_service", "drop_service", "leave",
+                            "from_outside", "strangers", "hide_source"})
     out.commands.push_back(AddChain{chain, {}});
   add_routing(surroundings, out.commands);
   add_hooks(out.commands);

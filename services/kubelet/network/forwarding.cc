@@ -29,15 +29,17 @@ std::optional<std::uint64_t> read_number(const std::string& path) {
 
 // How many connections the kernel remembers. Only the network namespace of the machine can raise this.
 std::uint32_t most_connections() {
-  const std::uint64_t now = read_number(kMostConnections).value_or(kFewestConnections);
-  if (now < kFewestConnections) std::ofstream(kMostConnections) << kFewestConnections << "\n";
-  return static_cast<std::uint32_t>(read_number(kMostConnections).value_or(kFewestConnections));
+  if (conntrack_size() < kFewestConnections) std::ofstream(kMostConnections) << kFewestConnections << "\n";
+  return conntrack_size();
 }
 
 using namespace netfilter;
 
 constexpr std::uint32_t kToHostPort = 0x10000;  // the mark of packets from a pod to a host port of this node
 constexpr int kAfterServices = -90;  // and after the rules of Docker, which leave these packets out
+constexpr int kBeforeConntrack = -300, kAfterConntrack = -150;  // both are before all translations
+
+Rule hide_source() { return {Verdict{Verdict::kGoto, "hide_source"}}; }
 
 AddElement element(const HostPort& port, const PodPort& pod) {
   return {"host_ports", key_of(port.address, port.protocol, port.port),
@@ -59,21 +61,32 @@ void add_host_ports(const ForwardingOptions& options, Transaction& out) {
       AddRule{"host_ports", from_pods + Rule{LoadField{PacketField::kDestinationAddress, 0}} + translate},
       AddRule{"host_ports",
               from_pods + address_is_local(PacketField::kDestinationAddress) + any_address + translate},
-      AddRule{"postrouting", mark_is_set(kToHostPort) + flip_mark(kToHostPort) + Rule{Masquerade{false}}}};
+      AddRule{"postrouting", mark_is_set(kToHostPort) + flip_mark(kToHostPort) + hide_source()}};
   out.insert(out.end(), rules.begin(), rules.end());
   for (const auto& [port, pod] : options.host_ports) out.push_back(element(port, pod));
 }
 
-// Packets that no ordinary socket sends. These rules come after conntrack and before all translations.
-void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
-  out.push_back(AddChain{"prerouting", Hook{Hook::kPrerouting, Hook::kFilter, -150}});
+// conntrack must not see a packet with a forged sender: it would take it for the answer in a flow.
+void drop_forged_senders(const ForwardingOptions& options, Transaction& out) {
+  out.push_back(AddChain{"forged_senders", Hook{Hook::kPrerouting, Hook::kFilter, kBeforeConntrack}});
   const auto drop = [&out](const Rule& packets) {
-    out.push_back(AddRule{"prerouting", packets + Rule{Verdict{Verdict::kDrop, ""}}});
+    out.push_back(
+        AddRule{"forged_senders", packets + arrives_at("lo", false) + Rule{Verdict{Verdict::kDrop, ""}}});
   };
   // Only the bridge has pods behind it. Another sender with the address of a pod would use up the connections
   // of that pod. The first address of the pods is the node's own: it may call itself by that one.
+  drop(address_in(PacketField::kSourceAddress, options.pods) + arrives_at(kBridge, false));
+  // Before conntrack, all packets count as invalid except the node's own, such as its broadcasts.
+  drop(packet_is_invalid() + address_is_local(PacketField::kSourceAddress) + arrives_at("loopback0", false));
+}
+
+// Packets that no ordinary socket sends.
+void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
+  out.push_back(AddChain{"prerouting", Hook{Hook::kPrerouting, Hook::kFilter, kAfterConntrack}});
+  const auto drop = [&out](const Rule& packets) {
+    out.push_back(AddRule{"prerouting", packets + Rule{Verdict{Verdict::kDrop, ""}}});
+  };
   const Rule from_elsewhere = arrives_at(kBridge, false) + arrives_at("lo", false);
-  drop(address_in(PacketField::kSourceAddress, options.pods) + from_elsewhere);
   // Other nodes masquerade what their pods send to addresses outside of the cluster's range. So such a
   // datagram is forged, and coxswain-dns would take it for that of a pod. TCP has its handshake against this.
   drop(protocol_is(IPPROTO_UDP) + address_in(PacketField::kSourceAddress, options.cluster) +
@@ -83,13 +96,46 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   // all limits and translations, and the answer would count as a connection of the receiver. Invalid segments
   // of TCP open nothing, and may be the end of a connection that conntrack has forgotten.
   drop(protocol_is(IPPROTO_UDP) + packet_is_invalid());
+  // With an error about a packet that was never sent, a pod could lower the node's MTU for any address.
+  drop(protocol_is(IPPROTO_ICMP) + arrives_at(kBridge) + packet_is_invalid());
   // The kernel refuses these only after Docker has translated them, for a port that is published at
   // 127.0.0.1. In WSL 2, the programs of Windows reach such ports through loopback0.
   drop(address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.0/8")) + arrives_at("lo", false) +
        arrives_at("loopback0", false));
 }
 
+// The senders are counted in groups, because forged addresses would fill a set with one element for each.
+void limit_other_machines(const ForwardingOptions& options, Transaction& out) {
+  constexpr std::uint32_t kGroups = 1024;
+  const std::uint32_t all = std::max(options.new_from_outside, 2u);
+  const Rule drop{Verdict{Verdict::kDrop, ""}};
+  const Transaction rules{
+      AddSet{"slowed_down", {Part::kProtocol}, {}, true},
+      AddSet{"new_of_senders", {Part::kProtocol, Part::kNumber}, {}, true, false},
+      AddSet{"new_from_outside", {Part::kProtocol}, {}, true, false},
+      AddChain{"from_outside", {}},
+      AddRule{"prerouting", packet_is_first() + Rule{LoadProtocol{0}, InSet{"slowed_down", 0}} +
+                                address_in(PacketField::kSourceAddress, options.pods, false) +
+                                arrives_at("lo", false) + Rule{Verdict{Verdict::kGoto, "from_outside"}}},
+      AddRule{"from_outside",
+              Rule{LoadProtocol{0}, LoadField{PacketField::kSourceAddress, 1}, Hash{1, 1, kGroups, 1},
+                   MorePackets{"new_of_senders", 0, all / 2, all / 2}} +
+                  drop},
+      AddRule{"from_outside", Rule{LoadProtocol{0}, MorePackets{"new_from_outside", 0, all, all}} + drop}};
+  out.insert(out.end(), rules.begin(), rules.end());
+}
+
 }  // namespace
+
+std::uint32_t conntrack_size() {
+  return static_cast<std::uint32_t>(read_number(kMostConnections).value_or(kFewestConnections));
+}
+
+// Older kernels do not renew the time of an element that is there, and refuse to delete one that is not.
+Transaction slow_down_rules(std::uint8_t protocol) {
+  const AddElement add{"slowed_down", std::string(1, static_cast<char>(protocol)), "", "", 600'000};
+  return {add, DeleteElement{add.set, add.key}, add};
+}
 
 // conntrack looks at packets at priority -200. A new connection takes a place in its table when its first
 // packet has passed all rules.
@@ -100,15 +146,19 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   bridge.resize(16);  // as the kernel compares names of interfaces
   Transaction out{AddTable{}, DeleteTable{}, AddTable{},
                   AddChain{"postrouting", Hook{Hook::kPostrouting, Hook::kNat, 100}}};
+  out.push_back(AddChain{"hide_source", {}});
+  for (Rule& rule : masquerade_rules()) out.push_back(AddRule{"hide_source", std::move(rule)});
   add_host_ports(options, out);
   out.push_back(AddRule{"postrouting", from_pods +
                                            address_in(PacketField::kDestinationAddress, options.cluster) +
                                            Rule{Verdict{Verdict::kReturn, ""}}});
   out.push_back(AddRule{
       "postrouting",
-      from_pods + Rule{LoadOutputInterface{0}, Compare{Compare::kNotEqual, 0, bridge}, Masquerade{false}}});
+      from_pods + Rule{LoadOutputInterface{0}, Compare{Compare::kNotEqual, 0, bridge}} + hide_source()});
+  drop_forged_senders(options, out);
   drop_forgeries(options, out);
   if (options.open_connections == 0) return out;
+  limit_other_machines(options, out);
   // For each new connection, the kernel scans all connections that are counted with it. So a pod's
   // connections are counted in groups. The hash spreads them over all groups, even if they share a port or a
   // peer.
@@ -136,7 +186,7 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
                        Hash{1, 3, kGroups, 1}, MoreConnections{"open_connections", 0, share}} +
                   drop},
       AddSet{"daemon_ports", {Part::kPort}, {}},
-      AddChain{"output", Hook{Hook::kOutput, Hook::kFilter, -300}}};
+      AddChain{"output", Hook{Hook::kOutput, Hook::kFilter, kBeforeConntrack}}};
   out.insert(out.end(), limits.begin(), limits.end());
   for (const std::uint16_t port : options.daemon_ports)
     out.push_back(AddElement{"daemon_ports", big_endian_16(port), "", ""});
@@ -165,10 +215,12 @@ Result<Forwarding> Forwarding::set_up(const std::string& pod_cidr, const std::st
   std::ofstream("/proc/sys/net/ipv4/ip_forward") << "1\n";
   COX_ASSIGN_OR_RETURN(netfilter::Table table, netfilter::Table::open("coxswain-kubelet"));
   // The kernel remembers a connection for two minutes after its end. At this rate, those of one pod take half
-  // of its table, and the open ones another sixteenth.
+  // of its table, and the open ones another sixteenth. Other machines that are slowed down need three seconds
+  // for the quarter that keep_room() keeps free.
   const std::uint32_t most = most_connections();
-  Forwarding out(std::move(table),
-                 {pods, cluster, daemon_ports, std::max(most / 240, 1u), std::max(most / 16, 1u)});
+  Forwarding out(
+      std::move(table),
+      {pods, cluster, daemon_ports, std::max(most / 240, 1u), std::max(most / 16, 1u), {}, most / 16});
   const auto applied = out.table_.commit(forwarding_rules(out.options_));
   if (applied.ok()) return out;
   out.options_ = {pods, cluster, {}, 0, 0};
@@ -186,6 +238,12 @@ Result<bool> Forwarding::keep() {
   log_warning("another program removed the pods' packet rules: making them again");
   COX_RETURN_IF_ERROR(table_.commit(forwarding_rules(options_)));
   return true;
+}
+
+Result<void> Forwarding::slow_down(std::uint8_t protocol) {
+  if (options_.open_connections == 0) return {};  // this kernel has no limits
+  COX_RETURN_IF_ERROR(table_.commit(slow_down_rules(protocol)));
+  return {};
 }
 
 namespace {

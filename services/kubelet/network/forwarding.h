@@ -41,8 +41,14 @@ struct ForwardingOptions {
   // For the pods of this node. A container runtime may forward their connections by a process of its own,
   // which takes memory and a port of the node for each client.
   HostPorts host_ports{};
+  // New flows per second of all other machines together, for a protocol that is slowed down. One sender may
+  // have half of them.
+  std::uint32_t new_from_outside = 0;
 };
 netfilter::Transaction forwarding_rules(const ForwardingOptions& options);  // pure
+netfilter::Transaction slow_down_rules(std::uint8_t protocol);              // pure; for the next ten minutes
+
+std::uint32_t conntrack_size();  // how many flows the kernel remembers at most
 
 // Masquerades traffic from pods to the outside, but not to other pods and nodes. No pod can fill the
 // conntrack table, and local daemons need no entry in it to reach each other. Not thread-safe.
@@ -54,6 +60,8 @@ class Forwarding {
   // it every few seconds; it costs next to nothing while nothing changes. True: they were gone.
   Result<bool> keep();
   Result<void> set_host_ports(const HostPorts& ports);  // all of them
+  // Other machines cannot open flows of this protocol faster than keep_room() forgets them.
+  Result<void> slow_down(std::uint8_t protocol);
 
  private:
   Forwarding(netfilter::Table table, ForwardingOptions options)

@@ -285,7 +285,7 @@ TEST_CASE("pods keep their way out when another program removes its rules") {
   const auto masquerades = [] {
     return std::system(
                "nft list table ip coxswain-kubelet 2>/dev/null | "
-               "grep -q 'ip saddr 10.244.3.0/24 oifname != \"cox0\" masquerade'") == 0;
+               "grep -q 'ip saddr 10.244.3.0/24 oifname != \"cox0\" goto hide_source'") == 0;
   };
   CHECK_FALSE(Forwarding::set_up("10.244.3.0/24", "; flush ruleset", {}).ok());
   auto forwarding = Forwarding::set_up("10.244.3.0/24", "10.244.0.0/16", {6443});

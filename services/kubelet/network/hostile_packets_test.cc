@@ -10,6 +10,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/descriptor.h"
+#include "libs/netfilter/conntrack.h"
 #include "services/kubelet/network/forwarding.h"
 #include "services/kubelet/network/pod_ports.h"
 #include "services/kubelet/node/test_pods.h"
@@ -162,6 +163,84 @@ TEST_CASE("a neighbour cannot ask the servers of the node in the name of another
   answer.copy(reinterpret_cast<char*>(&pod.sin_port), 2, 20);
   REQUIRE(::sendto(net.in_node.get(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&pod), sizeof pod) == 1);
   net.check_delivery(net.neighbour, kMachine, answer, true);
+}
+
+// The kernel refuses such a packet only after conntrack has seen it.
+TEST_CASE("a neighbour cannot answer its own datagram in the name of the node or of a pod") {
+  if (!own_network()) return;
+  const Network net;
+  for (const char* server : {kMachine, kVictim}) {
+    INFO(server);
+    const std::string question = datagram(kNeighbour, server);
+    net.check_delivery(net.neighbour, kMachine, question, true);
+    std::string answer = question;  // the checksums do not depend on the order
+    answer.replace(12, 8, question.substr(16, 4) + question.substr(12, 4));
+    answer.replace(20, 4, question.substr(22, 2) + question.substr(20, 2));
+    net.check_delivery(net.neighbour, kMachine, answer, false);
+    int answered = 0, unanswered = 0;
+    const auto count = [&](const netfilter::Flow& flow) {
+      if (flow.port == kServerPort && flow.source == parse_ipv4(kNeighbour))
+        ++(flow.answered ? answered : unanswered);
+      return false;
+    };
+    REQUIRE(netfilter::forget_flows(count).ok());
+    CHECK(answered == 0);
+    CHECK(unanswered > 0);
+  }
+}
+
+// They come back through a network card, with the address of the node as their sender.
+TEST_CASE("the node hears its own broadcasts") {
+  if (!own_network()) return;
+  const Network net;
+  const int on = 1;
+  REQUIRE(::setsockopt(net.in_node.get(), SOL_SOCKET, SO_BROADCAST, &on, sizeof on) == 0);
+  const sockaddr_in all = socket_address("192.0.2.255", kServerPort);
+  REQUIRE(::sendto(net.in_node.get(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&all), sizeof all) == 1);
+  pollfd heard{net.in_node.get(), POLLIN, 0};
+  CHECK(::poll(&heard, 1, 30'000) == 1);
+}
+
+// All that the neighbour then sends to this port of the node would count as an answer, and go to the pod.
+TEST_CASE("a pod cannot choose the port of the node that its packets leave from") {
+  if (!own_network()) return;
+  const Network net;
+  REQUIRE(shell("echo 1 >/proc/sys/net/ipv4/ip_forward"));
+  const Descriptor server = server_in(net.neighbour.process());
+  int kept = 0;
+  for (const std::uint16_t port : {22, 30080, 51820, 51821, 51822}) {
+    const Descriptor client(socket_in(net.victim.process(), AF_INET, SOCK_DGRAM));
+    const sockaddr_in from = socket_address("0.0.0.0", port), to = socket_address(kNeighbour, kServerPort);
+    REQUIRE(::bind(client.get(), reinterpret_cast<const sockaddr*>(&from), sizeof from) == 0);
+    REQUIRE(::sendto(client.get(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 1);
+    pollfd arrival{server.get(), POLLIN, 0};
+    REQUIRE(::poll(&arrival, 1, 30'000) == 1);
+    sockaddr_in seen{};
+    socklen_t size = sizeof seen;
+    char byte = 0;
+    REQUIRE(::recvfrom(server.get(), &byte, 1, 0, reinterpret_cast<sockaddr*>(&seen), &size) == 1);
+    CHECK(ntohl(seen.sin_addr.s_addr) == parse_ipv4(kMachine));
+    CHECK(ntohs(seen.sin_port) >= 32768);
+    kept += ntohs(seen.sin_port) == port;
+  }
+  CHECK(kept < 3);  // one may be the same by chance
+}
+
+TEST_CASE("a pod cannot make the node send small packets to another machine") {
+  if (!own_network()) return;
+  const Network net;
+  const auto icmp = [](const char* from, const char* to, const std::string& type, const std::string& rest) {
+    const std::string addresses = address_bytes(from) + address_bytes(to);
+    const std::string ip = bytes_of("4500") +
+                           netfilter::big_endian_16(static_cast<std::uint16_t>(24 + rest.size())) +
+                           bytes_of("000000004001");
+    return ip + checksum(ip + addresses) + addresses + type + checksum(type + rest) + rest;
+  };
+  // "Fragmentation needed, 600 bytes", about an answer to a ping that the node has never sent.
+  const std::string answer = icmp(kMachine, "192.0.2.77", bytes_of("0000"), bytes_of("00010001"));
+  net.check_delivery(net.attacker, kBridgeAddress,
+                     icmp(kAttacker, kMachine, bytes_of("0304"), bytes_of("00000258") + answer), false);
+  CHECK_FALSE(shell("ip route get 192.0.2.77 | grep -q mtu"));
 }
 
 // The bridge would show it to no rule for IPv4, and the receiver ignores the tag of VLAN 0.

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "libs/common/log/log.h"
+#include "services/kubelet/network/outside_flows.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -66,6 +67,10 @@ Result<void> PodNetwork::set_up(const std::string& pod_cidr) {
     forwarding_.emplace(std::move(forwarding));
     COX_RETURN_IF_ERROR(update_host_ports());
   }
+  room_keeper_ = keep_room(netfilter::Range::parse(pod_cidr), conntrack_size, [this](std::uint8_t protocol) {
+    const std::lock_guard lock(mutex_);
+    if (const auto slowed = forwarding_->slow_down(protocol); !slowed.ok()) warn(slowed.error());
+  });
   bridge_.accept_traffic(kBridge, options_.cluster_cidr);
   return {};
 }

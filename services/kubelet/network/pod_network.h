@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <thread>
 
 #include "libs/common/base/result.h"
 #include "libs/common/files/descriptor.h"
@@ -79,6 +80,7 @@ class PodNetwork {
   std::optional<BridgeSpec> spec_;
   bool seen_bridge_ = false;
   Routes routes_;
+  std::jthread room_keeper_;  // last, because it uses the members above
 };
 
 }  // namespace coxswain::kubelet

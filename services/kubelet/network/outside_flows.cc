@@ -1,0 +1,161 @@
+#include "services/kubelet/network/outside_flows.h"
+
+#include <ifaddrs.h>
+#include <netinet/in.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+#include <fstream>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "libs/common/base/sleep.h"
+#include "libs/common/log/contain.h"
+#include "libs/common/log/log.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+using netfilter::Flow;
+using Senders = std::unordered_map<std::uint64_t, std::size_t>;
+
+constexpr std::int64_t kLookEveryMs = 500;
+
+bool is_crowded(std::size_t used, std::size_t most) { return used > most / 4 * 3; }
+
+// How many flows the senders have beyond `share` each.
+std::size_t beyond(const Senders& senders, std::size_t share) {
+  std::size_t out = 0;
+  for (const auto& [sender, flows] : senders) out += flows - std::min(flows, share);
+  return out;
+}
+
+Senders take_from_largest(const Senders& senders, std::size_t count) {
+  if (count == 0) return {};
+  std::size_t share = 0;  // the smallest one that takes no more than `count`
+  for (std::size_t enough = beyond(senders, 0); share < enough;) {
+    const std::size_t middle = (share + enough) / 2;
+    if (beyond(senders, middle) > count)
+      share = middle + 1;
+    else
+      enough = middle;
+  }
+  std::size_t rest = count - beyond(senders, share);
+  Senders out;
+  for (const auto& [sender, flows] : senders) {
+    if (flows < share) continue;
+    const std::size_t one_more = std::min<std::size_t>(rest, 1);
+    rest -= one_more;
+    if (flows + one_more > share) out[sender] = flows + one_more - share;
+  }
+  return out;
+}
+
+FlowCounts::Kind kind_of(const Flow& flow) {
+  if (flow.closed) return FlowCounts::kClosed;
+  if (!flow.assured) return FlowCounts::kBeginning;
+  return flow.protocol == IPPROTO_TCP || flow.protocol == IPPROTO_SCTP ? FlowCounts::kConnected
+                                                                       : FlowCounts::kDatagrams;
+}
+
+// An IPv4 address is its own number. Those of IPv6 have the highest bit.
+std::uint64_t number_of_ipv6(std::string_view address) {
+  return std::hash<std::string_view>()(address) | std::uint64_t{1} << 63;
+}
+
+std::uint64_t sender_of(const Flow& flow) {
+  return flow.source_ipv6.empty() ? flow.source : number_of_ipv6(flow.source_ipv6);
+}
+
+Result<std::set<std::uint64_t>> own_senders() {
+  ifaddrs* all = nullptr;
+  if (::getifaddrs(&all) != 0)
+    return make_error(ErrorCode::kIo,
+                      std::string("cannot list the node's addresses: ") + std::strerror(errno));
+  std::set<std::uint64_t> out;
+  for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
+    const int family = each->ifa_addr == nullptr ? AF_UNSPEC : each->ifa_addr->sa_family;
+    if (family == AF_INET) {
+      out.insert(ntohl(reinterpret_cast<const sockaddr_in*>(each->ifa_addr)->sin_addr.s_addr));
+    } else if (family == AF_INET6) {
+      const in6_addr& address = reinterpret_cast<const sockaddr_in6*>(each->ifa_addr)->sin6_addr;
+      out.insert(number_of_ipv6({reinterpret_cast<const char*>(&address), sizeof address}));
+    }
+  }
+  ::freeifaddrs(all);
+  return out;
+}
+
+}  // namespace
+
+FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::size_t most) {
+  FlowCounts out;
+  if (!is_crowded(used, most)) return out;
+  std::size_t all = 0;
+  for (const Senders& senders : outside.of) all += beyond(senders, 0);
+  // Other machines keep a quarter of the table, so that no pod can end their connections by filling it.
+  std::size_t wanted = std::min(used - most / 8 * 5, all - std::min(all, most / 4));
+  for (std::size_t kind = 0; kind < FlowCounts::kKinds; ++kind) {
+    // Each kind keeps some, so that a flood of connections spares the handshakes and datagrams of others.
+    const std::size_t flows = beyond(outside.of[kind], 0);
+    const std::size_t count = std::min(wanted, flows - std::min(flows, most / 32));
+    out.of[kind] = take_from_largest(outside.of[kind], count);
+    wanted -= count;
+  }
+  return out;
+}
+
+Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
+  MadeRoom out;
+  std::size_t used = 0;
+  std::ifstream("/proc/sys/net/netfilter/nf_conntrack_count") >> used;
+  if (!is_crowded(used, most)) return out;
+  COX_ASSIGN_OR_RETURN(const std::set<std::uint64_t> own, own_senders());
+  const auto loopback = netfilter::Range::parse("127.0.0.0/8");
+  FlowCounts outside;
+  used = 0;  // the kernel's number includes entries whose time is over
+  COX_RETURN_IF_ERROR(netfilter::forget_flows_with_ipv6([&](const Flow& flow) {
+    ++used;
+    if (!pods.contains(flow.source) && !loopback.contains(flow.source) && !own.contains(sender_of(flow)))
+      ++outside.of[kind_of(flow)][sender_of(flow)];
+    return false;
+  }));
+  FlowCounts left = flows_to_forget(outside, used, most);
+  if (std::ranges::all_of(left.of, &Senders::empty)) return out;
+  const auto is_chosen = [&](const Flow& flow) {
+    Senders& senders = left.of[kind_of(flow)];
+    const auto found = senders.find(sender_of(flow));
+    if (found == senders.end() || found->second == 0) return false;
+    --found->second;
+    if (flow.assured) out.crowded.insert(flow.protocol);
+    return true;
+  };
+  COX_ASSIGN_OR_RETURN(out.forgotten, netfilter::forget_flows_with_ipv6(is_chosen));
+  return out;
+}
+
+std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()> most,
+                       std::function<void(std::uint8_t protocol)> slow_down) {
+  return std::jthread([pods, most = std::move(most), slow_down = std::move(slow_down)](std::stop_token stop) {
+    auto quiet_until = std::chrono::steady_clock::now();  // a flood must not fill the log
+    const auto look = [&] {
+      const Result<MadeRoom> made = make_room(pods, most());
+      if (made.ok() && made->forgotten == 0) return;
+      if (made.ok()) std::ranges::for_each(made->crowded, slow_down);
+      if (std::chrono::steady_clock::now() < quiet_until) return;
+      quiet_until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+      if (!made.ok())
+        return log_warning("cannot make room in the conntrack table", {{"error", made.error().message}});
+      log_warning(
+          "the conntrack table was nearly full, so flows from other machines were forgotten: raise "
+          "net.netfilter.nf_conntrack_max if this is not an attack",
+          {{"flows", std::to_string(made->forgotten)}});
+    };
+    while (sleep_for_ms(kLookEveryMs, stop)) contain("room in the conntrack table", look);
+  });
+}
+
+}  // namespace coxswain::kubelet

@@ -1,0 +1,45 @@
+// Keeps room in the conntrack table for the node's own programs and its pods, whatever other machines send.
+//
+// A fixed limit would not do: a few forged packets a second would use it up, and keep all true clients out.
+// So other machines may use the table while it has room, and lose entries when it is nearly full.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <thread>
+#include <unordered_map>
+
+#include "libs/common/base/result.h"
+#include "libs/netfilter/address.h"
+#include "libs/netfilter/conntrack.h"
+
+namespace coxswain::kubelet {
+
+// Numbers of flows, by their kind and by their sender. The kinds are in the order in which flows are given
+// up: first those that nothing depends on, and last those that are hard to forge.
+struct FlowCounts {
+  enum Kind { kClosed, kBeginning, kDatagrams, kConnected, kKinds };
+  std::array<std::unordered_map<std::uint64_t, std::size_t>, kKinds> of;
+};
+
+// Pure. Which of the flows from outside to forget, when the table has `used` of `most` entries. Within a
+// kind, the senders with the most flows lose first.
+FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::size_t most);
+
+struct MadeRoom {
+  std::size_t forgotten = 0;
+  // The protocols of the forgotten flows that the kernel itself would not have replaced in a full table.
+  std::set<std::uint8_t> crowded;
+};
+// Costs next to nothing while a quarter of the table is free. `pods`: the addresses of this node's pods.
+Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most);
+
+// Calls make_room() twice a second until the thread is destroyed, and `slow_down` for each crowded protocol.
+// It has a thread of its own, because a full table blocks the threads that talk to the api-server.
+std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()> most,
+                       std::function<void(std::uint8_t protocol)> slow_down);
+
+}  // namespace coxswain::kubelet
