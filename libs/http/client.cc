@@ -223,10 +223,12 @@ class ClientImpl final : public AsyncClient {
                      (server_.options.base_url + request.target).c_str());  // curl copies it
     set_body(handle, request);
     curl_slist* headers = curl_slist_append(nullptr, "Expect:");  // no pause for 100-continue
-    for (const auto& [name, value] : request.headers)
-      headers = curl_slist_append(headers, (name + ": " + value).c_str());
-    if (!server_.options.bearer_token.empty())
-      headers = curl_slist_append(headers, ("Authorization: Bearer " + server_.options.bearer_token).c_str());
+    curl_slist* last = headers;  // curl walks from the element that it is given to the end of the list
+    const auto add = [&](const std::string& line) {
+      if (last != nullptr && curl_slist_append(last, line.c_str()) != nullptr) last = last->next;
+    };
+    for (const auto& [name, value] : request.headers) add(name + ": " + value);
+    if (!server_.options.bearer_token.empty()) add("Authorization: Bearer " + server_.options.bearer_token);
     call.request_headers = headers;
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, &call);

@@ -9,6 +9,7 @@ namespace {
 
 // Of one request: servers take no more than that.
 constexpr std::size_t kMaxHeaderBytes = 8 * 1024;
+constexpr std::size_t kMaxHeaders = 100;
 constexpr std::size_t kMaxTargetBytes = 8 * 1024;
 
 bool header_char(char c) {
@@ -31,6 +32,8 @@ void validate_host(const json::Value& action, const std::string& path, FieldErro
 }
 
 void validate_headers(const json::Value& action, const std::string& path, FieldErrors& errors) {
+  if (const std::size_t count = list_at(action, "httpHeaders").size(); count > kMaxHeaders)
+    return errors.too_many(path, count, kMaxHeaders);
   std::size_t bytes = 0;
   for (const json::Value& header : list_at(action, "httpHeaders")) {
     const std::string name = header.get_string("name");
