@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 
 namespace coxswain::api {
 namespace {
@@ -69,16 +70,19 @@ bool good_tag(std::string_view tag) {
          std::all_of(tag.begin(), tag.end(), [](char c) { return is_word(c) || c == '.' || c == '-'; });
 }
 
-bool good_digest(std::string_view digest) {
+const char* digest_problem(std::string_view digest) {
+  constexpr std::pair<std::string_view, std::size_t> kDigits[] = {
+      {"sha256", 64}, {"sha384", 96}, {"sha512", 128}};
   const std::size_t colon = digest.find(':');
-  if (colon == std::string_view::npos || colon == 0) return false;
-  const std::string_view algorithm = digest.substr(0, colon);
+  if (colon == std::string_view::npos || colon == 0) return kFormat;
   const std::string_view hex = digest.substr(colon + 1);
-  const auto known = [](char c) {
-    return (is_word(c) && c != '_') || c == '+' || c == '.' || c == '-' || c == '_';
-  };
-  return std::all_of(algorithm.begin(), algorithm.end(), known) && hex.size() >= 32 &&
-         std::all_of(hex.begin(), hex.end(), is_hex);
+  if (hex.size() < 32 || !std::all_of(hex.begin(), hex.end(), is_hex)) return kFormat;
+  for (const auto& [algorithm, digits] : kDigits) {
+    if (digest.substr(0, colon) != algorithm) continue;
+    if (hex.size() != digits) return "invalid checksum digest length";
+    return std::any_of(hex.begin(), hex.end(), is_upper) ? "invalid checksum digest format" : nullptr;
+  }
+  return "unsupported digest algorithm";
 }
 
 const char* name_problem(std::string_view name) {
@@ -145,7 +149,7 @@ bool same_image_name(std::string_view a, std::string_view b) { return complete_n
 
 const char* image_name_problem(std::string_view reference) {
   if (const std::size_t at = reference.find('@'); at != std::string_view::npos) {
-    if (!good_digest(reference.substr(at + 1))) return kFormat;
+    if (const char* problem = digest_problem(reference.substr(at + 1))) return problem;
     reference = reference.substr(0, at);
   }
   if (const std::size_t colon = tag_separator(reference); colon != std::string_view::npos) {

@@ -19,7 +19,10 @@ constexpr std::size_t kPullsAtOnce = 4;            // of one pod
 constexpr std::size_t kMaxCredentials = 8;         // tried for one pull
 constexpr std::size_t kMostPullSecretBytes = 2 << 20;
 
-std::string pull_key(const v1::Pod& pod, const std::string& image) { return pod.metadata.uid + " " + image; }
+// Not by image, because a pod can name any number of them, one after the other.
+std::string pull_key(const v1::Pod& pod, const std::string& container) {
+  return pod.metadata.uid + " " + container;
+}
 
 // The container was changed while its image was pulled.
 bool wants_other_image(const PodEntry& entry, const std::string& container, const std::string& image) {
@@ -130,12 +133,13 @@ bool PodImages::may_use(const v1::Pod& pod, const std::string& name, const Image
 
 void PodImages::start_pull(PodEntry& entry, const v1::Container& c) {
   const std::string uid = entry.pod->metadata.uid;
-  const std::string key = pull_key(*entry.pod, c.image);
+  const std::string key = pull_key(*entry.pod, c.name);
   const std::int64_t now = now_ms();
   {
     const std::lock_guard lock(mutex_);
     const auto it = pulls_.find(key);
-    if (it != pulls_.end() && now < it->second.failed_ms + it->second.delay_ms) {
+    if (it != pulls_.end() && it->second.image == c.image &&
+        now < it->second.failed_ms + it->second.delay_ms) {
       const std::int64_t left = it->second.failed_ms + it->second.delay_ms - now;
       entry.start_failed(c.name, "ImagePullBackOff",
                          "Back-off pulling image \"" + c.image + "\": " + it->second.message,
@@ -156,7 +160,7 @@ void PodImages::pull(const std::string& uid, const std::string& name, const std:
   // It is looked up only now, or each waiting pull could keep another version of the pod in memory.
   const auto pod = entries_.pod(uid);
   if (!pod) return;
-  const std::string key = pull_key(*pod, image), topic = "pull " + name + " " + image;
+  const std::string key = pull_key(*pod, name), topic = "pull " + name + " " + image;
   const std::int64_t began = now_ms();
   const Result<ImageInfo> pulled = pull_and_record(image, logins_for(*pod, image, /*warn=*/true), stop);
   const std::int64_t ended = now_ms();
@@ -178,6 +182,7 @@ void PodImages::pull(const std::string& uid, const std::string& name, const std:
     const std::lock_guard lock(mutex_);
     if (stop.stop_requested()) return;  // forget() has removed what belongs to the pod, or will do so
     PullBackoff& b = pulls_[key];
+    if (std::exchange(b.image, image) != image) b.delay_ms = 0;
     b.delay_ms = b.delay_ms == 0 ? kBackoffFirstMs : std::min(b.delay_ms * 2, kBackoffMaxMs);
     b.failed_ms = ended;
     b.message = why;

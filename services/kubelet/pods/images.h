@@ -30,10 +30,12 @@ class PodImages {
   // Ends the pod's pulls, also those that wait. Containers that still need an image begin again.
   void end_pulls(PodEntry& entry);
   void forget(const std::string& pod_uid);  // the pod is gone
+  bool busy(const std::string& pod_uid) { return pulling_.busy(pod_uid); }
   void stop() { pulling_.stop(); }
 
  private:
   struct PullBackoff {
+    std::string image;
     std::int64_t delay_ms = 0;
     std::int64_t failed_ms = 0;
     std::string message;
@@ -59,7 +61,7 @@ class PodImages {
   PullRecords& records_;
   const Clock& clock_;
   std::mutex mutex_;
-  std::map<std::string, PullBackoff> pulls_;  // by pod uid and image; guarded by mutex_
+  std::map<std::string, PullBackoff> pulls_;  // by pod uid and container; guarded by mutex_
   Lanes pulling_;                             // by pod uid
 };
 

@@ -93,3 +93,18 @@ TEST_CASE("images: a pull ends with its pod, and nothing of it is remembered") {
   images.ensure(entry, entry.pod->spec.containers[0]);
   CHECK(entry.memory.notes["c"].reason.empty());  // no back-off
 }
+
+TEST_CASE("images: only the back-off of the latest image of a container is remembered") {
+  Pulls pulls;
+  Node node;
+  node.runtime.before_pull = [&](const std::stop_token&) { ++pulls.begun; };
+  int count = 0;
+  for (const std::string image : {"absent:1", "absent:2", "absent:1"}) {
+    node.run(pod_from(R"({"containers":[{"name":"c","image":")" + image + R"("}]})"));
+    REQUIRE(node.eventually([&] {
+      const auto waiting = node.status().state.waiting;
+      return waiting && waiting->message.find(image) != std::string::npos;
+    }));
+    CHECK(pulls.begun == ++count);
+  }
+}

@@ -23,7 +23,7 @@ void Lanes::run(const std::string& name, Task task) {
     return;
   }
   ++lane->running;
-  ready_.push_back({name, lane, std::move(task)});
+  ready_.push_back({name, lane, std::move(task), lane->stop.get_token()});
   if (ready_.size() > idle_) add_thread();
   changed_.notify_all();
   join_ended(lock);
@@ -51,17 +51,17 @@ void Lanes::work(std::list<std::thread>::iterator self) {
     Ready next = std::move(ready_.front());
     ready_.pop_front();
     lock.unlock();
-    next.task(next.lane->stop.get_token());
+    next.task(next.stop);
     next.task = nullptr;  // what it holds ends here, not under the lock
     lock.lock();
     Lane& lane = *next.lane;
     if (!lane.waiting.empty()) {
       next.task = std::move(lane.waiting.front());
       lane.waiting.pop_front();
+      next.stop = lane.stop.get_token();
       ready_.push_back(std::move(next));
     } else if (--lane.running == 0) {
-      const auto known = lanes_.find(next.name);
-      if (known != lanes_.end() && known->second == next.lane) lanes_.erase(known);
+      lanes_.erase(next.name);
     }
   }
   ended_.splice(ended_.end(), threads_, self);
@@ -77,17 +77,21 @@ void Lanes::join_ended(std::unique_lock<std::mutex>& lock) {
 }
 
 void Lanes::end(const std::string& name) {
-  std::shared_ptr<Lane> lane;
+  std::stop_source running;
   std::deque<Task> dropped;
   {
     const std::lock_guard lock(mutex_);
     const auto known = lanes_.find(name);
     if (known == lanes_.end()) return;
-    lane = known->second;
-    lanes_.erase(known);
-    dropped.swap(lane->waiting);
+    running.swap(known->second->stop);
+    dropped.swap(known->second->waiting);
   }
-  lane->stop.request_stop();
+  running.request_stop();
+}
+
+bool Lanes::busy(const std::string& name) {
+  const std::lock_guard lock(mutex_);
+  return lanes_.contains(name);
 }
 
 void Lanes::stop() {

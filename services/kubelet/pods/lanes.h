@@ -29,19 +29,22 @@ class Lanes {
   Lanes& operator=(const Lanes&) = delete;
 
   void run(const std::string& lane, Task task);
-  void end(const std::string& lane);  // what waits there never runs, what runs is asked to stop
-  void stop();                        // ends all lanes and waits for their tasks; nothing runs afterwards
+  // What waits there never runs. What runs is asked to stop, and keeps its place until it has returned.
+  void end(const std::string& lane);
+  bool busy(const std::string& lane);  // whether a task runs there, also one that was asked to stop
+  void stop();                         // ends all lanes and waits for their tasks; nothing runs afterwards
 
  private:
   struct Lane {
     std::size_t running = 0;  // or about to
     std::deque<Task> waiting;
-    std::stop_source stop;
+    std::stop_source stop;  // of the tasks that came after the last end()
   };
   struct Ready {
     std::string name;
     std::shared_ptr<Lane> lane;
     Task task;
+    std::stop_token stop;
   };
   void add_thread();
   void work(std::list<std::thread>::iterator self);

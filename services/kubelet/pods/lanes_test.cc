@@ -73,3 +73,22 @@ TEST_CASE("lanes: a lane that ends, and the end of all") {
   lanes.run("a", [&](const std::stop_token&) { ran += 100; });
   CHECK(ran == 12);
 }
+
+TEST_CASE("lanes: a task that was asked to stop keeps its place until it has returned") {
+  Gate gate, later;
+  std::atomic<int> ran{0};
+  Lanes lanes(2);
+  const auto deaf = [&](const std::stop_token&) {
+    gate.wait({});
+    ++ran;
+  };
+  for (int i = 0; i < 20; ++i) {
+    lanes.run("a", deaf);
+    lanes.end("a");
+  }
+  lanes.run("a", [&](const std::stop_token& stop) { later.wait(stop); });
+  gate.let_go();
+  CHECK(eventually([&] { return later.inside == 1; }));  // the end of the earlier ones does not concern it
+  lanes.stop();
+  CHECK(ran == 2);
+}

@@ -9,6 +9,8 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kVersionTimeoutMs = 10'000;
+// Of the path and the headers together. libcurl does not finish a request where they are very long.
+constexpr std::size_t kMostHeadBytes = 32 << 10;
 
 // "1.44" -> 44
 int minor_version(const std::string& version) {
@@ -48,6 +50,13 @@ Error DockerClient::unreachable(Error error) const {
 }
 
 Result<http::ClientResponse> DockerClient::ask(http::ClientRequest request, const Send& send) const {
+  std::size_t head = request.target.size();
+  for (const auto& [name, value] : request.headers) head += name.size() + value.size();
+  if (head > kMostHeadBytes) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "the names and credentials in a request to the container runtime have more than " +
+                          std::to_string(kMostHeadBytes >> 10) + " KiB");
+  }
   const std::string path = std::move(request.target);
   const auto ask_with = [&](int version) {
     request.target = "/v1." + std::to_string(version) + path;
