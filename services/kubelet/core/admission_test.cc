@@ -469,15 +469,65 @@ TEST_CASE("runAsNonRoot: the user of the image must be a number above 0") {
   }
 }
 
-TEST_CASE("a container without limits has those of its pod") {
-  const v1::Pod pod = pod_with(R"({"resources":{"limits":{"memory":"64Mi","cpu":"100m"}},"containers":[
-    {"name":"a"},{"name":"b","resources":{"limits":{"memory":"8Mi"}}}]})");
-  const auto a = resource_settings(pod, pod.spec.containers[0], {}),
-             b = resource_settings(pod, pod.spec.containers[1], {});
-  CHECK(a.memory_bytes == 64 << 20);
-  CHECK(a.cpu_quota_us == 10'000);
-  CHECK(b.memory_bytes == 8 << 20);
-  CHECK(b.cpu_quota_us == 10'000);
+TEST_CASE("the containers that run at the same time share the limits of their pod") {
+  struct Container {
+    int request, limit;  // 0: none
+    int gets;
+  };
+  struct Row {
+    const char* what;
+    std::vector<Container> sidecars, init, containers;
+  };
+  const Row rows[] = {
+      {"one container", {}, {}, {{0, 0, 600}}},
+      {"equal parts", {}, {}, {{0, 0, 200}, {0, 0, 200}, {0, 0, 200}}},
+      {"own limits that fit", {}, {}, {{10, 100, 100}, {10, 450, 450}}},
+      {"what one does not need", {}, {}, {{100, 100, 100}, {0, 0, 500}}},
+      {"requests first", {}, {}, {{400, 0, 500}, {0, 0, 100}}},
+      {"own limits that do not fit", {}, {}, {{1, 600, 200}, {1, 600, 200}, {1, 600, 200}}},
+      {"requests that do not fit", {}, {}, {{600, 600, 300}, {600, 600, 300}}},
+      {"init containers", {}, {{0, 0, 600}, {50, 50, 50}}, {{0, 0, 300}, {0, 0, 300}}},
+      {"sidecars", {{0, 0, 200}}, {{0, 0, 400}, {500, 0, 500}}, {{0, 0, 200}, {0, 0, 200}}},
+  };
+  for (const Row& row : rows) {
+    INFO(row.what);
+    v1::Pod pod = pod_with(R"({"resources":{"limits":{"memory":"600Mi","cpu":"600m"}}})");
+    std::map<std::string, std::int64_t> expected;
+    const auto amounts = [](int n) -> std::map<std::string, std::string> {
+      if (n == 0) return {};
+      return {{"memory", std::to_string(n) + "Mi"}, {"cpu", std::to_string(n) + "m"}};
+    };
+    for (const auto* list : {&row.sidecars, &row.init, &row.containers}) {
+      for (const Container& one : *list) {
+        auto& c = (list == &row.containers ? pod.spec.containers : pod.spec.initContainers).emplace_back();
+        c.name = std::to_string(expected.size());
+        c.resources.requests = amounts(one.request);
+        c.resources.limits = amounts(one.limit);
+        if (list == &row.sidecars) c.restartPolicy = "Always";
+        expected[c.name] = one.gets;
+      }
+    }
+    for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers}) {
+      for (const v1::Container& c : *list) {
+        INFO("container " << c.name);
+        CHECK(resource_settings(pod, c, {}).memory_bytes == expected[c.name] << 20);
+        CHECK(resource_settings(pod, c, {}).cpu_quota_us == expected[c.name] * 100);
+      }
+    }
+  }
+}
+
+TEST_CASE("a container for which nothing is left of the limits of its pod still has limits") {
+  const v1::Pod pod = pod_with(R"({"resources":{"limits":{"memory":"64Mi","cpu":"1"}},"containers":[
+    {"name":"a"},{"name":"b","resources":{"requests":{"memory":"64Mi","cpu":"1"}}}]})");
+  CHECK(resource_settings(pod, pod.spec.containers[0], {}).memory_bytes == 1);
+  CHECK(resource_settings(pod, pod.spec.containers[0], {}).cpu_quota_us == 1'000);
+}
+
+TEST_CASE("the memory limit of a whole pod holds for its volumes and its shared memory") {
+  const v1::Pod pod = pod_with(R"({"resources":{"limits":{"memory":"64Mi"}},"containers":[{"name":"a"}]})");
+  CHECK(memory_volume_bytes(pod, {}, 1 << 30) == 64 << 20);
+  CHECK(ipc_settings(pod, 1 << 30).at("kernel.shmall") == "16384");
 }
 
 TEST_CASE("a node without AppArmor refuses pods that want its protection") {

@@ -18,8 +18,10 @@ std::int64_t memory_volumes(const v1::Pod& pod) {
                        [](const v1::Volume& v) { return v.emptyDir && v.emptyDir->medium == "Memory"; });
 }
 
-// What its containers may use together; 0: one has no limit.
+// What its containers may use together; 0: there is no limit.
 std::int64_t memory_limit_bytes(const v1::Pod& pod) {
+  if (const std::int64_t whole = shared_limit_milli(pod, "memory"); whole > 0)
+    return std::max<std::int64_t>(whole / 1000, 1);
   for (const auto* containers : {&pod.spec.containers, &pod.spec.initContainers}) {
     for (const v1::Container& c : *containers)
       if (resource_milli(c.resources.limits, "memory").value_or(0) <= 0) return 0;

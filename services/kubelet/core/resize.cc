@@ -84,7 +84,8 @@ std::optional<PendingResize> why_no_resize(const api::Resources& has, const api:
 
 void note_old_sizes(const v1::Pod& before, const v1::Pod& now, const ObservedPod& observed, bool all,
                     PodMemory& memory) {
-  all = all || !same_shared_size(before, now);  // a container without a limit has that of its pod
+  // The containers share the limits of their pod, so each change concerns all of them.
+  all = all || before.spec.resources || now.spec.resources;
   for (const ObservedContainer& made : observed.containers) {
     const v1::Container *old = find_container(before, made.name), *wanted = find_container(now, made.name);
     if (made.state == RunState::kExited || !old || !wanted) continue;

@@ -1,6 +1,8 @@
 #include "services/kubelet/core/resources.h"
 
 #include <algorithm>
+#include <limits>
+#include <vector>
 
 #include "libs/api/meta/quantity.h"
 #include "libs/api/rules/qos.h"
@@ -34,10 +36,59 @@ std::optional<std::int64_t> request_or_limit(const v1::Container& c, const std::
   return request ? request : resource_milli(c.resources.limits, name);
 }
 
-// A container without a limit has that of its pod.
+// As the downward API shows it: a container without a limit has that of its pod.
 std::optional<std::int64_t> limit_of(const v1::Pod& pod, const v1::Container& c, const std::string& name) {
   const auto own = resource_milli(c.resources.limits, name);
   return own || !pod.spec.resources ? own : resource_milli(pod.spec.resources->limits, name);
+}
+
+// What a container asks for of the limit of its pod. Neither number is larger than that limit.
+struct Claim {
+  std::int64_t request = 0, limit = 0;
+  std::int64_t with(std::int64_t extra) const { return std::clamp<std::int64_t>(request + extra, 0, limit); }
+};
+
+Claim claim_of(const v1::Container& c, const std::string& name, std::int64_t whole) {
+  const std::int64_t own = resource_milli(c.resources.limits, name).value_or(0);
+  const std::int64_t limit = own > 0 ? std::min(own, whole) : whole;
+  return {std::clamp<std::int64_t>(request_or_limit(c, name).value_or(0), 0, limit), limit};
+}
+
+// The most that each container can get on top of its request. Negative: even the requests do not fit.
+std::int64_t equal_extra(const std::vector<Claim>& claims, std::int64_t whole) {
+  const auto fits = [&](std::int64_t extra) {
+    std::int64_t left = whole;
+    return std::all_of(claims.begin(), claims.end(),
+                       [&](const Claim& c) { return (left -= c.with(extra)) >= 0; });
+  };
+  std::int64_t good = -whole, bad = whole + 1;
+  while (bad - good > 1) {
+    const std::int64_t middle = good + (bad - good) / 2;
+    (fits(middle) ? good : bad) = middle;
+  }
+  return good;
+}
+
+// The limit that a container runs with; 0: none.
+std::int64_t enforced_limit(const v1::Pod& pod, const v1::Container& c, const std::string& name) {
+  const std::int64_t whole = shared_limit_milli(pod, name);
+  if (whole == 0) return resource_milli(c.resources.limits, name).value_or(0);
+  std::vector<Claim> together;
+  for (const v1::Container& other : pod.spec.containers) together.push_back(claim_of(other, name, whole));
+  for (const v1::Container& other : pod.spec.initContainers)
+    if (api::is_sidecar(other)) together.push_back(claim_of(other, name, whole));
+  const std::int64_t extra = equal_extra(together, whole);
+  const Claim own = claim_of(c, name, whole);
+  // An ordinary init container runs only with the sidecars before it.
+  std::int64_t left = whole;
+  for (const v1::Container& init : pod.spec.initContainers) {
+    if (api::is_sidecar(init)) {
+      left -= claim_of(init, name, whole).with(extra);
+    } else if (init.name == c.name) {
+      return std::max<std::int64_t>(std::clamp(left, own.request, own.limit), 1);
+    }
+  }
+  return std::max<std::int64_t>(own.with(extra), 1);
 }
 
 int oom_score(const v1::Pod& pod, const v1::Container& c, const NodeCapacity& node) {
@@ -51,6 +102,13 @@ int oom_score(const v1::Pod& pod, const v1::Container& c, const NodeCapacity& no
   return static_cast<int>(std::clamp<std::int64_t>(score, 3, 999));
 }
 }  // namespace
+
+std::int64_t shared_limit_milli(const v1::Pod& pod, const std::string& name) {
+  constexpr std::int64_t kMost =
+      std::numeric_limits<std::int64_t>::max() / 4;  // so that sums do not overflow
+  if (!pod.spec.resources) return 0;
+  return std::clamp<std::int64_t>(resource_milli(pod.spec.resources->limits, name).value_or(0), 0, kMost);
+}
 
 std::int64_t most_processes(const NodeCapacity& node) { return node.processes / 4 * 3; }
 
@@ -68,12 +126,12 @@ ResourceSettings resource_settings(const v1::Pod& pod, const v1::Container& c, c
   ResourceSettings out;
   const std::int64_t cpu = std::clamp<std::int64_t>(request_or_limit(c, "cpu").value_or(0), 0, kMostMilliCpu);
   out.cpu_shares = std::clamp<std::int64_t>(cpu * 1024 / 1000, 2, kMaxShares);
-  if (const auto limit = limit_of(pod, c, "cpu"); limit && *limit > 0) {
+  if (const std::int64_t limit = enforced_limit(pod, c, "cpu"); limit > 0) {
     out.cpu_period_us = kPeriodUs;
-    out.cpu_quota_us = std::max(kMinQuotaUs, std::min(*limit, kMostMilliCpu) * kPeriodUs / 1000);
+    out.cpu_quota_us = std::max(kMinQuotaUs, std::min(limit, kMostMilliCpu) * kPeriodUs / 1000);
   }
-  if (const auto limit = limit_of(pod, c, "memory"); limit && *limit > 0) {
-    out.memory_bytes = *limit / 1000;
+  if (const std::int64_t limit = enforced_limit(pod, c, "memory"); limit > 0) {
+    out.memory_bytes = std::max<std::int64_t>(limit / 1000, 1);
   }
   out.oom_score_adj = std::max(oom_score(pod, c, node), node.lowest_oom_score_adj);
   return out;

@@ -26,6 +26,9 @@ std::optional<std::int64_t> quantity_milli(const std::string& text);
 std::optional<std::int64_t> resource_milli(const std::map<std::string, std::string>& list,
                                            const std::string& name);
 
+// The limit of the pod as a whole (spec.resources); 0: it has none.
+std::int64_t shared_limit_milli(const v1::Pod& pod, const std::string& name);
+
 // How many processes all pods may have, and each container of this pod. The containers of a pod share what
 // one pod may have.
 std::int64_t most_processes(const NodeCapacity& node);
@@ -40,6 +43,7 @@ struct ResourceSettings : ContainerSize {
   int oom_score_adj = 0;
 };
 
+// A pod has no control group of its own, so its limits are divided among the containers that run together.
 ResourceSettings resource_settings(const v1::Pod& pod, const v1::Container& container,
                                    const NodeCapacity& node);
 

@@ -97,3 +97,17 @@ TEST_CASE("resize: what the runtime refuses is shown, and tried again") {
   CHECK(has(node, "cpu", "2"));
   CHECK(in_runtime(node).cpu_quota_us == 200'000);
 }
+
+TEST_CASE("resize: what one container gets of the limits of the pod, the others lose") {
+  const auto sharing = [](const std::string& request) {
+    return pod_from(R"({"resources":{"limits":{"cpu":"1"}},"containers":[)" + container("c", kServe) + "," +
+                    container("d", kServe + (R"(,"resources":{"requests":{"cpu":")" + request + "\"}}")) +
+                    "]}");
+  };
+  Node node;
+  node.run(sharing("200m"));
+  REQUIRE(node.eventually([&] { return node.ready(); }));
+  REQUIRE(in_runtime(node).cpu_quota_us == 40'000);
+  node.run(sharing("600m"));
+  CHECK(node.eventually([&] { return in_runtime(node).cpu_quota_us == 20'000; }));
+}
