@@ -164,20 +164,18 @@ std::size_t listed_bytes(std::string_view text) {
   return out;
 }
 
-Result<void> check_size(const ProgramSize& size) {
-  if (size.bytes > kMostProgramBytes) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      "command, arguments and environment of the pod's containers have more than " +
-                          std::to_string(kMostProgramBytes >> 20) +
-                          " MiB together (characters like '<' count six times)");
-  }
-  if (size.listed > kMostListedBytes) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      "the commands and arguments of the pod's containers have more than " +
-                          std::to_string(kMostListedBytes >> 10) +
-                          " KiB together: put long texts into a ConfigMap, and mount it as a volume");
-  }
-  return {};
+// A runtime keeps several copies of each setting, so a short one costs much more than its text.
+std::size_t setting_bytes(std::string_view text) {
+  constexpr std::size_t kBytesOfEach = 48;
+  return kBytesOfEach + listed_bytes(text);
+}
+
+std::size_t record_bytes(const ContainerRecord& r) {
+  std::size_t out = 0;
+  for (const auto* text : {&r.pod_uid, &r.pod_name, &r.pod_namespace, &r.name, &r.sandbox_id, &r.spec_hash,
+                           &r.image_digest, &r.termination_message_path, &r.runtime_handler})
+    out += setting_bytes(*text);
+  return out;
 }
 
 Result<std::vector<std::string>> expand_all(const std::vector<std::string>& words,
@@ -214,11 +212,42 @@ std::string pod_hostname(const v1::Pod& pod) {
   return name;
 }
 
+Result<void> check_size(const ProgramSize& size) {
+  if (size.bytes > kMostProgramBytes) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "the commands, environments, mounts, groups and other settings of the pod's containers "
+                      "have more than " +
+                          std::to_string(kMostProgramBytes >> 20) +
+                          " MiB together (characters like '<' count six times)");
+  }
+  if (size.listed > kMostListedBytes) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "the commands and arguments of the pod's containers have more than " +
+                          std::to_string(kMostListedBytes >> 10) +
+                          " KiB together: put long texts into a ConfigMap, and mount it as a volume");
+  }
+  return {};
+}
+
 ProgramSize program_size(const ContainerSpec& spec) {
-  ProgramSize out;
+  ProgramSize out{record_bytes(spec)};
   for (const auto& word : spec.env) out.bytes += listed_bytes(word);
   for (const auto* list : {&spec.command, &spec.args})
     for (const auto& word : *list) out.add({listed_bytes(word), listed_bytes(word)});
+  for (const auto* text :
+       {&spec.image, &spec.working_dir, &spec.user, &spec.seccomp, &spec.app_armor, &spec.stop_signal})
+    out.bytes += setting_bytes(*text);
+  for (const auto* list : {&spec.groups, &spec.cap_add, &spec.cap_drop, &spec.selinux})
+    for (const auto& text : *list) out.bytes += setting_bytes(text);
+  for (const Mount& mount : spec.mounts)
+    out.bytes += setting_bytes(mount.source) + setting_bytes(mount.target);
+  return out;
+}
+
+ProgramSize program_size(const SandboxSpec& spec) {
+  ProgramSize out{record_bytes(spec) + setting_bytes(spec.hostname)};
+  for (const auto& [name, value] : spec.sysctls) out.bytes += setting_bytes(name) + setting_bytes(value);
+  for (const PortBinding& port : spec.ports) out.bytes += setting_bytes(port.host_ip);
   return out;
 }
 
@@ -297,6 +326,9 @@ Result<ContainerSpec> container_spec(const ContainerRequest& in) {
   out.stdin_open = c.stdin;
   out.stdin_once = c.stdinOnce;
   if (c.lifecycle && c.lifecycle->stopSignal) out.stop_signal = *c.lifecycle->stopSignal;
+  size = in.other_programs;  // the checks above only keep the expansion of variables small
+  size.add(program_size(out));
+  COX_RETURN_IF_ERROR(check_size(size));
   return out;
 }
 

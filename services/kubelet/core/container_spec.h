@@ -12,7 +12,7 @@
 
 namespace coxswain::kubelet {
 
-// What the command and arguments of a container take, and its environment.
+// What the runtime gets and keeps for a container: command, arguments, environment and all other settings.
 struct ProgramSize {
   std::size_t bytes = 0;   // of all
   std::size_t listed = 0;  // of the command and arguments in the runtime's list of all containers
@@ -51,6 +51,8 @@ Result<ContainerSpec> container_spec(const ContainerRequest& request);
 // Its seccomp profile, a file that the owner of the node has made; nullopt: it needs none.
 std::optional<std::string> seccomp_file(const v1::Pod& pod, const v1::Container& container);
 ProgramSize program_size(const ContainerSpec& spec);
+ProgramSize program_size(const SandboxSpec& spec);
+Result<void> check_size(const ProgramSize& size);  // of a whole pod
 
 std::string pod_hostname(const v1::Pod& pod);
 bool privileged(const v1::Container& container);

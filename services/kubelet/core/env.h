@@ -52,7 +52,7 @@ struct PodFacts {
 
 // Linux's limits for one argument or variable of a program, and for all of them together at the usual stack
 // limit of 8 MiB. All containers of a pod share the second limit, because the runtime keeps their arguments
-// and variables in its memory.
+// and variables in its memory. Their other settings count for it, too.
 inline constexpr std::size_t kMostArgumentBytes = 128 << 10;
 inline constexpr std::size_t kMostProgramBytes = 2 << 20;
 // What the kubelet copies at most to make an environment: a pod may name one object many times.

@@ -3,6 +3,9 @@
 
 #include <catch2/catch.hpp>
 
+#include <functional>
+
+#include "libs/common/json/json.h"
 #include "services/kubelet/core/container_spec.h"
 
 using namespace coxswain;
@@ -15,6 +18,12 @@ void add(v1::Container& container, const std::string& name, const std::string& v
   variable.name = name;
   variable.value = value;
   container.env.push_back(variable);
+}
+
+std::size_t bytes_of_empty_container() {
+  const v1::Pod pod;
+  const v1::Container container;
+  return program_size(container_spec(ContainerRequest{pod, container}).value()).bytes;
 }
 
 }  // namespace
@@ -106,7 +115,7 @@ TEST_CASE("env: all containers of a pod share one limit for commands, arguments 
   request.environment = {{"A", std::string(100'000, 'x')}};
   const auto first = container_spec(request);
   REQUIRE(first.ok());
-  CHECK(program_size(*first).bytes == 100'001 + 100'003);
+  CHECK(program_size(*first).bytes == 100'001 + 100'003 + bytes_of_empty_container());
   CHECK(program_size(*first).listed == 100'001);
   request.other_programs.bytes = kMostProgramBytes - 200'000;
   CHECK(container_spec(request).error().message.find("of the pod's containers") != std::string::npos);
@@ -114,6 +123,41 @@ TEST_CASE("env: all containers of a pod share one limit for commands, arguments 
   CHECK(container_spec(request).ok());
   request.other_programs.bytes = kMostProgramBytes;  // the environment alone counts, too
   CHECK_FALSE(container_spec(request).ok());
+}
+
+TEST_CASE("env: all else that a runtime gets for a container counts for the same limit") {
+  const std::string text = "\"" + std::string(30'000, 'x') + "\"";
+  std::string groups = "1";
+  for (int i = 0; i < 1'000; ++i) groups += ",1";
+  const auto refuses_100_containers = [](const std::string& of_pod, const std::string& of_container,
+                                         const std::function<void(ContainerRequest&)>& add = {}) {
+    v1::Pod pod;
+    from_json(json::parse(R"({"spec":{"securityContext":{)" + of_pod + "}}}").value(), pod);
+    v1::Container container;
+    from_json(json::parse("{" + of_container + "}").value(), container);
+    ContainerRequest request{pod, container};
+    request.node.app_armor = true;
+    if (add) add(request);
+    for (int i = 0; i < 100; ++i) {
+      const auto made = container_spec(request);
+      if (!made.ok()) return i > 0 && made.error().message.find("2 MiB together") != std::string::npos;
+      request.other_programs.add(program_size(*made));
+    }
+    return false;
+  };
+  CHECK(refuses_100_containers(R"("supplementalGroups":[)" + groups + "]", ""));
+  CHECK(refuses_100_containers(R"("seLinuxOptions":{"level":)" + text + "}", ""));
+  CHECK(refuses_100_containers(R"("appArmorProfile":{"type":"Localhost","localhostProfile":)" + text + "}",
+                               ""));
+  CHECK(refuses_100_containers("", R"("workingDir":)" + text));
+  CHECK(refuses_100_containers("", R"("securityContext":{"capabilities":{"add":[)" + text + "]}}"));
+  CHECK(refuses_100_containers("", R"("securityContext":{"capabilities":{"drop":[)" + text + "]}}"));
+  CHECK(refuses_100_containers("", "", [&](ContainerRequest& r) { r.seccomp_profile = text; }));
+  CHECK(refuses_100_containers("", "", [&](ContainerRequest& r) { r.mounts = {{"/a", text, false, ""}}; }));
+  CHECK_FALSE(
+      refuses_100_containers(R"("supplementalGroups":[1,2,3,4,5,6,7,8,9,10])", "", [](ContainerRequest& r) {
+        r.mounts.assign(30, {std::string(150, 's'), std::string(50, 't'), false, ""});
+      }));
 }
 
 // containerd writes it into /run, which is small: a '<' takes six bytes there.
@@ -126,7 +170,7 @@ TEST_CASE("env: what is longer in the files of a runtime counts with that length
     request.environment = {{"A", std::string(kMostProgramBytes / 4, character)}};
     const auto made = container_spec(request);
     CHECK(made.ok() == fits);
-    if (made.ok()) CHECK(program_size(*made).bytes == kMostProgramBytes / 4 + 3);
+    if (made.ok()) CHECK(program_size(*made).bytes == kMostProgramBytes / 4 + 3 + bytes_of_empty_container());
   }
 }
 

@@ -1,5 +1,6 @@
 // Chooses the finished pods whose containers are removed. A finished pod keeps its containers, because people
-// read their logs. But each list of the runtime contains them, so their number on a node has a limit. Pure.
+// read their logs. But the runtime keeps them in its memory and lists them, so their number on a node has a
+// limit. Pure.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +12,7 @@
 
 namespace coxswain::kubelet {
 
-inline constexpr std::size_t kMostRemainsBytes = 16 << 20;  // in the runtime's list: some 5,000 small pods
+inline constexpr std::size_t kMostRemainsBytes = 16 << 20;  // some 5,000 small pods
 
 // `over`: the uids of the finished pods. The pods with the newest containers keep them, except for a pod that
 // has so many that it would leave no room for others.
