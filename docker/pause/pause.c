@@ -1,7 +1,7 @@
 // Keeps a pod's namespaces alive: sleeps until SIGTERM or SIGINT and reaps orphans when it is PID 1 of a
 // shared PID namespace. No libc: raw system calls, so that the binary is static and a few KB.
 #if defined(__x86_64__)
-enum { kRead = 0, kPause = 34, kWait4 = 61, kExit = 231, kSigaction = 13, kSigreturn = 15 };
+enum { kRead = 0, kPause = 34, kWait4 = 61, kExit = 231, kSigaction = 13, kSigreturn = 15, kPrctl = 157 };
 static long call(long n, long a, long b, long c, long d) {
   long out;
   register long r10 __asm__("r10") = d;
@@ -13,7 +13,7 @@ __asm__(".globl restorer\nrestorer:\n mov $15, %eax\n syscall\n");
 __asm__(".globl _start\n_start:\n xor %ebp, %ebp\n and $-16, %rsp\n call run\n");
 #define HAVE_RESTORER 1
 #elif defined(__aarch64__)
-enum { kPpoll = 73, kWait4 = 260, kExit = 94, kSigaction = 134 };
+enum { kPpoll = 73, kWait4 = 260, kExit = 94, kSigaction = 134, kPrctl = 167 };
 static long call(long n, long a, long b, long c, long d) {
   register long x8 __asm__("x8") = n;
   register long x0 __asm__("x0") = a;
@@ -27,10 +27,10 @@ static long call(long n, long a, long b, long c, long d) {
 static long wait_for_signal(void) { return call(kPpoll, 0, 0, 0, 0); }
 __asm__(".globl _start\n_start:\n bl run\n");
 #else
-#error "pause: port the three system calls to this architecture"
+#error "pause: port the system calls to this architecture"
 #endif
 
-enum { kSigInt = 2, kSigTerm = 15, kSigChld = 17, kNoHang = 1 };
+enum { kSigInt = 2, kSigTerm = 15, kSigChld = 17, kNoHang = 1, kSetDumpable = 4 };
 static const unsigned long kRestorerFlag = 0x04000000;
 
 struct action {
@@ -62,6 +62,8 @@ static void handle(int number) {
 }
 
 __attribute__((noreturn, used)) void run(void) {
+  // Else a container that sees this process could trace it, and run code outside of its own limits.
+  call(kPrctl, kSetDumpable, 0, 0, 0);
   handle(kSigInt);
   handle(kSigTerm);
   handle(kSigChld);

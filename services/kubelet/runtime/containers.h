@@ -65,7 +65,7 @@ struct ObservedContainer : ContainerRecord {
   std::int64_t process = 0;        // the first one, as the node sees it; 0: it does not run
   // The folders of the node with its logs and with the files that it writes; only inspect() tells.
   std::vector<std::string> folders;
-  std::size_t listed_bytes = 0;  // what it takes in the runtime's list of all containers; only list() tells
+  std::size_t listed_bytes = 0;  // in the runtime's list, or as created if that is more; only list() tells
 };
 
 // "docker://ID", as the pod's status shows it.

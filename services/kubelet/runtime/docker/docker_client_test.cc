@@ -57,3 +57,40 @@ TEST_CASE(
   CHECK(refused.error().message ==
         "image app:1 has 101 volumes, and this kubelet takes at most 100: use an image with fewer");
 }
+
+// The Engine never gets the end of a very long one, and the call would wait until its time is over.
+TEST_CASE("a request with a very long path or header is not sent to the Engine") {
+  const FakeEngine engine([](const std::string&, const std::string&) {
+    return FakeEngine::Answer{200, "{}"};
+  });
+  const auto client = DockerClient::make(engine.path());
+  REQUIRE(client.ok());
+  for (const auto& [bytes, sent] : {std::pair<std::size_t, bool>{20'000, true}, {40'000, false}}) {
+    CHECK(client->call("GET", "/" + std::string(bytes, 'x')).ok() == sent);
+    http::ClientRequest request;
+    request.target = "/images/create";
+    request.headers = {{"X-Registry-Auth", std::string(bytes, 'x')}};
+    CHECK(client->stream(request, [](std::string_view) { return true; }).ok() == sent);
+  }
+}
+
+TEST_CASE("a container counts with all that the Engine was given, also if its list does not show it") {
+  std::string labels;
+  const FakeEngine engine([&](const std::string& line, const std::string& body) -> FakeEngine::Answer {
+    if (line.starts_with("GET"))
+      return {200, R"([{"Id":"a","Names":["/k8s_c_u_0"],"Labels":)" + labels + "}]"};
+    labels = json::write(json::parse(body).value()["Labels"]);
+    return {201, R"({"Id":"a"})"};
+  });
+  const auto runtime = make_docker_runtime(engine.path(), "owner");
+  REQUIRE(runtime.ok());
+  ContainerSpec spec;
+  spec.pod_uid = "u";
+  spec.groups.assign(10'000, "1000000");
+  spec.env = {"A=" + std::string(100'000, 'x')};
+  REQUIRE((*runtime)->create(spec).ok());
+  const auto all = (*runtime)->list();
+  REQUIRE(all.ok());
+  REQUIRE(all->size() == 1);
+  CHECK(all->front().listed_bytes > 200'000);
+}

@@ -14,6 +14,11 @@ constexpr std::size_t kDockerIdBytes = 64;
 constexpr std::size_t kMostReportBytes = 64 << 10;  // of a line
 constexpr std::size_t kMostMessageBytes = 2'000;
 constexpr std::int64_t kLeastMemoryBytes = 6 << 20;  // Docker refuses a lower limit
+// A container that shares the processes of its pod may be able to run code in the sandbox. pause needs next
+// to nothing; these limits leave room for the program that starts it. The long period keeps that start fast.
+constexpr ContainerSize kSandboxSize{
+    .cpu_shares = 2, .cpu_quota_us = 250'000, .cpu_period_us = 1'000'000, .memory_bytes = 32 << 20};
+constexpr int kSandboxProcesses = 64;
 
 json::Value string_map(const std::map<std::string, std::string>& map) {
   json::Value out = json::Value::object();
@@ -214,10 +219,11 @@ json::Value docker_create_body(const SandboxSpec& spec, const std::string& image
       {"NetworkMode", spec.namespaces.node_network ? "host" : kPodNetwork},
       {"IpcMode", spec.namespaces.node_ipc ? "host" : "shareable"},
       {"OomScoreAdj", spec.oom_score_adj},
-      {"CpuShares", 2},  // the fewest
+      {"PidsLimit", kSandboxProcesses},
       {"SecurityOpt", json::Value::array({"no-new-privileges"})},
       {"LogConfig", log_config()},
   });
+  add_size(kSandboxSize, host);
   if (spec.namespaces.processes == Namespaces::Processes::kNode) host.set("PidMode", "host");
   if (!spec.sysctls.empty()) host.set("Sysctls", string_map(spec.sysctls));
   add_ports(spec.ports, body, host);
@@ -229,6 +235,17 @@ json::Value docker_update_body(const ContainerSize& size) {
   json::Value body = json::Value::object();
   add_size(size, body);
   return body;
+}
+
+void note_created_bytes(json::Value& body) {
+  const std::size_t bytes = json::write(body).size();
+  body["Labels"].set(std::string(kLabelPrefix) + "bytes", std::to_string(bytes));
+}
+
+// A container of an earlier build may have this label from its image.
+std::size_t created_bytes(const json::Value& summary) {
+  const std::int64_t bytes = parse_int64(label(summary.find("Labels"), "bytes")).value_or(0);
+  return static_cast<std::size_t>(std::clamp<std::int64_t>(bytes, 0, 1 << 30));
 }
 
 ObservedContainer from_docker_inspect(const json::Value& body) {

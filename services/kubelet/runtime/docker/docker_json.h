@@ -24,6 +24,10 @@ bool named_by_kubelet(std::string_view name, const std::string& pod_uid);
 json::Value docker_create_body(const ContainerSpec& spec);
 json::Value docker_create_body(const SandboxSpec& spec, const std::string& image);
 json::Value docker_update_body(const ContainerSize& size);
+// The Engine keeps the whole body of a creation for as long as the container exists, but its list shows only
+// a part. So the size is noted in a label of the body, and read from an entry of the list.
+void note_created_bytes(json::Value& body);
+std::size_t created_bytes(const json::Value& summary);
 ObservedContainer from_docker_inspect(const json::Value& body);
 ObservedContainer from_docker_summary(const json::Value& body);  // an item of /containers/json
 // A folder of the node with files that a container has written, or that its image has put into a volume.

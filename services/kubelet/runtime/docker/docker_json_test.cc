@@ -77,6 +77,14 @@ TEST_CASE("a runtime handler runs the containers, and their sandbox remembers it
   CHECK(part(docker_create_body(container()), "Runtime").empty());
 }
 
+TEST_CASE("a sandbox has limits") {
+  const json::Value body = docker_create_body(SandboxSpec(), "i");
+  for (const char* limit : {"Memory", "MemorySwap", "CpuQuota", "PidsLimit"}) {
+    INFO(limit);
+    CHECK(body.find("HostConfig")->get_int(limit) > 0);
+  }
+}
+
 TEST_CASE("namespaces of a pod, as Docker names them") {
   using Processes = Namespaces::Processes;
   struct Row {

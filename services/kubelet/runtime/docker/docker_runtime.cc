@@ -69,7 +69,7 @@ class DockerRuntime : public Runtime {
     std::vector<ObservedContainer> out;
     ContainerListReader reader([&](const json::Value& item, std::size_t bytes) {
       ObservedContainer seen = from_docker_summary(item);
-      seen.listed_bytes = bytes;
+      seen.listed_bytes = std::max(bytes, created_bytes(item));
       const json::Value* names = item.find("Names");
       if (!names || !names->is_array()) return;
       const auto& all = names->as_array();
@@ -153,7 +153,9 @@ class DockerRuntime : public Runtime {
   }
 
   Result<void> start(const std::string& id) override {
-    return client_.order("POST", "/containers/" + id + "/start");
+    auto started = client_.order("POST", "/containers/" + id + "/start");
+    if (is_late(started)) end_container(id);  // else the Engine would go on waiting for it
+    return started;
   }
 
   // The Engine's own "stop" is not used, because it waits until the container has ended. A program can block
@@ -403,6 +405,7 @@ class DockerRuntime : public Runtime {
   // The id of the new container, or of the one that has the name already.
   Result<std::string> create_named(const std::string& name, json::Value body) {
     body["Labels"].set(std::string(kLabelPrefix) + "owner", owner_);
+    note_created_bytes(body);
     auto made = create_in_group("/containers/create?name=" + url_encode(name), body);
     if (made.ok()) return made->get_string("Id");
     if (made.error().code != ErrorCode::kConflict) return std::move(made).error();

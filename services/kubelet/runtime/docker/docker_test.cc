@@ -476,6 +476,21 @@ TEST_CASE("a container that holds up the Engine is ended all the same", "[docker
   CHECK(node.runtime->remove(*id).ok());
 }
 
+// The kernel asks the same for this link as for tracing a process.
+TEST_CASE("a container with all usual capabilities cannot reach into its sandbox", "[docker]") {
+  const char* socket = socket_path();
+  if (!socket) return;
+  REQUIRE(import_image(socket));
+  Node node(socket);
+  ContainerSpec spec = container(node, {"sleep", "1000"});
+  spec.namespaces.processes = Namespaces::Processes::kPod;
+  const auto id = node.runtime->create(spec);
+  REQUIRE(id.ok());
+  REQUIRE(node.runtime->start(*id).ok());
+  CHECK(node.runtime->exec(*id, {"cat", "/proc/1/comm"}, 60'000).value().output == "pause\n");
+  CHECK(node.runtime->exec(*id, {"ls", "/proc/1/root/"}, 60'000).value().exit_code != 0);
+}
+
 // The Engine would keep a descriptor open for each level, and fail each time.
 TEST_CASE("a container is removed, however deep its folders are", "[docker]") {
   const char* socket = socket_path();
