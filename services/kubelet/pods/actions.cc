@@ -81,6 +81,8 @@ void PodActions::forget(const std::string& pod_uid) {
   images_->forget(pod_uid);
 }
 
+bool PodActions::busy(const std::string& pod_uid) { return hooks_.busy(pod_uid) || images_->busy(pod_uid); }
+
 void PodActions::end_pulls(PodEntry& entry) { images_->end_pulls(entry); }
 
 void PodActions::set_network_ready(bool ready, const std::string& why_not) {
@@ -209,6 +211,8 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
       COX_ASSIGN_OR_RETURN(spec.hostname, kernel_hostname(*entry.pod, options_.dns.cluster_domain));
     }
     COX_ASSIGN_OR_RETURN(spec.runtime_handler, runtime_handler(*entry.pod));
+    COX_RETURN_IF_ERROR(check_size(program_size(spec)));
+    entry.programs[spec.name] = program_size(spec);
     COX_ASSIGN_OR_RETURN(const std::string id, runtime_.run_sandbox(spec));
     return inspect(id);
   };

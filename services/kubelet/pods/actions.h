@@ -48,6 +48,7 @@ class PodActions {
   void end_pulls(PodEntry& entry);  // they are of no use any more
   void set_network_ready(bool ready, const std::string& why_not);
   void forget(const std::string& pod_uid);  // the pod is gone: ends its hooks and pulls
+  bool busy(const std::string& pod_uid);    // whether one of them has not returned yet
   void stop();
 
  private:

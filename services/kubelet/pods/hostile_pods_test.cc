@@ -134,6 +134,63 @@ TEST_CASE("hostile pods: a pod that is gone ends, also while its worker is held 
   }));
 }
 
+TEST_CASE("hostile pods: a start that hangs is ended when its pod is gone") {
+  Node node;
+  HangingStarts starts(node);
+  node.run(pod_from(simple()));
+  REQUIRE(node.eventually([&] { return starts.state->begun == 1; }));
+  node.manager->pod_gone("uid-1");
+  CHECK(node.eventually([&] {
+    const std::vector<std::string> calls = node.runtime.calls();
+    return std::find(calls.begin(), calls.end(), "signal c SIGKILL") != calls.end();
+  }));
+}
+
+TEST_CASE("hostile pods: new pods wait while the node is still busy with deleted ones of their namespace") {
+  constexpr int kGone = 8;
+  Node node;
+  HangingStarts hangs(node, 0);
+  const bool in_pull = GENERATE(false, true);
+  CAPTURE(in_pull);
+  if (in_pull) {
+    node.runtime.before_pull = [state = hangs.state](const std::stop_token&) {
+      ++state->begun;
+      state->open.wait(false);
+    };
+  }
+  node.boot();
+  const auto add = [&](const std::string& ns, const std::string& uid) {
+    auto pod = pod_from(simple());
+    pod->metadata.namespace_ = ns;
+    pod->metadata.name = pod->metadata.uid = uid;
+    if (in_pull) pod->spec.containers[0].imagePullPolicy = "Always";
+    node.manager->set_pod(pod);
+  };
+  node.runtime.add_image("app:1", /*in_registry=*/true);
+  for (int i = 0; i < kGone; ++i) add("hostile", std::to_string(i));
+  REQUIRE(node.eventually([&] { return hangs.state->begun == kGone; }));
+  for (int i = 0; i < kGone; ++i) node.manager->pod_gone(std::to_string(i));
+  if (in_pull) REQUIRE(node.eventually([&] { return node.volumes->pods_on_disk().empty(); }));
+
+  add("hostile", "next");
+  const auto waits = [&] { return node.cluster.all_events().find("WaitingForCleanup") != std::string::npos; };
+  REQUIRE(node.eventually([&] { return waits() || hangs.state->begun > kGone; }));
+  REQUIRE(hangs.state->begun == kGone);
+  add("other", "victim");
+  CHECK(node.eventually([&] { return hangs.state->begun == kGone + 1; }));
+  hangs.release();
+  CHECK(node.eventually([&] { return node.cluster.was_ready("next"); }));
+}
+
+TEST_CASE("hostile pods: the settings of a sandbox have a limit") {
+  Node node;
+  node.run(pod_from(R"({"securityContext":{"sysctls":[{"name":"kernel.shm_rmid_forced","value":")" +
+                    std::string(500'000, '<') + R"("}]},"containers":[)" + container("c", kServe) + "]}"));
+  REQUIRE(node.eventually(
+      [&] { return node.ready() || node.cluster.all_events().find("2 MiB together") != std::string::npos; }));
+  CHECK(node.runtime.id_of("sandbox").empty());
+}
+
 TEST_CASE("hostile pods: the workers that were added for pods that hang end again") {
   const auto threads = [] {
     return std::distance(std::filesystem::directory_iterator("/proc/self/task"), {});

@@ -1,5 +1,6 @@
 #include "services/kubelet/pods/leftovers.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -42,14 +43,18 @@ void Leftovers::report_others() const {
 }
 
 // The worker of a pod that is gone from the API may be held up for minutes. The pod must not run meanwhile,
-// because it counts for no quota and takes no room. Its worker removes it later.
+// because it counts for no quota and takes no room. Its worker removes it later. A container that is not
+// running yet may be the one whose start holds up the worker, and the kill ends that start.
 void Leftovers::end_gone_pods(const std::vector<ObservedContainer>& all) {
   std::map<std::string, std::vector<ObservedContainer>> running;  // by pod
   for (const auto& c : all) {
-    if (c.state == RunState::kRunning && !entries_.pod(c.pod_uid) && entries_.find(c.pod_uid))
+    if (c.state != RunState::kExited && !entries_.pod(c.pod_uid) && entries_.find(c.pod_uid))
       running[c.pod_uid].push_back(c);
   }
   for (auto& [uid, containers] : running) {
+    // The kill of a container whose start hangs takes long, and the others must not wait for it.
+    std::partition(containers.begin(), containers.end(),
+                   [](const ObservedContainer& c) { return c.state == RunState::kRunning; });
     clear_aside(uid, [this, containers = std::move(containers)] {
       for (const auto& c : containers) {
         const auto ended = c.sandbox ? runtime_.stop_sandbox(c.id) : runtime_.kill(c.id);

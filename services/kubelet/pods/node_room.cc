@@ -13,6 +13,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kNodeRetryMs = 1'000;
+constexpr std::size_t kMostGonePods = 8;  // of one namespace
 
 }  // namespace
 
@@ -59,6 +60,10 @@ bool NodeRoom::admit(PodEntry& entry) {
       is_over(pod.status) || !refusal(pod).empty()) {
     return true;
   }
+  if (waits_for_gone_pods(pod)) {
+    entries_.queue().add_after(pod.metadata.uid, kNodeRetryMs);
+    return false;
+  }
   const auto node = this->node();
   if (!node.ok()) {
     log_warning(node.error().message, {{"pod", pod.metadata.namespace_ + "/" + pod.metadata.name}});
@@ -67,6 +72,20 @@ bool NodeRoom::admit(PodEntry& entry) {
   }
   memory.ended = judge(pod, *node);
   memory.admitted = !memory.ended;
+  return true;
+}
+
+// A deleted pod counts for no quota, but takes memory and threads here until the runtime has removed it, and
+// a pod can make that last. Its room is not held back, because the scheduler has given it away already, and
+// pods of other namespaces would be refused.
+bool NodeRoom::waits_for_gone_pods(const v1::Pod& pod) {
+  if (entries_.gone_pods(pod.metadata.namespace_) < kMostGonePods) return false;
+  {
+    const std::lock_guard lock(mutex_);
+    if (!waiting_.insert(pod.metadata.uid).second) return true;
+  }
+  pod_api_.event(pod, "", false, "WaitingForCleanup",
+                 "The pod starts when the node has removed deleted pods of this namespace");
   return true;
 }
 
@@ -144,6 +163,7 @@ std::optional<Rejection> NodeRoom::take(const v1::Pod& pod, const v1::Node& node
 
 void NodeRoom::release(const std::string& uid) {
   const std::lock_guard lock(mutex_);
+  waiting_.erase(uid);
   if (room_.erase(uid) > 0) wake_deferred();
 }
 

@@ -30,6 +30,7 @@ class NodeRoom {
   void release(const std::string& uid);
 
  private:
+  bool waits_for_gone_pods(const v1::Pod& pod);
   // Admits a pod that is already running, even if the node has become too small for it.
   void adopt(const v1::Pod& pod);
   // Gives the pod its room, or says why not.
@@ -45,8 +46,9 @@ class NodeRoom {
   PodEntries& entries_;
   const PodManagerOptions& options_;
   std::mutex mutex_;
-  std::map<std::string, PodRoom> room_;        // by pod uid; guarded by mutex_
-  std::set<std::string> deferred_;             // uids of pods whose resize waits for room; guarded by mutex_
+  std::map<std::string, PodRoom> room_;  // by pod uid; guarded by mutex_
+  std::set<std::string> deferred_;       // uids of pods whose resize waits for room; guarded by mutex_
+  std::set<std::string> waiting_;  // uids of pods that were told to wait for gone ones; guarded by mutex_
   std::optional<api::Resources> allocatable_;  // guarded by mutex_
 };
 

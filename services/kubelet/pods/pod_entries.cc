@@ -29,13 +29,15 @@ void PodEntries::set_pod(std::shared_ptr<const v1::Pod> pod) {
   const std::string uid = pod->metadata.uid;
   const std::lock_guard lock(mutex_);
   wanted_[uid] = std::move(pod);
+  gone_.erase(uid);
   EntryPtr& entry = entries_[uid];
   if (!entry) entry = std::make_shared<PodEntry>();
 }
 
 void PodEntries::pod_gone(const std::string& uid) {
   const std::lock_guard lock(mutex_);
-  wanted_.erase(uid);
+  const auto was = wanted_.extract(uid);
+  if (was && entries_.contains(uid)) gone_[uid] = was.mapped()->metadata.namespace_;
 }
 
 std::vector<std::shared_ptr<const v1::Pod>> PodEntries::pods() const {
@@ -65,6 +67,13 @@ std::map<std::string, PodEntries::EntryPtr> PodEntries::all() const {
 void PodEntries::erase(const std::string& uid) {
   const std::lock_guard lock(mutex_);
   entries_.erase(uid);
+  gone_.erase(uid);
+}
+
+std::size_t PodEntries::gone_pods(const std::string& ns) const {
+  const std::lock_guard lock(mutex_);
+  return static_cast<std::size_t>(
+      std::count_if(gone_.begin(), gone_.end(), [&](const auto& pod) { return pod.second == ns; }));
 }
 
 void PodEntries::post(const std::string& uid, const std::string& topic, PodEntry::Change change) {

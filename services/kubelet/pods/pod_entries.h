@@ -4,6 +4,7 @@
 // latest change of each topic.
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
@@ -51,7 +52,7 @@ struct PodEntry {
   bool sizes_unknown = false;              // an earlier kubelet may have resized its containers
   ObservedPod observed;
   PodMemory memory;
-  std::map<std::string, ProgramSize> programs;  // by container name: of its latest attempt
+  std::map<std::string, ProgramSize> programs;  // by container name ("": the sandbox): of its latest attempt
   // By the name of a note that says ImageStep::kPresent: the image that the pod may use. Its name may come to
   // mean another image before the container starts.
   std::map<std::string, std::string> image_ids;
@@ -79,6 +80,7 @@ class PodEntries {
   EntryPtr find(const std::string& uid) const;  // null: there is none
   std::map<std::string, EntryPtr> all() const;  // by pod uid
   void erase(const std::string& uid);
+  std::size_t gone_pods(const std::string& ns) const;  // how many have an entry, but are not in the API
   // Both do nothing for a pod without an entry. A change takes the place of one with the same topic that
   // still waits.
   void post(const std::string& uid, const std::string& topic, PodEntry::Change change);
@@ -92,6 +94,7 @@ class PodEntries {
   mutable std::mutex mutex_;
   std::map<std::string, EntryPtr> entries_;                       // by pod uid; guarded by mutex_
   std::map<std::string, std::shared_ptr<const v1::Pod>> wanted_;  // what the API has; guarded by mutex_
+  std::map<std::string, std::string> gone_;  // their namespaces by pod uid; guarded by mutex_
 };
 
 }  // namespace coxswain::kubelet

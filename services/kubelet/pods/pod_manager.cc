@@ -22,7 +22,8 @@ namespace {
 
 constexpr int kMaxTurns = 64;  // rounds of plan and act in one turn; needing more is a bug
 constexpr std::int64_t kWatchRetryMs = 1000;
-constexpr int kProbesAtOnce = 8;         // of one pod
+constexpr int kProbesAtOnce = 8;  // of one pod
+constexpr std::int64_t kBusyMs = 500;
 constexpr std::int64_t kUnreadMs = 250;  // until a container that could not be read is looked at again
 constexpr std::int64_t kMostListRestMs = 300'000;
 // So long a mirror pod shows that it has failed. A controller that has made it sees that, and waits before it
@@ -332,9 +333,12 @@ bool PodManager::carry_out(PodEntry& entry, const Plan& plan) {
 }
 
 void PodManager::forget(const std::string& uid) {
+  actions_.forget(uid);
+  // The pod counts for its namespace until its hooks and pulls have returned: see
+  // NodeRoom::waits_for_gone_pods().
+  if (actions_.busy(uid)) return entries_.queue().add_after(uid, kBusyMs);
   pod_api_.unwatch_references(uid);
   statuses_.forget(uid);
-  actions_.forget(uid);
   evictions_.end(uid);
   room_.release(uid);
   entries_.erase(uid);
