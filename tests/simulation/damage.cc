@@ -1,5 +1,6 @@
 // Bits that flip, in memory and on disk.
 #include <algorithm>
+#include <utility>
 
 #include "libs/store/log/record.h"
 #include "libs/store/member/term_starts.h"
@@ -143,6 +144,20 @@ bool Member::damage_log() {
   if (candidates.empty()) return false;
   const Found& victim = candidates[random_.below(candidates.size())];
   return env_.flip_bit(path, victim.offset + random_.below(victim.record.bytes));
+}
+
+// Damage can set the state back to its previous flush, which may be a copy with its mark. The log must then
+// be refused, or keep its entries. This is tried on a copy of the disk, so that the run goes on unchanged.
+void Member::check_fall_back() {
+  if (!copied_.has_value() || member_->applied().index <= copied_->index) return;
+  const store::RaftLog::Origin origin = *std::exchange(copied_, std::nullopt);
+  store::FaultEnv env(1);
+  env.replace_files(env_.durable_files());
+  const auto log = store::RaftLog::open({&env, kLogDir, kLogSegmentBytes}, origin);
+  if (log.ok() && (*log)->last_index() < member_->applied().index)
+    fail("durable log", "member " + std::to_string(id_) +
+                            " would give up its log if its state fell back to entry " +
+                            std::to_string(origin.index));
 }
 
 }  // namespace coxswain::simulation

@@ -136,6 +136,7 @@ void Member::replace_disk(const DiskCopy& copy) {
   disk_ = copy.state == nullptr ? store::make_memory_disk() : copy_of(copy.state);
   data_id_ = copy.data_id;
   durable_.clear();
+  copied_.reset();
   held_ = 0;
   clean_ = true;
 }

@@ -116,6 +116,7 @@ void Member::start(Time time) {
   if (env_.crashed() || (!started.ok() && started.error().code != ErrorCode::kCorruption)) return fall();
   working_ = false;
   if (!started.ok()) return refuse(started.error().message);
+  check_fall_back();
   if (company_.has_value()) company_->care->start();
   planted_ = Damage::kNone;  // it reads everything it has when it starts: no bit of it is wrong
   if (outside_.verbose()) note("starts at entry " + std::to_string(member_->applied().index));
@@ -374,6 +375,7 @@ void Member::installed(const store::Applied& applied) {
   if (outside_.verbose()) note("takes the state of entry " + std::to_string(applied.index));
   durable_.clear();
   held_ = std::max(held_, applied.index);
+  copied_ = {applied.index, applied.term, {}, true};
   if (planted_ != Damage::kLog) planted_ = Damage::kNone;
   take_state();
 }

@@ -201,6 +201,7 @@ class Member : private store::MemberHost {
   bool add_key();
   bool damage_row(store::Engine& engine);
   bool damage_log();
+  void check_fall_back();
 
   const raft::MemberId id_;
   Outside& outside_;
@@ -234,6 +235,8 @@ class Member : private store::MemberHost {
   std::uint64_t revisions_hash_ = 0;           // ...and the share of its revisions
   std::map<raft::Index, raft::Term> durable_;  // behind held_
   raft::Index held_ = 0;                       // everything up to here is in the state
+  std::optional<store::RaftLog::Origin>
+      copied_;  // the latest copy of a state, until check_fall_back() has tried it
   raft::Term led_ = 0;
   raft::Index reported_commit_ = 0;
   raft::Configuration configuration_before_;

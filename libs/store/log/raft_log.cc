@@ -5,6 +5,7 @@
 #include "libs/common/base/check.h"
 #include "libs/common/base/wire.h"
 #include "libs/store/log/record.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
@@ -99,7 +100,12 @@ Result<void> RaftLog::recover(const Origin& origin) {
     COX_RETURN_IF_ERROR(append(std::nullopt, {}));
     return sync();
   }
-  if (origin.copied && (last_ < origin.index || term(origin.index) != origin.term)) {
+  // A copy is newer than all that was committed here, so a crash while it was adopted leaves a log that
+  // begins before it. Any other log has gone on after the copy, and a damaged state has fallen back to the
+  // mark.
+  const bool before_copy =
+      origin.copied && (base_ < origin.index || raft::planted(raft::Mutant::kLogGivenUpForOldCopy));
+  if (before_copy && term(origin.index) != origin.term) {
     COX_RETURN_IF_ERROR(reserve(bytes_for(1, 0)));
     return restart(origin.index, origin.term);
   }
@@ -237,6 +243,8 @@ void RaftLog::add(const raft::Entry& entry, std::uint64_t number) {
 Result<void> RaftLog::restart(raft::Index index, raft::Term term) {
   raft::HardState state = hard_state_;
   state.commit = index;
+  // The term of the message that brought the copy is stored only later. No entry may be newer than the term.
+  if (state.term < term) state = {term, raft::kNoMember, index};
   if (wal_ != nullptr) {
     std::vector<std::string> records;
     if (wal_->segment_is_empty()) records.push_back(mark());

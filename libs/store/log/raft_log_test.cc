@@ -239,7 +239,7 @@ TEST_CASE("a log starts again after a state that was copied") {
   FaultEnv env(8);
   {
     auto log = open(env);
-    REQUIRE(write(*log, HardState{2, 7, 3}, {}).ok());
+    REQUIRE(write(*log, HardState{7, 3, 3}, {}).ok());
     write_all(*log, entries(2, 1, 60));
     REQUIRE(log->reserve(RaftLog::bytes_for(1, 0)).ok());
     REQUIRE(log->restart(100, 5).ok());
@@ -247,7 +247,7 @@ TEST_CASE("a log starts again after a state that was copied") {
     CHECK(log->last_index() == 100);
     CHECK(log->term(100) == 5);
     CHECK_FALSE(log->term(99).has_value());
-    CHECK(log->hard_state() == HardState{2, 7, 100});  // the term and the vote are kept
+    CHECK(log->hard_state() == HardState{7, 3, 100});  // the term and the vote are kept
     write_all(*log, entries(6, 101, 160));
   }
   auto log = open(env, 100, 5);
@@ -255,7 +255,7 @@ TEST_CASE("a log starts again after a state that was copied") {
   CHECK(log->last_index() == 160);
   CHECK(log->term(100) == 5);
   CHECK(log->entries(101, 161, raft::kNoLimit).size() == 60);
-  CHECK(log->hard_state() == HardState{2, 7, 100});
+  CHECK(log->hard_state() == HardState{7, 3, 100});
   const auto before = env.list("/log").value().size();
   REQUIRE(log->truncate_prefix(140).ok());
   CHECK(env.list("/log").value().size() < before);
@@ -307,6 +307,51 @@ TEST_CASE("a copied state: the log starts again only when it does not fit, and o
     CHECK((*log)->first_index() == row.first);
     CHECK((*log)->last_index() == row.last);
   }
+}
+
+// A damaged state falls back to its previous flush, which may be the copy, with its mark.
+TEST_CASE("a log that has gone on after a copy is never given up for that copy") {
+  FaultEnv env(10);
+  auto log = open(env);
+  REQUIRE(log->reserve(RaftLog::bytes_for(1, 0)).ok());
+  REQUIRE(log->restart(100, 5).ok());
+  write_all(*log, entries(5, 101, 160));
+  const RaftLog::Origin copy{100, 5, {}, true};
+  SECTION("it begins after the copy") {
+    REQUIRE(log->truncate_prefix(150).ok());
+    REQUIRE(log->first_index() > 101);
+    log.reset();
+    const auto opened = RaftLog::open(small(env), copy);
+    REQUIRE_FALSE(opened.ok());
+    CHECK(opened.error().code == ErrorCode::kCorruption);
+    CHECK(open(env, 150, 5)->last_index() == 160);
+  }
+  SECTION("it begins at the copy, and no longer knows its term") {
+    write_all(*log, entries(6, 101, 160));
+    log.reset();
+    const std::vector<std::string> files = env.list("/log").value();
+    REQUIRE(env.remove("/log/" + *std::min_element(files.begin(), files.end())).ok());
+    const auto opened = RaftLog::open(small(env), copy);
+    REQUIRE(opened.ok());
+    CHECK((*opened)->last_index() == 160);
+  }
+}
+
+// The member may crash before it has stored the term of the message that brought the copy.
+TEST_CASE("the term of a log is never below that of the copy after which it starts again") {
+  FaultEnv env(11);
+  {
+    auto log = open(env);
+    REQUIRE(write(*log, HardState{2, 7, 0}, entries(2, 1, 3)).ok());
+    SECTION("it was started again") {
+      REQUIRE(log->reserve(RaftLog::bytes_for(1, 0)).ok());
+      REQUIRE(log->restart(100, 5).ok());
+    }
+    SECTION("only the state was replaced") {}
+  }
+  const auto log = RaftLog::open(small(env), {100, 5, {}, true});
+  REQUIRE(log.ok());
+  CHECK((*log)->hard_state() == HardState{5, raft::kNoMember, 100});
 }
 
 }  // namespace

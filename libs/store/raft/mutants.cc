@@ -77,6 +77,7 @@ constexpr std::array<const char*, static_cast<std::size_t>(Mutant::kCount)> kNam
     "empty-member-votes",
     "start-counted-too-early",
     "copy-beside-original",
+    "log-given-up-for-old-copy",
 };
 static_assert(kNames.back() != nullptr);
 

@@ -80,6 +80,8 @@ enum class Mutant : std::uint8_t {
   kEmptyMemberVotes,      // an empty member votes without asking whether others have data
   kStartCountedTooEarly,  // a start counts even if it fails before any connection to a member
   kCopyBesideOriginal,    // the start of a copy counts although the original is connected
+  // A bug in a member whose damaged state has fallen back to an earlier flush.
+  kLogGivenUpForOldCopy,  // the log starts again after a copied state, although it has gone on since
   kCount,
 };
 
