@@ -149,6 +149,19 @@ TEST_CASE("a member does not replace its state by a copy that lacks writes which
   CHECK(follower.member.applied().index == 11);
 }
 
+TEST_CASE("a state that is rebuilt before its first flush has the first voters") {
+  Follower follower;
+  raft::Message append = Follower::from_leader(raft::MessageKind::kAppend);
+  append.entries.push_back({2, 1, raft::EntryKind::kData, nullptr});
+  append.commit = 1;
+  follower.step(std::move(append));
+  follower.member.flushed(make_error(ErrorCode::kResourceExhausted, "no room"));
+  follower.clock.advance_ms(60'000);
+  follower.member.upkeep();
+  REQUIRE(follower.member.health() == Health::kServing);
+  CHECK(History(follower.engine).applied()->configuration.voters == std::vector<raft::MemberId>{1, 2, 3});
+}
+
 TEST_CASE("a write is not forwarded again while it is still on its way") {
   Follower follower;
   const auto wait = [&follower] {  // longer than an election time-out

@@ -96,6 +96,7 @@ Result<void> Member::rebuild_engine() {
   COX_RETURN_IF_ERROR(options_.engine->reopen());
   State state;
   COX_ASSIGN_OR_RETURN(Applied applied, history_->load(&state));
+  if (applied.configuration.voters.empty()) applied.configuration = options_.initial;  // never flushed
   COX_ASSIGN_OR_RETURN(const bool copied, history_->copied());
   if (applied.index > applied_.index) {  // the engine has the copied state that it had refused
     const Error newer = make_error(ErrorCode::kIo, "the state is newer than the log");
