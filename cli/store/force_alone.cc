@@ -22,7 +22,8 @@ void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
       "writes.\n"
       "  - Writes that failed or got no answer may have been stored.\n"
       "  - The other members must never start again: together they would continue the old cluster.\n"
-      "    Move their data directories (store/) away first, and delete them when the new cluster works:\n");
+      "    First move their folders store and their files STORE away. Delete them when the new cluster "
+      "works:\n");
   for (const store::MemberRecord& other : alone.others())
     sayf("      member %llu (%s) at %s\n", static_cast<unsigned long long>(other.id), other.name.c_str(),
          other.peer_address.c_str());

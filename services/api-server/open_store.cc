@@ -47,7 +47,7 @@ Result<void> check_store_is_there(const ServerOptions& options) {
                         " is empty, but this api-server has had a store there. Is its disk mounted? If the "
                         "data is lost, " +
                         replace + "restore a backup (coxctl store snapshot restore), or delete " + note +
-                        " to begin with an empty store");
+                        " to begin with an empty store, for example as a new member");
 }
 
 void note_store(const ServerOptions& options) {
@@ -86,9 +86,7 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
     log_error(why);
     kill(getpid(), SIGTERM);  // an orderly end: it has nothing to serve any more
   };
-  // An api-server that joins a group cannot begin an empty cluster, and its directory may be that of a
-  // removed member.
-  if (!group.join) COX_RETURN_IF_ERROR(check_store_is_there(options));
+  COX_RETURN_IF_ERROR(check_store_is_there(options));
   group.founding_timeout_ms = options.initial_cluster_timeout_seconds * 1000;
   auto store = store::open_group_store(std::move(group));
   if (store.ok()) note_store(options);

@@ -160,6 +160,12 @@ def test_members_without_their_disks_begin_no_empty_cluster(s, group):
         member.launch()
         wait_until("it does not start", 20, lambda: member.process.poll() is not None)
         check("Is its disk mounted?" in member.log.read_text(), "it says why")
+        flags = member.flags
+        member.flags = flags + ["--initial-cluster-state", "existing", "--cluster-id", "any"]
+        member.launch()
+        wait_until("it does not start with the flags of a member that was added", 20, lambda: member.process.poll() is not None)
+        check(not (member.data / "store/MEMBER").exists(), "it has made no new directory")
+        member.flags = flags
         (member.data / "STORE").unlink()  # as if the whole data directory were lost
         member.launch()
     for member in (two, three):

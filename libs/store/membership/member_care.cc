@@ -75,7 +75,10 @@ void MemberCare::consider_voting() {
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
     notice("this member refuses connections with other members: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);
-  member_.abstain(!why.empty());
+  // A member that joins gets its vote only after it has data. If it is asked before, it has lost that data,
+  // or has the flags of another member. It has no first members to wait for, so it waits for a leader.
+  const bool joins = beginner.empty && raft.configuration().voters.empty();
+  member_.abstain(joins || !why.empty());
   // A member that is empty, or has not spoken with the others yet, has not begun to serve.
   why_not_to_read_ = beginner.empty || !standing.silence.empty() ? "" : why;
   const DataElsewhere data = data_elsewhere(standing, beginner);

@@ -95,6 +95,24 @@ TEST_CASE("a first member that has lost its disk does not vote for one that has 
   CHECK(cluster.get(2, "new") == "value");
 }
 
+TEST_CASE("a member that joins with an empty directory gives no vote", "[open-group]") {
+  Cluster cluster;
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.restore(id, 10);
+  for (std::uint64_t id = 1; id <= 2; ++id) cluster.open(id, cluster.of_restored(id));
+  REQUIRE(eventually([&] { return cluster.put(1, "new", "value").ok(); }));
+  for (std::uint64_t id = 1; id <= 2; ++id) cluster.close(id);
+  cluster.wipe(2);
+  GroupStoreOptions joining = cluster.of_restored(2);
+  joining.join = true;  // as `member add` has printed it, before the restore
+  cluster.open(2, joining);
+  cluster.open(3, cluster.of_restored(3));          // it has never met member 2, and accepts it
+  std::this_thread::sleep_for(milliseconds(1500));  // several elections
+  REQUIRE(cluster.admin(3).status().leader == 0);
+  CHECK(cluster.says(2, "no leader has sent it data yet"));
+  cluster.open(1, cluster.of_restored(1));
+  CHECK(cluster.get(3, "new") == "value");
+}
+
 TEST_CASE("a backup that is tried on a removed machine does not stop the last member", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
