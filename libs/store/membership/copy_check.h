@@ -11,6 +11,8 @@
 //   If the address has changed, it waits longer, because the original may be starting.
 // An answer of another member, or of a process with other data, counts as no answer. So does a connection on
 // which nothing is sent.
+// A member whose address has changed repeats the check when it reaches other members, because it may have had
+// no network before.
 // Nothing is written to the disk, because the copy may have to replace the original later. Pure.
 #pragma once
 

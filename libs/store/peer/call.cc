@@ -65,6 +65,7 @@ Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& 
   };
   const Error that_is = make_error(ErrorCode::kPermissionDenied, "that is " + (*stream)->common_name());
   if (other && !is_of_members(**stream)) return refuse(that_is);
+  COX_RETURN_IF_ERROR(options.on_contact(at));
   COX_ASSIGN_OR_RETURN(const Start start, introduce(options, to));
   Hello hello = make_hello(options, to, purpose, start, version);
   if (const auto sent = (*stream)->write(frame(encode_hello(hello))); !sent.ok()) return named(sent.error());

@@ -8,6 +8,7 @@
 #include <list>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <thread>
 
 #include "libs/common/base/check.h"
@@ -41,7 +42,9 @@ constexpr auto kResumePause = std::chrono::milliseconds(200);
 class TlsTransportImpl : public TlsTransport {
  public:
   TlsTransportImpl(PeerOptions options, std::unique_ptr<TlsPeers> tls)
-      : options_(std::move(options)), tls_(std::move(tls)) {}
+      : options_(std::move(options)), tls_(std::move(tls)) {
+    options_.on_contact = [this](const PeerAddress& at) { return check_copy_again(at); };
+  }
   ~TlsTransportImpl() override { stop(); }
 
   Result<void> listen() {
@@ -103,6 +106,13 @@ class TlsTransportImpl : public TlsTransport {
   void learn_address(const Hello& hello);
   // Checks whether this member is a copy. Until that is ruled out, it answers only its own checks.
   void check_copy(Held& held);
+  Result<void> check_copy_again(const PeerAddress& contact);
+  // Connects to the next of the `places` of `check`. False: the answer is known, or this is being stopped.
+  bool ask_next(CopyCheck& check, const std::map<std::string, PeerAddress>& places, Held& held);
+  bool stops() {
+    const std::lock_guard lock(mutex_);
+    return stopping_;
+  }
   void speak();
   bool speaks() {
     const std::lock_guard lock(mutex_);
@@ -111,14 +121,14 @@ class TlsTransportImpl : public TlsTransport {
   void accept_all();
   void serve(int fd, Work& work);
   Result<Hello> greet(TlsStream& stream);
-  Result<void> check(const Hello& hello, const TlsStream& stream) const;
+  Result<void> check(const Hello& hello, const TlsStream& stream);
   Result<void> take_mail(TlsStream& stream, const Hello& hello);
   Result<void> take_state(TlsStream& stream, const Hello& hello);
   Result<raft::Message> message_of(const Hello& hello, std::string_view bytes) const;
   Result<void> take_rows(TlsStream& stream, raft::Message message, StatesComing::State state);
   Result<void> give_state(StateToSend& state, const PeerAddress& at, MemberId to, Held& held);
 
-  const PeerOptions options_;
+  PeerOptions options_;  // changed only by the constructor
   const std::unique_ptr<TlsPeers> tls_;
   std::unique_ptr<Door> door_;
   std::map<MemberId, PeerAddress> wanted_;
@@ -130,6 +140,9 @@ class TlsTransportImpl : public TlsTransport {
   std::map<MemberId, std::unique_ptr<MemberMail>> senders_;
   std::map<MemberId, PeerAddress> said_;  // where members said they are; they may not be in `wanted_` yet
   Works works_;                           // oldest first
+  std::map<std::string, PeerAddress> earlier_;  // addresses of this member; empty: it has not moved
+  std::set<std::string> contacts_;              // addresses of members that check_copy_again() has allowed
+  std::string original_;                        // why it allows no more of them
 
   StatesComing coming_;
   std::thread thread_;
@@ -277,34 +290,73 @@ void TlsTransportImpl::speak() {
     if (id != options_.id) add_sender(id, at);
 }
 
-void TlsTransportImpl::check_copy(Held& held) {
+bool TlsTransportImpl::ask_next(CopyCheck& check, const std::map<std::string, PeerAddress>& places,
+                                Held& held) {
   constexpr std::int64_t kStepMs = 50, kPauseMs = 1000;
+  const CopyCheck::Place* place = check.next();
+  if (place == nullptr) return false;
+  const auto who = ask_itself(*tls_, options_, places.at(place->address), held, options_.version);
+  check.heard(who.has_value() ? &*who : nullptr, options_.clock->now_ms());
+  const bool same_data = who.has_value() && who->data_id == options_.life.data_id;
+  const std::int64_t pause_ms =
+      same_data || check.next() == nullptr ? 0 : std::min(options_.own_patience_ms / 4, kPauseMs);
+  for (std::int64_t ms = 0; ms < pause_ms && !stops(); ms += kStepMs)
+    std::this_thread::sleep_for(std::chrono::milliseconds(kStepMs));
+  return !stops();
+}
+
+void TlsTransportImpl::check_copy(Held& held) {
   std::map<std::string, PeerAddress> places = {{text_of(options_.address), options_.address}};
   std::vector<CopyCheck::Place> questions = {{text_of(options_.address), options_.own_patience_ms}};
-  const auto ask_also_at = [&](const PeerAddress& earlier) {
-    if (places.emplace(text_of(earlier), earlier).second)
-      questions.push_back({text_of(earlier), options_.moved_patience_ms});
-  };
-  if (options_.earlier_address.has_value()) ask_also_at(*options_.earlier_address);
   {
     const std::lock_guard lock(mutex_);
+    const auto ask_also_at = [&](const PeerAddress& earlier) {
+      if (!places.emplace(text_of(earlier), earlier).second) return;
+      questions.push_back({text_of(earlier), options_.moved_patience_ms});
+      earlier_.emplace(text_of(earlier), earlier);
+    };
+    if (options_.earlier_address.has_value()) ask_also_at(*options_.earlier_address);
     if (const auto known = wanted_.find(options_.id); known != wanted_.end()) ask_also_at(known->second);
   }
   CopyCheck check(options_.life, std::move(questions));
   std::string told;
-  while (const CopyCheck::Place* place = check.next()) {
-    const auto who = ask_itself(*tls_, options_, places.at(place->address), held, options_.version);
-    check.heard(who.has_value() ? &*who : nullptr, options_.clock->now_ms());
+  while (ask_next(check, places, held))
     if (std::string why = check.why_not(); why != told) options_.on_silence(told = std::move(why));
-    const bool same_data = who.has_value() && who->data_id == options_.life.data_id;
-    const std::int64_t pause_ms = same_data ? 0 : std::min(options_.own_patience_ms / 4, kPauseMs);
-    for (std::int64_t ms = 0; ms < pause_ms && !held.stopped(); ms += kStepMs)
-      std::this_thread::sleep_for(std::chrono::milliseconds(kStepMs));
-    if (held.stopped()) return;
+  if (check.takes_part()) speak();
+}
+
+// The silence at an earlier address may only have meant that this machine had no network yet. So a member
+// that has moved asks there again whenever it reaches a member at another address for the first time.
+Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
+  std::unique_lock lock(mutex_);
+  if (earlier_.empty() || contacts_.count(text_of(contact)) > 0) return {};
+  if (!original_.empty()) return make_error(ErrorCode::kUnavailable, original_);
+  const std::map<std::string, PeerAddress> places = earlier_;
+  lock.unlock();
+  std::vector<CopyCheck::Place> questions;
+  for (const auto& [text, at] : places) questions.push_back({text, options_.own_patience_ms / 4});
+  CopyCheck check(options_.life, std::move(questions));
+  Held held;
+  while (ask_next(check, places, held)) continue;
+  lock.lock();
+  if (stopping_) return make_error(ErrorCode::kUnavailable, "this member stops");
+  if (original_.empty() && check.takes_part()) {
+    contacts_.insert(text_of(contact));
+    return {};
   }
-  if (!check.takes_part()) return;
-  if (!told.empty()) options_.on_silence("");
-  speak();
+  if (!original_.empty()) return make_error(ErrorCode::kUnavailable, original_);
+  const std::string why = original_ = check.why_not();
+  // A member that has taken part may have the newest writes, so it goes on with the members that it has met.
+  const bool took_part = !contacts_.empty();
+  lock.unlock();
+  if (took_part)
+    options_.on_refusal(
+        "another process with the data of this member answers at its earlier address, so it "
+        "connects to no further members. Stop that process for good, then restart this one. "
+        "If this is a copy of that machine, stop this one");
+  else
+    options_.on_silence(why);
+  return make_error(ErrorCode::kUnavailable, why);
 }
 
 // ---- what comes in ----
@@ -380,7 +432,7 @@ Result<Hello> TlsTransportImpl::greet(TlsStream& stream) {
   return hello;
 }
 
-Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream) const {
+Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream) {
   const auto refuse = [](const std::string& why) { return make_error(ErrorCode::kPermissionDenied, why); };
   if (stream.common_name() != member_name(hello.from) || !is_of_members(stream))
     return refuse("its certificate is not that of member " + std::to_string(hello.from) +
@@ -414,6 +466,7 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   if (hello.to != options_.id)
     return refuse("it looks for member " + std::to_string(hello.to) + ", this is member " +
                   std::to_string(options_.id) + ": check the addresses");
+  COX_RETURN_IF_ERROR(check_copy_again({hello.host, hello.port}));
   // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
   // keeps it from voting, so that comes first.
   const Result<void> admitted = options_.admit(hello.from, hello.life(), Contact::kCaller);

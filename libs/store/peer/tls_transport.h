@@ -35,6 +35,11 @@ struct PeerOptions {
   // Called before this member introduces itself to another one. Returns the start that it names. If empty:
   // the start in `life`.
   std::function<Result<Start>(raft::MemberId)> introduce;
+  // Called when a member has been reached at an address, before the introduction, which an error prevents.
+  // The transport sets it.
+  std::function<Result<void>(const PeerAddress&)> on_contact = [](const PeerAddress&) {
+    return Result<void>();
+  };
   PeerAddress address;  // this member's address, which it reports to the other members
   // Before it connects to others, this member checks whether its data directory is a copy of a running
   // member's (membership/copy_check.h). These are the times that it waits for an answer at its own address
