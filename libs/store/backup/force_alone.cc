@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <map>
 
 #include "libs/common/base/clock.h"
 #include "libs/common/files/owner.h"
@@ -115,11 +116,22 @@ Result<std::string> ForceAlone::own_address() const {
                                                 " can be reached by other members");
 }
 
-std::uint64_t ForceAlone::highest_id() const {
+// The highest id is kept so that no id is given twice. The members whose place this one has taken are kept
+// because its flags may name them, which `coxctl store member replace` must know when this directory is lost.
+std::vector<MemberRecord> ForceAlone::removed(const std::string& own_address) const {
   std::uint64_t highest = identity_.member;
   for (const MemberRecord& record : records_) highest = std::max(highest, record.id);
   for (const raft::MemberId id : applied_.configuration.members()) highest = std::max(highest, id);
-  return highest;
+  const auto own = std::ranges::find(records_, identity_.member, &MemberRecord::id);
+  const std::string name = own == records_.end() ? "" : own->name;
+  std::map<std::uint64_t, MemberRecord> by_id;
+  by_id[highest].id = highest;
+  for (const std::uint64_t id : identity_.instead_of)
+    by_id[id] = {id, MemberRole::kRemoved, name, own_address, "", 0};
+  std::vector<MemberRecord> out;
+  for (const auto& [id, record] : by_id)
+    if (id != identity_.member) out.push_back(record);
+  return out;
 }
 
 Result<Restored> ForceAlone::write(const std::string& to) const {
@@ -128,8 +140,8 @@ Result<Restored> ForceAlone::write(const std::string& to) const {
   options.dir = to;
   options.member_id = identity_.member;
   options.instead_of = identity_.instead_of;  // it is started with the same flags as before
-  options.highest_id = highest_id();
   COX_ASSIGN_OR_RETURN(std::string address, own_address());
+  options.removed = removed(address);
   options.members = {{options.member_id, std::move(address)}};
   options.cluster_id = make_uuid(system_random());
   COX_ASSIGN_OR_RETURN(const auto restore, Restore::open(std::move(options)));

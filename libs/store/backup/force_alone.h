@@ -48,7 +48,7 @@ class ForceAlone {
   ForceAlone(std::string dir, Identity identity) : dir_(std::move(dir)), identity_(std::move(identity)) {}
   Result<void> read();
   Result<std::string> own_address() const;
-  std::uint64_t highest_id() const;  // the highest member id that the group has used
+  std::vector<MemberRecord> removed(const std::string& own_address) const;  // see RestoreOptions
   Result<Restored> write(const std::string& to) const;
 
   const std::string dir_;

@@ -148,7 +148,7 @@ Result<void> Restore::Work::seal() {
     group.voters = {1};
   else
     for (const GroupMember& voter : identity->voters) group.voters.push_back(voter.id);
-  if (options.highest_id > options.member_id) group.removed = options.highest_id;
+  group.removed = options.removed;
   group.bump_revision = options.bump_revision;
   group.random = make_uuid(system_random());
   group.unix_ms = system_clock().unix_ms();

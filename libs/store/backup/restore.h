@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "libs/store/admin.h"
 #include "libs/store/backup/snapshot_file.h"
 #include "libs/store/env/env.h"
 #include "libs/store/open.h"
@@ -22,8 +23,8 @@ struct RestoreOptions {
   std::vector<GroupMember> members;
   std::uint64_t member_id = 1;
   std::vector<std::uint64_t> instead_of;  // older ids that this member's flags may still name
-  // The highest member id of the old group. New members get higher ids, so that no id is reused.
-  std::uint64_t highest_id = 0;
+  // Members of the old group that the new one lists as removed, each once. New members get higher ids.
+  std::vector<MemberRecord> removed;
   std::string cluster_id;                  // the same for all new members; empty: a random id
   Revision bump_revision = 1'000'000'000;  // added to the revision if the clock is behind; > 0
   Env* env = nullptr;                      // not owned; null: the real operating system

@@ -65,7 +65,8 @@ Result<void> RestoredState::finish(const RestoredGroup& group, const RaftLog::Op
   if (group.voters.size() == 1) beginning += hash_bytes(group.random);
   COX_RETURN_IF_ERROR(add(*restored_history(beginning, revision_)));
   COX_RETURN_IF_ERROR(add(*restored_level(revision_)));
-  if (group.removed != raft::kNoMember) COX_RETURN_IF_ERROR(add(*removed_member(group.removed, revision_)));
+  for (const MemberRecord& record : group.removed)
+    COX_RETURN_IF_ERROR(add(*removed_member(record, revision_)));
   applied.index = kRestoredIndex;
   applied.term = kRestoredTerm;
   applied.revision = applied.compacted = applied.swept = revision_;

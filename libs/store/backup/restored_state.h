@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "libs/store/admin.h"
 #include "libs/store/engine/engine.h"
 #include "libs/store/log/raft_log.h"
 #include "libs/store/mvcc/state_hash.h"
@@ -16,10 +17,10 @@ namespace coxswain::store {
 // The group that continues with a snapshot.
 struct RestoredGroup {
   std::vector<raft::MemberId> voters;
-  raft::MemberId removed = raft::kNoMember;  // new members get ids above this one
-  Revision bump_revision = 0;                // as of RestoreOptions
-  std::string random;                        // different for each restore
-  std::int64_t unix_ms = 0;                  // the time of the restore on this machine
+  std::vector<MemberRecord> removed;  // as of RestoreOptions
+  Revision bump_revision = 0;         // as of RestoreOptions
+  std::string random;                 // different for each restore
+  std::int64_t unix_ms = 0;           // the time of the restore on this machine
 };
 
 class RestoredState {

@@ -94,11 +94,9 @@ Result<MemberRecord> decode_member(std::string_view bytes) {
   return record;
 }
 
-EntryPtr removed_member(std::uint64_t id, Revision at) {
-  MemberRecord record;
-  record.id = id;
+EntryPtr removed_member(MemberRecord record, Revision at) {
   record.role = MemberRole::kRemoved;
-  return make_entry(key_of(id), encode_member(record), at, at, 1);
+  return make_entry(key_of(record.id), encode_member(record), at, at, 1);
 }
 
 const MemberRecord* MemberList::find(std::uint64_t id) const {

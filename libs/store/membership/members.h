@@ -33,8 +33,8 @@ struct MemberList {
   const MemberRecord* find(std::uint64_t id) const;
 };
 MemberList read_members(const State::Snapshot& state);
-// Returns the row of a removed member of which only the id is known, for a restored state.
-EntryPtr removed_member(std::uint64_t id, Revision at);
+// Returns the row of a removed member, for a restored state.
+EntryPtr removed_member(MemberRecord record, Revision at);
 Revision members_version(const State::Snapshot& state);  // MemberList::version, without reading the list
 
 // Errors: the address is not HOST:PORT, or the name has other characters than letters, digits, '-', '_' and
