@@ -15,6 +15,7 @@
 #include "libs/store/env/ballast.h"
 #include "libs/store/membership/admission.h"
 #include "libs/store/membership/identity.h"
+#include "libs/store/membership/replace.h"
 #include "libs/store/membership/starts.h"
 #include "libs/store/peer/door.h"
 #include "libs/store/peer/handshake.h"
@@ -105,6 +106,29 @@ Result<std::unique_ptr<Store>> open_and_trim(ReplicaOptions replica) {
   return store;
 }
 
+// Returns an empty text if the file cannot be read.
+std::string text_of_file(Env& env, const std::string& path) {
+  constexpr std::size_t kLongest = 1u << 20;
+  const auto file = env.open(path, false);
+  return file.ok() ? (*file)->read_at(0, kLongest).value_or("") : "";
+}
+
+// A directory without the file MEMBER is new, or is that of an api-server that was alone. If it were that of
+// a member, it could become a cluster of one beside its group. So other files must not know other members.
+Result<void> check_is_no_member(Env& env, const std::string& dir) {
+  const Result<OwnLife> life = decode_life(text_of_file(env, dir + "/LIFE"));
+  const Result<StartCounts> counts = decode_starts(text_of_file(env, dir + "/STARTS"));
+  const bool took_part = life.ok() && (!life->address.empty() || !life->met.empty());
+  if (!took_part && (!counts.ok() || counts->others.empty())) return {};
+  return make_error(
+      ErrorCode::kCorruption,
+      dir +
+          "/MEMBER is missing, but this is the directory of a member of a group, which may have newer "
+          "writes. "
+          "Bring the file back, if you can. Otherwise move the whole folder away. Then, while a majority of "
+          "the other members runs: coxctl store member replace. Without one, restore a snapshot");
+}
+
 // ---- a member ----
 
 // The only voter becomes the leader at once. But its directory may be an old copy from the time when it was
@@ -135,7 +159,8 @@ Result<Identity> settle_identity(Env& env, const GroupStoreOptions& options) {
     return make_error(ErrorCode::kInvalidArgument,
                       options.local.dir +
                           " has the store of an api-server that was alone. If the group has its data from "
-                          "another api-server: move this folder away, and join with coxctl store member add. "
+                          "another api-server: move this folder and the file STORE away, and join with "
+                          "coxctl store member add. "
                           "Otherwise start this one first, with --member-id 1 --initial-cluster 1=HOST:PORT, "
                           "and add the other members to it");
   }
@@ -148,8 +173,10 @@ Result<Identity> settle_identity(Env& env, const GroupStoreOptions& options) {
 // Otherwise they would begin an empty cluster.
 Result<void> begin_with_own_data(Env& env, GroupStoreOptions* options) {
   COX_ASSIGN_OR_RETURN(const std::optional<Identity> found, load_identity(env, options->local.dir));
+  if (found.has_value()) return {};
+  COX_RETURN_IF_ERROR(check_is_no_member(env, options->local.dir));
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(options->local.dir));
-  const bool was_alone = !found.has_value() && std::find(names.begin(), names.end(), "FORMAT") != names.end();
+  const bool was_alone = std::find(names.begin(), names.end(), "FORMAT") != names.end();
   if (!was_alone || options->join || options->member_id != 1 || options->members.size() < 2) return {};
   std::erase_if(options->members, [](const GroupMember& member) { return member.id != 1; });
   if (options->local.on_event != nullptr)
@@ -325,6 +352,7 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options) {
                           " of a group; start it with --member-id " + std::to_string(identity->member) +
                           " and --initial-cluster");
   }
+  COX_RETURN_IF_ERROR(check_is_no_member(env, options.dir));
   replica.ballast = hold_space(env, options.dir);
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<Starts> starts, begin_alone(replica.ballast, options));
   if (const Result<void> there = check_log_is_there(env, options.dir, starts->life_then()); !there.ok())
@@ -357,6 +385,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
   ReplicaOptions replica;
   COX_ASSIGN_OR_RETURN(replica.lock, lock_directory(env, options.local.dir));
+  COX_RETURN_IF_ERROR(check_state_is_folder(options.local.dir));
   COX_RETURN_IF_ERROR(begin_with_own_data(env, &options));
   COX_ASSIGN_OR_RETURN(const Identity identity, settle_identity(env, options));
   MemberOptions& member = replica.member;

@@ -32,8 +32,9 @@ std::optional<std::uint64_t> parse_hex64(std::string_view text) {
 }
 
 Error damaged() {
-  return make_error(ErrorCode::kCorruption,
-                    "the file MEMBER is damaged; replace this member (coxctl store member replace)");
+  return make_error(
+      ErrorCode::kCorruption,
+      "the file MEMBER is damaged; do not delete it, but replace this member (coxctl store member replace)");
 }
 
 bool read_line(const std::vector<std::string>& words, Identity* identity) {
@@ -147,7 +148,9 @@ Result<void> check_identity(const Identity& found, const GroupStoreOptions& opti
   };
   if (found.member != options.member_id) {
     return refuse("is the data directory of member " + std::to_string(found.member) + ", not of member " +
-                  std::to_string(options.member_id) + "; give every member its own");
+                  std::to_string(options.member_id) + "; give every member its own. If member " +
+                  std::to_string(found.member) +
+                  " has replaced it on this machine, change the id in --member-id and --initial-cluster");
   }
   if (!options.cluster_id.empty() && found.cluster != options.cluster_id) {
     return refuse("has data of cluster " + found.cluster +

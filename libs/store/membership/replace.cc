@@ -68,6 +68,19 @@ Result<void> check_replaced(const std::optional<Identity>& found, const Replaced
 
 }  // namespace
 
+Result<void> check_state_is_folder(const std::string& dir) {
+  const std::string state = dir + "/state";
+  std::error_code ignored;
+  if (!is_mount_point(state) && !fs::is_symlink(state, ignored)) return {};
+  return make_error(
+      ErrorCode::kInvalidArgument,
+      "a volume is mounted at " + state +
+          ", or it is a link, but a member of a group must be able to put another folder there. "
+          "Nothing was changed. Unmount the volume, also in /etc/fstab, or replace the link by a "
+          "folder. Then copy its files into the folder. The whole of " +
+          dir + " may be a volume, and so may its folder raft");
+}
+
 Result<void> check_can_be_moved(const std::string& dir) {
   const std::string log = dir + "/raft";  // it may be alone on a disk of its own
   if (is_mount_point(log)) {
@@ -79,6 +92,7 @@ Result<void> check_can_be_moved(const std::string& dir) {
             "the volume elsewhere, and copy its files into the folder first). To have the log on a volume "
             "again, stop the api-server and move the files of the new log there");
   }
+  if (is_mount_point(dir + "/state")) return check_state_is_folder(dir);
   if (!is_mount_point(dir)) return {};
   return make_error(
       ErrorCode::kInvalidArgument,

@@ -31,6 +31,9 @@ Result<std::unique_ptr<FileLock>> lock_replaced(Env& env, const ReplacedMember& 
 // none.
 Result<std::string> replace_directory(Env& env, const ReplacedMember& member, std::uint64_t fresh);
 
+// Whether the state in `dir` can be replaced by a copy from another member (engine/adoption.h).
+// kInvalidArgument: it is a volume of its own, or a link.
+Result<void> check_state_is_folder(const std::string& dir);
 // Whether the directory can be renamed, to put another one in its place. kInvalidArgument: a volume is
 // mounted there.
 Result<void> check_can_be_moved(const std::string& dir);

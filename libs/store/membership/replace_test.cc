@@ -42,7 +42,7 @@ TEST_CASE("the new directory of a member: nothing of what is mounted in the old 
   fs::remove_all(home);
 }
 
-TEST_CASE("a directory is not moved while a volume is mounted there, or where its log is") {
+TEST_CASE("a directory is not moved while a volume is mounted there, or where its log or its state is") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -50,9 +50,9 @@ TEST_CASE("a directory is not moved while a volume is mounted there, or where it
   std::string home = (fs::temp_directory_path() / "coxswain-replace-XXXXXX").string();
   REQUIRE(::mkdtemp(home.data()) != nullptr);
   const std::string dir = home + "/store", disk = home + "/disk";
-  fs::create_directories(dir + "/raft");
+  for (const char* part : {"/raft", "/state"}) fs::create_directories(dir + part);
   fs::create_directory(disk);
-  for (const std::string& point : {dir, dir + "/raft"}) {
+  for (const std::string& point : {dir, dir + "/raft", dir + "/state"}) {
     INFO(point);
     CHECK(check_can_be_moved(dir).ok());
     REQUIRE(::mount(disk.c_str(), point.c_str(), nullptr, MS_BIND, nullptr) == 0);

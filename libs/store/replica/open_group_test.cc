@@ -189,6 +189,33 @@ TEST_CASE("no id is given again after force-alone", "[open-group]") {
   CHECK(cluster.add(1, 9)->id == 4);
 }
 
+// `coxctl store member replace` needs these records when the disk of the member is lost.
+TEST_CASE("the list of members still says whose place a member has after force-alone", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  REQUIRE(eventually([&] { return cluster.transfer(1, 1).ok(); }));
+  cluster.close(2);
+  REQUIRE(cluster.replace(1, 2) == 4);
+  const GroupStoreOptions flags = cluster.restarted(cluster.of_three(2));
+  cluster.open(4, flags);
+  REQUIRE(cluster.get(4, "key") == "value");
+  for (const std::uint64_t id : {1, 3, 4}) cluster.close(id);
+  {
+    const auto forced = ForceAlone::open(cluster.dir(2));
+    REQUIRE(forced.ok());
+    REQUIRE((*forced)->finish().ok());
+  }
+  cluster.open(4, flags);
+  REQUIRE(cluster.get(4, "key") == "value");
+  const std::vector<MemberView> members = cluster.admin(4).status().members;
+  REQUIRE(members.size() == 2);
+  CHECK(members[0].record.id == 2);
+  CHECK(members[0].record.role == MemberRole::kRemoved);
+  CHECK(members[0].record.peer_address == flags.members.back().peer_address);
+}
+
 TEST_CASE("a member votes until its removal takes effect", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
@@ -399,6 +426,24 @@ TEST_CASE("copies of the machines do not shut out members that are restarted", "
   CHECK_FALSE(cluster.told("is an old copy"));
 }
 #endif
+
+TEST_CASE("a copy whose network comes late asks for its original again", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  REQUIRE(cluster.all_have_said_who_they_are(1));
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);  // for the copy, they cannot be reached
+  const std::unique_ptr<Store> copy = cluster.start_copy(1);
+  const auto says = [&copy](const std::string& words) {
+    return eventually([&] { return copy->stats().not_serving_reason.find(words) != std::string::npos; });
+  };
+  REQUIRE(eventually([&] { return cluster.told("whether another process runs with the same data"); }));
+  REQUIRE(says("no leader is known"));
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
+  REQUIRE(says("a copy of that of a running member"));
+  for (std::uint64_t id = 1; id <= 3; ++id) CHECK(cluster.get(id, "key") == "value");
+  CHECK_FALSE(cluster.told("is an old copy"));
+}
 
 TEST_CASE("disks of machines that hang are used in other machines", "[open-group]") {
   Cluster cluster;
@@ -660,6 +705,29 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     std::filesystem::rename(aside, file);
     cluster.open(3, cluster.of_three(3));
     CHECK(cluster.get(3, "key") == "value");
+  }
+  SECTION("without the file MEMBER") {
+    cluster.close(1);
+    const std::string dir = cluster.dir(1), also = GENERATE("/MEMBER", "/LIFE", "/STARTS");
+    CAPTURE(also);
+    std::filesystem::rename(dir + "/MEMBER", dir + ".member");
+    std::filesystem::remove(dir + also);
+    const auto refused = [](const Result<std::unique_ptr<Store>>& opened) {
+      return !opened.ok() && opened.error().message.find("MEMBER is missing") != std::string::npos;
+    };
+    REQUIRE(refused(open_group_store(cluster.of_three(1))));
+    CHECK(refused(open_group_store(cluster.options(1, {}))));
+    CHECK(refused(open_local_store(cluster.of_three(1).local)));
+    CHECK_FALSE(std::filesystem::exists(dir + "/MEMBER"));
+  }
+  SECTION("with a state that cannot be replaced by a copy") {
+    cluster.close(3);
+    const std::string state = cluster.dir(3) + "/state", elsewhere = cluster.dir(3) + ".state";
+    std::filesystem::rename(state, elsewhere);
+    std::filesystem::create_directory_symlink(elsewhere, state);
+    const auto opened = open_group_store(cluster.of_three(3));
+    REQUIRE(!opened.ok());
+    CHECK(opened.error().message.find("or it is a link") != std::string::npos);
   }
   SECTION("another member's") {
     cluster.close(3);
