@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "libs/common/base/sleep.h"
+#include "libs/common/base/text_map.h"
 #include "libs/common/log/contain.h"
 #include "libs/common/log/log.h"
 
@@ -62,9 +63,7 @@ FlowCounts::Kind kind_of(const Flow& flow) {
 }
 
 // An IPv4 address is its own number. Those of IPv6 have the highest bit.
-std::uint64_t number_of_ipv6(std::string_view address) {
-  return std::hash<std::string_view>()(address) | std::uint64_t{1} << 63;
-}
+std::uint64_t number_of_ipv6(std::string_view address) { return hash_text(address) | std::uint64_t{1} << 63; }
 
 std::uint64_t sender_of(const Flow& flow) {
   return flow.source_ipv6.empty() ? flow.source : number_of_ipv6(flow.source_ipv6);
