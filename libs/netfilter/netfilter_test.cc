@@ -111,10 +111,10 @@ TEST_CASE("the kernel takes every expression, and nft can print the table") {
        AddSet{"clients", {Part::kAddress}, {Part::kAddress}, true},
        AddElement{"pairs", key_of(kNode) + key_of(kNode), "", ""},
        AddElement{"ports", key_of(6, 30080), "", "pick"},
-       AddRule{"post", mark_is_set(0x4000) + flip_mark(0x4000) + masquerade_rules().front()},
-       AddRule{"post", Rule{LoadConnection{LoadConnection::kStatus, 0}} + source +
-                           Rule{LoadField{PacketField::kDestinationAddress, 1}, InSet{"pairs", 0},
-                                Masquerade{false}}},
+       AddRule{"post", mark_is_set(0x4000) + flip_mark(0x4000) + masquerade_rules(kFirstPortForPods).front()},
+       AddRule{"post",
+               Rule{LoadConnection{LoadConnection::kStatus, 0}} + source +
+                   Rule{LoadField{PacketField::kDestinationAddress, 1}, InSet{"pairs", 0}, Masquerade{0}}},
        AddRule{"forward", connection_is_new() +
                               address_in(PacketField::kSourceAddress, Range::parse("10.244.0.0/16"), false) +
                               set_mark(0x4000)},

@@ -226,8 +226,8 @@ struct Writer {
     });
   }
   void operator()(const Masquerade& e) {
-    if (!e.random_ports) return expression("masq", [] {});
-    (*this)(LoadValue{big_endian_16(32768), 0});  // the first port behind the node ports
+    if (e.first_port == 0) return expression("masq", [] {});
+    (*this)(LoadValue{big_endian_16(e.first_port), 0});
     (*this)(LoadValue{big_endian_16(65535), 1});
     expression("masq", [&] {
       out.u32(NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY | NF_NAT_RANGE_PROTO_SPECIFIED);
@@ -404,11 +404,11 @@ Rule set_mark(std::uint32_t bit) {
   return {LoadMark{0}, Bits{0, host_order_32(~bit), host_order_32(bit)}, SetMark{0}};
 }
 
-std::vector<Rule> masquerade_rules() {
+std::vector<Rule> masquerade_rules(std::uint16_t first_port) {
   std::vector<Rule> out;
   for (const int protocol : {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP})
-    out.push_back(protocol_is(static_cast<std::uint8_t>(protocol)) + Rule{Masquerade{true}});
-  out.push_back({Masquerade{false}});
+    out.push_back(protocol_is(static_cast<std::uint8_t>(protocol)) + Rule{Masquerade{first_port}});
+  out.push_back({Masquerade{0}});
   return out;
 }
 

@@ -169,8 +169,8 @@ struct TranslateDestination {  // no other program's rule translates the connect
   int port = -1;  // -1: the port stays what it is
   bool operator==(const TranslateDestination&) const = default;
 };
-struct Masquerade {   // see masquerade_rules()
-  bool random_ports;  // from 32768 on; it uses registers 0 and 1
+struct Masquerade {          // see masquerade_rules(); it uses registers 0 and 1
+  std::uint16_t first_port;  // the port is a random one from this one on. 0: it stays if it is free
   bool operator==(const Masquerade&) const = default;
 };
 struct Reject {
@@ -208,7 +208,10 @@ Rule set_mark(std::uint32_t bit);
 // A whole chain that gives connections the address of this machine as their source. Their sender must not
 // choose the port: what the receiver sends to that port counts as an answer, so the sender would get the
 // traffic for a node port or for a server of the machine.
-std::vector<Rule> masquerade_rules();
+std::vector<Rule> masquerade_rules(std::uint16_t first_port);
+// Pods get no node port even by chance. Clients of a Service get more ports, because all clients of one
+// endpoint share them.
+inline constexpr std::uint16_t kFirstPortForPods = 32768, kFirstPortForClients = 1024;
 
 std::string host_order_32(std::uint32_t value);
 

@@ -2,10 +2,12 @@
 
 #include <arpa/inet.h>
 #include <catch2/catch.hpp>
+#include <poll.h>
 #include <sched.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 #include <limits>
 
@@ -57,6 +59,15 @@ class Receiver {
   bool receives_now() {
     char byte;
     return ::recv(descriptor_, &byte, 1, MSG_DONTWAIT) == 1;
+  }
+  std::uint16_t port_of_next_sender() {
+    pollfd arrival{descriptor_, POLLIN, 0};
+    REQUIRE(::poll(&arrival, 1, 30'000) == 1);
+    sockaddr_in sender{};
+    socklen_t size = sizeof sender;
+    char byte;
+    REQUIRE(::recvfrom(descriptor_, &byte, 1, 0, reinterpret_cast<sockaddr*>(&sender), &size) == 1);
+    return ntohs(sender.sin_port);
   }
   void send(const char* address, std::uint16_t port) {
     const sockaddr_in where = to_sockaddr(address, port);
@@ -353,6 +364,41 @@ TEST_CASE("a node port belongs to its Service, also when Docker maps it to a pod
     client.send("192.0.2.10", 30082);  // no Service has this port
     CHECK(pod.receives());
   }
+}
+
+TEST_CASE("clients of a node port share all unprivileged ports, but pods get only high ones") {
+  if (::unshare(CLONE_NEWNET) != 0 ||
+      std::system("ip link set lo up && for i in 192.0.2.10 192.0.2.11 192.0.2.12 192.0.2.50 10.244.0.9; do "
+                  "ip addr add $i/32 dev lo; done") != 0) {
+    WARN("SKIPPED: no right to make a network namespace, or no program `ip`");
+    return;
+  }
+  auto dataplane = make_nft_dataplane();
+  REQUIRE(dataplane.ok());
+  Proxy proxy(**dataplane);
+  Surroundings around = kAround;
+  around.nodes = {*parse_ipv4("192.0.2.12")};
+  const ServiceInput service{
+      "ns/dns",
+      make_service("ns/dns", R"("type":"NodePort","clusterIP":"10.96.0.1",)"
+                             R"("ports":[{"name":"dns","port":53,"protocol":"UDP","nodePort":30080}])"),
+      {make_slice(R"({"addresses":["192.0.2.11"]})", R"({"name":"dns","port":53,"protocol":"UDP"})")}};
+  const auto synced = proxy.sync(around, {service}, 0);
+  if (!synced.ok()) FAIL(synced.error().message);
+  Receiver endpoint("192.0.2.11", 53);
+  const auto lowest_port_for = [&](const char* client) {
+    std::uint16_t lowest = 65535;
+    for (std::uint16_t port = 100; port < 164; ++port) {
+      Receiver(client, port).send("192.0.2.10", 30080);
+      lowest = std::min(lowest, endpoint.port_of_next_sender());
+    }
+    return lowest;
+  };
+  CHECK(lowest_port_for("10.244.0.9") >= 32768);
+  CHECK(lowest_port_for("192.0.2.12") >= 32768);  // another node, which masquerades its pods
+  const std::uint16_t of_stranger = lowest_port_for("192.0.2.50");
+  CHECK(of_stranger >= 1024);
+  CHECK(of_stranger < 32768);
 }
 
 TEST_CASE("a client keeps its endpoint when kube-proxy starts again") {

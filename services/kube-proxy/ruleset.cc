@@ -150,7 +150,17 @@ void add_hooks(Transaction& out) {
                         destination_is_translated() + kLoadSource +
                             Rule{LoadField{PacketField::kDestinationAddress, 1}, InSet{"neighbours", 0}} +
                             go_to("hide_source")});
-  for (Rule& rule : masquerade_rules()) out.push_back(AddRule{"hide_source", std::move(rule)});
+}
+
+// The pods of other nodes come to a node port with the address of their node.
+void add_masquerading(const Surroundings& around, Transaction& out) {
+  out.push_back(
+      AddRule{"hide_source", address_in(PacketField::kSourceAddress, around.pods) + go_to("hide_pod")});
+  out.push_back(
+      AddRule{"hide_source", kLoadSource + Rule{InSet{kTables[kNodes].name, 0}} + go_to("hide_pod")});
+  for (Rule& rule : masquerade_rules(kFirstPortForClients))
+    out.push_back(AddRule{"hide_source", std::move(rule)});
+  for (Rule& rule : masquerade_rules(kFirstPortForPods)) out.push_back(AddRule{"hide_pod", std::move(rule)});
 }
 
 std::string chain_name(const char* kind, const ServicePlan& plan, const PortPlan& port) {
@@ -360,10 +370,11 @@ void Ruleset::reset(const Surroundings& surroundings, Clients clients, Changes& 
   for (const AddSet& table : kTables) out.commands.push_back(table);
   for (const char* chain : {"services", "cluster_ip_services", "unserved", "unserved_cluster_ip",
                             "mark_masquerade", "keep_destination", "reject_service", "drop_service", "leave",
-                            "from_outside", "strangers", "hide_source"})
+                            "from_outside", "strangers", "hide_source", "hide_pod"})
     out.commands.push_back(AddChain{chain, {}});
   add_routing(surroundings, out.commands);
   add_hooks(out.commands);
+  add_masquerading(surroundings, out.commands);
   out.ends = {{out.commands.size(), ""}};
 }
 

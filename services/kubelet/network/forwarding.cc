@@ -67,17 +67,20 @@ void add_host_ports(const ForwardingOptions& options, Transaction& out) {
 }
 
 // conntrack must not see a packet with a forged sender: it would take it for the answer in a flow.
-void drop_forged_senders(const ForwardingOptions& options, Transaction& out) {
+void keep_out_forged_senders(const ForwardingOptions& options, Transaction& out) {
   out.push_back(AddChain{"forged_senders", Hook{Hook::kPrerouting, Hook::kFilter, kBeforeConntrack}});
-  const auto drop = [&out](const Rule& packets) {
-    out.push_back(
-        AddRule{"forged_senders", packets + arrives_at("lo", false) + Rule{Verdict{Verdict::kDrop, ""}}});
+  const auto add = [&out](const Rule& packets, const Expression& action) {
+    out.push_back(AddRule{"forged_senders", packets + arrives_at("lo", false) + Rule{action}});
   };
   // Only the bridge has pods behind it. Another sender with the address of a pod would use up the connections
   // of that pod. The first address of the pods is the node's own: it may call itself by that one.
-  drop(address_in(PacketField::kSourceAddress, options.pods) + arrives_at(kBridge, false));
-  // Before conntrack, all packets count as invalid except the node's own, such as its broadcasts.
-  drop(packet_is_invalid() + address_is_local(PacketField::kSourceAddress) + arrives_at("loopback0", false));
+  add(address_in(PacketField::kSourceAddress, options.pods) + arrives_at(kBridge, false),
+      Verdict{Verdict::kDrop, ""});
+  // Before conntrack, all packets count as invalid except the node's own, such as its broadcasts. The others
+  // are not dropped here: the kernel refuses them when it routes them, and those that only pass a bridge may
+  // be from a virtual machine that rightly has this address in its own network.
+  add(packet_is_invalid() + address_is_local(PacketField::kSourceAddress) + arrives_at("loopback0", false),
+      DoNotTrack{});
 }
 
 // Packets that no ordinary socket sends.
@@ -147,7 +150,8 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   Transaction out{AddTable{}, DeleteTable{}, AddTable{},
                   AddChain{"postrouting", Hook{Hook::kPostrouting, Hook::kNat, 100}}};
   out.push_back(AddChain{"hide_source", {}});
-  for (Rule& rule : masquerade_rules()) out.push_back(AddRule{"hide_source", std::move(rule)});
+  for (Rule& rule : masquerade_rules(kFirstPortForPods))
+    out.push_back(AddRule{"hide_source", std::move(rule)});
   add_host_ports(options, out);
   out.push_back(AddRule{"postrouting", from_pods +
                                            address_in(PacketField::kDestinationAddress, options.cluster) +
@@ -155,7 +159,7 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   out.push_back(AddRule{
       "postrouting",
       from_pods + Rule{LoadOutputInterface{0}, Compare{Compare::kNotEqual, 0, bridge}} + hide_source()});
-  drop_forged_senders(options, out);
+  keep_out_forged_senders(options, out);
   drop_forgeries(options, out);
   if (options.open_connections == 0) return out;
   limit_other_machines(options, out);

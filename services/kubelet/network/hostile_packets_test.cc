@@ -189,6 +189,27 @@ TEST_CASE("a neighbour cannot answer its own datagram in the name of the node or
   }
 }
 
+TEST_CASE("an address of the node is refused as the sender, except between bridged virtual machines") {
+  if (!own_network()) return;
+  const Network net;
+  for (const char* server : {kMachine, kVictim})
+    net.check_delivery(net.neighbour, kMachine, datagram(kMachine, server), false);
+  const Pod first("veth4", "02:42:0a:f4:00:08", kMachine), second("veth5", "02:42:0a:f4:00:09", "192.0.2.60");
+  REQUIRE(shell(
+      "ip link add br9 up type bridge && ip link set veth4 master br9 && ip link set veth5 master br9"));
+  filter_bridge("br9");
+  bool arrived = false;
+  for (int attempt = 0; attempt < 10 && !arrived; ++attempt)
+    arrived = reaches(first.process(), second.process(), "192.0.2.60");
+  CHECK(arrived);
+  // Such a flow would count as one of the node, and would not be forgotten when the table is crowded.
+  const auto remembered = netfilter::forget_flows(
+      [](const netfilter::Flow& flow) { return flow.destination == parse_ipv4("192.0.2.60"); });
+  REQUIRE(remembered.ok());
+  CHECK(*remembered == 0);
+  CHECK(shell("ip link del br9"));
+}
+
 // They come back through a network card, with the address of the node as their sender.
 TEST_CASE("the node hears its own broadcasts") {
   if (!own_network()) return;

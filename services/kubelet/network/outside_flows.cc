@@ -27,6 +27,14 @@ constexpr std::int64_t kLookEveryMs = 500;
 
 bool is_crowded(std::size_t used, std::size_t most) { return used > most / 4 * 3; }
 
+bool is_little(std::size_t flows, std::size_t most) { return flows < most / 64; }
+
+std::size_t used_entries() {
+  std::size_t out = 0;
+  std::ifstream("/proc/sys/net/netfilter/nf_conntrack_count") >> out;
+  return out;
+}
+
 // How many flows the senders have beyond `share` each.
 std::size_t beyond(const Senders& senders, std::size_t share) {
   std::size_t out = 0;
@@ -109,13 +117,11 @@ FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::siz
 
 Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
   MadeRoom out;
-  std::size_t used = 0;
-  std::ifstream("/proc/sys/net/netfilter/nf_conntrack_count") >> used;
-  if (!is_crowded(used, most)) return out;
+  if (!is_crowded(used_entries(), most)) return out;
   COX_ASSIGN_OR_RETURN(const std::set<std::uint64_t> own, own_senders());
   const auto loopback = netfilter::Range::parse("127.0.0.0/8");
   FlowCounts outside;
-  used = 0;  // the kernel's number includes entries whose time is over
+  std::size_t used = 0;  // the kernel's number includes entries whose time is over
   COX_RETURN_IF_ERROR(netfilter::forget_flows_with_ipv6([&](const Flow& flow) {
     ++used;
     if (!pods.contains(flow.source) && !loopback.contains(flow.source) && !own.contains(sender_of(flow)))
@@ -136,22 +142,45 @@ Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
   return out;
 }
 
+void Rest::after_look(std::size_t forgotten, std::size_t used, std::size_t most) {
+  turns_left_ = is_crowded(used, most) && is_little(forgotten, most) ? kTurns : 0;
+  fewest_ = used;
+}
+
+bool Rest::skips_turn(std::size_t used, std::size_t most) {
+  fewest_ = std::min(fewest_, used);
+  if (turns_left_ == 0 || !is_little(used - fewest_, most)) return false;
+  --turns_left_;
+  return true;
+}
+
 std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()> most,
                        std::function<void(std::uint8_t protocol)> slow_down) {
   return std::jthread([pods, most = std::move(most), slow_down = std::move(slow_down)](std::stop_token stop) {
     auto quiet_until = std::chrono::steady_clock::now();  // a flood must not fill the log
+    Rest rest;
     const auto look = [&] {
-      const Result<MadeRoom> made = make_room(pods, most());
-      if (made.ok() && made->forgotten == 0) return;
+      const std::size_t size = most(), before = used_entries();
+      if (rest.skips_turn(before, size) || !is_crowded(before, size)) return;
+      const Result<MadeRoom> made = make_room(pods, size);
+      const std::size_t forgotten = made.ok() ? made->forgotten : 0, after = used_entries();
+      // What has come during the look counts as growth: the look may not have seen it.
+      rest.after_look(forgotten, std::min(before, after), size);
+      if (made.ok() && forgotten == 0 && !is_crowded(after, size)) return;
       if (made.ok()) std::ranges::for_each(made->crowded, slow_down);
       if (std::chrono::steady_clock::now() < quiet_until) return;
       quiet_until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
       if (!made.ok())
         return log_warning("cannot make room in the conntrack table", {{"error", made.error().message}});
+      if (forgotten == 0)
+        return log_warning(
+            "the conntrack table is nearly full, mostly with flows of this node and its pods: raise "
+            "net.netfilter.nf_conntrack_max",
+            {{"flows", std::to_string(after)}});
       log_warning(
           "the conntrack table was nearly full, so flows from other machines were forgotten: raise "
           "net.netfilter.nf_conntrack_max if this is not an attack",
-          {{"flows", std::to_string(made->forgotten)}});
+          {{"flows", std::to_string(forgotten)}});
     };
     while (sleep_for_ms(kLookEveryMs, stop)) contain("room in the conntrack table", look);
   });

@@ -37,8 +37,23 @@ struct MadeRoom {
 // Costs next to nothing while a quarter of the table is free. `pods`: the addresses of this node's pods.
 Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most);
 
-// Calls make_room() twice a second until the thread is destroyed, and `slow_down` for each crowded protocol.
-// It has a thread of its own, because a full table blocks the threads that talk to the api-server.
+// Pure. Reading a crowded table is expensive. So a look that has freed little is followed by a rest, which
+// ends early when the table grows. `used` of `most` entries are in the table.
+class Rest {
+ public:
+  static constexpr int kTurns = 20;
+
+  void after_look(std::size_t forgotten, std::size_t used, std::size_t most);
+  bool skips_turn(std::size_t used, std::size_t most);
+
+ private:
+  int turns_left_ = 0;
+  std::size_t fewest_ = 0;  // entries since the look
+};
+
+// Calls make_room() twice a second, except during a Rest, until the thread is destroyed, and `slow_down` for
+// each crowded protocol. It has a thread of its own, because a full table blocks the threads that talk to the
+// api-server.
 std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()> most,
                        std::function<void(std::uint8_t protocol)> slow_down);
 

@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <string>
@@ -43,6 +44,31 @@ TEST_CASE("a crowded table loses the flows that matter least, and those of the l
   const FlowCounts forgotten = flows_to_forget(forged, 3000, 3200);
   CHECK(forgotten.of[FlowCounts::kDatagrams].size() == 1000);
   CHECK(forgotten.of[FlowCounts::kConnected].empty());
+}
+
+TEST_CASE("a crowded table that cannot be relieved is read seldom, unless it grows") {
+  struct Row {
+    const char* what;
+    std::size_t forgotten;
+    std::vector<std::size_t> used;  // of 3,200: after the look, and at the next turns; the last one stays
+    int skipped;
+  };
+  const Row rows[] = {{"nothing to forget", 0, {2800}, Rest::kTurns},
+                      {"a trickle from outside", 5, {2800, 2805}, Rest::kTurns},
+                      {"a flood goes on", 500, {2800}, 0},
+                      {"a flood begins", 0, {2800, 2810, 2820, 2850}, 2},
+                      {"a flood takes what pods have given up", 0, {3200, 2000, 2600}, 1},
+                      {"there is room again", 0, {2400}, 0}};
+  for (const Row& row : rows) {
+    INFO(row.what);
+    Rest rest;
+    CHECK_FALSE(rest.skips_turn(row.used.front(), 3200));
+    rest.after_look(row.forgotten, row.used.front(), 3200);
+    const auto used_at = [&](std::size_t turn) { return row.used[std::min(turn, row.used.size() - 1)]; };
+    int skipped = 0;
+    for (std::size_t turn = 1; turn < 100 && rest.skips_turn(used_at(turn), 3200); ++turn) ++skipped;
+    CHECK(skipped == row.skipped);
+  }
 }
 
 constexpr const char *kMachine = "192.0.2.10", *kAttacker = "192.0.2.50", *kClient = "192.0.2.51";
