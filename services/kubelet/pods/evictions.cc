@@ -5,15 +5,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "libs/common/base/clock.h"
 #include "libs/common/log/log.h"
 
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kRestFactor = 20;  // times as long as the last measurement took
-// How long a decision waits for the measurement of a pod, and for the end of the last pod that was evicted.
-constexpr std::int64_t kPatienceMs = 30'000;
+constexpr std::int64_t kRestFactor = 20;           // times as long as the last measurement took
+constexpr std::int64_t kCountPatienceMs = 30'000;  // how long a decision waits for the counts of all pods
+// How long it waits for the end of the last pod that was evicted. To end a start that hangs takes up to 30 s.
+constexpr std::int64_t kVictimPatienceMs = 60'000;
 // A node can have thousands of finished pods, so they share one lane.
 constexpr const char* kLaneOfFinished = "finished pods";
 
@@ -39,21 +39,23 @@ std::int64_t Evictions::look() {
     disk_shortage_ = 0;
   else if (disk_shortage_ == 0)
     disk_shortage_ = ++disk_shortages_;
+  if (disk_shortage_ == 0) wait_.reset();
   if (shortages.empty()) said_spared_ = false;
   begin_measurements(pods);
   if (waits_for_victims(pods)) return options_.eviction_ms;
   for (const Shortage& shortage : shortages) {
-    const auto measured = candidates(shortage, pods);
-    if (!measured) return options_.eviction_ms / 10;
-    const std::vector<Eviction> chosen = relieve(shortage, *measured);
+    if (shortage.what != Shortage::Of::kMemory && waits_for_counts(pods)) return options_.eviction_ms / 10;
+    const std::vector<Eviction> chosen = relieve(shortage, candidates(shortage, pods));
     if (chosen.empty()) continue;
     for (const Eviction& eviction : chosen) {
       victims_.insert(eviction.pod_uid);
       evict_(eviction);
     }
-    victims_until_ms_ = system_clock().now_ms() + kPatienceMs;
+    victims_until_ms_ = now_ms() + kVictimPatienceMs;
+    wait_.reset();
     return options_.eviction_ms;
   }
+  wait_.reset();
   if (!shortages.empty() && !std::exchange(said_spared_, true)) {
     log_warning("this node is short of a resource, but evicting pods would free little of it: make room",
                 {{"resource", resource_name(shortages.front())}});
@@ -68,7 +70,8 @@ Evictions::Subjects Evictions::subjects() const {
     const PodEntries::EntryPtr entry = entries_.find(pod->metadata.uid);
     if (!entry) continue;
     const std::lock_guard lock(entry->inbox_mutex);
-    if (entry->footprint && !entry->footprint->cleared) out[pod->metadata.uid] = {pod, entry->footprint};
+    if (!entry->footprint || entry->footprint->cleared) continue;
+    out[pod->metadata.uid] = {pod, entry->footprint, entry->footprint->over || entry->evicted_ms.has_value()};
   }
   return out;
 }
@@ -76,11 +79,11 @@ Evictions::Subjects Evictions::subjects() const {
 // A shortage ends the rest of all pods, because the pod that causes it may have been small when it was last
 // measured. A pod that is over does not grow, and is measured once for each shortage.
 void Evictions::begin_measurements(const Subjects& pods) {
-  const std::int64_t now = system_clock().now_ms();
+  const std::int64_t now = now_ms();
   const std::lock_guard lock(mutex_);
   std::erase_if(measurements_, [&](const auto& known) { return !pods.contains(known.first); });
   for (const auto& [uid, subject] : pods) {
-    const bool over = subject.footprint->over;
+    const bool over = subject.over;
     if (disk_shortage_ == 0 && (over || !has_disk_limits(*subject.pod))) continue;
     Measurement& last = measurements_[uid];
     const bool is_needed = disk_shortage_ != 0 && !is_current(last, subject);
@@ -94,22 +97,28 @@ void Evictions::begin_measurements(const Subjects& pods) {
 }
 
 bool Evictions::is_current(const Measurement& measurement, const Subject& subject) const {
-  return measurement.shortage == disk_shortage_ && measurement.over == subject.footprint->over;
+  return measurement.shortage == disk_shortage_ && measurement.over == subject.over;
 }
 
 void Evictions::measure(const Subject& subject, int shortage, const std::stop_token& stop) {
   const std::string& uid = subject.pod->metadata.uid;
-  const std::int64_t began = system_clock().now_ms(), began_processor = thread_processor_ms();
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto own = measurements_.find(uid); own != measurements_.end()) own->second.has_turn = true;
+  }
+  const std::int64_t began = now_ms(), began_processor = thread_processor_ms();
   PodUse use = measure_disk(*subject.pod, *subject.footprint, volumes_, shortage != 0, stop);
   if (stop.stop_requested()) return;
-  const std::int64_t ended = system_clock().now_ms(), processor_ms = thread_processor_ms() - began_processor;
-  if (!subject.footprint->over) {
+  if (!subject.over) {
     if (auto why = exceeded_limit(*subject.pod, use)) evict_({uid, *std::move(why)});
   }
+  // These count only for a shortage, because Kubernetes does not count them for limits.
+  if (shortage != 0) add_deleted_files(use, *subject.footprint, volumes_.pod_dir(uid), stop);
+  const std::int64_t ended = now_ms(), processor_ms = thread_processor_ms() - began_processor;
   const std::lock_guard lock(mutex_);
   const auto own = measurements_.find(uid);
   if (own == measurements_.end()) return;
-  own->second = {std::nullopt, 0, processor_ms, std::move(use), shortage, subject.footprint->over};
+  own->second = {std::nullopt, false, 0, processor_ms, std::move(use), shortage, subject.over};
   // Pods with many files share their part of the processor, and do not lengthen the rest of smaller ones.
   std::int64_t shared_ms = 0;
   for (const auto& [other, last] : measurements_)
@@ -120,26 +129,42 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
 
 bool Evictions::waits_for_victims(const Subjects& pods) {
   std::erase_if(victims_, [&](const std::string& uid) { return !pods.contains(uid); });
-  return !victims_.empty() && system_clock().now_ms() < victims_until_ms_;
+  return !victims_.empty() && now_ms() < victims_until_ms_;
 }
 
-std::optional<std::vector<Candidate>> Evictions::candidates(const Shortage& shortage, const Subjects& pods) {
-  const std::int64_t now = system_clock().now_ms();
+bool Evictions::waits_for_counts(const Subjects& pods) {
+  const std::int64_t now = now_ms();
+  if (!wait_) {
+    wait_ = Wait{{}, now + kCountPatienceMs};
+    for (const auto& [uid, subject] : pods) wait_->pods.insert(uid);
+  }
+  if (now >= wait_->until_ms) return false;
+  const std::lock_guard lock(mutex_);
+  return std::any_of(pods.begin(), pods.end(), [&](const auto& pod) {
+    const auto& [uid, subject] = pod;
+    const Measurement& last = measurements_[uid];
+    return wait_->pods.contains(uid) && !victims_.contains(uid) && !is_current(last, subject) &&
+           now - last.busy_since_ms.value_or(now) < kCountPatienceMs;
+  });
+}
+
+// For a disk, it needs wait_. A pod without a count is left out if that is not its fault: it has come too
+// late, or another finished pod holds up the lane.
+std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Subjects& pods) {
   std::vector<Candidate> out;
   for (const auto& [uid, subject] : pods) {
     if (victims_.contains(uid)) continue;  // it is slow to end, and must not protect the others
-    Candidate& candidate =
-        out.emplace_back(Candidate{subject.pod.get(), subject.footprint->over, std::nullopt});
     if (shortage.what == Shortage::Of::kMemory) {
-      candidate.use = measure_memory(*subject.pod, *subject.footprint, volumes_);
+      out.push_back(
+          {subject.pod.get(), subject.over, measure_memory(*subject.pod, *subject.footprint, volumes_)});
       continue;
     }
     const std::lock_guard lock(mutex_);
     const Measurement& last = measurements_[uid];
     if (is_current(last, subject))
-      candidate.use = last.use;
-    else if (now - last.busy_since_ms.value_or(now) < kPatienceMs)
-      return std::nullopt;
+      out.push_back({subject.pod.get(), subject.over, last.use});
+    else if (wait_->pods.contains(uid) && (!subject.over || last.has_turn))
+      out.push_back({subject.pod.get(), subject.over, std::nullopt});
   }
   return out;
 }

@@ -41,10 +41,12 @@ class Evictions {
   struct Subject {
     std::shared_ptr<const v1::Pod> pod;
     std::shared_ptr<const Footprint> footprint;
+    bool over = false;  // also when its worker does not know of the eviction yet
   };
   using Subjects = std::map<std::string, Subject>;  // by pod uid
   struct Measurement {
     std::optional<std::int64_t> busy_since_ms;
+    bool has_turn = false;  // it is busy, and does not wait for its lane
     std::int64_t due_ms = 0;
     std::int64_t processor_ms = 0;  // that the last one took
     PodUse use;
@@ -52,13 +54,21 @@ class Evictions {
     bool over = false;  // the pod was over by then
   };
 
+  // For the counts of the pods that were there when a decision about a disk became due. Later pods do not
+  // lengthen it.
+  struct Wait {
+    std::set<std::string> pods;
+    std::int64_t until_ms = 0;
+  };
+
+  std::int64_t now_ms() const { return options_.clock->now_ms(); }
   Subjects subjects() const;
   void begin_measurements(const Subjects& pods);
   void measure(const Subject& subject, int shortage, const std::stop_token& stop);
   bool is_current(const Measurement& measurement, const Subject& subject) const;
   bool waits_for_victims(const Subjects& pods);
-  // nullopt: a measurement is still awaited.
-  std::optional<std::vector<Candidate>> candidates(const Shortage& shortage, const Subjects& pods);
+  bool waits_for_counts(const Subjects& pods);
+  std::vector<Candidate> candidates(const Shortage& shortage, const Subjects& pods);
 
   const PodEntries& entries_;
   const VolumeManager& volumes_;
@@ -70,6 +80,7 @@ class Evictions {
   bool said_spared_ = false;       // during the present shortage
   std::set<std::string> victims_;  // of shortages, until they are cleared
   std::int64_t victims_until_ms_ = 0;
+  std::optional<Wait> wait_;
   std::mutex mutex_;
   std::map<std::string, Measurement> measurements_;  // by pod uid; guarded by mutex_
   Lanes lanes_{1};

@@ -1,8 +1,15 @@
 #include "services/kubelet/pods/footprint.h"
 
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
+#include <sys/sysmacros.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <system_error>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/disk_use.h"
@@ -15,11 +22,38 @@ namespace {
 
 constexpr std::int64_t kEndless = std::int64_t{1} << 50;  // more than any disk, and sums do not overflow
 
+void add(Use& use, std::int64_t bytes, std::int64_t files) {
+  use.bytes = std::min(use.bytes + std::min(bytes, kEndless), kEndless);
+  use.files = std::min(use.files + std::min(files, kEndless), kEndless);
+}
+
 void add_folder(Use& use, const std::string& folder, std::int64_t enough, const std::stop_token& stop) {
   const auto used = disk_use(folder, enough, stop);
   if (!used.ok()) return log_warning("cannot measure the files of a pod", {{"error", used.error().message}});
-  use.bytes = std::min(use.bytes + std::min(used->bytes, kEndless), kEndless);
-  use.files = std::min(use.files + std::min(used->files, kEndless), kEndless);
+  add(use, used->bytes, used->files);
+}
+
+std::string groups_of(const Footprint::Container& container) {
+  return read_file("/proc/" + std::to_string(container.process) + "/cgroup").value_or("");
+}
+
+struct Group {
+  std::string folder;  // "": the process is not in a container of a pod
+  bool unified = false;
+};
+
+Group memory_group(const std::string& groups, const std::string& mount) {
+  Group out;
+  for (const std::string& line : split(groups, '\n')) {
+    // "4:memory:/coxswain/ID" in the first version of control groups, "0::/coxswain/ID" in the second. The
+    // container may have made groups below its own.
+    const std::vector<std::string> path = split(line, '/');
+    if (path.size() < 3 || (path[1] != kPodsGroup && path[1] != std::string(kPodsGroup) + ".slice")) continue;
+    const std::string group = "/" + path[1] + "/" + path[2];
+    if (path[0].ends_with(":memory:")) return {mount + "/memory" + group, false};
+    if (path[0] == "0::") out = {mount + group, true};
+  }
+  return out;
 }
 
 std::int64_t group_bytes(const std::string& folder, const char* usage_file, const std::string& inactive_key) {
@@ -36,7 +70,8 @@ Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, boo
   for (const ObservedContainer& c : observed.containers)
     out.containers.push_back({c.name, c.state == RunState::kRunning, c.process, c.folders});
   out.over = finished || memory.files_go;
-  out.cleared = memory.folder_removed && observed.containers.empty();
+  const bool refused = memory.ended && !memory.admitted;
+  out.cleared = (memory.folder_removed || refused) && observed.containers.empty();
   return out;
 }
 
@@ -60,12 +95,48 @@ PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const Volume
   return out;
 }
 
+void DeletedFiles::add_process(const std::string& process, dev_t device, Use& in_folder, Use& in_container,
+                               const std::stop_token& stop) {
+  std::error_code error;  // the process may end meanwhile
+  for (std::filesystem::directory_iterator fd("/proc/" + process + "/fd", error), end;
+       !error && fd != end && descriptors_left > 0 && !stop.stop_requested(); fd.increment(error)) {
+    --descriptors_left;
+    struct statx file {};
+    // The file may be on a server that does not answer.
+    if (::statx(AT_FDCWD, fd->path().c_str(), AT_STATX_DONT_SYNC, STATX_BASIC_STATS, &file) != 0) continue;
+    if (!S_ISREG(file.stx_mode) || file.stx_nlink != 0) continue;
+    const dev_t own = makedev(file.stx_dev_major, file.stx_dev_minor);
+    if (!seen.emplace(own, file.stx_ino).second) continue;
+    const std::int64_t bytes = static_cast<std::int64_t>(file.stx_blocks) * 512;
+    struct statfs system {};
+    if (own == device)
+      add(in_folder, bytes, 1);
+    else if (::statfs(fd->path().c_str(), &system) == 0 && system.f_type == OVERLAYFS_SUPER_MAGIC)
+      add(in_container, bytes, 1);
+  }
+}
+
+void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
+                       const std::stop_token& stop) {
+  struct stat folder {};
+  if (::stat(pod_dir.c_str(), &folder) != 0) return;
+  DeletedFiles files;
+  for (const Footprint::Container& c : footprint.containers) {
+    const auto used = std::find_if(use.containers.begin(), use.containers.end(),
+                                   [&](const ContainerUse& u) { return u.running && u.name == c.name; });
+    if (!c.running || used == use.containers.end()) continue;
+    const Group group = memory_group(groups_of(c), kGroupsMount);
+    if (group.folder.empty()) continue;
+    for (const std::string& process : split(read_file(group.folder + "/cgroup.procs").value_or(""), '\n'))
+      if (!process.empty()) files.add_process(process, folder.st_dev, use.folder, *used, stop);
+  }
+}
+
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes) {
   PodUse out;
   for (const Footprint::Container& c : footprint.containers) {
     if (!c.running) continue;
-    const std::string groups = read_file("/proc/" + std::to_string(c.process) + "/cgroup").value_or("");
-    out.containers.push_back({{.memory_bytes = working_set_bytes(groups)}, c.name, true});
+    out.containers.push_back({{.memory_bytes = working_set_bytes(groups_of(c))}, c.name, true});
   }
   for (const v1::Volume& volume : pod.spec.volumes) {
     if (!volume.emptyDir || volume.emptyDir->medium != "Memory") continue;
@@ -78,18 +149,10 @@ PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const Volu
 }
 
 std::int64_t working_set_bytes(const std::string& groups, const std::string& mount) {
-  std::string unified;
-  for (const std::string& line : split(groups, '\n')) {
-    // "4:memory:/coxswain/ID" in the first version of control groups, "0::/coxswain/ID" in the second. The
-    // container may have made groups below its own.
-    const std::vector<std::string> path = split(line, '/');
-    if (path.size() < 3 || (path[1] != kPodsGroup && path[1] != std::string(kPodsGroup) + ".slice")) continue;
-    const std::string group = "/" + path[1] + "/" + path[2];
-    if (path[0].ends_with(":memory:"))
-      return group_bytes(mount + "/memory" + group, "/memory.usage_in_bytes", "total_inactive_file ");
-    if (path[0] == "0::") unified = mount + group;
-  }
-  return unified.empty() ? 0 : group_bytes(unified, "/memory.current", "inactive_file ");
+  const Group group = memory_group(groups, mount);
+  if (group.folder.empty()) return 0;
+  return group.unified ? group_bytes(group.folder, "/memory.current", "inactive_file ")
+                       : group_bytes(group.folder, "/memory.usage_in_bytes", "total_inactive_file ");
 }
 
 }  // namespace coxswain::kubelet

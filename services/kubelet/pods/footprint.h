@@ -2,15 +2,21 @@
 // slow when the node is short of something.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstdint>
+#include <set>
 #include <stop_token>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "services/kubelet/core/eviction.h"
 #include "services/kubelet/volumes/volume_manager.h"
 
 namespace coxswain::kubelet {
+
+inline constexpr const char* kGroupsMount = "/sys/fs/cgroup";
 
 // What the worker of a pod tells other threads about it.
 struct Footprint {
@@ -22,7 +28,7 @@ struct Footprint {
   };
   std::vector<Container> containers;
   bool over = false;     // the pod has finished, or has been evicted
-  bool cleared = false;  // its containers and its folder are gone
+  bool cleared = false;  // its containers and its folder are gone, or it was refused and never had any
 };
 Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, bool finished);
 
@@ -30,11 +36,26 @@ Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, boo
 PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes, bool all,
                     const std::stop_token& stop);
 
+// Adds the files that are deleted but take room, because a process of the pod has them open. `use` is what
+// measure_disk() has found with `all`. It looks at 100,000 descriptors at most.
+void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
+                       const std::stop_token& stop);
+
 // Reads a few small files for each container.
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes);
 
+// The deleted files that processes have open. Each counts once.
+struct DeletedFiles {
+  // `device`: of the folder of the pod. Files that are neither there nor in the container are ignored.
+  void add_process(const std::string& process, dev_t device, Use& in_folder, Use& in_container,
+                   const std::stop_token& stop);
+
+  std::set<std::pair<dev_t, std::uint64_t>> seen;
+  int descriptors_left = 100'000;
+};
+
 // The memory that the container of a process uses, without cached files that it has not used lately.
 // `groups`: the text of /proc/PID/cgroup. `mount`: where control groups are. 0: it is no container of a pod.
-std::int64_t working_set_bytes(const std::string& groups, const std::string& mount = "/sys/fs/cgroup");
+std::int64_t working_set_bytes(const std::string& groups, const std::string& mount = kGroupsMount);
 
 }  // namespace coxswain::kubelet

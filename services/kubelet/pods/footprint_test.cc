@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -25,4 +26,23 @@ TEST_CASE("the memory of a container is read in both versions of control groups"
   CHECK(working_set_bytes("0::/user.slice/docker-abc.scope\n", mount) == 0);
   CHECK(working_set_bytes("", mount) == 0);
   std::filesystem::remove_all(mount);
+}
+
+TEST_CASE("a deleted file counts once for as long as a process has it open") {
+  const auto path = std::filesystem::temp_directory_path() / ("coxswain-open-" + std::to_string(::getpid()));
+  struct stat folder {};
+  REQUIRE(::stat(path.parent_path().c_str(), &folder) == 0);
+  const auto deleted_files = [&] {
+    Use use;  // the temporary folder may be in a container
+    DeletedFiles().add_process(std::to_string(::getpid()), folder.st_dev, use, use, {});
+    return use.files;
+  };
+  const std::int64_t others = deleted_files();
+  std::ofstream first(path), second(path);
+  CHECK(deleted_files() == others);
+  std::filesystem::remove(path);
+  CHECK(deleted_files() == others + 1);
+  first.close();
+  second.close();
+  CHECK(deleted_files() == others);
 }

@@ -12,13 +12,14 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kClearMs = 3000;  // that a start waits for the end of pods that are gone
+constexpr std::int64_t kClearMs = 3000;    // that a start waits for the end of pods that are gone
+constexpr std::int64_t kEvictedMs = 5000;  // that the worker has to end an evicted pod gracefully
 
 }  // namespace
 
 void Leftovers::clear(const std::vector<ObservedContainer>& all, bool first) {
   if (first) report_others();
-  end_gone_pods(all);
+  end_held_pods(all);
   remove_orphans(all);
   if (first) wait_for_orphans();
   clear_remains(all);
@@ -28,7 +29,7 @@ void Leftovers::clear_remains(const std::vector<ObservedContainer>& all) {
   std::set<std::string> over;
   for (const auto& pod : entries_.pods())
     if (is_over(pod->status)) over.insert(pod->metadata.uid);
-  for (const auto& uid : pods_to_clear(all, over, most_remains_bytes_))
+  for (const auto& uid : pods_to_clear(all, over, options_.most_remains_bytes))
     entries_.post(uid, "remains", [](PodEntry& e) { e.memory.remains_go = true; });
 }
 
@@ -42,14 +43,22 @@ void Leftovers::report_others() const {
               {{"first", volumes_.pod_dir(others.front())}, {"count", std::to_string(others.size())}});
 }
 
-// The worker of a pod that is gone from the API may be held up for minutes. The pod must not run meanwhile,
-// because it counts for no quota and takes no room. Its worker removes it later. A container that is not
-// running yet may be the one whose start holds up the worker, and the kill ends that start.
-void Leftovers::end_gone_pods(const std::vector<ObservedContainer>& all) {
+// A pod that is gone from the API counts for no quota and takes no room. An evicted one goes on taking what
+// the node is short of.
+bool Leftovers::must_not_run(const std::string& uid) const {
+  const PodEntries::EntryPtr entry = entries_.find(uid);
+  if (!entry) return false;
+  if (!entries_.pod(uid)) return true;
+  const std::lock_guard lock(entry->inbox_mutex);
+  return entry->evicted_ms && options_.clock->now_ms() - *entry->evicted_ms >= kEvictedMs;
+}
+
+// The worker of such a pod may be held up for minutes, and removes it later. A container that is not running
+// yet may be the one whose start holds up the worker, and the kill ends that start.
+void Leftovers::end_held_pods(const std::vector<ObservedContainer>& all) {
   std::map<std::string, std::vector<ObservedContainer>> running;  // by pod
   for (const auto& c : all) {
-    if (c.state != RunState::kExited && !entries_.pod(c.pod_uid) && entries_.find(c.pod_uid))
-      running[c.pod_uid].push_back(c);
+    if (c.state != RunState::kExited && must_not_run(c.pod_uid)) running[c.pod_uid].push_back(c);
   }
   for (auto& [uid, containers] : running) {
     // The kill of a container whose start hangs takes long, and the others must not wait for it.

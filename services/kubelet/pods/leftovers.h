@@ -1,8 +1,8 @@
 // Removes containers and folders that no pod needs any more: those of pods that were deleted while this
-// kubelet did not watch the API, and old containers of finished pods.
+// kubelet did not watch the API, and old containers of finished pods. It also ends deleted and evicted pods
+// whose workers are held up.
 #pragma once
 
-#include <cstddef>
 #include <functional>
 #include <mutex>
 #include <set>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "services/kubelet/pods/lanes.h"
+#include "services/kubelet/pods/options.h"
 #include "services/kubelet/pods/pod_entries.h"
 #include "services/kubelet/pods/runtime_health.h"
 #include "services/kubelet/runtime/runtime.h"
@@ -20,14 +21,9 @@ namespace coxswain::kubelet {
 // Thread-safe.
 class Leftovers {
  public:
-  // `most_remains_bytes`: see pods_to_clear().
   Leftovers(Runtime& runtime, VolumeManager& volumes, PodEntries& entries, RuntimeHealth& health,
-            std::size_t most_remains_bytes)
-      : runtime_(runtime),
-        volumes_(volumes),
-        entries_(entries),
-        health_(health),
-        most_remains_bytes_(most_remains_bytes) {}
+            const PodManagerOptions& options)
+      : runtime_(runtime), volumes_(volumes), entries_(entries), health_(health), options_(options) {}
 
   // `all`: the runtime's list. The removals go on in threads of their own. The first call after a start waits
   // for them for a few seconds, and reports folders that may be a user's.
@@ -37,7 +33,8 @@ class Leftovers {
  private:
   void report_others() const;
   void clear_remains(const std::vector<ObservedContainer>& all);
-  void end_gone_pods(const std::vector<ObservedContainer>& all);
+  bool must_not_run(const std::string& uid) const;
+  void end_held_pods(const std::vector<ObservedContainer>& all);
   void clear_aside(const std::string& uid, std::function<void()> work);
   void remove_orphans(const std::vector<ObservedContainer>& all);
   void wait_for_orphans();
@@ -47,9 +44,9 @@ class Leftovers {
   VolumeManager& volumes_;
   PodEntries& entries_;
   RuntimeHealth& health_;
-  const std::size_t most_remains_bytes_;
+  const PodManagerOptions& options_;
   std::mutex mutex_;
-  std::set<std::string> cleared_now_;  // pods that are gone, in clearing_; guarded by mutex_
+  std::set<std::string> cleared_now_;  // the pods in clearing_; guarded by mutex_
   Lanes clearing_{1};                  // by pod uid
 };
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -46,6 +47,8 @@ struct PodEntry {
   // By container name; nullopt: before the first status. Guarded by inbox_mutex.
   std::optional<std::map<std::string, LoggedRuns>> logged;
   std::shared_ptr<const Footprint> footprint;  // null: before the first status; guarded by inbox_mutex
+  // When it was evicted, by PodManagerOptions::clock. Its worker may not know yet. Guarded by inbox_mutex.
+  std::optional<std::int64_t> evicted_ms;
   // Only the worker that has the pod uses the fields below.
   std::shared_ptr<const v1::Pod> pod;      // with the size that the node has given to it (core/resize.h)
   std::shared_ptr<const v1::Pod> resized;  // as the API has it, when that is another size; else null

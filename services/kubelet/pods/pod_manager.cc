@@ -29,9 +29,8 @@ constexpr std::int64_t kMostListRestMs = 300'000;
 // So long a mirror pod shows that it has failed. A controller that has made it sees that, and waits before it
 // makes the next one.
 constexpr std::int64_t kMirrorMs = 2'000;
-constexpr const char* kEviction = "eviction";  // a topic of the inbox
-constexpr std::int64_t kWorkerEnded = -1;      // as Worker::since_ms
-constexpr std::int64_t kStuckMs = 1000;        // a worker that has a pod for longer does not count
+constexpr std::int64_t kWorkerEnded = -1;  // as Worker::since_ms
+constexpr std::int64_t kStuckMs = 1000;    // a worker that has a pod for longer does not count
 
 // The container that has the logs, as the API says, because this kubelet has just started and has not looked
 // at the pod yet; "": there is none. A user who may write the status must not get the logs of another pod.
@@ -77,10 +76,10 @@ std::shared_ptr<const v1::Pod> as_deleted(const v1::Pod& whole, std::int64_t uni
 bool is_to_end(PodEntry& entry, const v1::Pod* latest) {
   if (!latest || latest->metadata.deletionTimestamp) return true;
   const std::lock_guard lock(entry.inbox_mutex);
-  return std::any_of(entry.inbox.begin(), entry.inbox.end(),
-                     [](const auto& posted) { return posted.first == kEviction; });
+  return entry.evicted_ms.has_value();
 }
 
+// The next call of the runtime may hold up the worker, so it does this as soon as it knows of a container.
 void show_footprint(PodEntry& entry, bool finished) {
   auto footprint = std::make_shared<const Footprint>(footprint_of(entry.observed, entry.memory, finished));
   const std::lock_guard lock(entry.inbox_mutex);
@@ -108,7 +107,7 @@ PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes
       evictions_(entries_, volumes, options_, [this](const Eviction& eviction) { evict(eviction); }),
       pulls_(volumes.root_dir() + "/" + kImagePulls, *options_.clock),
       actions_({runtime, pod_api, volumes, options_, entries_, health_, room_, statuses_, prober_, pulls_}),
-      leftovers_(runtime, volumes, entries_, health_, options_.most_remains_bytes) {}
+      leftovers_(runtime, volumes, entries_, health_, options_) {}
 
 PodManager::~PodManager() { stop(); }
 
@@ -328,6 +327,7 @@ bool PodManager::carry_out(PodEntry& entry, const Plan& plan) {
       }
     }
     again = actions_.execute(entry, action) && again;
+    if (action.kind == ActionKind::kStartContainer) show_footprint(entry, false);
   }
   return again;
 }
@@ -362,6 +362,7 @@ bool PodManager::refresh(PodEntry& entry) {
     entry.memory.volumes_ready = false;
   for (const auto& id : dirty) {
     const auto seen = actions_.look_at(entry, id);
+    if (entry.observed.any_running()) show_footprint(entry, false);
     if (seen.ok()) continue;
     health_.failed(seen.error());
     complete = complete && entry.observed.find(id) != nullptr;
@@ -442,7 +443,14 @@ void PodManager::eviction_loop(std::stop_token stop) {
 
 // A pod that is over keeps its status, and only loses its containers and files.
 void PodManager::evict(const Eviction& eviction) {
-  entries_.post(eviction.pod_uid, kEviction, [this, why = eviction.why](PodEntry& e) {
+  const auto pod = entries_.pod(eviction.pod_uid);
+  const PodEntries::EntryPtr entry = entries_.find(eviction.pod_uid);
+  if (pod && entry && !is_critical(*pod)) {
+    const std::lock_guard lock(entry->inbox_mutex);
+    if (entry->evicted_ms) return;
+    entry->evicted_ms = options_.clock->now_ms();
+  }
+  entries_.post(eviction.pod_uid, "eviction", [this, why = eviction.why](PodEntry& e) {
     if (!e.pod || e.memory.files_go || e.memory.removed) return;
     const bool over = is_over(statuses_.latest(e.pod->metadata.uid)) && !e.observed.any_running();
     if (!over && is_critical(*e.pod)) return;

@@ -64,22 +64,26 @@ def test_limits_of_ephemeral_storage(c):
 
 
 def test_a_shortage_costs_only_the_large_pods(c):
-    """No eviction ends this shortage, as when other programs have filled the machine. By its rank, `harmless` would go before
-    `disk`, which stays within its request."""
-    c.apply("---\n".join([writer("memory", fill("/memory/file", 260)), writer("finished", fill("/file", 260), then="true"),
+    """No eviction ends this shortage, as when other programs have filled the machine. By its rank, `small` would go before
+    `disk`, which stays within its request. `deleted` is large only with both of the deleted files that it has open."""
+    c.apply("---\n".join([namespace(NS), writer("small", fill("/file", 1)), writer("memory", fill("/memory/file", 260)),
+                          writer("finished", fill("/file", 260), then="true"),
+                          writer("deleted", "exec 3>/file 4>/data/file; rm /file /data/file; head -c 136000000 /dev/zero >&3; "
+                                            "head -c 136000000 /dev/zero >&4"),
                           writer("disk", fill("/file", 260), "{requests: {ephemeral-storage: 300Mi}}")]))
     wait_until("the pods have written their files", 120, lambda: status(c, "finished")["phase"] == "Succeeded" and all(
-        any(x["ready"] for x in status(c, name).get("containerStatuses", [])) for name in ("memory", "disk")))
+        any(x["ready"] for x in status(c, name).get("containerStatuses", [])) for name in ("small", "memory", "disk", "deleted")))
     try:
         c.eviction_hard = "memory.available<100%,nodefs.available<100%"
         c.restart("kubelet")
         message = check_evicted(c, "memory", "The node was low on resource: memory. Threshold quantity: ", True)
         check("Container c was using " in message, message)
-        check_evicted(c, "disk", "The node was low on resource: ephemeral-storage. Threshold quantity: ", True)
+        for name in ("deleted", "disk"):
+            check_evicted(c, name, "The node was low on resource: ephemeral-storage. Threshold quantity: ", True)
         wait_cleared(c, "finished")
         check(status(c, "finished")["phase"] == "Succeeded", "a finished pod keeps its status")
         check(pressure(c) == PRESSURE, "the node has both conditions")
-        check(status(c, "harmless")["phase"] == "Running", "the small pod stays")
+        check(status(c, "small")["phase"] == "Running", "the small pod stays")
     finally:
         c.eviction_hard = EVICTION_HARD
         c.restart("kubelet")
