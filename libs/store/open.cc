@@ -16,6 +16,7 @@
 #include "libs/store/membership/admission.h"
 #include "libs/store/membership/identity.h"
 #include "libs/store/membership/replace.h"
+#include "libs/store/membership/standing.h"
 #include "libs/store/membership/starts.h"
 #include "libs/store/peer/door.h"
 #include "libs/store/peer/handshake.h"
@@ -104,6 +105,13 @@ Result<std::unique_ptr<Store>> open_and_trim(ReplicaOptions replica) {
   auto store = open_replica(std::move(replica));
   ::malloc_trim(0);  // recovery reads whole log segments: 16 MiB that are not needed again
   return store;
+}
+
+// The store has started with this log and this state.
+void note_accepted(Env& env, const std::string& dir, Starts& starts) {
+  starts.note_log();
+  (void)tie_log_to_store(env, dir);  // if the disk is full, a later start does it
+  remove_uncut_state(dir + "/state");
 }
 
 // Returns an empty text if the file cannot be read.
@@ -232,6 +240,19 @@ bool may_have_data(const LocalStoreOptions& options, const OwnLife& life) {
   return life.has_log || (state.ok() && !state->empty());
 }
 
+// The members of a restored group do not wait for each other, so two of them may never have met. If one of
+// them then loses its disk, the other one must not take it for new: it may have acknowledged writes. Each of
+// them begins with the snapshot, so an empty directory is never the right one. The roster judges members
+// whose directory or removal it knows.
+Result<void> check_restored_founder(const Roster& roster, raft::MemberId id, const DataLife& life) {
+  if (life.history != kNoHistory || strangers_of({id}, roster.records()).empty()) return {};
+  return make_error(kOtherDirectory,
+                    "member " + std::to_string(id) +
+                        " has an empty data directory, but the first members of this group began with a "
+                        "snapshot, and it may have acknowledged writes since: start it with its restored "
+                        "directory, or remove the member and add it as a new one");
+}
+
 Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& options,
                                                      const Identity& identity, const MemberRecord& self,
                                                      const std::shared_ptr<Roster>& roster,
@@ -263,8 +284,12 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   peer.tls = {options.ca_path, options.certificate_path, options.key_path};
   std::set<raft::MemberId> founders;
   for (const GroupMember& founder : identity.voters) founders.insert(founder.id);
-  const auto admission = std::make_shared<Admission>(std::move(founders), roster, starts);
-  peer.admit = [admission](raft::MemberId id, const DataLife& life, Contact contact) {
+  const auto admission = std::make_shared<Admission>(founders, roster, starts);
+  Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
+  COX_ASSIGN_OR_RETURN(const bool restored, is_of_restored_group(env, options.local.dir));
+  peer.admit = [admission, roster, founders, restored](raft::MemberId id, const DataLife& life,
+                                                       Contact contact) -> Result<void> {
+    if (restored && founders.contains(id)) COX_RETURN_IF_ERROR(check_restored_founder(*roster, id, life));
     return admission->admit(id, life, contact);
   };
   peer.on_answer = [admission](raft::MemberId id, const Result<void>& outcome) {
@@ -357,12 +382,12 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options) {
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<Starts> starts, begin_alone(replica.ballast, options));
   if (const Result<void> there = check_log_is_there(env, options.dir, starts->life_then()); !there.ok())
     return with_backup(there.error(), options.dir);
+  COX_RETURN_IF_ERROR(check_log_is_own(env, options.dir));
   if (Result<void> opened = open_directory(replica.ballast, options, &replica.member); !opened.ok())
     return with_backup(std::move(opened).error(), options.dir);
   auto store = open_and_trim(std::move(replica));
   if (!store.ok()) return with_backup(std::move(store).error(), options.dir);
-  starts->note_log();
-  remove_uncut_state(options.dir + "/state");
+  note_accepted(env, options.dir, *starts);
   return store;
 }
 
@@ -416,6 +441,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   const OwnLife& life = starts->life_then();
   if (const Result<void> there = check_log_is_there(env, options.local.dir, life); !there.ok())
     return with_way_out(there.error(), options);
+  COX_RETURN_IF_ERROR(check_log_is_own(env, options.local.dir));
   if (life.refused_by != 0) replica.roster->answered(life.refused_by, make_error(kOldCopy, life.refusal));
   COX_ASSIGN_OR_RETURN(auto transport,
                        open_transport(options, identity, replica.self, replica.roster, starts, process));
@@ -434,8 +460,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
     return with_way_out(std::move(counted).error(), options);
   auto store = open_and_trim(std::move(replica));
   if (!store.ok()) return with_way_out(std::move(store).error(), options);
-  starts->note_log();
-  remove_uncut_state(options.local.dir + "/state");
+  note_accepted(env, options.local.dir, *starts);
   listen_for_others(**store, kListeningTimeouts * options.election_timeout_ms);
   return store;
 }

@@ -6,7 +6,9 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <string_view>
 
+#include "libs/common/files/mounts.h"
 #include "libs/common/log/log.h"
 #include "libs/store/etcd/open.h"
 
@@ -29,14 +31,32 @@ store::LocalStoreOptions local_options(const ServerOptions& options) {
 // delete their pods. So a file beside the folder remembers that there was a store.
 std::string store_note(const ServerOptions& options) { return options.data_dir + "/STORE"; }
 
+// The folder below a volume may have an old copy of the store, so the file also remembers the volume.
+constexpr std::string_view kVolumeLine = "A volume is mounted at the folder store.";
+
+bool had_volume(const ServerOptions& options) {
+  std::ifstream note(store_note(options));
+  for (std::string line; std::getline(note, line);)
+    if (line == kVolumeLine) return true;
+  return false;
+}
+
 Result<void> check_store_is_there(const ServerOptions& options) {
   std::error_code ignored;
   const std::string dir = options.data_dir + "/store", note = store_note(options);
   const bool had_store = std::filesystem::exists(note, ignored);
   // `coxctl store member replace` leaves only the file MEMBER.
-  if (!had_store || std::filesystem::exists(dir + "/FORMAT", ignored) ||
-      std::filesystem::exists(dir + "/MEMBER", ignored))
-    return {};
+  const bool has_store =
+      std::filesystem::exists(dir + "/FORMAT", ignored) || std::filesystem::exists(dir + "/MEMBER", ignored);
+  if (has_store && had_volume(options) && !is_mount_point(dir)) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "a volume was mounted at " + dir +
+                          ", but now there is none, and the files in that folder may be old. Mount the "
+                          "volume. If the store is no longer on a volume, take that out of /etc/fstab, and "
+                          "delete " +
+                          note);
+  }
+  if (!had_store || has_store) return {};
   const std::string replace = options.initial_cluster.empty()
                                   ? ""
                                   : "and a majority of the other members runs: coxctl store member replace " +
@@ -52,10 +72,14 @@ Result<void> check_store_is_there(const ServerOptions& options) {
 
 void note_store(const ServerOptions& options) {
   std::error_code ignored;
-  if (std::filesystem::exists(store_note(options), ignored)) return;
-  std::ofstream(store_note(options))
-      << "This api-server keeps its data in the folder store, beside this file. When that folder is empty,\n"
-         "the api-server does not start. To begin with an empty cluster, delete this file, too.\n";
+  if (!std::filesystem::exists(store_note(options), ignored)) {
+    std::ofstream(store_note(options))
+        << "This api-server keeps its data in the folder store, beside this file. When that folder is "
+           "empty,\n"
+           "the api-server does not start. To begin with an empty cluster, delete this file, too.\n";
+  }
+  if (is_mount_point(options.data_dir + "/store") && !had_volume(options))
+    std::ofstream(store_note(options), std::ios::app) << kVolumeLine << "\n";
 }
 
 Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,

@@ -8,14 +8,19 @@ from server import *
 SIZE_MIB = 96
 
 
-def small_disk(s):
-    """A file system of its own for the server's data, seen by this process and its children only."""
+def own_mounts():
+    """Later mounts are seen by this process and its children only."""
     if os.geteuid() != 0:
         raise Skipped("mounting needs root")
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.unshare(0x00020000) != 0:  # CLONE_NEWNS
         raise Skipped("no mount namespaces here")
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+
+
+def small_disk(s):
+    """A file system of its own for the server's data."""
+    own_mounts()
     subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={SIZE_MIB}m", "tmpfs", s.home], check=True)
 
 

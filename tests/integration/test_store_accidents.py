@@ -4,6 +4,7 @@ back. Nothing that was acknowledged may be missing without a word, and there is 
 import re
 
 from server import *
+from test_disk import own_mounts
 from test_store_admin import Member, coxctl, maps, put_maps, revision, with_group
 
 
@@ -31,6 +32,21 @@ def tree(directory):
 def run_coxctl(member, *arguments):
     binary = pathlib.Path(member.binary).with_name("coxctl")
     return subprocess.run([str(a) for a in (binary, *arguments)], capture_output=True, text=True, timeout=60)
+
+
+def refuses_to_start(s, words):
+    try:
+        s.start()
+    except Failure:
+        s.process = None
+        return check(words in s.log.read_text().splitlines()[-1], f"it says why: {s.log.read_text()[-800:]}")
+    check(False, "it does not start")
+
+
+def swap(a, b):
+    aside = a.with_name("aside")
+    for source, target in ((a, aside), (b, a), (aside, b)):
+        os.rename(source, target)
 
 
 @with_group
@@ -81,16 +97,86 @@ def test_a_store_that_is_not_mounted(s):
     equal(s.put_map("kept", {}).status, 201, "an object")
     s.stop()
     os.rename(s.data / "store", s.home / "unmounted")
-    try:
-        s.start()
-        check(False, "it does not start")
-    except Failure as refused:
-        check("Is its disk mounted?" in str(refused), "it says why")
-    s.process = None
+    refuses_to_start(s, "Is its disk mounted?")
     shutil.rmtree(s.data / "store", ignore_errors=True)
     os.rename(s.home / "unmounted", s.data / "store")
     s.start()
     check("kept" in maps(s), "the object is there when the disk is mounted again")
+
+
+def test_a_copy_of_the_store_below_its_volume(s):
+    own_mounts()
+    store, volume = s.data / "store", s.home / "volume"
+    mount = lambda: subprocess.run(["mount", "--bind", volume, store], check=True)
+    unmount = lambda: subprocess.run(["umount", "-l", store], capture_output=True)
+    s.stop()
+    shutil.copytree(store, volume)
+    try:
+        mount()
+        s.start()
+        put_maps(s, "new", 1)
+        s.stop()
+        unmount()
+        refuses_to_start(s, "Mount the volume")
+        mount()
+        s.start()
+        check("new-0" in maps(s), "the object is there when the volume is mounted again")
+        s.stop()
+    finally:
+        unmount()
+    shutil.rmtree(store)
+    os.rename(volume, store)
+    (s.data / "STORE").unlink()
+    s.start()
+    check("new-0" in maps(s), "the store can leave its volume")
+
+
+def test_the_log_from_before_a_restore(s):
+    """The log was on a volume, which the next boot mounts in the restored store."""
+    snapshot, store, lost = s.home / "a.snap", s.data / "store", s.home / "lost"
+    coxctl(s, "store", "snapshot", "save", snapshot)
+    s.stop(signal.SIGKILL)
+    os.rename(store, lost)
+    coxctl(s, "store", "snapshot", "restore", snapshot, "--data-dir", s.data)
+    s.start()
+    put_maps(s, "new", 5)
+    s.stop(signal.SIGKILL)
+    swap(lost / "raft", store / "raft")
+    refuses_to_start(s, "is not the log of this store")
+    (store / "raft/ID").unlink()  # the log of an earlier release
+    refuses_to_start(s, "is not the log of this store")
+    swap(lost / "raft", store / "raft")
+    # Without both files, the directory is that of an earlier release. Without one, its first start was interrupted.
+    for missing in ((), ("ID", "raft/ID"), ("ID",)):
+        for name in missing:
+            (store / name).unlink()
+        s.start()
+        equal(len([n for n in maps(s) if n.startswith("new-")]), 5, f"everything, without {missing}")
+        equal((store / "ID").read_text(), (store / "raft/ID").read_text(), "the id of the log")
+        s.stop(signal.SIGKILL)
+
+
+@with_group
+def test_a_wrong_log_does_not_make_the_right_one_old(s, group):
+    """The wrong log was opened more often than the right one."""
+    one, two = group.members[1], group.members[2]
+    put_maps(one, "m", 5)
+    one.stop(signal.SIGKILL)
+    log, wrong = one.data / "store/raft", one.home / "wrong"
+    two.stop()
+    shutil.copytree(two.data / "store/raft", wrong)
+    two.launch()
+    (wrong / "STARTS").write_text("coxswain starts 1\nself 9\n")
+    swap(wrong, log)
+    one.launch()
+    wait_until("it does not start", 20, lambda: one.process.poll() is not None)
+    check("is not the log of this store" in one.log.read_text(), "it says why")
+    said = coxctl(one, "store", "member", "force-alone", "--data-dir", one.data, code=1)
+    check("is not the log of this store" in said, f"force-alone refuses it, too: {said}")
+    swap(wrong, log)
+    one.launch()
+    wait_until("it is ready with its own log", 30, one.well)
+    equal(len([n for n in maps(one) if n.startswith("m-")]), 5, "everything")
 
 
 @with_group

@@ -76,6 +76,7 @@ Result<void> ForceAlone::read() {
   OwnLife life;
   life.has_log = true;  // a member without a log has nothing to continue with
   COX_RETURN_IF_ERROR(check_log_is_there(env, dir_, life));
+  COX_RETURN_IF_ERROR(check_log_is_own(env, dir_));
   COX_ASSIGN_OR_RETURN(
       std::shared_ptr<Engine> engine,
       open_rocksdb_engine(dir_ + "/state", [ballast](std::uint64_t bytes) { return ballast->lend(bytes); }));

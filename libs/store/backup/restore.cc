@@ -55,8 +55,9 @@ Result<std::optional<Identity>> plan_new_identity(const RestoreOptions& options)
 }
 
 bool is_of_a_store(const std::string& name) {
-  constexpr std::string_view kNames[] = {"LOCK", "FORMAT", "FORMAT.new", "MEMBER",     "MEMBER.new",
-                                         "raft", "state",  "state.copy", "state.adopt"};
+  constexpr std::string_view kNames[] = {"LOCK",   "FORMAT",   "FORMAT.new",  "MEMBER",      "MEMBER.new",
+                                         "raft",   "state",    "state.copy",  "state.adopt", "ID",
+                                         "ID.new", "RESTORED", "RESTORED.new"};
   return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
 }
 
@@ -153,6 +154,8 @@ Result<void> Restore::Work::seal() {
   group.random = make_uuid(system_random());
   group.unix_ms = system_clock().unix_ms();
   COX_RETURN_IF_ERROR(state->finish(group, {&env, log_dir(dir)}));
+  COX_RETURN_IF_ERROR(tie_log_to_store(env, dir));
+  if (group.voters.size() > 1) COX_RETURN_IF_ERROR(note_restored_group(env, dir));
   if (identity.has_value()) COX_RETURN_IF_ERROR(save_identity(env, dir, *identity));
   COX_RETURN_IF_ERROR(give_to_owner_of(dir, parent_of(options.dir)));  // the api-server may not run as root
   COX_RETURN_IF_ERROR(env.sync_dir(dir));

@@ -37,7 +37,7 @@ TEST_CASE("a claim by a member of another cluster raises an alarm while that mem
   Roster roster({});
   CHECK(roster.alarm(0).empty());
   roster.claimed(2, 100, 1'000);
-  CHECK(roster.alarm(2'000).starts_with("member 2 of another cluster"));
+  CHECK(roster.alarm(2'000).starts_with("member 2 of another cluster, or with a wrong data directory"));
   CHECK(roster.alarm(60'000).empty());
   const std::int64_t long_before = -1'000'000'000, just_before = 0;
   roster.forget_old_claims(2'000, long_before);

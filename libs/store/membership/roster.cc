@@ -195,8 +195,9 @@ std::string Roster::alarm(std::int64_t now_ms) const {
   const std::lock_guard lock(mutex_);
   if (caller_ == 0 || now_ms - called_ms_ > kRecentMs) return "";
   return "member " + std::to_string(caller_) +
-         " of another cluster counts this api-server as one of its own, so clients may reach both clusters. "
-         "Stop the api-servers of the one whose data is not needed";
+         " of another cluster, or with a wrong data directory, counts this api-server as one of its own. "
+         "Clients may reach both, and each may have acknowledged writes that the other one lacks. Keep both "
+         "directories, and compare their data before you choose the api-servers to stop";
 }
 
 void Roster::set_silence(const std::string& why) {

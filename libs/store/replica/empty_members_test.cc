@@ -102,6 +102,7 @@ TEST_CASE("a member that joins with an empty directory gives no vote", "[open-gr
   REQUIRE(eventually([&] { return cluster.put(1, "new", "value").ok(); }));
   for (std::uint64_t id = 1; id <= 2; ++id) cluster.close(id);
   cluster.wipe(2);
+  std::filesystem::remove(cluster.dir(3) + "/RESTORED");  // as if an earlier release had restored it
   GroupStoreOptions joining = cluster.of_restored(2);
   joining.join = true;  // as `member add` has printed it, before the restore
   cluster.open(2, joining);
@@ -446,10 +447,40 @@ TEST_CASE("members that were restored from different snapshots do not become one
   CHECK_FALSE(cluster.has(3, "key"));
 }
 
-TEST_CASE("empty members let the restored member become the leader", "[open-group]") {
+TEST_CASE("a restored group takes no empty directory for one of its first members", "[open-group]") {
+  Cluster cluster;
+  for (const std::uint64_t id : {1u, 3u}) cluster.restore(id, 10);
+  for (const std::uint64_t id : {1u, 3u}) cluster.open(id, cluster.of_restored(id));
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  GroupStoreOptions flags = cluster.of_restored(2);
+  flags.join = GENERATE(false, true);
+  cluster.open(2, flags);
+  REQUIRE(eventually([&] { return cluster.told("began with a snapshot") || cluster.has(2, "key"); }));
+  REQUIRE_FALSE(cluster.has(2, "key"));
+  cluster.close(2);
+  SECTION("it is restored, too") {
+    cluster.restore(2, 10);
+    cluster.open(2, flags);
+    CHECK(eventually([&] { return cluster.has(2, "key"); }));
+  }
+  SECTION("it is removed, and a new member is added") {
+    REQUIRE(cluster.remove(1, 2).ok());
+    REQUIRE(cluster.add(1, 4).ok());
+    GroupStoreOptions joining = cluster.options(4, {1, 3});
+    joining.cluster_id = flags.cluster_id;
+    joining.join = true;
+    cluster.open(4, joining);
+    CHECK(eventually([&] { return cluster.has(4, "key"); }));
+  }
+}
+
+// Earlier releases did not write the file RESTORED.
+TEST_CASE("empty members let a member that an earlier release has restored become the leader",
+          "[open-group]") {
   for (int round = 0; round < 4; ++round) {
     Cluster cluster;
     cluster.restore(1, 10);
+    std::filesystem::remove(cluster.dir(1) + "/RESTORED");
     for (std::uint64_t id = 3; id >= 1; --id) cluster.open(id, cluster.of_restored(id));
     CHECK(cluster.leader() == 1);
     REQUIRE(eventually([&] { return cluster.put(3, "key", "value").ok(); }));
@@ -463,6 +494,7 @@ TEST_CASE("empty members let the restored member become the leader", "[open-grou
 TEST_CASE("an empty member does not choose between two histories", "[open-group]") {
   Cluster cluster;
   for (std::uint64_t id = 1; id <= 2; ++id) cluster.restore(id, 10 * static_cast<int>(id));
+  for (std::uint64_t id = 1; id <= 2; ++id) std::filesystem::remove(cluster.dir(id) + "/RESTORED");
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.open(id, cluster.of_restored(id));
   CHECK(cluster.says(3, "members 1 and 2 have the data of two clusters"));
   CHECK_FALSE(cluster.put(3, "key", "value").ok());

@@ -1,6 +1,7 @@
 #include "libs/store/replica/format.h"
 
 #include <algorithm>
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/store/log/raft_log.h"
 #include "libs/store/log/record.h"
@@ -12,14 +13,28 @@ namespace {
 constexpr std::size_t kUpgradeBytes = 4u << 20;  // of one group
 constexpr std::string_view kFormatPrefix = "coxswain store ";
 
-Result<void> write_format(Env& env, const std::string& dir) {
-  const std::string temporary = dir + "/FORMAT.new";
+Result<void> write_note(Env& env, const std::string& dir, const std::string& name, const std::string& line) {
+  const std::string path = dir + "/" + name, temporary = path + ".new";
   COX_ASSIGN_OR_RETURN(std::unique_ptr<File> file, env.open(temporary, true));
   COX_RETURN_IF_ERROR(file->truncate(0));
-  COX_RETURN_IF_ERROR(file->write_at(0, std::string(kFormatPrefix) + std::to_string(kFormat) + "\n"));
+  COX_RETURN_IF_ERROR(file->write_at(0, line + "\n"));
   COX_RETURN_IF_ERROR(file->sync());
-  COX_RETURN_IF_ERROR(env.rename(temporary, dir + "/FORMAT"));
+  COX_RETURN_IF_ERROR(env.rename(temporary, path));
   return env.sync_dir(dir);
+}
+
+// Returns an empty text if there is no such file.
+Result<std::string> read_note(Env& env, const std::string& dir, const std::string& name) {
+  constexpr std::size_t kLongest = 256;
+  auto file = env.open(dir + "/" + name, false);
+  if (!file.ok() && file.error().code == ErrorCode::kNotFound) return std::string();
+  if (!file.ok()) return std::move(file).error();
+  COX_ASSIGN_OR_RETURN(const std::string text, (*file)->read_at(0, kLongest));
+  return std::string(trim(text));
+}
+
+Result<void> write_format(Env& env, const std::string& dir) {
+  return write_note(env, dir, "FORMAT", std::string(kFormatPrefix) + std::to_string(kFormat));
 }
 
 std::string old_log_dir(const std::string& dir) { return dir + "/log"; }
@@ -128,6 +143,42 @@ Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife&
                     log_dir(dir) +
                         " has no log, but this store had one, perhaps with the only copy of acknowledged "
                         "writes: mount the volume or bring the files back, if you can");
+}
+
+Result<void> check_log_is_own(Env& env, const std::string& dir) {
+  COX_ASSIGN_OR_RETURN(const std::string own, read_note(env, dir, "ID"));
+  if (own.empty()) return {};
+  const std::string log = log_dir(dir);
+  COX_ASSIGN_OR_RETURN(const std::string there, read_note(env, log, "ID"));
+  if (there == own) return {};
+  return make_error(
+      ErrorCode::kInvalidArgument,
+      log + " is not the log of this store: its file ID " +
+          (there.empty() ? "is missing" : "differs from " + dir + "/ID") +
+          ". Nothing was changed. If a volume with an earlier log is mounted there, for "
+          "example after a restore, unmount it, also in /etc/fstab: the right log may be below "
+          "it. If you have moved the log, move all of its files. Only if you are sure that this "
+          "is the right log, delete " +
+          dir + "/ID");
+}
+
+// The log gets the id first, because a store with an id refuses a log without one.
+Result<void> tie_log_to_store(Env& env, const std::string& dir) {
+  COX_ASSIGN_OR_RETURN(const std::string own, read_note(env, dir, "ID"));
+  if (!own.empty()) return {};
+  COX_ASSIGN_OR_RETURN(const std::string there, read_note(env, log_dir(dir), "ID"));
+  const std::string id = there.empty() ? make_uuid(system_random()) : there;
+  COX_RETURN_IF_ERROR(write_note(env, log_dir(dir), "ID", id));
+  return write_note(env, dir, "ID", id);
+}
+
+Result<void> note_restored_group(Env& env, const std::string& dir) {
+  return write_note(env, dir, "RESTORED", "The first members of this group began with a snapshot.");
+}
+
+Result<bool> is_of_restored_group(Env& env, const std::string& dir) {
+  COX_ASSIGN_OR_RETURN(const std::string note, read_note(env, dir, "RESTORED"));
+  return !note.empty();
 }
 
 Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, std::size_t log_segment_bytes,

@@ -1,6 +1,8 @@
 // The layout of a data directory, and the conversion of older formats:
 //
 //   FORMAT   "coxswain store N"; the first file that is made and the first that is read
+//   ID       a random id of this store. raft/ID has the same text
+//   RESTORED a restore has made this directory for a member of a group of several
 //   raft/    the log (log/raft_log.h); of format 1: log/, entries without terms
 //   state/   RocksDB
 #pragma once
@@ -30,6 +32,19 @@ Result<std::int64_t> check_format(Env& env, const std::string& dir);
 // kCorruption: the store has had a log, and it is gone. Opening the log would create an empty one, and the
 // store would forget what it has acknowledged.
 Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife& life);
+
+// The log may be on a volume, which can be mounted in the wrong store, for example after a restore. Indexes
+// and terms do not show that. kInvalidArgument: the log does not have the id of this store. A store without
+// an id accepts any log: it is new, or an earlier release has made it.
+Result<void> check_log_is_own(Env& env, const std::string& dir);
+
+// Gives the store and its log a common id, unless they have one. Call it when the log was accepted. It can be
+// repeated after a crash.
+Result<void> tie_log_to_store(Env& env, const std::string& dir);
+
+// Writes and reads the file RESTORED.
+Result<void> note_restored_group(Env& env, const std::string& dir);
+Result<bool> is_of_restored_group(Env& env, const std::string& dir);
 
 // Creates the log's directory or converts it to the current format. It can be repeated after a crash.
 Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, std::size_t log_segment_bytes,
