@@ -50,7 +50,7 @@ class Restored : private MemberHost {
     options.log_dir = "/log";
     options.log_segment_bytes = 16 << 10;
     options.incarnation = static_cast<std::uint64_t>(clock->unix_ms());
-    const RestoredGroup group{{1}, raft::kNoMember, 1'000'000'000, "random", clock->unix_ms()};
+    const RestoredGroup group{{1}, {}, 1'000'000'000, "random", clock->unix_ms()};
     REQUIRE(RestoredState(options.engine, snapshot)
                 .finish(group, {&disk_, "/log", options.log_segment_bytes})
                 .ok());

@@ -71,7 +71,7 @@ TEST_CASE("a crowded table that cannot be relieved is read seldom, unless it gro
   }
 }
 
-constexpr const char *kMachine = "192.0.2.10", *kAttacker = "192.0.2.50", *kClient = "192.0.2.51";
+constexpr const char *kOwnAddress = "192.0.2.10", *kFlooder = "192.0.2.50", *kClient = "192.0.2.51";
 const netfilter::Range kPods = netfilter::Range::parse("10.244.0.0/24");
 
 sockaddr_in at(const char* address, std::uint16_t port) {
@@ -104,7 +104,7 @@ std::size_t flows_of(const char* sender) {
 
 // A node with a pod and an empty table, and another machine with two addresses.
 struct Node {
-  Pod pod{"veth1", "02:42:0a:f4:00:05", "10.244.0.5"}, neighbour{"veth3", "02:42:0a:f4:00:07", kAttacker};
+  Pod pod{"veth1", "02:42:0a:f4:00:05", "10.244.0.5"}, neighbour{"veth3", "02:42:0a:f4:00:07", kFlooder};
   Result<Forwarding> forwarding = Forwarding::set_up("10.244.0.0/24", "10.244.0.0/16", {});
   Descriptor server = bound(::getpid(), SOCK_STREAM, at("0.0.0.0", 0));
   std::vector<Descriptor> held;
@@ -115,7 +115,7 @@ struct Node {
     REQUIRE(shell("ip link set veth3 nomaster && ip addr add 192.0.2.10/24 dev veth3 && nsenter -t " +
                   std::to_string(neighbour.process()) + " -n ip addr add 192.0.2.51/24 dev eth0"));
     const auto are_connected = [&] {
-      return reaches(neighbour.process(), ::getpid(), kMachine) &&
+      return reaches(neighbour.process(), ::getpid(), kOwnAddress) &&
              reaches(pod.process(), ::getpid(), "10.244.0.1");
     };
     for (int attempt = 0; !are_connected(); ++attempt) REQUIRE(attempt < 30);
@@ -140,9 +140,9 @@ TEST_CASE("a neighbour that holds connections leaves room for pods, the node and
   if (!own_network()) return;
   Node node;
   node.connect(node.pod.process(), "10.244.0.5", "10.244.0.1", 60);
-  node.connect(::getpid(), kMachine, kMachine, 60);
-  node.connect(node.neighbour.process(), kClient, kMachine, 10);
-  node.connect(node.neighbour.process(), kAttacker, kMachine, 170);
+  node.connect(::getpid(), kOwnAddress, kOwnAddress, 60);
+  node.connect(node.neighbour.process(), kClient, kOwnAddress, 10);
+  node.connect(node.neighbour.process(), kFlooder, kOwnAddress, 170);
   const auto with_room = make_room(kPods, 1024);
   REQUIRE(with_room.ok());
   CHECK(with_room->forgotten == 0);
@@ -153,21 +153,21 @@ TEST_CASE("a neighbour that holds connections leaves room for pods, the node and
     for (int i = 0; i < 6000 && crowded == 0; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   CHECK(crowded == IPPROTO_TCP);
-  CHECK(flows_of(kAttacker) == 62);  // other machines keep a quarter together
+  CHECK(flows_of(kFlooder) == 62);  // other machines keep a quarter together
   CHECK(flows_of(kClient) == 10);
   CHECK(flows_of("10.244.0.5") == 60);
-  CHECK(flows_of(kMachine) == 60);
+  CHECK(flows_of(kOwnAddress) == 60);
 }
 
 TEST_CASE("connections that are closed make room for those that are open") {
   if (!own_network()) return;
   Node node;
-  node.connect(node.neighbour.process(), kClient, kMachine, 60);
+  node.connect(node.neighbour.process(), kClient, kOwnAddress, 60);
   node.held.clear();
   const auto is_closed = [](const netfilter::Flow& flow) { return flow.closed; };
   for (int i = 0; i < 6000 && flows_where(is_closed) < 60; ++i)
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  node.connect(node.neighbour.process(), kClient, kMachine, 70);
+  node.connect(node.neighbour.process(), kClient, kOwnAddress, 70);
   REQUIRE(make_room(kPods, 128).ok());
   CHECK(flows_where(is_closed) <= 10);
   CHECK(flows_where([](const netfilter::Flow& flow) { return flow.assured && !flow.closed; }) == 70);
@@ -221,11 +221,11 @@ TEST_CASE("other machines open flows at any rate, until their protocol has crowd
     return flows_of(from) - before;
   };
   REQUIRE(table->commit(slow_down_rules(IPPROTO_TCP)).ok());
-  CHECK(new_flows(node.neighbour.process(), kAttacker, kMachine) > 150);
+  CHECK(new_flows(node.neighbour.process(), kFlooder, kOwnAddress) > 150);
   for (int again = 0; again < 2; ++again) REQUIRE(table->commit(slow_down_rules(IPPROTO_UDP)).ok());
-  CHECK(new_flows(node.neighbour.process(), kAttacker, kMachine) < 150);
+  CHECK(new_flows(node.neighbour.process(), kFlooder, kOwnAddress) < 150);
   CHECK(new_flows(node.pod.process(), "10.244.0.5", "10.244.0.1") > 150);
-  CHECK(new_flows(::getpid(), kMachine, kMachine) > 150);
+  CHECK(new_flows(::getpid(), kOwnAddress, kOwnAddress) > 150);
   CHECK(table->intact().value());
   CHECK(shell("nft list table ip coxswain-kubelet | unshare --net nft -f -"));
 }
