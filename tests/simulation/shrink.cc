@@ -107,6 +107,7 @@ void World::shrink() {
 
 void World::wait_until_everything_works(const std::string& who) {
   const std::size_t first = operations_.size();
+  wrote_.clear();  // each member must do a write again, so the clients must send it one
   if (!comes_true([&] { return everything_works(first); })) fail_progress(who + " cannot go on");
 }
 
