@@ -17,8 +17,8 @@ namespace coxswain::store {
 // The group that continues with a snapshot.
 struct RestoredGroup {
   std::vector<raft::MemberId> voters;
-  std::vector<MemberRecord> removed;  // as of RestoreOptions
-  Revision bump_revision = 0;         // as of RestoreOptions
+  std::vector<MemberRecord> removed;  // see RestoreOptions
+  Revision bump_revision = 0;         // see RestoreOptions
   std::string random;                 // different for each restore
   std::int64_t unix_ms = 0;           // the time of the restore on this machine
 };

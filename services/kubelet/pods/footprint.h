@@ -55,7 +55,8 @@ struct DeletedFiles {
 };
 
 // The memory that the container of a process uses, without cached files that it has not used lately.
-// `groups`: the text of /proc/PID/cgroup. `mount`: where control groups are. 0: it is no container of a pod.
+// `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where control groups are mounted.
+// Returns 0 if the process does not run in a container of a pod.
 std::int64_t working_set_bytes(const std::string& groups, const std::string& mount = kGroupsMount);
 
 }  // namespace coxswain::kubelet

@@ -31,7 +31,7 @@ struct PodManagerOptions {
   int workers = 12;                                      // more while some are held up
   std::int64_t relist_ms = 10'000;
   std::int64_t eviction_ms = 10'000;  // between two looks for pods to evict
-  // What the node is short of now, the most urgent first.
+  // Returns the resources that are below their eviction thresholds now. Memory comes before disks.
   std::function<std::vector<Shortage>()> shortages;
   std::size_t most_remains_bytes = kMostRemainsBytes;
   // Called with each sandbox that runs, before programs of its pod start. If it fails, they do not start.
