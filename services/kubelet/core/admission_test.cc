@@ -5,7 +5,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "services/kubelet/core/container_spec.h"
-#include "services/kubelet/core/disk_limits.h"
+#include "services/kubelet/core/memory_limits.h"
 #include "services/kubelet/core/pod_state.h"
 
 using namespace coxswain;

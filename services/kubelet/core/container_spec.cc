@@ -4,7 +4,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
-#include "services/kubelet/core/disk_limits.h"
+#include "services/kubelet/core/memory_limits.h"
 #include "services/kubelet/core/pod_state.h"
 
 namespace coxswain::kubelet {

@@ -18,7 +18,7 @@
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/remove_tree.h"
 #include "libs/common/files/whole_file.h"
-#include "services/kubelet/core/disk_limits.h"
+#include "services/kubelet/core/memory_limits.h"
 #include "services/kubelet/volumes/sub_path.h"
 #include "services/kubelet/volumes/volume_files.h"
 

@@ -1,4 +1,4 @@
-#include "services/kubelet/core/disk_limits.h"
+#include "services/kubelet/core/memory_limits.h"
 
 #include <algorithm>
 
