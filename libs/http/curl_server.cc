@@ -130,6 +130,8 @@ void CurlServer::configure(CURL* handle) const {
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   }
+  // The subject says more than a host name, and the certificates of joined kubelets have no host name.
+  if (!options.server_common_name.empty()) curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_tls_context);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_DATA, const_cast<ClientOptions*>(&options));
   // libcurl has the system's CAs built in beside the one it is given: only ours counts.

@@ -222,7 +222,8 @@ TEST_CASE("a client that wants one certain server sends nothing to another one o
                       {"node-1", "", "", true},
                       {"node-1", "serve", "group-b", false},
                       {"node-1", "server", "group", false},
-                      {"node-2", "server", "group-b", false}};
+                      {"node-2", "server", "group-b", true},
+                      {"node-2", "", "", false}};
   int expected = 0;
   for (const Row& row : rows) {
     INFO(row.host << " " << row.common_name << " " << row.organization);

@@ -1,5 +1,7 @@
-// The name server of each node keeps the Service kube-dns, and an EndpointSlice that leads to itself. All
-// nodes have its certificate, which must not be enough to redirect the traffic of other Services.
+// The name server of each node keeps the Service kube-dns, and an EndpointSlice that leads to itself. Its
+// certificate must not be enough to redirect the traffic of other Services, or the queries on other nodes.
+#include "libs/common/json/members.h"
+#include "libs/common/pki/joining.h"
 #include "libs/registry/admission/plugin.h"
 
 namespace coxswain::registry {
@@ -15,8 +17,26 @@ bool is_of_name_server(const json::Value& object, std::string_view resource) {
              : object.get_string_path({"metadata", "labels", "kubernetes.io/service-name"}) == kService;
 }
 
+bool concerns_only_node(const Operation& operation, const std::string& node) {
+  const json::Value& object = operation.object;
+  if (operation.resource == "services")
+    return object.get_string_path({"spec", "type"}) == "ClusterIP" &&
+           object.get_string_path({"spec", "internalTrafficPolicy"}) == "Local" &&
+           object.find_path({"spec", "selector"}) == nullptr &&
+           json::list_at_path(object, {"spec", "externalIPs"}).empty();
+  const json::Array& endpoints = json::list_at(object, "endpoints");
+  return object.get_string_path({"metadata", "name"}) == std::string(kService) + "-" + node &&
+         endpoints.size() == 1 && endpoints.front().get_string("nodeName") == node;
+}
+
 std::string refuse(Surroundings&, const Operation& operation) {
   if (operation.user->name != kUser) return {};
+  // The certificate of a joined node names the node. That of the api-server's data directory names none.
+  const std::string_view on_node = pki::kOnNodeGroupPrefix;
+  for (const std::string& group : operation.user->groups) {
+    if (group.starts_with(on_node) && !concerns_only_node(operation, group.substr(on_node.size())))
+      return "the name server of a node may only lead the queries of that node to itself";
+  }
   if (operation.ns == kNamespace && is_of_name_server(operation.object, operation.resource) &&
       (operation.old == nullptr || is_of_name_server(*operation.old, operation.resource)))
     return {};

@@ -264,6 +264,7 @@ void respond_root(const CallPtr& call) {
 }  // namespace
 
 bool is_public_path(std::string_view path) {
+  if (path == "/cacerts") return true;  // machines that join compare it with a hash before they send a token
   for (const std::string_view open : {"/healthz", "/livez", "/readyz", "/version"}) {
     if (path == open || (path.size() > open.size() && path.rfind(open, 0) == 0 && path[open.size()] == '/'))
       return true;
@@ -279,6 +280,7 @@ void handle_nonresource(const CallPtr& call) {
   if (request.method != "GET" && request.method != "HEAD") return respond_status(call, api::page_not_found());
   if (path == "/") return respond_root(call);
   if (path == "/version") return respond_version(call);
+  if (path == "/cacerts") return respond_text(call, 200, call->core.extensions->front_proxy.ca_pem);
   if (path == "/.well-known/openid-configuration") return respond_json(call, 200, AccountTokens::discovery());
   if (path == "/openid/v1/jwks") {
     const Result<json::Value> keys = call->core.account_tokens.public_keys();

@@ -5,7 +5,9 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/pki/joining.h"
 #include "libs/registry/authentication/account_user.h"
+#include "libs/registry/authentication/bootstrap_tokens.h"
 #include "libs/registry/documents/selectable.h"
 #include "libs/registry/read/nonresource.h"
 #include "libs/registry/request/authorization.h"
@@ -42,6 +44,19 @@ bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
   std::int64_t deleted_ms = 0;
   return parse_rfc3339(std::string(rest.substr(0, rest.find('"'))), &deleted_ms) &&
          deleted_ms < now_unix_ms - kLeewayMs;
+}
+
+std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view token) {
+  constexpr std::size_t kMostBytes = 16 * 1024;  // it is parsed for clients that are not known yet
+  const Result<store::EntryPtr> entry =
+      core.store.get(std::string("/registry/core/secrets/kube-system/") + pki::kTokenSecretPrefix +
+                     std::string(token.substr(0, pki::kTokenIdSize)));
+  if (!entry.ok() || (*entry)->value.size() > kMostBytes) return std::nullopt;
+  const Result<json::Value> secret = json::parse((*entry)->value);
+  std::optional<UserInfo> user;
+  if (secret.ok()) user = bootstrap_user(token, *secret, core.clock.unix_ms());
+  if (!user) return std::nullopt;
+  return TokenUser{*std::move(user), {}};
 }
 
 // What the user must be allowed to impersonate. A ServiceAccount belongs to a namespace, and its name says
@@ -135,7 +150,9 @@ api::ApiResult<void> identify(Call& call, const http::Request& head) {
   else
     call.user = user_of(head.peer);
   if (const std::string_view token = bearer_token(head); call.user.name.empty() && !token.empty()) {
-    std::optional<TokenUser> known = user_of_token(call.core, token, {kTokenIssuer});
+    std::optional<TokenUser> known = pki::is_bootstrap_token(token)
+                                         ? user_of_bootstrap_token(call.core, token)
+                                         : user_of_token(call.core, token, {kTokenIssuer});
     if (!known) return api::unauthorized("Unauthorized");
     call.user = std::move(known->user);
   }

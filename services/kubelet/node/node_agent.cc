@@ -35,6 +35,17 @@ void condition(v1::NodeStatus& out, const v1::NodeStatus& old, const char* type,
   out.conditions.push_back(std::move(c));
 }
 
+// The Node of a machine that has joined was created before its kubelet started.
+void add_missing_labels(client::ApiClient& client, const v1::Node& node, const v1::Node& wanted) {
+  json::Value patch;
+  for (const auto& [name, value] : wanted.metadata.labels)
+    if (!node.metadata.labels.contains(name)) patch["metadata"]["labels"].set(name, value);
+  if (patch.is_null()) return;
+  const auto written = client.patch_json(client::resource_of<v1::Node>(), "", node.metadata.name,
+                                         client::PatchType::kMerge, patch);
+  if (!written.ok()) log_warning("cannot label the node", {{"error", written.error().message}});
+}
+
 }  // namespace
 
 v1::NodeStatus NodeAgent::make_status(const NodeAgentOptions& options, const Machine& machine,
@@ -154,6 +165,7 @@ void NodeAgent::report() {
       registered_ = false;  // the Node object was deleted: register again
     return;
   }
+  add_missing_labels(client_, *node, make_node(options_, pod_cidr_));
   auto info = runtime_.info();
   if (info.ok() && !node->spec.podCIDR.empty() && !network_ready_) set_up_network(node->spec.podCIDR);
   std::string problem;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/pki/joining.h"
 
 namespace coxswain::registry {
 namespace {
@@ -12,6 +13,8 @@ namespace {
 constexpr const char* kRead = "get,list,watch";
 constexpr const char* kWrite = "create,delete,deletecollection,patch,update";
 constexpr const char* kReadWrite = "get,list,watch,create,delete,deletecollection,patch,update";
+constexpr const char* kNewNodeRole = "system:certificates.k8s.io:certificatesigningrequests:nodeclient";
+constexpr const char* kOwnNodeRole = "system:certificates.k8s.io:certificatesigningrequests:selfnodeclient";
 
 // Lists are separated by commas. The group "core" stands for "".
 struct Line {
@@ -101,6 +104,12 @@ constexpr Line kLines[] = {
     {"system:node", kRead, "node.k8s.io", "runtimeclasses"},
     {"system:node", "get", "resource.k8s.io", "resourceclaims"},
 
+    // Of machines that join. The controller-manager approves the requests of users with the last two roles.
+    {"system:node-bootstrapper", "create,get,list,watch", "certificates.k8s.io",
+     "certificatesigningrequests"},
+    {kNewNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/nodeclient"},
+    {kOwnNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/selfnodeclient"},
+
     {"system:node-proxier", kRead, "core", "services,endpoints,nodes"},
     {"system:node-proxier", kRead, "discovery.k8s.io", "endpointslices"},
     {"system:node-proxier", "list,watch", "networking.k8s.io", "servicecidrs"},
@@ -127,6 +136,9 @@ constexpr Line kLines[] = {
     {"system:kube-controller-manager", kReadWrite, "*", "*"},
     {"system:kube-controller-manager", "escalate,bind", "rbac.authorization.k8s.io", "clusterroles,roles"},
     {"system:kube-controller-manager", "sign", "certificates.k8s.io", "signers"},
+    {"system:kube-controller-manager", "approve", "certificates.k8s.io", "signers",
+     "kubernetes.io/kube-apiserver-client,kubernetes.io/kube-apiserver-client-kubelet,kubernetes.io/"
+     "kubelet-serving"},
 
     {"system:kube-dns", "list,watch", "core", "endpoints,services"},
     {"system:kube-dns", "list,watch", "discovery.k8s.io", "endpointslices"},
@@ -159,6 +171,9 @@ constexpr Subject kSubjects[] = {
     {"system:basic-user", "Group", "system:authenticated"},
     {"system:public-info-viewer", "Group", "system:authenticated"},
     {"system:public-info-viewer", "Group", "system:unauthenticated"},
+    {"system:node-bootstrapper", "Group", pki::kJoiningGroup},
+    {kNewNodeRole, "Group", pki::kJoiningGroup},
+    {kOwnNodeRole, "Group", "system:nodes"},
     {"system:node-proxier", "User", "system:kube-proxy"},
     {"system:kube-scheduler", "User", "system:kube-scheduler"},
     {"system:kube-controller-manager", "User", "system:kube-controller-manager"},

@@ -1,0 +1,211 @@
+#include "cli/node/node_credentials.h"
+
+#include <unistd.h>
+
+#include <iostream>
+
+#include "libs/common/base/sleep.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
+#include "libs/common/json/members.h"
+#include "libs/common/pki/identities.h"
+#include "libs/common/pki/joining.h"
+#include "libs/http/client.h"
+
+namespace coxswain::cli {
+namespace {
+
+constexpr std::int64_t kRenewBeforeMs = 30LL * 24 * 3600 * 1000;
+constexpr client::ResourceInfo kSigningRequests{"certificates.k8s.io", "v1", "CertificateSigningRequest",
+                                                "certificatesigningrequests", false};
+
+struct NodeCertificate {
+  std::string file;  // in pki/, and for a client also in kubeconfig/
+  std::string signer;
+  pki::CertificateRequest request;
+};
+
+// The first one is that of the kubelet as a client, with which the node asks for the others.
+std::vector<NodeCertificate> certificates_of_node(const std::string& node) {
+  const std::string user = pki::kNodeUserPrefix + node, group = pki::kOnNodeGroupPrefix + node;
+  const std::string client = "kubernetes.io/kube-apiserver-client";
+  return {{"kubelet", client + "-kubelet", {user, {pki::kNodesGroup}, {}, {}, false, true}},
+          {"kubelet-serving",
+           "kubernetes.io/kubelet-serving",
+           {user, {pki::kNodesGroup}, {pki::kJoinedKubeletName}, {}, true, false}},
+          {"kube-proxy", client, {"system:kube-proxy", {group}, {}, {}, false, true}},
+          {"coxswain-dns", client, {"system:coxswain-dns", {group}, {}, {}, false, true}}};
+}
+
+Result<std::string> read_join_token(const std::string& file) {
+  std::string line;
+  if (file != "-") {
+    COX_ASSIGN_OR_RETURN(line, read_file(file));
+  } else {
+    if (::isatty(STDIN_FILENO) != 0) complain("Token: ");
+    std::getline(std::cin, line);
+  }
+  const std::string token(trim(line));
+  if (pki::is_bootstrap_token(token)) return token;
+  return make_error(ErrorCode::kUnauthenticated,
+                    "this machine needs a token like abcdef.0123456789abcdef: run `coxctl node token` on the "
+                    "control plane, and the line that it prints here");
+}
+
+Result<std::string> await_certificate(client::ApiClient& api, const std::string& name,
+                                      std::int64_t timeout_s) {
+  const std::int64_t until_ms = system_clock().now_ms() + timeout_s * 1000;
+  std::string why;
+  for (std::int64_t pause_ms = 20; system_clock().now_ms() < until_ms;
+       pause_ms = std::min<std::int64_t>(2 * pause_ms, 1000)) {
+    sleep_for_ms(pause_ms, {});
+    const auto request = api.get_json(kSigningRequests, "", name);
+    if (!request.ok()) {
+      why = request.error().message;
+      continue;
+    }
+    why = "it is not approved. Check that the controller-manager runs, or run: kubectl certificate approve " +
+          name;
+    for (const json::Value& condition : json::list_at_path(*request, {"status", "conditions"})) {
+      const std::string type = condition.get_string("type");
+      if (type == "Denied" || type == "Failed")
+        return make_error(ErrorCode::kPermissionDenied,
+                          "the request for a certificate was refused: " + condition.get_string("message"));
+      why = "it is approved, but not signed. Start the controller-manager with --cluster-signing-key-file";
+    }
+    const std::string pem = base64_decode(request->get_string_path({"status", "certificate"})).value_or("");
+    if (!pem.empty()) return pem;
+  }
+  return make_error(ErrorCode::kDeadlineExceeded, "the request " + name + " has got no certificate: " + why);
+}
+
+// `path` is that of the key and the certificate, without its ending.
+Result<void> ask_for_certificate(const kubeconfig::Config& as, const NodeCertificate& wanted,
+                                 const std::string& path, std::int64_t timeout_s) {
+  using json::Value;
+  COX_ASSIGN_OR_RETURN(const std::string pem, pki::make_signing_request(path + ".key", wanted.request));
+  COX_ASSIGN_OR_RETURN(const auto api, connect_to(as, as.server, 30'000, 5'000));
+  const Value usages =
+      Value::array({"digital signature", wanted.request.server ? "server auth" : "client auth"});
+  const Value spec =
+      Value::object({{"request", base64_encode(pem)}, {"signerName", wanted.signer}, {"usages", usages}});
+  const auto made = api->create_json(
+      kSigningRequests, "",
+      Value::object({{"metadata", Value::object({{"generateName", wanted.file + "-"}})}, {"spec", spec}}));
+  if (!made.ok() && made.error().code == 401 && !as.token.empty())
+    return make_error(ErrorCode::kUnauthenticated,
+                      "the token is wrong or has expired: make a new one with `coxctl node token`");
+  if (!made.ok())
+    return make_error(ErrorCode::kUnavailable, "cannot ask for a certificate: " + made.error().message);
+  COX_ASSIGN_OR_RETURN(const std::string certificate,
+                       await_certificate(*api, made->get_string_path({"metadata", "name"}), timeout_s));
+  return write_file_atomic(path + ".crt", certificate, 0644);
+}
+
+// Daemons make new connections when one of their files is written.
+Result<void> write_when_changed(const std::string& path, const std::string& text, int mode) {
+  if (read_file(path).value_or("") == text) return {};
+  return write_file_atomic(path, text, mode);
+}
+
+Result<kubeconfig::Config> with_certificate(kubeconfig::Config config, const std::string& path) {
+  COX_ASSIGN_OR_RETURN(config.certificate_pem, read_file(path + ".crt"));
+  COX_ASSIGN_OR_RETURN(config.key_pem, read_file(path + ".key"));
+  return config;
+}
+
+// Negative: it has expired, or it or its key is missing.
+std::int64_t valid_for_ms(const std::string& path) {
+  if (!read_file(path + ".key").ok()) return -1;
+  return pki::certificate_end_unix_ms(path + ".crt").value_or(0) - system_clock().unix_ms();
+}
+
+Result<void> renew_once(const std::string& data_dir) {
+  NodeOptions options;
+  options.data_dir = data_dir;
+  options.name = joined_name(data_dir);
+  if (options.name.empty())
+    return make_error(ErrorCode::kNotFound, "no node has joined with " + data_dir + ": check --data-dir");
+  if (valid_for_ms(data_dir + "/pki/kubelet") <= 0)
+    return make_error(ErrorCode::kUnauthenticated,
+                      "the certificate of this node has expired: join again with a new token");
+  COX_ASSIGN_OR_RETURN(const kubeconfig::Config config,
+                       kubeconfig::load(data_dir + "/kubeconfig/kubelet.conf"));
+  options.server = config.server;
+  return ensure_node_credentials(options, config.ca_pem);
+}
+
+}  // namespace
+
+Result<std::string> find_pinned_ca(const NodeOptions& options) {
+  if (!joined_name(options.data_dir).empty()) {
+    const Result<pki::PinnedCa> known = pki::pin_ca(read_file(options.data_dir + "/pki/ca.crt").value_or(""));
+    if (known.ok() && known->hash == options.ca_hash) return known->pem;
+    if (known.ok())
+      return make_error(ErrorCode::kConflict,
+                        "this machine is a node of a cluster with another CA: run `coxctl node leave` first");
+  }
+  http::ClientOptions server;
+  server.base_url = options.server;
+  server.insecure_skip_verify = true;  // nothing secret is sent, and the hash proves the answer
+  COX_ASSIGN_OR_RETURN(const auto client, http::make_client(server));
+  COX_ASSIGN_OR_RETURN(const http::ClientResponse answer,
+                       client->send({.target = "/cacerts", .max_body_bytes = 64 * 1024}));
+  const Result<pki::PinnedCa> ca = pki::pin_ca(answer.body);
+  if (answer.status != 200 || !ca.ok())
+    return make_error(ErrorCode::kUnavailable, options.server +
+                                                   " does not show the CA of a cluster (status " +
+                                                   std::to_string(answer.status) +
+                                                   "): check the address, or try again when it is ready");
+  if (ca->hash != options.ca_hash)
+    return make_error(
+        ErrorCode::kUnauthenticated,
+        "the CA of " + options.server +
+            " does not have the hash of --ca-cert-hash, so the token was not sent. This is another "
+            "cluster, or an impostor: check the line of `coxctl node token`");
+  return ca->pem;
+}
+
+std::string joined_name(const std::string& data_dir) {
+  return std::string(trim(read_file(data_dir + "/node-name").value_or("")));
+}
+
+Result<void> ensure_node_credentials(const NodeOptions& options, const std::string& ca_pem) {
+  const std::string keys = options.data_dir + "/pki/";
+  kubeconfig::Config cluster;
+  cluster.server = options.server;
+  cluster.ca_pem = ca_pem;
+  COX_RETURN_IF_ERROR(write_when_changed(keys + "ca.crt", ca_pem, 0644));
+  const std::vector<NodeCertificate> certificates = certificates_of_node(options.name);
+  if (joined_name(options.data_dir).empty() || valid_for_ms(keys + "kubelet") <= 0) {
+    kubeconfig::Config joining = cluster;
+    COX_ASSIGN_OR_RETURN(joining.token, read_join_token(options.token_file));
+    COX_RETURN_IF_ERROR(
+        ask_for_certificate(joining, certificates.front(), keys + "kubelet", options.timeout_s));
+    COX_RETURN_IF_ERROR(write_file_atomic(options.data_dir + "/node-name", options.name + "\n", 0644));
+  }
+  for (const NodeCertificate& wanted : certificates) {
+    const std::string path = keys + wanted.file;
+    if (valid_for_ms(path) < kRenewBeforeMs) {
+      COX_ASSIGN_OR_RETURN(const kubeconfig::Config node, with_certificate(cluster, keys + "kubelet"));
+      COX_RETURN_IF_ERROR(ask_for_certificate(node, wanted, path, options.timeout_s));
+    }
+    if (!wanted.request.client) continue;
+    COX_ASSIGN_OR_RETURN(kubeconfig::Config config, with_certificate(cluster, path));
+    config.user = wanted.request.common_name;
+    COX_RETURN_IF_ERROR(write_when_changed(options.data_dir + "/kubeconfig/" + wanted.file + ".conf",
+                                           kubeconfig::format(config, "coxswain"), 0600));
+  }
+  return {};
+}
+
+Result<void> renew_node(const NodeOptions& options) {
+  if (!options.forever) return renew_once(options.data_dir);
+  do {
+    if (const Result<void> renewed = renew_once(options.data_dir); !renewed.ok())
+      complain(format_rfc3339(system_clock().unix_ms()) + " " + renewed.error().message + "\n");
+  } while (sleep_for_ms(3'600'000, {}));
+  return {};
+}
+
+}  // namespace coxswain::cli

@@ -1,0 +1,20 @@
+// The keys, certificates and kubeconfigs of a node that joins. Keys are made here and are never sent.
+#pragma once
+
+#include <string>
+
+#include "cli/node/node.h"
+
+namespace coxswain::cli {
+
+// The CA of the cluster in PEM, if it has the hash of the options. Changes nothing.
+Result<std::string> find_pinned_ca(const NodeOptions& options);
+
+// The name with which the node in this folder has joined; empty: none has.
+std::string joined_name(const std::string& data_dir);
+
+// Asks for each certificate that is missing or ends within 30 days, and writes the kubeconfigs. It reads the
+// token only when the kubelet has no valid certificate. After an interruption it can be called again.
+Result<void> ensure_node_credentials(const NodeOptions& options, const std::string& ca_pem);
+
+}  // namespace coxswain::cli

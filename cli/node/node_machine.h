@@ -1,0 +1,34 @@
+// The machine of a node: its data directory, its Docker, its supervisor and its systemd unit.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "cli/node/node_plan.h"
+#include "libs/common/files/descriptor.h"
+
+namespace coxswain::cli {
+
+// `leave` removes nothing from a folder without this file. It has the path of Docker's socket.
+inline constexpr const char* kNodeMarker = "/.coxswain-node";
+
+// Repeats `done` until it is true. False: the time is over.
+bool wait_until(std::int64_t seconds, const std::function<bool()>& done);
+
+// The body of a successful answer over a unix socket. kNotFound: 404.
+Result<std::string> ask_socket(const std::string& socket, const char* method, const std::string& target);
+
+Result<NodeMachine> find_node_machine();  // fails when a program is missing
+
+// Makes the folder, or checks that it is that of a node and that no other user can change it. No other join
+// or leave uses it while the descriptor is open.
+Result<Descriptor> take_node_dir(const std::string& data_dir);
+
+bool supervisor_runs(const std::string& data_dir);
+Result<void> start_supervisor(const std::string& programs, const std::string& data_dir);  // unless it runs
+Result<void> stop_supervisor(const std::string& data_dir);
+
+Result<void> install_node_unit(const std::string& programs, const std::string& data_dir);
+void remove_node_unit(const std::string& data_dir);  // if it is that of this folder
+
+}  // namespace coxswain::cli

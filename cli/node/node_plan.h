@@ -1,0 +1,40 @@
+// What runs on a node that has joined, as texts for coxswain-supervisor and systemd. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/node/node.h"
+
+namespace coxswain::cli {
+
+struct ServerUrl {
+  std::string host;
+  std::uint16_t port = 443;
+};
+// "https://HOST[:PORT]" with an IPv4 address or a DNS name, and nothing else: it is pasted into commands.
+Result<ServerUrl> parse_server_url(std::string_view url);
+
+// Checks all values that become parts of files, certificates and commands.
+Result<void> check_join_options(const NodeOptions& options);
+
+struct NodeMachine {
+  std::string programs;  // the folder of coxctl and the daemons
+  std::string resolv_conf;
+  bool has_curl = false;  // without it, a daemon that hangs is not restarted
+};
+
+struct NodeDaemon {
+  std::string name;
+  std::string program;
+  std::string health_socket;  // empty: it has none
+  std::string wanted;         // see services/supervisor/plan.h
+};
+std::vector<NodeDaemon> plan_node_daemons(const NodeOptions& options, const NodeMachine& machine);
+
+// The systemd unit that starts them after a reboot.
+std::string node_unit(const std::string& programs, const std::string& data_dir);
+
+}  // namespace coxswain::cli

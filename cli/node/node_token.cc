@@ -1,0 +1,73 @@
+// coxctl node token: makes a bootstrap token, and prints the line with which a machine joins.
+#include "cli/node/node_plan.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/json/members.h"
+#include "libs/common/pki/joining.h"
+
+namespace coxswain::cli {
+namespace {
+
+std::string random_token_part(std::size_t size) {
+  constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyz0123456789";
+  std::string out;
+  while (out.size() < size) out += kLetters[system_random().below(kLetters.size())];
+  return out;
+}
+
+// Kubeconfigs on the machine of the control plane may have a loopback address, which is of no use elsewhere.
+Result<std::string> server_for_other_machines(const Session& session) {
+  COX_ASSIGN_OR_RETURN(const ServerUrl url, parse_server_url(session.config.server));
+  if (url.host != "localhost" && !url.host.starts_with("127.")) return session.config.server;
+  const auto endpoints = session.api->raw("GET", "/api/v1/namespaces/default/endpoints/kubernetes");
+  if (endpoints.ok()) {
+    for (const json::Value& subset : json::list_at(*endpoints, "subsets"))
+      for (const json::Value& address : json::list_at(subset, "addresses"))
+        return "https://" + address.get_string("ip") + ":" + std::to_string(url.port);
+  }
+  return make_error(ErrorCode::kUnavailable,
+                    "the address of the api-server for other machines is not known: name it with --server");
+}
+
+}  // namespace
+
+Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& options) {
+  const std::int64_t ttl_ms = parse_duration_ms(options.ttl).value_or(0);
+  if (ttl_ms < 1000)
+    return make_error(ErrorCode::kInvalidArgument, "--ttl must be a duration like 10m or 24h");
+  COX_ASSIGN_OR_RETURN(const Session session, connect(global));
+  const Result<pki::PinnedCa> ca = pki::pin_ca(session.config.ca_pem);
+  if (!ca.ok())
+    return make_error(ErrorCode::kInvalidArgument, "use a kubeconfig that has the CA of the cluster");
+  std::string server = options.server;
+  if (server.empty()) {
+    COX_ASSIGN_OR_RETURN(server, server_for_other_machines(session));
+  }
+  COX_RETURN_IF_ERROR(parse_server_url(server));
+  using json::Value;
+  const std::string id = random_token_part(pki::kTokenIdSize),
+                    secret = random_token_part(pki::kTokenSecretSize);
+  const std::string name = pki::kTokenSecretPrefix + id;
+  const std::string expiration = format_rfc3339(system_clock().unix_ms() + ttl_ms);
+  const Value data = Value::object({{"token-id", id},
+                                    {"token-secret", secret},
+                                    {"expiration", expiration},
+                                    {"usage-bootstrap-authentication", "true"},
+                                    {"auth-extra-groups", pki::kJoiningGroup}});
+  const auto made = session.api->create_json({"", "v1", "Secret", "secrets", true}, "kube-system",
+                                             Value::object({{"metadata", Value::object({{"name", name}})},
+                                                            {"type", pki::kTokenSecretType},
+                                                            {"stringData", data}}));
+  if (!made.ok()) return make_error(ErrorCode::kUnavailable, "no token was made: " + made.error().message);
+  const std::string token = id + "." + secret;
+  if (options.output == "words") {
+    put(token + " " + server + " " + ca->hash + "\n");
+    return {};
+  }
+  // The shell has `echo` built in, so other users do not see the token in the list of processes.
+  put("echo " + token + " | sudo coxctl node join " + server + " --ca-cert-hash " + ca->hash + "\n");
+  complain("Run this on each new machine before " + expiration +
+           ". To end the token earlier: kubectl -n kube-system delete secret " + name + "\n");
+  return {};
+}
+
+}  // namespace coxswain::cli

@@ -1,0 +1,47 @@
+// What a machine that joins a cluster, the api-server and the approver of its requests agree on (decision
+// 0031).
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/common/base/result.h"
+#include "libs/common/pki/pki.h"
+
+namespace coxswain::pki {
+
+// The group of bootstrap tokens with which machines may join.
+inline constexpr const char* kJoiningGroup = "system:bootstrappers:coxswain:default-node-token";
+// The Secret of a token is in kube-system. Its name is this prefix and the token's id.
+inline constexpr const char* kTokenSecretPrefix = "bootstrap-token-";
+inline constexpr const char* kTokenSecretType = "bootstrap.kubernetes.io/token";
+inline constexpr std::size_t kTokenIdSize = 6, kTokenSecretSize = 16;
+
+// kube-proxy and the name server of a joined node are in a group of this prefix and the name of the node.
+inline constexpr const char* kOnNodeGroupPrefix = "coxswain:on:";
+// The only DNS name in the serving certificate of a joined kubelet. No server has it (RFC 6761), so a node
+// cannot pose as one, whatever its own name is. Clients know a kubelet by the subject of its certificate.
+inline constexpr const char* kJoinedKubeletName = "kubelet.invalid";
+
+// "ID.SECRET", both of lower-case letters and digits.
+bool is_bootstrap_token(std::string_view text);
+
+struct PinnedCa {
+  std::string pem;
+  std::string hash;  // "sha256:HEX" of the public key, as kubeadm writes it
+};
+// Of the first certificate only: the hash says nothing about others that follow it.
+Result<PinnedCa> pin_ca(const std::string& pem);
+
+// A certificate request in PEM for the subject and the DNS names. Makes the key if the file does not exist.
+Result<std::string> make_signing_request(const std::string& key_path, const CertificateRequest& request);
+
+struct RequestedKey {
+  std::string hash;  // as that of PinnedCa
+  std::vector<std::string> dns_names;
+};
+// What requested_names() of signer.h does not tell. kInvalidArgument: the request cannot be read.
+Result<RequestedKey> requested_key(const std::string& pem);
+
+}  // namespace coxswain::pki

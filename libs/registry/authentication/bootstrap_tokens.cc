@@ -1,0 +1,36 @@
+#include "libs/registry/authentication/bootstrap_tokens.h"
+
+#include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/pki/joining.h"
+
+namespace coxswain::registry {
+
+std::optional<UserInfo> bootstrap_user(std::string_view token, const json::Value& secret,
+                                       std::int64_t now_unix_ms) {
+  const auto value = [&secret](std::string_view key) {
+    return base64_decode(secret.get_string_path({"data", key})).value_or("");
+  };
+  const std::string id(token.substr(0, pki::kTokenIdSize));
+  if (secret.get_string("type") != pki::kTokenSecretType ||
+      secret.find_path({"metadata", "deletionTimestamp"}) != nullptr || value("token-id") != id ||
+      !constant_time_equal(value("token-secret"), token.substr(pki::kTokenIdSize + 1)) ||
+      value("usage-bootstrap-authentication") != "true")
+    return std::nullopt;
+  std::int64_t expires_ms = 0;
+  if (const std::string expiration = value("expiration");
+      !expiration.empty() && (!parse_rfc3339(expiration, &expires_ms) || expires_ms <= now_unix_ms))
+    return std::nullopt;
+  UserInfo user{"system:bootstrap:" + id, {"system:bootstrappers"}};
+  if (const std::string groups = value("auth-extra-groups"); !groups.empty()) {
+    for (std::string& group : split(groups, ',')) {
+      // Otherwise the right to write a Secret would be enough to become an administrator.
+      if (!group.starts_with("system:bootstrappers:")) return std::nullopt;
+      user.groups.push_back(std::move(group));
+    }
+  }
+  user.groups.emplace_back("system:authenticated");
+  return user;
+}
+
+}  // namespace coxswain::registry

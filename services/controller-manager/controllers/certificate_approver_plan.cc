@@ -1,0 +1,53 @@
+#include "services/controller-manager/controllers/certificate_approver_plan.h"
+
+#include <algorithm>
+
+#include "libs/api/meta/names.h"
+#include "libs/common/pki/identities.h"
+#include "libs/common/pki/joining.h"
+#include "services/controller-manager/controllers/certificate_signer_plan.h"
+
+namespace coxswain::controllers {
+namespace {
+
+// Empty: it is not the user of a kubelet.
+std::string node_of_kubelet_user(const std::string& user) {
+  const std::string_view prefix = pki::kNodeUserPrefix;
+  if (!user.starts_with(prefix)) return {};
+  const std::string name = user.substr(prefix.size());
+  return api::check_dns1123_subdomain(name).empty() ? name : "";
+}
+
+bool is_for_daemon_of(const std::string& node, const AskedCertificate& asked) {
+  const pki::RequestedNames& names = asked.names;
+  const std::string& user = names.common_names.front();
+  if (asked.signer == "kubernetes.io/kube-apiserver-client-kubelet") return user == asked.user;
+  // With a name or an address of its choice, a node could pose as an api-server.
+  if (asked.signer == "kubernetes.io/kubelet-serving")
+    return user == asked.user && !names.ip &&
+           asked.dns_names == std::vector<std::string>{pki::kJoinedKubeletName};
+  return (user == "system:kube-proxy" || user == "system:coxswain-dns") &&
+         names.organizations == std::vector{pki::kOnNodeGroupPrefix + node} && !names.dns && !names.ip &&
+         !names.email && !names.uri;
+}
+
+}  // namespace
+
+std::optional<Approval> plan_approval(const AskedCertificate& asked) {
+  if (!is_built_in_signer(asked.signer) || asked.names.common_names.size() != 1 ||
+      !plan_certificate(asked.signer, asked.names, asked.usages, std::nullopt, 0).ok())
+    return std::nullopt;
+  const std::string self = node_of_kubelet_user(asked.user);
+  if (!self.empty() && std::ranges::count(asked.groups, std::string(pki::kNodesGroup)) > 0) {
+    if (is_for_daemon_of(self, asked)) return Approval{"selfnodeclient", ""};
+    return std::nullopt;
+  }
+  const std::string node = node_of_kubelet_user(asked.names.common_names.front());
+  // An administrator has every right, but approves its own requests by hand.
+  const bool has_token = std::ranges::count(asked.groups, std::string("system:bootstrappers")) > 0;
+  if (!has_token || node.empty() || asked.signer != "kubernetes.io/kube-apiserver-client-kubelet")
+    return std::nullopt;
+  return Approval{"nodeclient", node};
+}
+
+}  // namespace coxswain::controllers

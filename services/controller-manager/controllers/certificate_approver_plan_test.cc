@@ -1,0 +1,56 @@
+#include "services/controller-manager/controllers/certificate_approver_plan.h"
+
+#include <catch2/catch.hpp>
+
+namespace coxswain::controllers {
+namespace {
+
+TEST_CASE("only what a node needs for itself is approved without an administrator") {
+  const std::string client = "kubernetes.io/kube-apiserver-client", kubelet = client + "-kubelet",
+                    serving = "kubernetes.io/kubelet-serving";
+  const std::string token = "system:bootstrap:abcdef", a = "system:node:a", b = "system:node:b";
+  struct Row {
+    std::string user, group, signer, common_name, organization;
+    std::vector<std::string> dns_names;
+    bool ip;
+    std::string right;  // empty: it is not approved
+  };
+  const std::string tokens = "system:bootstrappers", nodes = "system:nodes", own = "kubelet.invalid";
+  const std::vector<Row> rows = {
+      {token, tokens, kubelet, a, nodes, {}, false, "nodeclient"},
+      {token, tokens, kubelet, "system:node:A/b", nodes, {}, false, ""},
+      {token, tokens, kubelet, a, "system:masters", {}, false, ""},
+      {token, tokens, client, a, nodes, {}, false, ""},
+      {token, tokens, serving, a, nodes, {own}, false, ""},
+      {token, tokens, client, "system:kube-proxy", "coxswain:on:", {}, false, ""},
+      {"kubernetes-admin", "system:masters", kubelet, a, nodes, {}, false, ""},
+      {a, nodes, kubelet, a, nodes, {}, false, "selfnodeclient"},
+      {a, "other", kubelet, a, nodes, {}, false, ""},
+      {a, nodes, kubelet, b, nodes, {}, false, ""},
+      {a, nodes, client, b, nodes, {}, false, ""},
+      {a, nodes, serving, a, nodes, {own}, false, "selfnodeclient"},
+      {a, nodes, serving, b, nodes, {own}, false, ""},
+      {a, nodes, serving, a, nodes, {own}, true, ""},
+      {a, nodes, serving, a, nodes, {own, "kubernetes"}, false, ""},
+      {a, nodes, serving, a, nodes, {"a"}, false, ""},
+      {a, nodes, client, "system:kube-proxy", "coxswain:on:a", {}, false, "selfnodeclient"},
+      {a, nodes, client, "system:coxswain-dns", "coxswain:on:a", {}, false, "selfnodeclient"},
+      {a, nodes, client, "system:coxswain-dns", "coxswain:on:b", {}, false, ""},
+      {a, nodes, client, "system:kube-scheduler", "coxswain:on:a", {}, false, ""},
+      {a, nodes, "example.com/signer", "system:kube-proxy", "coxswain:on:a", {}, false, ""},
+  };
+  for (const Row& row : rows) {
+    INFO(row.user << " asks " << row.signer << " for " << row.common_name << " in " << row.organization);
+    const std::optional<Approval> approval =
+        plan_approval({row.user,
+                       {row.group},
+                       row.signer,
+                       {"digital signature", row.signer == serving ? "server auth" : "client auth"},
+                       {{row.common_name}, {row.organization}, !row.dns_names.empty(), row.ip},
+                       row.dns_names});
+    CHECK(approval.value_or(Approval{}) == Approval{row.right, row.right == "nodeclient" ? "a" : ""});
+  }
+}
+
+}  // namespace
+}  // namespace coxswain::controllers

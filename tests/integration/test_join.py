@@ -1,0 +1,170 @@
+#!/usr/bin/env python3
+"""How a machine gets the credentials of a node with `coxctl node join`, and what its token and its certificates must not allow."""
+import contextlib
+
+from server import *
+
+REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+SECRETS = "/api/v1/namespaces/kube-system/secrets"
+MERGE = {"Content-Type": "application/merge-patch+json"}
+
+
+@contextlib.contextmanager
+def controllers(s):
+    process = subprocess.Popen([str(word) for word in (
+        pathlib.Path(s.binary).parent / "controller-manager", "--kubeconfig", s.data / "kubeconfig/controller-manager.conf",
+        "--healthz-bind-address", "", "--cluster-signing-cert-file", s.data / "pki/ca.crt",
+        "--cluster-signing-key-file", s.data / "pki/ca.key")], stderr=subprocess.DEVNULL)
+    try:
+        yield
+    finally:
+        process.kill()
+        process.wait()
+
+
+def node(s, *words, stdin=""):
+    return subprocess.run([str(word) for word in (pathlib.Path(s.binary).parent / "coxctl", "node", *words)], input=stdin, text=True,
+                          capture_output=True, timeout=150, env={"KUBECONFIG": str(s.data / "kubeconfig/admin.conf")})
+
+
+def new_token(s):
+    """(token, server, hash of the CA)"""
+    done = node(s, "token", "-o", "words")
+    equal(done.returncode, 0, done.stderr)
+    return done.stdout.split()
+
+
+def join(s, folder, name, token, server, ca_hash):
+    return node(s, "join", server, "--ca-cert-hash", ca_hash, "--node-name", name, "--data-dir", s.home / folder, "--credentials-only",
+                stdin=token)
+
+
+def succeeds(done):
+    equal(done.returncode, 0, done.stderr)
+
+
+def refused(done, words):
+    check(done.returncode == 1 and words in done.stderr, f"it is refused with {words!r}: {done.returncode} {done.stderr}")
+
+
+def identity(s, folder, name):
+    context = s.tls(None)
+    context.load_cert_chain(s.home / folder / f"pki/{name}.crt", s.home / folder / f"pki/{name}.key")
+    return context
+
+
+def who(s, **how):
+    answer = s.call("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {}, **how)
+    return answer.json()["status"]["userInfo"]["username"] if answer.status == 201 else answer.status
+
+
+def bearer(s, token):
+    return {"context": s.tls(None), "headers": {"Authorization": f"Bearer {token}"}}
+
+
+def openssl(*words, stdin=None):
+    return subprocess.run(["openssl", *map(str, words)], input=stdin, check=True, capture_output=True).stdout
+
+
+def test_a_machine_joins_renews_and_leaves(s):
+    token, server, ca_hash = new_token(s)
+    key = openssl("pkey", "-pubin", "-outform", "der", stdin=openssl("x509", "-pubkey", "-noout", "-in", s.data / "pki/ca.crt"))
+    equal(ca_hash, "sha256:" + openssl("dgst", "-sha256", "-r", stdin=key).split()[0].decode(), "the hash is that of kubeadm")
+    check(f" | sudo coxctl node join {server} --ca-cert-hash {ca_hash}\n" in node(s, "token").stdout, "the whole line is printed")
+    pki = s.home / "a/pki"
+    with controllers(s):
+        succeeds(join(s, "a", "worker", token, server, ca_hash))
+        for name, user in (("kubelet", "system:node:worker"), ("kube-proxy", "system:kube-proxy"), ("coxswain-dns", "system:coxswain-dns")):
+            equal(who(s, context=identity(s, "a", name)), user, name)
+        check(all(path.stat().st_mode & 0o077 == 0 for path in (*pki.glob("*.key"), *(s.home / "a/kubeconfig").iterdir())), "keys are private")
+        succeeds(join(s, "a", "worker", "", server, ca_hash))
+        equal(len(s.call("GET", REQUESTS).json()["items"]), 4, "a second join needs no token, and asks for nothing")
+        refused(join(s, "a", "other", token, server, ca_hash), 'has joined as "worker"')
+
+        (pki / "kubelet.crt").unlink()
+        succeeds(join(s, "a", "worker", token, server, ca_hash))  # the same key gets its name again
+
+        request = openssl("req", "-new", "-key", pki / "kubelet.key", "-subj", "/O=system:nodes/CN=system:node:worker")
+        ending = openssl("x509", "-req", "-days", "5", "-CA", s.data / "pki/ca.crt", "-CAkey", s.data / "pki/ca.key", stdin=request)
+        (pki / "kubelet.crt").write_bytes(ending)
+        succeeds(node(s, "renew", "--data-dir", s.home / "a"))
+        openssl("x509", "-checkend", 300 * 86400, "-in", pki / "kubelet.crt")
+        check(base64.b64encode((pki / "kubelet.crt").read_bytes()).decode() in (s.home / "a/kubeconfig/kubelet.conf").read_text(),
+              "the kubeconfig has the renewed certificate")
+    (s.home / "a/mine").write_text("of the user")
+    succeeds(node(s, "leave", "--data-dir", s.home / "a"))
+    equal([path.name for path in (s.home / "a").iterdir()], ["mine"], "what is left")
+    refused(node(s, "leave", "--data-dir", s.data), "nothing was removed")
+    refused(join(s, "data", "worker", token, server, ca_hash), "has other files in it")
+
+
+def test_wrong_tokens_and_a_wrong_hash(s):
+    """Without a controller-manager, which would delete the expired token."""
+    token, server, ca_hash = new_token(s)
+    equal(who(s, **bearer(s, token)), f"system:bootstrap:{token[:6]}", "the user of the token")
+    refused(join(s, "a", "worker", token, server, "sha256:" + "0" * 64), "the token was not sent")
+    check(not (s.home / "a").exists(), "nothing is written for an impostor")
+    refused(join(s, "a", "worker", "", server, ca_hash), "needs a token")
+    for wrong in (token[:7] + "0" * 16, "000000" + token[6:]):
+        refused(join(s, "a", "worker", wrong, server, ca_hash), "wrong or has expired")
+    for change in ({"expiration": "2020-01-01T00:00:00Z"}, {"expiration": "tomorrow"}, {"usage-bootstrap-authentication": "false"},
+                   {"auth-extra-groups": "system:masters"}, {"token-id": "000000"}):
+        token = new_token(s)[0]
+        equal(s.call("PATCH", f"{SECRETS}/bootstrap-token-{token[:6]}", json.dumps({"stringData": change}), MERGE).status, 200, change)
+        refused(join(s, "a", "worker", token, server, ca_hash), "wrong or has expired")
+    equal(s.call("GET", REQUESTS).json()["items"], [], "requests")
+
+
+def test_a_name_is_given_once(s):
+    line = new_token(s)
+    equal(s.call("POST", "/api/v1/nodes", {"metadata": {"name": "old"}}).status, 201, "a node with credentials of issue-node")
+    with controllers(s):
+        refused(join(s, "a", "old", *line), 'has a node "old" already')
+        succeeds(join(s, "a", "new", *line))
+        refused(join(s, "b", "new", *line), 'has a node "new" already')  # although its kubelet has never run
+        check(not (s.home / "b/pki/kubelet.crt").exists(), "no certificate")
+        equal(s.call("DELETE", "/api/v1/nodes/new").status, 200, "the administrator frees the name")
+        succeeds(join(s, "b", "new", *line))
+
+
+def test_a_token_and_a_node_get_no_other_power(s):
+    line = new_token(s)
+    token = bearer(s, line[0])
+    for method, path in (("GET", SECRETS), ("GET", "/api/v1/nodes"), ("GET", "/api/v1/pods"), ("PUT", f"{REQUESTS}/a/approval")):
+        equal(s.call(method, path, **token).status, 403, f"{method} {path} with the token")
+
+    def ask(name, signer, subject, how, *more):
+        pem = openssl("req", "-new", "-key", s.home / "a/pki/kubelet.key", "-subj", subject, *more)
+        usages = ["digital signature", "server auth" if "serving" in signer else "client auth"]
+        spec = {"request": base64.b64encode(pem).decode(), "signerName": f"kubernetes.io/{signer}", "usages": usages}
+        equal(s.call("POST", REQUESTS, {"metadata": {"name": name}, "spec": spec}, **how).status, 201, name)
+
+    with controllers(s):
+        succeeds(join(s, "a", "kubernetes", *line))
+        names = openssl("x509", "-noout", "-ext", "subjectAltName", "-in", s.home / "a/pki/kubelet-serving.crt").split()[-1]
+        equal(names, b"DNS:kubelet.invalid", "a node with the name of the api-server cannot pose as it")
+        kubelet, own = {"context": identity(s, "a", "kubelet")}, "/O=system:nodes/CN=system:node:kubernetes"
+        ask("bad-1", "kube-apiserver-client", own, token)
+        ask("bad-2", "kube-apiserver-client", "/CN=system:kube-controller-manager", kubelet)
+        ask("bad-3", "kube-apiserver-client", "/CN=system:coxswain-dns", kubelet)
+        ask("bad-4", "kubelet-serving", own, kubelet, "-addext", "subjectAltName=DNS:kubelet.invalid,IP:127.0.0.1")
+        ask("bad-5", "kubelet-serving", own, kubelet, "-addext", "subjectAltName=DNS:kubernetes")
+        other = new_token(s)[0]
+        s.call("PATCH", f"{SECRETS}/bootstrap-token-{other[:6]}", json.dumps({"stringData": {"auth-extra-groups": "system:bootstrappers:x"}}), MERGE)
+        s.call("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
+            "metadata": {"name": "x"}, "roleRef": {"kind": "ClusterRole", "name": "system:node-bootstrapper"},
+            "subjects": [{"kind": "Group", "name": "system:bootstrappers:x"}]})
+        wait_until("the binding", 30, lambda: s.call("GET", REQUESTS, **bearer(s, other)).status == 200)
+        ask("bad-6", "kube-apiserver-client-kubelet", "/O=system:nodes/CN=system:node:free", bearer(s, other))
+        ask("good", "kube-apiserver-client-kubelet", own, kubelet)  # the approver takes them in their order
+        wait_until("the last request is signed", 60, lambda: s.call("GET", f"{REQUESTS}/good").json()["status"].get("certificate"))
+    for number in range(1, 7):
+        equal(s.call("GET", f"{REQUESTS}/bad-{number}").json().get("status", {}), {}, f"bad-{number} waits for an administrator")
+    for name, on, status in (("kube-dns-other", "other", 403), ("kube-dns-kubernetes", "other", 403), ("kube-dns-kubernetes", "kubernetes", 201)):
+        piece = {"metadata": {"name": name, "labels": {"kubernetes.io/service-name": "kube-dns"}}, "addressType": "IPv4",
+                 "endpoints": [{"addresses": ["192.0.2.9"], "nodeName": on}]}
+        equal(s.call("POST", "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices", piece,
+                     context=identity(s, "a", "coxswain-dns")).status, status, f"the name server writes {name} for the node {on}")
+
+
+main(globals())
