@@ -1,6 +1,6 @@
-# The image of the control plane: see docs/operations.md, "How do I run the control plane in containers?". Needs no BuildKit.
+# The images of compose.ha.yaml (control-plane) and compose.yaml (node): see docs/operations.md. Needs no BuildKit.
 #
-#   docker build -f docker/Dockerfile -t coxswain/coxswain:0.1.0 .
+#   docker build -f docker/Dockerfile --target control-plane -t coxswain/coxswain:0.1.0 .
 #   --build-arg BASE=IMAGE     another base than Docker Hub's: docker/make-base makes one
 #   --build-arg PROGRAMS=bin   nothing is compiled: the context's bin/ has the programs
 #   --network host             where containers reach no package mirror, but this machine does
@@ -13,11 +13,11 @@ RUN [ "$PROGRAMS" != compile ] || /tmp/setup/install-packages /tmp/setup/package
 COPY . /src
 RUN if [ "$PROGRAMS" = compile ]; then \
       cmake -S /src -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCOXSWAIN_TESTS=OFF && \
-      ninja -C /build api-server scheduler controller-manager kubelet kube-proxy coxswain-dns coxctl && \
+      ninja -C /build api-server scheduler controller-manager kubelet kube-proxy coxswain-dns coxctl coxswain-supervisor && \
       strip /build/bin/*; \
     else mkdir /build && cp -r "/src/$PROGRAMS" /build/bin; fi
 
-FROM $BASE
+FROM $BASE AS control-plane
 COPY docker/install-packages tools/dev/packages-runtime.txt /tmp/setup/
 RUN /tmp/setup/install-packages /tmp/setup/packages-runtime.txt && rm -r /tmp/setup && \
     useradd --system --uid 10001 --home-dir /var/lib/coxswain --shell /usr/sbin/nologin coxswain && \
@@ -28,3 +28,13 @@ COPY --from=build /build/bin/ /usr/local/bin/
 RUN cd /usr/local/bin && /usr/local/lib/coxswain/check-programs *
 USER coxswain
 WORKDIR /var/lib/coxswain
+
+# It has a Docker of its own for the pods, and what it needs to make the image of the examples.
+FROM control-plane AS node
+USER root
+COPY docker/install-packages tools/dev/packages-node.txt /tmp/setup/
+RUN /tmp/setup/install-packages /tmp/setup/packages-node.txt && rm -r /tmp/setup
+COPY docker/kubeconfig /usr/local/bin/
+COPY docker/run-control-plane docker/run-node /usr/local/lib/coxswain/docker/
+COPY tools/dev/example.sh /usr/local/lib/coxswain/tools/dev/
+COPY examples/guestbook/image /usr/local/lib/coxswain/examples/guestbook/image

@@ -37,6 +37,7 @@ services:
     build:
       context: ..
       dockerfile: docker/Dockerfile
+      target: control-plane
       network: ${COXSWAIN_NETWORK:-default}
       args:
         BASE: ${COXSWAIN_BASE:-debian:bookworm-slim}

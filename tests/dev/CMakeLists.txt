@@ -12,7 +12,7 @@ add_test(NAME dev_supervisor COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURC
 set_tests_properties(dev_supervisor PROPERTIES LABELS integration TIMEOUT 180)
 find_program(shellcheck shellcheck)
 if(shellcheck)
-  file(GLOB scripts ${PROJECT_SOURCE_DIR}/tools/dev/*.sh)
+  file(GLOB scripts ${PROJECT_SOURCE_DIR}/tools/dev/*.sh ${PROJECT_SOURCE_DIR}/tools/dev/run-* ${PROJECT_SOURCE_DIR}/docker/run-*)
   add_test(NAME shellcheck COMMAND ${shellcheck} -x -s bash ${PROJECT_SOURCE_DIR}/dev ${scripts} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(shellcheck PROPERTIES LABELS unit TIMEOUT 300)
 endif()

@@ -1,6 +1,6 @@
 # Starting, stopping and showing a cluster on this machine.
 
-for part in home daemons machine needs; do
+for part in home daemons machine needs nodes boot; do
   # shellcheck source=/dev/null
   source "$COXSWAIN_ROOT/tools/dev/$part.sh"
 done
@@ -104,7 +104,7 @@ daemon_listens() {
 # daemon_check NAME: the command, one word a line, that fails when a restart would help.
 daemon_check() {
   case "$1" in
-    dockerd) ;;
+    dockerd | node-*) ;;
     # It fails only when a restart helps. The socket is used because other users can keep the HTTPS port busy.
     api-server | api-server-*) printf '%s\n' curl -fsS --max-time 5 --unix-socket "$(health_socket "$1")" http://localhost/healthz ;;
     # Any answer is good enough: a restart does not repair the problems that these daemons report, such as a missing Docker.
@@ -118,6 +118,7 @@ daemon_ready() {
   pid=$(daemon_pid "$1") || return 1
   case "$1" in
     dockerd) docker_answers "$RUN/docker.sock" ;;
+    node-*) extra_node_ready "$1" ;;
     api-server | api-server-*)
       port=$(daemon_port "$1")
       # Another program may listen on the port.
@@ -126,13 +127,13 @@ daemon_ready() {
     *)
       ask --unix-socket "$(health_socket "$1")" http://localhost/healthz || return 1
       # The kubelet answers health checks before it has opened its port, and the Node may be ready from an earlier start.
-      [ "$1" != kubelet ] || { listens "$pid" "$KUBELET_PORT" && [ "$(node_ready)" = True ]; }
+      [ "$1" != kubelet ] || { listens "$pid" "$KUBELET_PORT" && [ "$(node_ready "$(node_name)")" = True ]; }
       ;;
   esac
 }
 
-node_ready() {
-  coxctl get node "$(node_name)" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}' 2>/dev/null
+node_ready() { # node_ready NAME
+  coxctl get node "$1" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}' 2>/dev/null
 }
 
 # daemon_launch NAME: starts the daemon with the present program and arguments, without waiting until it is ready.
@@ -174,13 +175,19 @@ daemon_start() {
 
 cluster_up() {
   need_root "./dev up"
-  local name wanted surplus
-  case "${1:-}" in
-    --api-servers) wanted=${2:-none} && set -- "${@:3}" ;;
-    --api-servers=*) wanted=${1#*=} && shift ;;
-    *) wanted= ;;
-  esac
-  [ $# = 0 ] || fail "unknown option '$1'; usage: ./dev up [--api-servers N]"
+  local name wanted='' nodes surplus
+  nodes=$(extra_nodes | tail -1)
+  nodes=${nodes#node-}
+  while [ $# -gt 0 ]; do
+    case "$1" in
+      --api-servers) wanted=${2:-none} && set -- "${@:3}" ;;
+      --api-servers=*) wanted=${1#*=} && shift ;;
+      --nodes) nodes=${2:-none} && set -- "${@:3}" ;;
+      --nodes=*) nodes=${1#*=} && shift ;;
+      *) fail "unknown option '$1'; usage: ./dev up [--api-servers N] [--nodes N]" ;;
+    esac
+  done
+  [[ ${nodes:=1} =~ ^[1-9]$ ]] || fail "--nodes must be a number from 1 to 9, not '$nodes'"
   check_path
   check_disk
   home_prepare
@@ -188,11 +195,11 @@ cluster_up() {
   home_save_settings
   group_prepare "${wanted:=$(api_server_count)}"
   surplus=" $(api_servers | sed "1,${wanted}d" | paste -sd' ') "
-  STEPS=$((4 + $(daemons | wc -l)))
+  STEPS=$((3 + nodes + $(daemons | wc -l)))
   stage "packages"
-  if [ -n "$(packages_missing)" ]; then packages_install; else stage_done; fi
+  if [ -z "${AS_BUILT:-}" ] && [ -n "$(packages_missing)" ]; then packages_install; else stage_done; fi
   stage "build"
-  build_cluster
+  if [ -z "${AS_BUILT:-}" ]; then build_cluster; else stage_done "the last one"; fi
   stage "container runtime"
   supervisor_start
   docker_start
@@ -217,6 +224,7 @@ cluster_up() {
     [[ $name != api-server-* ]] || wait_for 60 group_promote "$name" ||
       fail "$name has not copied all data of the store yet: see coxctl store status, then run ./dev up again"
   done
+  nodes_up "$nodes"
   check_dns
   stage "example: guestbook"
   example_up
@@ -226,7 +234,7 @@ cluster_up() {
 # stop_unwanted: stops api-servers whose folder was deleted.
 stop_unwanted() {
   local file name wanted
-  wanted=" $(daemons | paste -sd' ') dockerd " # not with `grep -q`, which ends at the first match and makes `daemons` fail
+  wanted=" $({ daemons; extra_nodes; } | paste -sd' ') dockerd " # not with `grep -q`, which ends at the first match and makes `daemons` fail
   for file in "$RUN"/wanted/*; do
     name=${file##*/}
     [ -f "$file" ] && [[ $wanted != *" $name "* ]] || continue
@@ -278,6 +286,7 @@ cluster_down() {
     return
   fi
   supervisor_pid >/dev/null || stop_unsupervised
+  nodes_down
   for name in kubelet coxswain-dns kube-proxy scheduler controller-manager $(api_servers | sort -r); do
     if daemon_stop "$name"; then
       stopped=yes
@@ -308,6 +317,7 @@ cluster_down() {
   home_unmount
   if [ "$purge" != no ]; then
     home_purge "$things"
+    boot_off
   else
     say "data kept in $COXSWAIN_HOME (remove it with: ./dev down --purge)"
   fi
@@ -322,12 +332,12 @@ cluster_status() {
     return 1
   fi
   printf '%-20s %-9s %-10s %-9s %s\n' DAEMON PID STATE MEMORY RESTARTS
-  for name in $(daemons) dockerd; do
+  for name in $(daemons) dockerd $(extra_nodes); do
     if pid=$(daemon_pid "$name"); then
       state=running
       ! daemon_ready "$name" >/dev/null 2>&1 || state=ready
       printf '%-20s %-9s %-10s %-9s %s\n' "$name" "$pid" "$state" \
-        "$(awk '/^VmRSS/ { printf "%d MiB", $2 / 1024 }' "/proc/$pid/status")" "$(state_value "$name" restarts)"
+        "$(daemon_memory "$name" "$pid")" "$(state_value "$name" restarts)"
     elif [ "$name" != dockerd ] || [ -f "$RUN/wanted/dockerd" ]; then
       printf '%-20s %-9s %-10s %-9s %s\n' "$name" - stopped - "$(state_value "$name" restarts)"
     fi
@@ -346,10 +356,13 @@ cluster_status() {
   fi
 }
 
+# daemon_memory NAME PID: prints how much memory it has. The process of an extra node is only a shell.
+daemon_memory() { if [[ $1 == node-* ]]; then printf -- -; else awk '/^VmRSS/ { printf "%d MiB", $2 / 1024 }' "/proc/$2/status"; fi; }
+
 # status_problems: prints why daemons crashed, and problems that the user must solve.
 status_problems() {
   local name text had
-  for name in $(daemons) dockerd; do
+  for name in $(daemons) dockerd $(extra_nodes); do
     text=$(daemon_failure "$name" | cut -c1-200)
     [ -z "$text" ] || printf '\n%s stopped by itself at %s\n%s\n' "$name" "$(head -1 <<<"$text")" "$(sed -n '2,16s/^/    /p' <<<"$text")"
   done
@@ -363,7 +376,7 @@ cluster_logs() {
   local name=${1:-} known
   home_readable "./dev logs $*"
   [ -d "$COXSWAIN_HOME/logs" ] || fail_without_cluster
-  known="$(daemons | paste -sd' ') dockerd supervisor"
+  known="$(daemons | paste -sd' ') dockerd supervisor$(extra_nodes | sed 's|.*| & &/kubelet &/kube-proxy &/coxswain-dns|' | tr -d '\n')"
   [ -n "$name" ] || fail "usage: ./dev logs DAEMON [-f]   (one of: $known)"
   if [ ! -f "$COXSWAIN_HOME/logs/$name.log" ]; then
     [[ " $known " != *" $name "* ]] || fail "$name has no log, because ./dev up has not started it"

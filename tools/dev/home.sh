@@ -5,7 +5,7 @@ HOME_MARKER=.coxswain-home
 
 # Patterns for the files of a cluster.
 HOME_ENTRIES=(pki kubeconfig store store.lock STORE 'store.replaced-*' 'store.before-force-alone*' kubelet logs run docker LOCK 'api-server-[2-9]'
-  node-name example-applied example-guestbook settings settings.new)
+  'node-[2-9]' node-name example-applied example-guestbook settings settings.new)
 
 # home_foreign_entries: prints the names of all other files in the data directory.
 home_foreign_entries() {
@@ -51,7 +51,7 @@ home_check_owner() {
   for pattern in "${HOME_ENTRIES[@]}" "$HOME_MARKER"; do
     # shellcheck disable=SC2206
     case "$pattern" in
-      kubelet | docker | store* | example-guestbook) paths+=("$COXSWAIN_HOME"/$pattern) ;;
+      kubelet | docker | store* | node-* | example-guestbook) paths+=("$COXSWAIN_HOME"/$pattern) ;;
       *) paths+=("$COXSWAIN_HOME"/$pattern "$COXSWAIN_HOME"/$pattern/* "$COXSWAIN_HOME"/$pattern/*/*) ;;
     esac
   done

@@ -1,0 +1,64 @@
+# A whole cluster for trying things: a control plane and two nodes, each a container. They are privileged, so whoever may create pods
+# there is root on this machine. How to use it: docs/operations.md, "How do I run a whole cluster in containers?"
+#
+#   cd docker && docker-compose up -d
+#   (umask 077; docker-compose exec -T control-plane kubeconfig > ../admin.conf)
+#
+# Settings (environment, or docker/.env)
+#   COXSWAIN_PORT        the port of the API at 127.0.0.1 (6443)
+#   COXSWAIN_NODE_IMAGE  the name of the image; it is built when it does not exist (coxswain/node:0.1.0)
+#   COXSWAIN_BASE        the image that it is built on (debian:bookworm-slim); see docker/make-base
+#   COXSWAIN_NETWORK     the network for the build (default); host, when containers cannot reach Debian's packages
+
+x-machine: &machine
+  image: ${COXSWAIN_NODE_IMAGE:-coxswain/node:0.1.0}
+  pull_policy: never  # the service `control-plane` builds it
+  privileged: true  # it runs a Docker of its own
+  init: true
+  restart: unless-stopped
+  stop_grace_period: 30s
+  tmpfs: ["/run:exec"]
+  healthcheck:
+    test: [CMD, test, -e, /var/lib/coxswain-node/ready]
+    interval: 5s
+    start_period: 2m
+
+x-node: &node
+  <<: *machine
+  command: /usr/local/lib/coxswain/docker/run-node /var/lib/coxswain-node /join/token
+  depends_on: [control-plane]
+
+services:
+  control-plane:
+    <<: *machine
+    build:
+      context: ..
+      dockerfile: docker/Dockerfile
+      target: node
+      network: ${COXSWAIN_NETWORK:-default}
+      args:
+        BASE: ${COXSWAIN_BASE:-debian:bookworm-slim}
+    hostname: control-plane
+    command: /usr/local/lib/coxswain/docker/run-control-plane ${COXSWAIN_PORT:-6443} /join/token
+    environment:
+      KUBECONFIG: /var/lib/coxswain/kubeconfig/admin.conf
+    ports: ["127.0.0.1:${COXSWAIN_PORT:-6443}:${COXSWAIN_PORT:-6443}"]
+    volumes: ["control-plane:/var/lib/coxswain", "control-plane-node:/var/lib/coxswain-node", "join:/join"]
+
+  # For one more node, copy such a block, and add its volume below.
+  node-1:
+    <<: *node
+    hostname: node-1
+    volumes: ["node-1:/var/lib/coxswain-node", "join:/join:ro"]
+
+  node-2:
+    <<: *node
+    hostname: node-2
+    volumes: ["node-2:/var/lib/coxswain-node", "join:/join:ro"]
+
+volumes:
+  control-plane: {}
+  control-plane-node: {}
+  join: {}
+  node-1: {}
+  node-2: {}

@@ -1,0 +1,125 @@
+#!/usr/bin/env python3
+"""The cluster of docker/compose.yaml: made from Debian's packages and the programs of BUILD_DIR, and started as a user starts it.
+
+usage: compose_cluster.py BUILD_DIR       exits 77 (skipped) where something that it needs is not there, and says what
+
+As compose_ha.py, it runs on a machine of its own, once with docker-compose 1.29 and once with the compose plugin, if there are both.
+"""
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from compose_ha import BASE, PROGRAMS, ROOT, compose_commands, missing, run, show_logs
+from checks import Failure, check, run_tests, wait_until
+from several_nodes import check_pods_reach_each_other, start_pods
+
+SERVICES = ("control-plane", "node-1", "node-2")
+CAP_SYS_RESOURCE = 24
+WRITABLE = """for point in $(awk '$2 ~ "^/proc/" { print $2 }' /proc/mounts); do umount $point; done
+for point in $(awk '$2 == "/sys" || $2 ~ "^/sys/fs/cgroup" { print $2 }' /proc/mounts); do mount -o remount,bind,rw $point; done
+exec "$@"
+""".replace("$", "$$")
+
+
+def instead_of_privileged():
+    """Docker starts no privileged container on a machine that lacks a capability, as some machines for CI do. There, the containers get
+    the other capabilities, and what else belongs to a privileged one."""
+    have = int(re.search(r"CapBnd:\s*(\w+)", pathlib.Path("/proc/self/status").read_text()).group(1), 16)
+    if have >> CAP_SYS_RESOURCE & 1:
+        return {}
+    print("  this machine lacks CAP_SYS_RESOURCE, so the containers run without it", flush=True)
+    return {"privileged": False, "cap_add": ["ALL"], "cap_drop": ["SYS_RESOURCE"], "device_cgroup_rules": ["a *:* rwm"],
+            "security_opt": ["seccomp=unconfined", "apparmor=unconfined"], "entrypoint": ["sh", "-c", WRITABLE, "sh"]}
+
+
+class Cluster:
+    def __init__(self, build_dir, home, command):
+        self.home, self.command = home, command
+        run_in = f"unix://{os.environ['COXSWAIN_TEST_DOCKER_SOCKET']}"
+        context, more = home / "tree", home / "more.yaml"
+        os.environ.update(DOCKER_HOST=run_in, COXSWAIN_BASE=BASE, COMPOSE_FILE=f"{context}/docker/compose.yaml:{more}")
+        run(ROOT / "docker/make-base", "--load", home.parent / "base.tar", "--name", BASE, timeout=600)
+        for folder in ("docker", "tools/dev", "examples"):
+            shutil.copytree(ROOT / folder, context / folder)
+        (context / ".dockerignore").write_text((ROOT / ".dockerignore").read_text() + "!bin\n")
+        (context / "bin").mkdir()
+        for program in {*PROGRAMS, "coxswain-supervisor"}:
+            run("strip", "-o", context / "bin" / program, pathlib.Path(build_dir) / "bin" / program)
+        services = dict.fromkeys(SERVICES, instead_of_privileged())
+        services["control-plane"] = {**services["control-plane"], "build": {"args": {"PROGRAMS": "bin"}}}
+        more.write_text(json.dumps({"services": services}))
+
+    def compose(self, *words):
+        return run(*self.command, *words, timeout=600)
+
+    def kubectl(self, *words):
+        return run("kubectl", "--kubeconfig", self.home / "admin.conf", "--cache-dir", self.home / "cache", *words)
+
+    def wait_for_nodes(self):
+        for service in SERVICES:
+            container = self.compose("ps", "-q", service).strip()
+            wait_until(f"{service} is healthy", 240,
+                       lambda: run("docker", "inspect", "-f", "{{.State.Health.Status}}", container) == "healthy\n", 1)
+
+
+def test_up(c):
+    c.compose("up", "-d")
+    (c.home / "admin.conf").write_text(c.compose("exec", "-T", "control-plane", "kubeconfig"))
+    c.wait_for_nodes()
+    check(c.kubectl("get", "nodes").split().count("Ready") == 3, "all nodes are ready")
+    taints = c.kubectl("get", "node", "control-plane", "-o", "jsonpath={.spec.taints[*].key}")
+    check("node-role.kubernetes.io/control-plane" in taints, f"ordinary pods stay away from the control plane: {taints}")
+
+
+def test_pods_reach_each_other(c):
+    start_pods(c.kubectl, c.home)
+    check_pods_reach_each_other(c.kubectl, 3)
+
+
+def test_down_keeps_the_cluster_and_down_v_does_not(c):
+    c.compose("down")
+    c.compose("up", "-d")
+    c.wait_for_nodes()
+    check_pods_reach_each_other(c.kubectl, 3)
+    c.compose("down", "-v", "-t", "1")
+    for what in (["ps", "-aq"], ["volume", "ls", "-q"]):
+        check(not run("docker", *what).strip(), f"nothing is left: {what}")
+
+
+def main():
+    if len(sys.argv) > 4 and sys.argv[1] == "--inside":
+        print(f"  {run(*sys.argv[4:], 'version').splitlines()[0]}", flush=True)
+        cluster = Cluster(sys.argv[2], pathlib.Path(sys.argv[3]), sys.argv[4:])
+        code = run_tests(globals(), lambda test: test(cluster))
+        if code != 0:
+            show_logs(cluster)
+        return code
+    if len(sys.argv) != 2:
+        raise SystemExit(__doc__)
+    if reason := missing():
+        print(f"SKIPPED: {reason}")
+        return 77
+    home = pathlib.Path(tempfile.mkdtemp(prefix="coxswain-compose-"))
+    try:
+        run(ROOT / "docker/make-base", "--include", ROOT / "tools/dev/packages-runtime.txt", "--include", ROOT / "tools/dev/packages-node.txt",
+            "--save", home / "base.tar", timeout=600)
+        for command in compose_commands():
+            (home / command[-1]).mkdir()
+            if code := subprocess.run([ROOT / "tests/e2e/with-dockerd", sys.executable, __file__, "--inside",
+                                       pathlib.Path(sys.argv[1]).resolve(), home / command[-1], *command]).returncode:
+                return code
+        return 0
+    except Failure as failure:
+        print(f"  FAIL  {failure}")
+        return 1
+    finally:
+        shutil.rmtree(home, ignore_errors=True)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Runs `./dev up --nodes`, `./dev boot` and, inside of an extra node, `coxctl node leave` and `join --boot`, in namespaces of its own.
+
+usage: dev_nodes.py BUILD_DIR      exits 77 (skipped) without root, dockerd or systemd's tools, and says so
+"""
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+
+from dev_up import HERE, Dev, alive
+from checks import check, run_tests, wait_until
+from several_nodes import IMAGE, check_pods_reach_each_other, start_pods
+
+UNITS = pathlib.Path("/etc/systemd/system")
+
+
+def run(*command, **more):
+    done = subprocess.run([str(word) for word in command], capture_output=True, text=True, timeout=300, **more)
+    check(done.returncode == 0, f"{command}: {done.returncode}\n{done.stdout[-2000:]}\n{done.stderr[-2000:]}")
+    return done.stdout
+
+
+def kubectl_of(dev):
+    return lambda *words: run("kubectl", "--kubeconfig", dev.home / "kubeconfig/admin.conf", *words)
+
+
+def inside(dev, node):
+    """The beginning of a command that runs on an extra node."""
+    parent = (dev.home / f"run/{node}.pid").read_text()
+    return ["nsenter", "--all", "--target", pathlib.Path(f"/proc/{parent}/task/{parent}/children").read_text().split()[0]]
+
+
+def checked_unit(name):
+    """(its command, its environment)"""
+    verified = subprocess.run(["systemd-analyze", "verify", UNITS / name], capture_output=True, text=True)
+    check(verified.returncode == 0 and name not in verified.stderr, f"systemd accepts the unit: {verified.stderr}")
+    check((UNITS / "multi-user.target.wants" / name).is_symlink(), "it is enabled")
+    text = (UNITS / name).read_text()
+    settings = dict(shlex.split(line)[0].split("=", 1) for line in re.findall(r"^Environment=(.*)$", text, re.M))
+    return shlex.split(re.search(r"^ExecStart=(.*)$", text, re.M).group(1)), {"PATH": "/usr/sbin:/usr/bin", **settings}
+
+
+def test_pods_of_three_nodes_reach_each_other(dev):
+    dev.run("up", "--nodes", "3")
+    kubectl = kubectl_of(dev)
+    start_pods(kubectl, dev.home.parent)
+    check_pods_reach_each_other(kubectl, 3)
+    port = kubectl("get", "service", "on-node-3", "-o", "jsonpath={.spec.ports[0].nodePort}")
+    wait_until("a node port of this machine leads to another node", 60, lambda: "on-node-3" in run("curl", "-sm", "5", f"http://192.0.2.10:{port}/"))
+    check(not kubectl("get", "secrets", "-n", "kube-system", "--field-selector=type=bootstrap.kubernetes.io/token"), "no token is left")
+
+
+def test_status_logs_load_and_a_second_up(dev):
+    check(re.search(r"^node-3 +\d+ +ready", dev.run("status").stdout, re.M), "status shows the node")
+    check("kubelet ready" in dev.run("logs", "node-2/kubelet").stdout, "the log of its kubelet")
+    run("docker", "-H", f"unix://{dev.home}/run/docker.sock", "tag", IMAGE, "mine:1")
+    dev.run("load", "mine:1")
+    run("docker", "-H", f"unix://{dev.home}/node-3/docker.sock", "image", "inspect", "mine:1")
+    before = (dev.home / "run/node-3.pid").read_text()
+    dev.run("up")
+    check((dev.home / "run/node-3.pid").read_text() == before, "a second up leaves the nodes alone")
+
+
+def test_a_machine_leaves_and_joins_again(dev):
+    there, folder, kubectl = inside(dev, "node-3"), dev.home / "node-3/node", kubectl_of(dev)
+    coxctl, docker = [*there, f"{dev.build_dir}/bin/coxctl", "node"], [*there, "docker", "-H", "unix:///run/docker.sock"]
+    mine = run(*docker, "run", "-d", "--init", "--network", "none", IMAGE, "sleep", "1000")[:12]
+    run(*coxctl, "leave", "--data-dir", folder)
+    check(run(*docker, "ps", "-aq").split() == [mine] and not folder.exists(), "only the container of the user is left")
+    left = run(*there, "sh", "-c", "nft list tables; ip route; ps -eo comm")
+    check(not re.search(r"coxswain|10\.244\.|kube", left), f"no rule, route or daemon is left: {left}")
+    kubectl("delete", "pod", "on-node-3", "--force", "--grace-period=0")
+    kubectl("delete", "node", "node-3")
+    line = run(f"{dev.build_dir}/bin/coxctl", "--kubeconfig", dev.home / "kubeconfig/admin.conf", "node", "token").strip()
+    flags = shlex.join(["--boot", "--data-dir", str(folder), "--docker-socket", "/run/docker.sock", "--kubelet-arg", "eviction-hard=",
+                        "--kube-proxy-arg", "client-cidrs=10.243.0.1/32"])
+    run(*there, "sh", "-c", f"PATH={shlex.quote(dev.build_dir)}/bin:$PATH; {line.replace('sudo ', '')} {flags}")
+    command, environment = checked_unit("coxswain-node.service")
+    run(*there, "sh", "-c", 'cd "$1"; kill -9 $(sed -n s/^pid=//p supervisor.state) $(for file in *.pid; do cat $file; echo; done)', "sh", folder / "run")
+    subprocess.Popen([*there, *command], env=environment, stderr=subprocess.DEVNULL)  # it ends with the node
+    start_pods(kubectl, dev.home.parent)
+    check_pods_reach_each_other(kubectl, 3)
+
+
+def test_fewer_nodes(dev):
+    kubectl_of(dev)("delete", "pod", "on-node-3")
+    dev.run("up", "--nodes", "2")
+    check("node-3" not in kubectl_of(dev)("get", "nodes") and not (dev.home / "node-3").exists(), "node-3 is gone")
+
+
+def test_the_unit_starts_the_cluster_after_a_reboot(dev):
+    dev.run("boot", "on")
+    command, environment = checked_unit("coxswain.service")
+    pids = [int(re.search(r"pid=(\d+)", (dev.home / "run/supervisor.state").read_text()).group(1))]
+    pids += [int((dev.home / "run" / f"{path.name}.pid").read_text()) for path in (dev.home / "run/wanted").iterdir()]
+    for pid in pids:
+        os.kill(pid, signal.SIGKILL)
+    wait_until("all have ended", 60, lambda: not any(map(alive, pids)))
+    run("ip", "link", "delete", "coxnodes")
+    shutil.rmtree("/run/coxswain")
+    run(*command, env=environment, cwd="/")
+    check_pods_reach_each_other(kubectl_of(dev), 2)
+
+
+def test_down_leaves_nothing(dev):
+    check("stopped node-2" in dev.run("down", "--purge-docker").stdout, "it says what it has stopped")
+    left = run("sh", "-c", "ip link; iptables-save; ps -eo args")
+    check(not re.search(r"coxnode|10\.243\.|run-node|dockerd -", left), f"no link, rule or process is left: {left}")
+    check(not dev.home.exists() and not list(UNITS.rglob("coxswain.service")), "nor the data, nor the unit")
+
+
+def main():
+    if len(sys.argv) != 2:
+        raise SystemExit(__doc__)
+    if os.geteuid() != 0 or not all(map(shutil.which, ("dockerd", "kubectl", "systemctl", "systemd-analyze"))):
+        print("SKIPPED: root, dockerd, kubectl and systemd's tools are needed")
+        return 77
+    if os.environ.get("COXSWAIN_E2E_INSIDE") != "1":
+        os.environ["COXSWAIN_E2E_INSIDE"] = "1"
+        wrapper = str(HERE / "in-own-machine")
+        os.execv(wrapper, [wrapper, sys.executable, __file__, str(pathlib.Path(sys.argv[1]).resolve())])
+    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", UNITS)
+    dev = Dev(sys.argv[1])
+    try:
+        code = run_tests(globals(), lambda test: test(dev))
+        for log in dev.home.glob("logs/node-*.log") if code else ():
+            print(log, log.read_text()[-2000:], sep="\n")
+        return code
+    finally:
+        if dev.home.exists():
+            dev.run("down", "--purge-docker", ok=False)
+        shutil.rmtree(dev.home.parent, ignore_errors=True)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,44 @@
+"""What must hold in every cluster with several nodes. `kubectl` is a function that takes arguments and returns the output."""
+import json
+
+from checks import check, wait_until
+
+IMAGE = "coxswain/guestbook:3"  # every node of ./dev and of compose.yaml has it
+PROGRAM = "mkdir -p /tmp/www; hostname >/tmp/www/index.html; trap exit TERM; httpd -f -p 8080 -h /tmp/www & wait"
+
+
+def start_pods(kubectl, folder):
+    """One on each node, also on a tainted one, and a Service for each."""
+    labels = {"app": "peer"}
+    container = {"name": "web", "image": IMAGE, "imagePullPolicy": "Never", "command": ["sh", "-c", PROGRAM]}
+    objects = []
+    for node in kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}").split():
+        name = f"on-{node}"
+        objects.append({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": {**labels, "name": name}}, "spec": {
+            "containers": [container], "nodeSelector": {"kubernetes.io/hostname": node}, "tolerations": [{"operator": "Exists"}]}})
+        objects.append({"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": {
+            "type": "NodePort", "selector": {"name": name}, "ports": [{"port": 80, "targetPort": 8080}]}})
+    (folder / "peers.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+    wait_until("the pods are created", 60, lambda: kubectl("apply", "-f", folder / "peers.json"))
+
+
+def check_pods_reach_each_other(kubectl, how_many):
+    def running():
+        pods = json.loads(kubectl("get", "pods", "-l", "app=peer", "-o", "json"))["items"]
+        return pods if all(pod["status"]["phase"] == "Running" for pod in pods) else None
+
+    def answers(client, server, by_name):
+        host = server if by_name else kubectl("get", "pod", server, "-o", "jsonpath={.status.podIP}") + ":8080"
+        return kubectl("exec", client, "--", "timeout", "5", "wget", "-qO-", f"http://{host}/").strip() == server
+
+    pods = wait_until("the pods run", 180, running, 1)
+    check(len({pod["spec"]["nodeName"] for pod in pods}) == how_many, f"they are on {how_many} nodes")
+    names = [pod["metadata"]["name"] for pod in pods]
+    for server in names:
+        for client in set(names) - {server}:
+            wait_until(f"{client} reaches the address of {server}", 90, lambda: answers(client, server, False), 1)
+            wait_until(f"{client} reaches the Service {server}", 90, lambda: answers(client, server, True), 1)
+        # As it reaches webhooks.
+        wait_until(f"the api-server reaches {server}", 60,
+                   lambda: kubectl("get", "--raw", f"/api/v1/namespaces/default/pods/{server}:8080/proxy/").strip() == server, 1)
+        kubectl("exec", server, "--", "sh", "-c", "nc -w 10 kubernetes.default 443 </dev/null")

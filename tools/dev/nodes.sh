@@ -1,0 +1,118 @@
+# Extra nodes on this machine (./dev up --nodes N). Each is one daemon of the supervisor, with namespaces and a Docker of its own
+# (run-extra-node), and joins like another machine. A bridge connects them to this machine, which is the first node.
+
+NODES_BRIDGE=coxnodes
+NODES_NETWORK=10.243.0 # .1 is this machine, and .N is node-N
+
+# extra_nodes: prints their names, one per line. Each has a folder of that name.
+extra_nodes() {
+  local i
+  for i in {2..9}; do [ ! -d "$COXSWAIN_HOME/node-$i" ] || say "node-$i"; done
+}
+
+# nodes_rules COMMAND...: runs the command with each iptables rule of the bridge. Docker drops all forwarded packets that no rule accepts.
+# The nodes may reach everything except the containers in the user's own Docker networks.
+nodes_rules() {
+  "$@" filter FORWARD -i $NODES_BRIDGE -o docker0 -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
+  "$@" filter FORWARD -i $NODES_BRIDGE -o br-+ -m conntrack ! --ctstate DNAT,RELATED,ESTABLISHED -j DROP
+  "$@" filter FORWARD -i $NODES_BRIDGE -j ACCEPT
+  "$@" filter FORWARD -o $NODES_BRIDGE -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+  "$@" nat POSTROUTING -s $NODES_NETWORK.0/24 ! -o cox+ -j MASQUERADE
+}
+rule_add() { iptables -w -t "$1" -C "${@:2}" 2>/dev/null || iptables -w -t "$1" -A "${@:2}"; }
+rule_delete() { iptables -w -t "$1" -D "${@:2}" 2>/dev/null || true; }
+
+nodes_network_up() {
+  local used
+  if [ ! -e /sys/class/net/$NODES_BRIDGE ]; then
+    used=$(ip -4 route show root $NODES_NETWORK.0/24; ip -4 route show match $NODES_NETWORK.0/24 scope link | sed '/^default/d')
+    [ -z "$used" ] || fail "extra nodes need the addresses $NODES_NETWORK.0/24, but this machine uses them: ${used%%$'\n'*}. Run ./dev up --nodes 1"
+    # Without an address of its own, a bridge changes it whenever a node starts or stops.
+    ip link add $NODES_BRIDGE address 02:00:0a:f3:00:01 type bridge
+  fi
+  ip address replace $NODES_NETWORK.1/24 dev $NODES_BRIDGE
+  ip link set $NODES_BRIDGE up
+  nodes_rules rule_add
+}
+
+# nodes_network_down: removes the bridge and its rules, unless nodes of another cluster use them.
+nodes_network_down() {
+  [ -e /sys/class/net/$NODES_BRIDGE ] && ! other_cluster >/dev/null || return 0
+  nodes_rules rule_delete
+  ip link delete $NODES_BRIDGE
+}
+
+# nodes_up N: starts node-2 to node-N, and removes the others.
+nodes_up() {
+  local wanted=$1 name folder words i
+  for name in $(extra_nodes); do [ "${name#node-}" -le "$wanted" ] || node_remove "$name"; done
+  if [ "$wanted" = 1 ]; then
+    nodes_network_down
+    return
+  fi
+  [ "$(node_ip)" != 127.0.0.1 ] || fail "extra nodes need an address of this machine: connect it to a network, or run ./dev up --nodes 1"
+  nodes_network_up
+  words=$(coxctl node token --ttl 10m --server "https://$(node_ip):$COXSWAIN_PORT" -o words)
+  for ((i = 2; i <= wanted; i++)); do
+    folder=$COXSWAIN_HOME/node-$i
+    [ -d "$folder" ] || mkdir -m 700 "$folder"
+    say "$words" >"$folder/join"
+    ln -sfn "../node-$i/node/logs" "$COXSWAIN_HOME/logs/node-$i" # for ./dev logs node-2/kubelet
+    daemon_want "node-$i" "$COXSWAIN_ROOT/tools/dev/run-extra-node" "$folder" $NODES_BRIDGE "$NODES_NETWORK.$i" $NODES_NETWORK.1 "$(node_ip)" \
+      "$(node_resolv_conf)" "$BUILD_DIR"/bin/{kubelet,kube-proxy,coxswain-dns}
+  done
+  for name in $(extra_nodes); do
+    stage "$name"
+    daemon_await "$name"
+    stage_done "ready"
+  done
+  coxctl -n kube-system delete secret "bootstrap-token-${words%%.*}" >/dev/null
+}
+
+extra_node_ready() {
+  docker_answers "$COXSWAIN_HOME/$1/docker.sock" && [ -e "$COXSWAIN_HOME/$1/ready" ] && [ "$(node_ready "$1")" = True ]
+}
+
+# node_remove NAME: stops an extra node, and deletes its Node and its folder. When this is interrupted, it can be repeated.
+node_remove() {
+  local folder=$COXSWAIN_HOME/$1 point MOUNTS
+  [ -z "$(ls -A "$folder/node/kubelet/local-volumes" 2>/dev/null)" ] ||
+    fail "$1 has the data of PersistentVolumes (see kubectl get pv), so it stays. Delete their claims, then run this again"
+  home_mounts || fail "/proc/self/mountinfo cannot be read; $1 was not removed"
+  for point in "${MOUNTS[@]}"; do
+    [[ $point/ != "$folder"/* ]] || fail "$point is mounted, so $1 was not removed. Unmount it, then run this again"
+  done
+  daemon_stop "$1" || true
+  [ ! -e "$folder/node/node-name" ] || coxctl delete node "$1" --ignore-not-found >/dev/null
+  rm -rf --one-file-system -- "$folder" "$COXSWAIN_HOME/logs/$1"
+  say "removed $1"
+}
+
+# nodes_down: stops all extra nodes at once, because their containers have 10 s to end.
+nodes_down() {
+  local name running=()
+  for name in $(extra_nodes); do
+    ! daemon_pid "$name" >/dev/null || running+=("$name")
+    rm -f "$RUN/wanted/$name"
+  done
+  for name in $(extra_nodes); do daemon_stop "$name" || true; done
+  [ ${#running[@]} = 0 ] || printf 'stopped %s\n' "${running[@]}"
+  [ -z "$(extra_nodes)" ] || nodes_network_down
+}
+
+# ./dev load IMAGE...
+nodes_load() {
+  local image name socket
+  need_root "./dev load $*"
+  home_check_owner
+  [ $# -gt 0 ] || fail "usage: ./dev load IMAGE..."
+  [ -n "$(extra_nodes)" ] || say "this cluster has no extra nodes, and its pods use the images of this machine"
+  for image in "$@"; do
+    [[ $image =~ ^[a-z0-9][A-Za-z0-9._/:@-]*$ ]] && docker_has_image "$image" || fail "the Docker of this machine has no image '$image'"
+    for name in $(extra_nodes); do
+      socket=$COXSWAIN_HOME/$name/docker.sock
+      docker_answers "$socket" || fail "$name does not run: start it with ./dev up"
+      docker_api GET "/images/$image/get" | docker -H "unix://$socket" load --quiet | sed "s/^/$name: /"
+    done
+  done
+}
