@@ -1,7 +1,11 @@
-// Tests RocksDB's compaction: it reads the layout of an earlier release, and does not rewrite rows too often.
+// Tests RocksDB's compaction: it reads the layout of an earlier release, does not rewrite rows too often,
+// frees the space of deleted rows, and never flushes by itself.
 #include <rocksdb/db.h>
+#include <rocksdb/file_system.h>
 
+#include <atomic>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <random>
 #include <thread>
@@ -11,6 +15,7 @@
 #include "libs/store/bench/machine.h"
 #include "libs/store/conformance/stores.h"
 #include "libs/store/engine/engine.h"
+#include "libs/store/engine/rocksdb.h"
 
 namespace coxswain::store::testing {
 namespace {
@@ -105,6 +110,68 @@ TEST_CASE("RocksDB: a directory with leveled compaction can be read and written"
   for (const auto& [key, expected] : rows) {
     REQUIRE(before.db->Get({}, before.handles[1], key, &value).ok());
     REQUIRE(value == expected);
+  }
+}
+
+class WatchedTables : public rocksdb::FileSystemWrapper {
+ public:
+  explicit WatchedTables(std::function<void()> on_new_table)
+      : FileSystemWrapper(rocksdb::FileSystem::Default()), on_new_table_(std::move(on_new_table)) {}
+  const char* Name() const override { return "watched"; }
+  rocksdb::IOStatus NewWritableFile(const std::string& path, const rocksdb::FileOptions& options,
+                                    std::unique_ptr<rocksdb::FSWritableFile>* file,
+                                    rocksdb::IODebugContext* debug) override {
+    if (path.ends_with(".sst")) std::thread(on_new_table_).join();  // this thread may hold the engine's lock
+    return target()->NewWritableFile(path, options, file, debug);
+  }
+
+ private:
+  const std::function<void()> on_new_table_;
+};
+
+// A flush that RocksDB begins for a merge can leave out a family. No test can hit that moment reliably, so
+// this one shows that there is no such flush.
+TEST_CASE("RocksDB: what is written during a merge is not flushed by it") {
+  const TempDir dir;
+  std::atomic<Engine*> writes_to = nullptr;
+  std::atomic<int> written = 0;
+  const auto files = std::make_shared<WatchedTables>([&] {
+    if (Engine* engine = writes_to) written += engine->write({{Family::kMeta, "late", "x"}}).ok();
+  });
+  const auto engine = open_rocksdb_engine(
+                          dir.path() + "/state", [](std::uint64_t) { return false; }, files)
+                          .value();
+  for (const char* value : {"old", "new"}) {
+    for (const Family family : {Family::kMeta, Family::kVersions, Family::kEvents})
+      REQUIRE(engine->write({{family, "key", value}}).ok());
+    REQUIRE(engine->flush().ok());
+  }
+  writes_to = engine.get();
+  REQUIRE(engine->reclaim().ok());
+  writes_to = nullptr;
+  REQUIRE(written > 0);
+  REQUIRE(engine->reopen().ok());
+  CHECK_FALSE(engine->get(Family::kMeta, "late").value().has_value());
+  CHECK(versions_of(*engine) == Rows{{"key", "new"}});
+}
+
+TEST_CASE("RocksDB: a merge frees the space of deleted rows, also while RocksDB merges by itself") {
+  const Family family = GENERATE(Family::kVersions, Family::kEvents);
+  const TempDir dir;
+  const auto engine = open(dir.path() + "/state");
+  REQUIRE(engine->reclaim().ok());                       // there are no files yet
+  constexpr std::uint64_t kRows = 24, kBytes = 100'000;  // so many files make RocksDB begin a merge
+  for (int round = 0; round < 2; ++round) {
+    EngineBatch deletions;
+    for (std::uint64_t n = 0; n < kRows; ++n) {
+      REQUIRE(engine->write({{family, key_of(n), bench::value_of(kBytes, n)}}).ok());
+      REQUIRE(engine->flush().ok());
+      if (n > 0) deletions.push_back({family, key_of(n), std::nullopt});
+    }
+    REQUIRE(engine->write(deletions).ok());
+    REQUIRE(engine->reclaim().ok());
+    CHECK(engine->disk_bytes() < static_cast<std::int64_t>(2 * kBytes));
+    CHECK(engine->get(family, key_of(0)).value() == bench::value_of(kBytes, 0));
   }
 }
 

@@ -9,10 +9,12 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstdarg>
 #include <mutex>
 #include <set>
 #include <shared_mutex>
+#include <thread>
 
 #include "libs/store/engine/adoption.h"
 #include "libs/store/engine/engine.h"
@@ -47,6 +49,11 @@ class NoLog : public rocksdb::Logger {
 };
 
 // The store keeps current values in memory, so RocksDB's caches and buffers can be small.
+//
+// Without a WAL, the state on the disk is whole only if every flush takes all families. In RocksDB 7.8, two
+// kinds of flush do: that of a full memtable, and Flush() with the list of all families. CompactRange(),
+// GetLiveFiles(), checkpoints, IngestExternalFile(), Resume() and the flush at a shutdown choose the families
+// before they stop the writers, and so can store a part of a batch (facebook/rocksdb#11148). Never use them.
 rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   rocksdb::DBOptions options;
   options.env = env;
@@ -95,6 +102,36 @@ rocksdb::ColumnFamilyOptions family_options(Family family, const std::shared_ptr
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   if (family == Family::kVersions) keep_many_runs(&options);
   return options;
+}
+
+// Merges all files of a family into its deepest level, which drops the deleted rows. It flushes nothing.
+rocksdb::Status merge_files(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
+  rocksdb::ColumnFamilyMetaData found;
+  db.GetColumnFamilyMetaData(family, &found);
+  const rocksdb::Options own = db.GetOptions(family);
+  // Universal compaction keeps its oldest run in the last level.
+  int deepest = own.compaction_style == rocksdb::kCompactionStyleUniversal ? own.num_levels - 1 : 1;
+  std::vector<std::string> names;
+  for (const rocksdb::LevelMetaData& level : found.levels) {
+    for (const rocksdb::SstFileMetaData& file : level.files) names.push_back(file.name);
+    if (!level.files.empty()) deepest = std::max(deepest, level.level);
+  }
+  if (names.empty()) return rocksdb::Status::OK();
+  rocksdb::CompactionOptions options;
+  options.compression = own.compression;
+  options.output_file_size_limit = own.target_file_size_base;
+  return db.CompactFiles(options, family, names, deepest);
+}
+
+// RocksDB refuses the merge while it merges one of the files itself, or if it has just replaced one.
+rocksdb::Status merge_when_free(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
+  constexpr int kAttempts = 200;
+  constexpr std::chrono::milliseconds kPause(25);
+  for (int attempt = 1;; ++attempt) {
+    const rocksdb::Status status = merge_files(db, family);
+    if (attempt == kAttempts || !(status.IsAborted() || status.IsInvalidArgument())) return status;
+    std::this_thread::sleep_for(kPause);
+  }
 }
 
 bool no_more_space(std::uint64_t) { return false; }
@@ -179,13 +216,13 @@ class RocksEngine : public Engine {
   Result<void> reclaim() override {
     const std::shared_lock lock(mutex_);
     if (db_ == nullptr) return closed();
-    rocksdb::CompactRangeOptions options;
-    options.exclusive_manual_compaction = false;
+    if (reclaims_no_more_) return {};
+    rocksdb::FlushOptions options;
     options.allow_write_stall = true;  // otherwise it waits for stalls to end, forever on a full disk
-    options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+    COX_RETURN_IF_ERROR(rocksdb_result(db_->Flush(options, families_)));
     for (auto* family : families_) {
       if (reclaims_no_more_) return {};
-      COX_RETURN_IF_ERROR(rocksdb_result(db_->CompactRange(options, family, nullptr, nullptr)));
+      COX_RETURN_IF_ERROR(rocksdb_result(merge_when_free(*db_, family)));
     }
     return {};
   }
