@@ -313,10 +313,10 @@ TEST_CASE("what is hardly meant is warned of") {
                              "application/merge-patch+json");
   CHECK(http::find_header(scaled->headers(), "Warning").empty());
   CHECK(
-      warnings("/apis/networking.k8s.io/v1/namespaces/default/networkpolicies",
-               R"({"metadata":{"name":"deny"},"spec":{"podSelector":{}}})") ==
+      warnings("/apis/resource.k8s.io/v1/namespaces/default/resourceclaims",
+               R"({"metadata":{"name":"gpu"},"spec":{"devices":{}}})") ==
       std::vector<std::string>{
-          R"(299 - "Coxswain stores this NetworkPolicy, but does not act on it yet: no traffic is blocked")"});
+          R"(299 - "Coxswain stores this ResourceClaim, but does not act on it yet: no device is allocated")"});
 }
 
 TEST_CASE("times and quantities are kept in one spelling") {

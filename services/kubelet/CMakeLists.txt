@@ -4,6 +4,8 @@ add_subdirectory(${PROJECT_SOURCE_DIR}/docker/pause ${PROJECT_BINARY_DIR}/docker
 coxswain_folder(kubelet_core core TEST kubelet_core_test
   DEPS cox_api_rules cox_api_types cox_base cox_json PRIVATE_DEPS cox_api_meta)
 coxswain_folder(kubelet_network network DEPS cox_base cox_netfilter PRIVATE_DEPS cox_files cox_log)
+coxswain_folder(kubelet_policies policies TEST kubelet_policies_test TEST_DEPS cox_files
+  DEPS cox_api_rules cox_client cox_json cox_kubelet_network PRIVATE_DEPS cox_controllers cox_files cox_log)
 coxswain_folder(kubelet_volumes volumes TEST kubelet_volumes_test TEST_DEPS cox_files DEPS cox_kubelet_core cox_files)
 coxswain_folder(kubelet_pods pods
   DEPS cox_kubelet_volumes cox_client cox_controllers PRIVATE_DEPS cox_grpc cox_http_client cox_log OpenSSL::Crypto)
@@ -13,7 +15,7 @@ coxswain_folder(kubelet_docker runtime/docker EXCEPT runtime/docker/docker_test.
   TEST kubelet_docker_parts_test TEST_DEPS cox_files
   DEPS cox_json cox_http_client cox_kubelet_core cox_kubelet_network cox_pause_binary PRIVATE_DEPS cox_files cox_log OpenSSL::Crypto)
 
-coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet_docker cox_kubelet_node cox_log)
+coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet_docker cox_kubelet_node cox_kubelet_policies cox_log)
 
 # Tests of several parts together.
 file(GLOB network_tests CONFIGURE_DEPENDS node/*_test.cc network/*_test.cc)

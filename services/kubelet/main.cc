@@ -19,6 +19,7 @@
 #include "services/kubelet/node/pod_api_client.h"
 #include "services/kubelet/pods/pod_manager.h"
 #include "services/kubelet/pods/start_pods.h"
+#include "services/kubelet/policies/enforcer.h"
 #include "services/kubelet/runtime/docker/docker_bridge.h"
 #include "services/kubelet/runtime/docker/docker_runtime.h"
 #include "services/kubelet/server/server.h"
@@ -39,6 +40,7 @@ struct Flags {
   std::vector<std::uint16_t> reserved_ports{api::kDaemonPorts.begin(), api::kDaemonPorts.end()};
   std::vector<std::string> allowed_sysctls;
   int port = 10250, max_pods = 110;
+  std::uint16_t dns_port = 10053;
 };
 
 PodManagerOptions pod_options(const Flags& flags, const Machine& machine) {
@@ -77,6 +79,17 @@ std::optional<std::set<Route>> known_routes(const Flags& flags, const client::In
   return routes_from(flags.node_name, flags.cluster_cidr, nodes.lister().list());
 }
 
+client::ReflectorOptions own_pods(const Flags& flags) {
+  client::ReflectorOptions out;
+  out.backoff_max_ms = 1000;  // one watch: ask again at once when the server is back
+  out.field_selector = "spec.nodeName=" + flags.node_name;
+  return out;
+}
+
+policies::EnforcerOptions policy_options(const Flags& flags) {
+  return {flags.node_name, flags.cluster_dns, flags.dns_port};
+}
+
 Result<void> run(const Flags& flags, Daemon& daemon) {
   COX_ASSIGN_OR_RETURN(const std::string root, open_root(flags.root_dir));
   COX_ASSIGN_OR_RETURN(const Descriptor root_is_ours, take_root(root, flags.node_name));
@@ -95,8 +108,12 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   client::Informer<NodePlace> nodes(*client);
   PodNetwork network(*bridge, {flags.cluster_cidr, options.reserved_ports, options.dns.node_resolv_conf,
                                [&] { return known_routes(flags, nodes); }});
-  options.prepare = [&](const ObservedContainer& sandbox) {
-    return prepare_sandbox(sandbox, *runtime, machine.capacity, network);
+  client::Informer<v1::Pod> informer(*client, own_pods(flags));
+  COX_ASSIGN_OR_RETURN(const auto enforcer,
+                       policies::Enforcer::make(*client, *runtime, informer, policy_options(flags)));
+  options.prepare = [&](const ObservedContainer& sandbox) -> Result<void> {
+    COX_RETURN_IF_ERROR(prepare_sandbox(sandbox, *runtime, machine.capacity, network));
+    return enforcer->admit(sandbox);
   };
   options.limit = [&](const ObservedContainer& running) { limit_memory(running, *runtime); };
   NodeAgent* node_agent = nullptr;  // set before the pods start
@@ -118,10 +135,6 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   const auto runtime_check = daemon.add_health_check(
       "runtime", [&] { return pods.runtime_ok() ? "" : "the container runtime does not answer"; });
 
-  client::ReflectorOptions mine;
-  mine.backoff_max_ms = 1000;  // one watch: ask again at once when the server is back
-  mine.field_selector = "spec.nodeName=" + flags.node_name;
-  client::Informer<v1::Pod> informer(*client, mine);
   informer.add_handler([&](const client::Change<v1::Pod>& change) {
     if (change.type == client::ChangeType::kDeleted) return pods.pod_gone(change.object->metadata.uid);
     const auto& old = change.old_object;
@@ -133,7 +146,8 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   local_volumes.start();
   nodes.start();
   informer.start();
-  const auto synced = [&] { return informer.synced() && cluster.services_synced(); };
+  enforcer->start();
+  const auto synced = [&] { return informer.synced() && cluster.services_synced() && enforcer->synced(); };
   if (start_pods(*runtime, pods, synced, stop)) {
     log_info("kubelet ready", {{"node", flags.node_name}, {"port", std::to_string(server->port())}});
   }
@@ -169,6 +183,9 @@ int main_with(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--cluster-dns", flags.cluster_dns, "Cluster DNS addresses; default: the node's resolvers")
       .delimiter(',');
+  line.add_option("--cluster-dns-port", flags.dns_port,
+                  "Port of coxswain-dns on this node, for NetworkPolicies")
+      .capture_default_str();
   line.add_option("--resolv-conf", flags.resolv_conf, "File with the DNS servers of the node, for pods")
       .capture_default_str();
   line.add_option("--cluster-domain", flags.cluster_domain, "DNS domain of the cluster")

@@ -797,7 +797,7 @@ def test_down_leaves_the_network_of_another_cluster_alone(m):
     check(not (m.dir / "calls").exists(), "nothing of ours ran")
     m.output(machine + "machine_release no", home=m.dir / "other")
     check((m.dir / "calls").read_text() == "delete table ip coxswain\ndelete table ip coxswain-kubelet\ndelete table bridge coxswain-kubelet\n"
-          "route del 10.244.1.0/24 metric 10244\n", "its own")
+          "delete table ip coxswain-policies\nroute del 10.244.1.0/24 metric 10244\n", "its own")
 
 
 def test_the_manual_removes_the_same_tables_as_down(m):

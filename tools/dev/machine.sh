@@ -70,7 +70,7 @@ fail_without_cluster() {
 machine_release() {
   local table pods
   [ "$1" = yes ] || [ "$(cat "$MACHINE/home" 2>/dev/null)" = "$COXSWAIN_HOME" ] || return 0
-  for table in 'ip coxswain' 'ip coxswain-kubelet' 'bridge coxswain-kubelet'; do # of kube-proxy and of the kubelet
+  for table in 'ip coxswain' 'ip coxswain-kubelet' 'bridge coxswain-kubelet' 'ip coxswain-policies'; do # of kube-proxy and of the kubelet
     # shellcheck disable=SC2086
     nft delete table $table 2>/dev/null || true # `nft list tables` aborts on the sets of an earlier kubelet
   done

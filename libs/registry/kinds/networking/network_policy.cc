@@ -129,7 +129,6 @@ Kind networking_network_policy() {
   return {"networking.k8s.io",
           "NetworkPolicy",
           {.has_generation = true,
-           .missing_effect = "no traffic is blocked",
            .default_object = default_object,
            .validate_create = validate<rules>,
            .table_cell = table_cell},

@@ -103,6 +103,9 @@ constexpr Line kLines[] = {
     {"system:node", "get,create,update,patch,delete", "storage.k8s.io", "csinodes"},
     {"system:node", kRead, "node.k8s.io", "runtimeclasses"},
     {"system:node", "get", "resource.k8s.io", "resourceclaims"},
+    // To enforce NetworkPolicies. The IPAddresses stand for the pods of other nodes.
+    {"system:node", "list,watch", "networking.k8s.io", "networkpolicies,ipaddresses"},
+    {"system:node", "list,watch", "core", "namespaces"},
 
     // Of machines that join. The controller-manager approves the requests of users with the last two roles.
     {"system:node-bootstrapper", "create,get,list,watch", "certificates.k8s.io",

@@ -1,0 +1,36 @@
+// Enforces the NetworkPolicies of the cluster for the pods of this node (decision 0033).
+#pragma once
+
+#include <memory>
+
+#include "api/types/core_v1.h"
+#include "libs/client/api_client.h"
+#include "libs/client/informer.h"
+#include "libs/common/base/result.h"
+#include "services/kubelet/runtime/runtime.h"
+
+namespace coxswain::kubelet::policies {
+
+struct EnforcerOptions {
+  std::string node_name;
+  std::vector<std::string> cluster_dns;
+  std::uint16_t dns_port = 0;  // of coxswain-dns on this node
+};
+
+// The rules of an earlier kubelet stay until this one knows all policies, peers and running sandboxes.
+class Enforcer {
+ public:
+  // `pods` are those of this node. That informer has not started yet, and stops before this object ends.
+  static Result<std::unique_ptr<Enforcer>> make(client::ApiClient& client, Runtime& runtime,
+                                                client::Informer<api::core::v1::Pod>& pods,
+                                                EnforcerOptions options);
+  virtual ~Enforcer() = default;
+
+  virtual void start() = 0;
+  virtual bool synced() = 0;
+  // Returns when the kernel has the rules for a sandbox that runs. After an error, no program of its pod may
+  // start. Thread-safe.
+  virtual Result<void> admit(const ObservedContainer& sandbox) = 0;
+};
+
+}  // namespace coxswain::kubelet::policies

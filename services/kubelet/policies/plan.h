@@ -1,0 +1,78 @@
+// From the NetworkPolicies of one namespace to the packet rules for its pods on this node. Pure.
+//
+// A map leads from the address of an isolated pod to a chain, which jumps to the chain of each policy that
+// selects the pod, and then drops the packet. A rule of a policy looks up the peer in a list, and jumps to a
+// chain that looks up the port. So peers and ports add up, and a pod that comes or goes changes elements
+// only.
+//
+// All lists are in a few sets, whose keys have the number of the list. The kernel searches sets by their
+// names one after the other, so a set for each list would let one namespace slow down all changes.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "libs/netfilter/rule.h"
+#include "services/kubelet/policies/objects.h"
+
+namespace coxswain::kubelet::policies {
+
+// What one namespace may cost on one node.
+inline constexpr std::size_t kMostSteps = 4096;      // rules that a packet can pass
+inline constexpr std::size_t kMostEntries = 65'536;  // elements of sets, and jumps to policies
+inline constexpr std::size_t kMostWork = 2'000'000;  // comparisons of labels and the like, for one plan
+
+using EndpointPointer = std::shared_ptr<const Endpoint>;
+using PolicyPointer = std::shared_ptr<const Policy>;
+
+// coxswain-dns is a program of the node. Policies see it as the pod that other clusters have for it: in
+// kube-system, with the label k8s-app=kube-dns, and the ports `dns` and `dns-tcp` with the number 53.
+inline constexpr const char* kNameServerNamespace = "kube-system";
+struct NameServer {
+  std::vector<Address> addresses;  // an ipBlock with one of them means the name server, too
+  std::uint16_t port = 0;          // at which it really listens
+};
+
+struct Cluster {
+  struct Namespace {
+    std::shared_ptr<const NamespaceLabels> object;  // null: not known yet, so no selector matches it
+    std::vector<EndpointPointer> pods;              // of all nodes
+  };
+  std::map<std::string, Namespace> namespaces;
+  NameServer name_server;
+};
+
+enum class Set : std::uint8_t { kIngress, kEgress, kItself, kPods, kNamedPorts, kBlocks, kPorts };
+const char* name_of(Set set);
+
+struct Element {
+  Set set;
+  Address address = 0;     // not in kPorts
+  std::uint32_t list = 0;  // in kIngress and kEgress: the number of the chain that it leads to
+  Port port = 0;           // in kPorts and kNamedPorts
+  auto operator<=>(const Element&) const = default;
+};
+
+struct Plan {
+  std::map<std::string, std::vector<netfilter::Rule>> chains;
+  std::vector<Element> elements;  // sorted; none: no pod is isolated
+  // They did not fit into the limits above, so they isolate their pods and allow nothing. Older policies
+  // come first.
+  std::vector<PolicyPointer> too_large;
+};
+
+struct PlanInput {
+  std::string ns;
+  std::uint16_t number = 0;  // that no other namespace has on this node
+  std::vector<PolicyPointer> policies;
+  std::vector<EndpointPointer> pods;  // of this namespace on this node
+};
+Plan make_plan(PlanInput input, const Cluster& cluster);
+
+std::string chain_of_pods(const std::string& ns, std::uint32_t list);
+
+}  // namespace coxswain::kubelet::policies
