@@ -42,3 +42,21 @@ def check_pods_reach_each_other(kubectl, how_many):
         wait_until(f"the api-server reaches {server}", 60,
                    lambda: kubectl("get", "--raw", f"/api/v1/namespaces/default/pods/{server}:8080/proxy/").strip() == server, 1)
         kubectl("exec", server, "--", "sh", "-c", "nc -w 10 kubernetes.default 443 </dev/null")
+
+
+def check_policies(kubectl, folder, server, peer, stranger):
+    """These are pods of start_pods(), on three nodes."""
+    def reaches(client):
+        return server in kubectl("exec", client, "--", "sh", "-c", f"timeout 2 wget -qO- http://{server}/ || true")
+
+    spec = {"podSelector": {"matchLabels": {"name": server}}, "ingress": [{"from": [{"podSelector": {"matchLabels": {"name": peer}}}]}]}
+    (folder / "policy.json").write_text(json.dumps({"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy",
+                                                    "metadata": {"name": "one-peer"}, "spec": spec}))
+    kubectl("apply", "-f", folder / "policy.json")
+    try:
+        wait_until("the policy keeps the stranger out", 60, lambda: not reaches(stranger))
+        wait_until("and lets the peer in", 60, lambda: reaches(peer))
+        check(not reaches(stranger), "the stranger stays out")
+    finally:
+        kubectl("delete", "networkpolicy", "one-peer")
+    wait_until("without it, the stranger comes in", 60, lambda: reaches(stranger))

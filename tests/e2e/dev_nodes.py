@@ -14,7 +14,7 @@ import sys
 
 from dev_up import HERE, Dev, alive
 from checks import check, run_tests, wait_until
-from several_nodes import IMAGE, check_pods_reach_each_other, start_pods
+from several_nodes import IMAGE, check_pods_reach_each_other, check_policies, start_pods
 
 UNITS = pathlib.Path("/etc/systemd/system")
 
@@ -53,6 +53,12 @@ def test_pods_of_three_nodes_reach_each_other(dev):
     port = kubectl("get", "service", "on-node-3", "-o", "jsonpath={.spec.ports[0].nodePort}")
     wait_until("a node port of this machine leads to another node", 60, lambda: "on-node-3" in run("curl", "-sm", "5", f"http://192.0.2.10:{port}/"))
     check(not kubectl("get", "secrets", "-n", "kube-system", "--field-selector=type=bootstrap.kubernetes.io/token"), "no token is left")
+
+
+def test_network_policies_hold_between_nodes(dev):
+    kubectl = kubectl_of(dev)
+    first, = set(kubectl("get", "pods", "-l", "app=peer", "-o", "jsonpath={.items[*].metadata.name}").split()) - {"on-node-2", "on-node-3"}
+    check_policies(kubectl, dev.home.parent, "on-node-2", "on-node-3", first)
 
 
 def test_status_logs_load_and_a_second_up(dev):
