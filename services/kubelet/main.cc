@@ -68,6 +68,7 @@ Result<NodeAgentOptions> node_options(const Flags& flags, const std::string& roo
 
 ServerSettings server_settings(const Flags& flags) {
   ServerSettings out;
+  out.node_name = flags.node_name;
   out.address = flags.address;
   out.port = static_cast<std::uint16_t>(flags.port);
   out.tls = {flags.cert, flags.key, flags.client_ca, true};

@@ -33,13 +33,8 @@ void add_folder(Use& use, const std::string& folder, std::int64_t enough, const 
   add(use, used->bytes, used->files);
 }
 
-std::string groups_of(const Footprint::Container& container) {
-  return read_file("/proc/" + std::to_string(container.process) + "/cgroup").value_or("");
-}
-
 struct Group {
   std::string folder;  // "": the process is not in a container of a pod
-  bool unified = false;
 };
 
 Group memory_group(const std::string& groups, const std::string& mount) {
@@ -50,14 +45,17 @@ Group memory_group(const std::string& groups, const std::string& mount) {
     const std::vector<std::string> path = split(line, '/');
     if (path.size() < 3 || (path[1] != kPodsGroup && path[1] != std::string(kPodsGroup) + ".slice")) continue;
     const std::string group = "/" + path[1] + "/" + path[2];
-    if (path[0].ends_with(":memory:")) return {mount + "/memory" + group, false};
-    if (path[0] == "0::") out = {mount + group, true};
+    if (path[0].ends_with(":memory:")) return {mount + "/memory" + group};
+    if (path[0] == "0::") out = {mount + group};
   }
   return out;
 }
 
-std::int64_t group_bytes(const std::string& folder, const char* usage_file, const std::string& inactive_key) {
-  std::int64_t bytes = parse_int64(trim(read_file(folder + usage_file).value_or(""))).value_or(0);
+std::optional<std::int64_t> group_bytes(const std::string& folder, const char* usage_file,
+                                        const std::string& inactive_key) {
+  const std::optional<std::int64_t> usage = parse_int64(trim(read_file(folder + usage_file).value_or("")));
+  if (!usage) return std::nullopt;
+  std::int64_t bytes = *usage;
   for (const std::string& line : split(read_file(folder + "/memory.stat").value_or(""), '\n'))
     if (line.starts_with(inactive_key)) bytes -= parse_int64(line.substr(inactive_key.size())).value_or(0);
   return std::max<std::int64_t>(bytes, 0);
@@ -65,10 +63,15 @@ std::int64_t group_bytes(const std::string& folder, const char* usage_file, cons
 
 }  // namespace
 
+std::string groups_of(const Footprint::Container& container) {
+  return read_file("/proc/" + std::to_string(container.process) + "/cgroup").value_or("");
+}
+
 Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, bool finished) {
   Footprint out;
   for (const ObservedContainer& c : observed.containers)
-    out.containers.push_back({c.name, c.state == RunState::kRunning, c.process, c.folders});
+    out.containers.push_back(
+        {c.name, c.state == RunState::kRunning, c.process, c.folders, c.id, c.started_ms});
   out.over = finished || memory.files_go;
   const bool refused = memory.ended && !memory.admitted;
   out.cleared = (memory.folder_removed || refused) && observed.containers.empty();
@@ -150,9 +153,12 @@ PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const Volu
 
 std::int64_t working_set_bytes(const std::string& groups, const std::string& mount) {
   const Group group = memory_group(groups, mount);
-  if (group.folder.empty()) return 0;
-  return group.unified ? group_bytes(group.folder, "/memory.current", "inactive_file ")
-                       : group_bytes(group.folder, "/memory.usage_in_bytes", "total_inactive_file ");
+  return group.folder.empty() ? 0 : working_set_in(group.folder).value_or(0);
+}
+
+std::optional<std::int64_t> working_set_in(const std::string& folder) {
+  if (const auto bytes = group_bytes(folder, "/memory.current", "inactive_file ")) return bytes;
+  return group_bytes(folder, "/memory.usage_in_bytes", "total_inactive_file ");
 }
 
 }  // namespace coxswain::kubelet

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <stop_token>
 #include <string>
@@ -25,6 +26,8 @@ struct Footprint {
     bool running = false;
     std::int64_t process = 0;
     std::vector<std::string> folders;
+    std::string id{};
+    std::int64_t started_ms = 0;
   };
   std::vector<Container> containers;
   bool over = false;     // the pod has finished, or has been evicted
@@ -58,5 +61,10 @@ struct DeletedFiles {
 // `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where control groups are mounted.
 // Returns 0 if the process does not run in a container of a pod.
 std::int64_t working_set_bytes(const std::string& groups, const std::string& mount = kGroupsMount);
+// The same for the control group in `folder`, of either version. nullopt: it does not count memory.
+std::optional<std::int64_t> working_set_in(const std::string& folder);
+
+// The text of /proc/PID/cgroup for its first process; "": that has ended.
+std::string groups_of(const Footprint::Container& container);
 
 }  // namespace coxswain::kubelet

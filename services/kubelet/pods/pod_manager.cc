@@ -198,6 +198,13 @@ void PodManager::set_network_ready(bool ready, const std::string& why_not) {
     entries_.post(pod->metadata.uid, "network", [](PodEntry& e) { e.memory.sandbox.retry_at_ms = 0; });
 }
 
+std::shared_ptr<const Footprint> PodManager::footprint(const std::string& uid) const {
+  const PodEntries::EntryPtr entry = entries_.find(uid);
+  if (!entry) return nullptr;
+  const std::lock_guard lock(entry->inbox_mutex);
+  return entry->footprint;
+}
+
 Result<std::string> PodManager::log_container(const std::string& ns, const std::string& pod,
                                               const std::string& container, bool previous) const {
   std::shared_ptr<const v1::Pod> known;

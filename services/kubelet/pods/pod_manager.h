@@ -43,6 +43,7 @@ class PodManager {
   void set_network_ready(bool ready, const std::string& why_not);
   bool runtime_ok() const { return health_.ok(); }
   std::vector<std::shared_ptr<const v1::Pod>> pods() const { return entries_.pods(); }
+  std::shared_ptr<const Footprint> footprint(const std::string& uid) const;  // null: it is not known yet
   // The id of a container whose logs to show: the running or latest one, or the one before it. The
   // error is a message for users.
   Result<std::string> log_container(const std::string& ns, const std::string& pod,

@@ -14,9 +14,11 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "libs/common/log/log.h"
+#include "libs/common/metrics/metrics.h"
 #include "libs/common/threads/stream_threads.h"
 #include "libs/http/pauses.h"
 #include "services/kubelet/network/inside.h"
+#include "services/kubelet/pods/usage_meter.h"
 #include "services/kubelet/server/command_session.h"
 #include "services/kubelet/server/log_query.h"
 #include "services/kubelet/server/log_turns.h"
@@ -29,6 +31,7 @@ namespace {
 // shows who a client is, and not what it may see here.
 constexpr std::string_view kApiServer = "kube-apiserver-kubelet-client";
 constexpr std::size_t kMaxStreams = 256;
+constexpr std::size_t kMaxUsageReaders = 16;
 constexpr std::size_t kSearchesAtOnce = 2;  // for the first line since some time
 constexpr std::int64_t kMostSearchMs = 5'000;
 constexpr std::int64_t kStuckSearchMs = 120'000;  // of a log that is not followed: the runtime hangs
@@ -61,6 +64,7 @@ class ServerImpl : public KubeletServer {
   ~ServerImpl() override { stop(); }
 
   Result<void> start(const ServerSettings& settings) {
+    node_name_ = settings.node_name;
     http::ServerOptions options;
     options.address = settings.address;
     options.port = settings.port;
@@ -78,6 +82,7 @@ class ServerImpl : public KubeletServer {
     stop_.request_stop();
     if (server_) server_->shutdown(500);
     streams_.stop();
+    usage_readers_.stop();
     server_.reset();
   }
 
@@ -96,6 +101,8 @@ class ServerImpl : public KubeletServer {
     if (request.method != "GET") return answer(*exchange, 405, "only GET is served here\n");
     if (request.path == "/healthz") return answer(*exchange, 200, "ok");
     if (request.path == "/pods") return list_pods(*exchange);
+    if (request.path == "/metrics/resource" || request.path == "/stats/summary")
+      return report_usage(exchange);
     if (parts.size() == 5 && parts[1] == "containerLogs") {
       if (streams_.running() >= kMaxStreams) return answer(*exchange, 429, "too many log streams\n");
       auto query = parse_log_query(request, system_clock().unix_ms());
@@ -115,6 +122,19 @@ class ServerImpl : public KubeletServer {
            json::write(
                json::Value::object({{"kind", "PodList"}, {"apiVersion", "v1"}, {"items", std::move(items)}})),
            "application/json");
+  }
+
+  // These have threads of their own: users who keep many logs open must not stop the autoscalers of others.
+  void report_usage(const std::shared_ptr<http::Exchange>& exchange) {
+    if (usage_readers_.running() >= kMaxUsageReaders)
+      return answer(*exchange, 429, "too many requests for metrics; try again\n");
+    usage_readers_.run([this, exchange] {
+      if (exchange->request().path == "/metrics/resource")
+        return answer(*exchange, 200, resource_metrics_text(sample_usage(pods_)),
+                      std::string(metrics::kContentType));
+      answer(*exchange, 200, json::write(meter_.summary(node_name_, pods_, stop_.get_token())),
+             "application/json");
+    });
   }
 
   // A container that runs, as the runtime sees it.
@@ -261,6 +281,9 @@ class ServerImpl : public KubeletServer {
   std::stop_source stop_;
   LogTurns searches_{kSearchesAtOnce};
   StreamThreads streams_;
+  std::string node_name_;
+  UsageMeter meter_;
+  StreamThreads usage_readers_;
   std::unique_ptr<http::Server> server_;
 };
 

@@ -1,5 +1,5 @@
 // The kubelet's HTTPS server, for the api-server: container logs, commands in containers, ports of pods,
-// health, the pods it knows.
+// health, the pods it knows, and what they use of processors and memory.
 #pragma once
 
 #include <memory>
@@ -10,6 +10,7 @@
 namespace coxswain::kubelet {
 
 struct ServerSettings {
+  std::string node_name;
   std::string address = "0.0.0.0";
   std::uint16_t port = 10250;
   http::TlsConfig tls;  // client certificates are required

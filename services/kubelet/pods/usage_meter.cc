@@ -1,0 +1,120 @@
+#include "services/kubelet/pods/usage_meter.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/base/sleep.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
+#include "services/kubelet/pods/footprint.h"
+#include "services/kubelet/pods/pod_manager.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+// The number in the line of `text` that begins with `key`.
+std::optional<std::int64_t> number_behind(const std::string& text, std::string_view key) {
+  for (const std::string& line : split(text, '\n')) {
+    if (!line.starts_with(key)) continue;
+    const std::string_view rest = trim(std::string_view(line).substr(key.size()));
+    return parse_int64(rest.substr(0, rest.find(' ')));
+  }
+  return std::nullopt;
+}
+
+std::optional<std::int64_t> number_in_file(const std::string& path, std::string_view key = "") {
+  return number_behind(read_file(path).value_or(""), key);
+}
+
+// The files of the two versions have different names, so a folder itself shows which version it has.
+std::optional<std::int64_t> cpu_ns_in(const std::string& folder) {
+  if (const auto ns = number_in_file(folder + "/cpuacct.usage")) return ns;
+  if (const auto us = number_in_file(folder + "/cpu.stat", "usage_usec ")) return *us * 1000;
+  return std::nullopt;
+}
+
+// The folder of the container's group for one controller; "": there is none.
+std::string container_folder(const std::string& groups, const std::string& id, const std::string& mount,
+                             const std::string& controller) {
+  std::string root, path;
+  for (const std::string& line : split(groups, '\n')) {
+    // "3:cpu,cpuacct:/coxswain/ID" in the first version, "0::/coxswain.slice/docker-ID.scope" in the second.
+    const std::size_t first = line.find(':'), second = line.find(':', first + 1);
+    if (second == std::string::npos) continue;
+    const std::string controllers = "," + line.substr(first + 1, second - first - 1) + ",";
+    const bool has_controller = controllers.find("," + controller + ",") != std::string::npos;
+    if (!has_controller && controllers != ",,") continue;
+    root = has_controller ? mount + "/" + controller : mount;
+    path = line.substr(second + 1);
+    if (has_controller) break;
+  }
+  const std::size_t at = path.find(id);
+  if (id.empty() || at == std::string::npos) return "";
+  path = path.substr(0, path.find('/', at));  // the container may have made groups below its own
+  // A node that is a container itself may see only the lower part of the hierarchy.
+  for (std::size_t from = 0; from < at; from = path.find('/', from + 1)) {
+    if (::access((root + path.substr(from)).c_str(), F_OK) == 0) return root + path.substr(from);
+  }
+  return "";
+}
+
+}  // namespace
+
+std::optional<GroupUsage> read_container_usage(const std::string& groups, const std::string& id,
+                                               const std::string& mount) {
+  const std::string of_cpu = container_folder(groups, id, mount, "cpuacct");
+  const std::string of_memory = container_folder(groups, id, mount, "memory");
+  if (of_cpu.empty() || of_memory.empty()) return std::nullopt;
+  const auto memory = working_set_in(of_memory), cpu = cpu_ns_in(of_cpu);
+  if (!cpu || !memory) return std::nullopt;
+  return GroupUsage{*cpu, *memory, system_clock().now_ms()};
+}
+
+std::optional<GroupUsage> read_node_usage(const std::string& mount, const std::string& meminfo) {
+  auto memory = working_set_in(mount + "/memory");
+  if (!memory) memory = working_set_in(mount);
+  const auto kib = [&](const char* key) { return number_behind(meminfo, key).value_or(0); };
+  // In the second version, the topmost group of a machine does not count memory.
+  if (!memory && kib("MemTotal:") > 0)
+    memory = (kib("MemTotal:") - kib("MemFree:") - kib("Inactive(file):")) * 1024;
+  auto cpu = cpu_ns_in(mount + "/cpuacct");
+  if (!cpu) cpu = cpu_ns_in(mount);
+  if (!cpu || !memory) return std::nullopt;
+  return GroupUsage{*cpu, *memory, system_clock().now_ms()};
+}
+
+UsageSample sample_usage(const PodManager& pods) {
+  UsageSample sample{system_clock().now_ms(),
+                     system_clock().unix_ms(),
+                     read_node_usage(kGroupsMount, read_file("/proc/meminfo").value_or("")),
+                     {}};
+  for (const auto& pod : pods.pods()) {
+    const std::shared_ptr<const Footprint> footprint = pods.footprint(pod->metadata.uid);
+    if (footprint == nullptr) continue;
+    PodUsage used{pod->metadata.namespace_, pod->metadata.name, {}};
+    for (const Footprint::Container& c : footprint->containers) {
+      if (!c.running) continue;
+      if (const auto usage = read_container_usage(groups_of(c), c.id, kGroupsMount))
+        used.containers[c.name] = {*usage, c.id, c.started_ms};
+    }
+    if (!used.containers.empty()) sample.pods[pod->metadata.uid] = std::move(used);
+  }
+  return sample;
+}
+
+json::Value UsageMeter::summary(const std::string& node_name, const PodManager& pods,
+                                const std::stop_token& stop) {
+  const std::lock_guard lock(mutex_);
+  UsageSample now = sample_usage(pods);
+  remember_sample(history_, now);
+  if (const std::int64_t window_ms = now.now_ms - history_.front().now_ms; window_ms < kShortestWindowMs) {
+    sleep_for_ms(kShortestWindowMs - window_ms, stop);
+    now = sample_usage(pods);
+    remember_sample(history_, now);
+  }
+  return usage_summary(node_name, history_.front(), now);
+}
+
+}  // namespace coxswain::kubelet
