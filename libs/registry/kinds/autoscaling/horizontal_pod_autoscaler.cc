@@ -53,8 +53,7 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind autoscaling_horizontal_pod_autoscaler() {
   return {"autoscaling",
           "HorizontalPodAutoscaler",
-          {.missing_effect = "nothing is scaled",
-           .default_object = default_object,
+          {.default_object = default_object,
            .prepare_create = clear_status,
            .validate_create = validate<rules>,
            .validate_update = validate_update,

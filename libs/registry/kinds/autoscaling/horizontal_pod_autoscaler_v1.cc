@@ -58,8 +58,7 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind autoscaling_horizontal_pod_autoscaler_v1() {
   return {"autoscaling",
           "HorizontalPodAutoscaler",
-          {.missing_effect = "nothing is scaled",
-           .default_object = default_object,
+          {.default_object = default_object,
            .prepare_create = prepare_create,
            .validate_create = validate<rules>,
            .prepare_update = prepare_update,

@@ -1,0 +1,57 @@
+// Decides how many replicas the target of a HorizontalPodAutoscaler gets, and what its status says. Pure.
+// Source: the Kubernetes documentation, "Horizontal Pod Autoscaling".
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "services/controller-manager/controllers/autoscaler_proposal.h"
+#include "services/controller-manager/controllers/planned_event.h"
+
+namespace coxswain::controllers {
+
+// Each one costs a request and a pass over the pods. Those behind them count as failed.
+inline constexpr std::size_t kMostScalerMetrics = 64;
+
+// What the controller remembers of one autoscaler. Without it, the present number of replicas counts as a
+// recommendation, so a controller that has restarted scales down later, and never sooner.
+struct ScalingHistory {
+  struct Entry {
+    std::int64_t at_ms = 0;  // by the monotonic clock
+    std::int64_t replicas = 0;
+  };
+  std::vector<Entry> recommendations;  // of the metrics
+  std::vector<Entry> changes;          // negative: replicas were removed
+};
+
+struct ScalerObservation {
+  ScaleTarget target;
+  // Why the pods of the target are not known; an empty reason: they are.
+  PlannedEvent problem_with_pods;
+  std::vector<Result<MetricReading, std::string>> readings;  // in the order of spec.metrics
+  std::int64_t now_ms = 0;
+  std::int64_t now_unix_ms = 0;
+};
+
+struct ScalingPlan {
+  std::int32_t replicas = 0;
+  std::string reason;  // of a change
+  scaling::HorizontalPodAutoscalerStatus status;
+  std::vector<PlannedEvent> events;
+  ScalingHistory history;
+};
+
+// False: the plan depends neither on pods nor on readings.
+bool needs_metrics(const scaling::HorizontalPodAutoscaler& scaler, std::int32_t replicas);
+
+ScalingPlan plan_scaling(const scaling::HorizontalPodAutoscaler& scaler, const ScalerObservation& seen,
+                         ScalingHistory history);
+// When the Scale of the target cannot be read.
+ScalingPlan plan_without_scale(const scaling::HorizontalPodAutoscaler& scaler, const std::string& error,
+                               ScalingHistory history, std::int64_t now_unix_ms);
+// Completes a plan whose replicas differ from those of the target. `error` is "" when they have been written.
+void note_rescale(const scaling::HorizontalPodAutoscaler& scaler, const ScalerObservation& seen,
+                  const std::string& error, ScalingPlan& plan);
+
+}  // namespace coxswain::controllers

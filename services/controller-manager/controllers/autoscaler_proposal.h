@@ -1,0 +1,73 @@
+// How many replicas one metric of a HorizontalPodAutoscaler asks for. Pure.
+// Source: the Kubernetes documentation, "Horizontal Pod Autoscaling", "Algorithm details".
+//
+// Amounts are doubles in thousandths: users and metrics servers choose them, and sums must not overflow.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/types/autoscaling_v2.h"
+#include "libs/common/base/result.h"
+
+namespace coxswain::controllers {
+
+namespace scaling = api::autoscaling::v2;
+
+// What an autoscaler reads of a pod.
+struct ScaledPod {
+  using Requests = std::map<std::string, double>;  // by resource
+  std::string name;
+  std::string phase;
+  bool deleting = false;
+  std::string ready;  // the status of its condition Ready; "": it has none
+  std::int64_t ready_changed_ms = 0;
+  std::int64_t started_ms = 0;
+  std::map<std::string, Requests> containers;  // with its sidecars, by name
+  Requests of_whole_pod;                       // empty: only its containers have requests
+};
+ScaledPod read_scaled_pod(const json::Value& pod);
+
+// What a metrics API has said about one metric.
+struct MetricReading {
+  struct OfPod {
+    double value = 0;
+    std::int64_t window_began_ms = 0;
+  };
+  std::map<std::string, OfPod> pods;  // by name; for the types Resource, ContainerResource and Pods
+  double total = 0;                   // for Object and External
+};
+
+// The object whose replicas are changed.
+struct ScaleTarget {
+  std::int32_t replicas = 0;          // that it wants
+  std::int32_t present_replicas = 0;  // that it has
+  std::vector<ScaledPod> pods;
+};
+
+// A ratio of use and target between 1 - down and 1 + up changes nothing.
+struct Tolerance {
+  double down = 0.1;
+  double up = 0.1;
+};
+
+struct Proposal {
+  std::int32_t replicas = 0;
+  std::string metric;  // for messages: "cpu resource utilization (percentage of request)"
+  scaling::MetricStatus status;
+};
+
+// The error is a message for the user.
+Result<Proposal, std::string> propose_replicas(const scaling::MetricSpec& metric,
+                                               const MetricReading& reading, const ScaleTarget& target,
+                                               const Tolerance& tolerance, std::int64_t now_unix_ms);
+
+// Of a quantity such as "250m"; nullopt: it is none.
+std::optional<double> thousandths_of(const std::string& quantity);
+// Rounded up, and between 0 and the most that a Scale can have.
+std::int32_t whole_replicas(double replicas);
+
+}  // namespace coxswain::controllers

@@ -1,0 +1,25 @@
+// Where the metrics of a HorizontalPodAutoscaler are in the API, and what the answers mean. Pure.
+//
+// The controller may read everything, and any user of a namespace writes the names that become parts of these
+// paths. So every path stays in the namespace of the autoscaler.
+#pragma once
+
+#include <string>
+
+#include "libs/client/discovery.h"
+#include "services/controller-manager/controllers/autoscaler_proposal.h"
+
+namespace coxswain::controllers {
+
+// The subresource `scale` of `target`.
+api::ApiResult<std::string> scale_path(const client::ServedKinds& served, const std::string& ns,
+                                       const scaling::CrossVersionObjectReference& target);
+
+// With its query. `pods` is the label selector of the scaled pods.
+api::ApiResult<std::string> metric_path(const client::ServedKinds& served, const std::string& ns,
+                                        const std::string& pods, const scaling::MetricSpec& metric);
+
+// `answer` is what a GET of that path has returned.
+Result<MetricReading, std::string> read_metric(const scaling::MetricSpec& metric, const json::Value& answer);
+
+}  // namespace coxswain::controllers
