@@ -18,7 +18,7 @@ constexpr std::string_view kKubectlCommands =
     "annotate api-versions attach auth autoscale certificate cluster-info config cordon cp create debug "
     "diff "
     "drain edit events exec expose kustomize label options patch plugin port-forward proxy replace "
-    "rollout run set taint top uncordon wait ";
+    "rollout run set taint uncordon wait ";
 
 bool has_word(std::string_view list, std::string_view word) {
   const std::vector<std::string> words = split(list, ' ');

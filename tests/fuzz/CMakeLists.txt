@@ -17,6 +17,7 @@ coxswain_fuzz(container_list_fuzz SRCS container_list_fuzz.cc DEPS cox_kubelet_d
 coxswain_fuzz(kubelet_fuzz SRCS kubelet_fuzz.cc DEPS cox_kubelet_core cox_kubelet_volumes)
 coxswain_fuzz(list_options_fuzz SRCS list_options_fuzz.cc DEPS cox_registry)
 coxswain_fuzz(links_fuzz SRCS links_fuzz.cc DEPS cox_registry)
+coxswain_fuzz(node_report_fuzz SRCS node_report_fuzz.cc DEPS cox_registry)
 coxswain_fuzz(custom_schema_fuzz SRCS custom_schema_fuzz.cc DEPS cox_registry)
 coxswain_fuzz(proxy_fuzz SRCS proxy_fuzz.cc DEPS cox_proxy_fake)
 coxswain_fuzz(policy_fuzz SRCS policy_fuzz.cc DEPS cox_kubelet_policies)

@@ -47,7 +47,8 @@ def test_a_server_serves_its_group(s):
     [things] = version["resources"]
     equal((version["freshness"], things["resource"], things["verbs"], things["shortNames"], things["subresources"][0]["subresource"]),
           ("Current", "things", ["list"], ["th"], "status"), "aggregated discovery")
-    equal(s.call("GET", "/apis").json()["groups"][-1]["preferredVersion"]["groupVersion"], "example.com/v1", "the list of groups")
+    equal([group["preferredVersion"]["groupVersion"] for group in s.call("GET", "/apis").json()["groups"][-2:]],
+          ["example.com/v1", "metrics.k8s.io/v1beta1"], "the list of groups")
     equal(s.call("GET", "/apis/example.com").json()["kind"], "APIGroup", "the group")
     equal(s.call("GET", "/apis/example.com/v1").json()["kind"], "APIResourceList", "the version")
 

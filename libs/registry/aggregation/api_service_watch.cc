@@ -13,6 +13,7 @@
 #include "libs/registry/documents/conditions.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/kinds/object_parts.h"
+#include "libs/registry/usage/metrics_api.h"
 
 namespace coxswain::registry {
 namespace {
@@ -28,6 +29,10 @@ json::Value available(bool is_available, const char* reason, const std::string& 
                               {"status", is_available ? "True" : "False"},
                               {"reason", reason},
                               {"message", utf8_repaired(message)}});
+}
+
+bool is_open_to_others(const std::string& group) {
+  return group == kMetricsGroup || !is_built_in_group(group);
 }
 
 // Why the Service leads nowhere.
@@ -91,9 +96,10 @@ void ApiServiceWatch::publish() const {
   std::vector<ExtensionApi> apis;
   for (const auto& [key, known] : known_) {
     const json::Value& spec = spec_of(*known.object);
-    if (json::object_at(spec, "service") == nullptr || is_built_in_group(spec.get_string("group"))) continue;
+    if (json::object_at(spec, "service") == nullptr || !is_open_to_others(spec.get_string("group"))) continue;
     apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.resources});
   }
+  add_metrics_api(apis);
   core_.extensions->publish(std::move(apis));
 }
 
@@ -104,7 +110,7 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
   known.resources = nullptr;
   if (service == nullptr) {
     known.condition = available(true, "Local", "Local APIServices are always available");
-  } else if (is_built_in_group(group)) {
+  } else if (!is_open_to_others(group)) {
     known.condition = available(false, "BuiltInGroup", "the api-server serves this group itself");
   } else if (const Result<http::ClientOptions> server = client_of_extension(core_, spec); !server.ok()) {
     known.condition = condition_of_service(core_, *service, server.error().message);

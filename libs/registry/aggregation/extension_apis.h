@@ -9,13 +9,14 @@
 
 #include "libs/registry/catalogue/catalogue.h"
 #include "libs/registry/request/user_places.h"
+#include "libs/registry/usage/node_reports.h"
 
 namespace coxswain::registry {
 
 struct ExtensionApi {
   std::string group;
   std::string version;
-  json::Value spec;       // of its APIService
+  json::Value spec;       // of its APIService; without a `service` for usage/metrics_api.h
   json::Value resources;  // in the form of aggregated discovery; null: its server does not answer
 
   bool operator==(const ExtensionApi&) const = default;
@@ -43,6 +44,7 @@ class ExtensionApis {
   // Not those of the proxies, which users of pods can hold as long as they like: namespaces are not deleted,
   // and pods not scaled, while an APIService cannot be reached.
   UserPlaces places{512, 128};
+  NodeReports node_reports;  // for metrics.k8s.io, while no other server serves it
 
   struct Snapshot {
     std::vector<ExtensionApi> apis;  // in the order of their priorities

@@ -9,6 +9,7 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/backends/relay.h"
 #include "libs/registry/backends/service_address.h"
+#include "libs/registry/usage/metrics_api.h"
 
 namespace coxswain::registry {
 namespace {
@@ -66,7 +67,9 @@ http::Headers identity_headers(const UserInfo& user) {
 }
 
 bool route_to_extension(Call& call, const http::Request& head) {
-  if (spec_for(call.core, head.path).is_null()) return false;
+  const json::Value spec = spec_for(call.core, head.path);
+  if (spec.is_null()) return false;
+  if (spec.find("service") == nullptr) return route_to_metrics_api(call);
   call.handler = handle;
   call.info.is_resource = false;  // the steps that follow are for objects in this store
   return true;

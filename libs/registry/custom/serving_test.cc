@@ -287,8 +287,8 @@ TEST_CASE("a custom kind may have the plural of a built-in one") {
 
 TEST_CASE("custom kinds are in discovery and OpenAPI") {
   Shop shop;
-  shop.ask("GET", kShirts, 200);  // waits for the catalogue
-  CHECK(part(json::list_at(shop.ask("GET", "/apis", 200), "groups").back(),
+  shop.ask("GET", kShirts, 200);                                                // waits for the catalogue
+  CHECK(part(json::list_at(shop.ask("GET", "/apis", 200), "groups").end()[-2],  // metrics.k8s.io is last
              {"preferredVersion", "groupVersion"}) == "'example.com/v1'");
   CHECK_THAT(shop.send("GET", "/apis/example.com/v1")->body(),
              Contains(R"("shortNames":["sh"])") && Contains("shirts/scale"));

@@ -9,6 +9,7 @@
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/request/definition.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/usage/metrics_api.h"
 #include "libs/registry/write/verbs.h"
 
 namespace coxswain::registry {
@@ -67,6 +68,10 @@ api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   }
   if (!call.from_inside && !call.core.bootstrapped)
     return api::service_unavailable("the server is starting", 1);
+  if (call.info.group == kMetricsGroup) {
+    if (route_to_extension(call, head)) return {};
+    return api::page_not_found();
+  }
   if (const api::ApiResult<void> found = find_target(call); !found.ok()) {
     if (call.resource == nullptr && route_to_extension(call, head)) return {};
     if (found.error().code != 404 || !could_be_custom(call.info)) return found;

@@ -54,11 +54,11 @@ api::ApiResult<std::string> choose_container(const Call& call, const json::Value
                           known + "]");
 }
 
-api::ApiResult<http::ClientOptions> find_kubelet(const Call& call, const std::string& node_name) {
-  const Result<store::EntryPtr> entry = call.core.store.get("/registry/core/nodes/" + node_name);
+api::ApiResult<http::ClientOptions> find_kubelet(const Core& core, const std::string& node_name) {
+  const Result<store::EntryPtr> entry = core.store.get("/registry/core/nodes/" + node_name);
   if (!entry.ok()) return status_of_read_error(entry.error(), {"", "nodes"}, node_name);
   COX_ASSIGN_OR_RETURN(const json::Value node, decode_stored(**entry));
-  const Options& options = call.core.options;
+  const Options& options = core.options;
   const ServerPlace self{options.advertise_address, options.advertise_port,
                          options.settings.service_cluster_ip_range};
   return kubelet_client_of(node, self, options.kubelet_client);

@@ -151,7 +151,6 @@ def test_changes(c):
     check("tier" not in c.get("pod", "one", *n)["metadata"]["labels"], "label key-")
     mismatch = c.kubectl("scale", "deployment/web", "--current-replicas=7", "--replicas=2", *n, ok=False)
     check(mismatch.returncode != 0, "scale with a wrong precondition")
-    c.kubectl("autoscale", "deployment/web", "--max=3", "--dry-run=client", *n, ok=False)
     live = json.loads(c.kubectl("get", "configmap", "cm", "-o", "json", *n))
     live["data"]["a"] = "2"
     c.kubectl("replace", "-f", "-", *n, stdin=json.dumps(live))

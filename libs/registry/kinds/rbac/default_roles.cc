@@ -60,6 +60,7 @@ constexpr Line kLines[] = {
     {"system:aggregate-to-view", kRead, "networking.k8s.io", "networkpolicies,ingresses,ingresses/status"},
     {"system:aggregate-to-view", kRead, "resource.k8s.io",
      "resourceclaims,resourceclaims/status,resourceclaimtemplates"},
+    {"system:aggregate-to-view", kRead, "metrics.k8s.io", "pods,nodes"},
 
     {"system:aggregate-to-edit", kRead, "core",
      "pods/attach,pods/proxy,pods/exec,pods/portforward,secrets,services/proxy"},

@@ -7,7 +7,7 @@ namespace coxswain::registry {
 namespace {
 
 api::ApiResult<http::ClientOptions> find_server(const Call& call, const ProxyName& named) {
-  COX_ASSIGN_OR_RETURN(http::ClientOptions kubelet, find_kubelet(call, named.name));
+  COX_ASSIGN_OR_RETURN(http::ClientOptions kubelet, find_kubelet(call.core, named.name));
   const std::size_t colon = kubelet.connect_to.rfind(':');
   if (named.port.empty() || named.port == kubelet.connect_to.substr(colon + 1)) return kubelet;
   std::string host = kubelet.connect_to.substr(0, colon);

@@ -86,7 +86,7 @@ void handle(const CallPtr& call) {
     response.headers.emplace_back("Content-Type", "text/plain");
     return respond_raw(call, std::move(response));
   }
-  api::ApiResult<http::ClientOptions> kubelet = find_kubelet(*call, node_name);
+  api::ApiResult<http::ClientOptions> kubelet = find_kubelet(call->core, node_name);
   if (!kubelet.ok()) return respond_status(call, kubelet.error());
   UserPlaces::Place place = call->core.log_places.take(call->payer);
   if (place == nullptr)

@@ -1,0 +1,42 @@
+// What a kubelet says that its node and its pods use, and the objects of metrics.k8s.io that show it. Pure.
+//
+// A node may lie. So its report is searched only for the pods that the store says are on it, and nothing of
+// it is passed on but numbers and the names of containers.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "libs/common/base/result.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::registry {
+
+struct ReportedUsage {
+  std::int64_t nanocores = 0;
+  std::int64_t memory_bytes = 0;
+  std::int64_t window_ms = 0;  // over which the use of processors was measured
+};
+using ReportedPod = std::map<std::string, ReportedUsage>;  // by the names of its containers
+
+struct NodeReport {
+  std::int64_t unix_ms = 0;  // when it came, by the clock of this server
+  std::optional<ReportedUsage> node;
+  std::map<std::string, ReportedPod, std::less<>> pods;  // by uid
+};
+
+// `summary` is the answer to /stats/summary. A pod is left out when a number of one of its containers is
+// missing or impossible: a part of its use would look like a low use.
+Result<NodeReport> read_node_report(std::string_view summary, std::int64_t now_unix_ms);
+
+// The members `timestamp`, `window`, and `usage` or `containers`. Null: the report does not have them.
+json::Value node_metrics_in(const NodeReport& report);
+json::Value pod_metrics_in(const NodeReport& report, std::string_view uid);
+
+// The columns "cpu" and "memory" of a NodeMetrics or PodMetrics.
+json::Value metrics_cell(const json::Value& object, std::string_view column, std::int64_t now_unix_ms);
+
+}  // namespace coxswain::registry
