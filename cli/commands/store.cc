@@ -94,6 +94,27 @@ Command member_command(const Options& o) {
                       &run_member_force_alone)}};
 }
 
+Command keys_command(const Options& o) {
+  return {
+      .name = "keys",
+      .summary = "Show and rotate the keys that encrypt Secrets",
+      .commands = {
+          asks(o, "status", "Show the keys and how many Secrets have each; exit code 1 if there is a problem",
+               "Example:\n  coxctl store keys status", {output_of(o)}, &run_keys_status),
+          asks(
+              o, "rotate", "Encrypt all Secrets with a new key, while the cluster is running",
+              "Example:\n  coxctl store keys rotate\n\n"
+              "To change the master key, too, first put a new one into the first line of pki/secrets.key on "
+              "all\n"
+              "api-servers (openssl rand -base64 32). Keep the old line as long as you keep older snapshots.",
+              {}, &run_keys_rotate),
+          asks(
+              o, "reset",
+              "Delete the Secrets that cannot be decrypted, when the key file is lost permanently",
+              "Example:\n  coxctl store keys reset\n\nWithout --yes it only shows how many would be deleted.",
+              {{"--yes", &o->yes, "Do it"}}, &run_keys_reset)}};
+}
+
 Command snapshot_command(const Options& o) {
   return {
       .name = "snapshot",
@@ -101,8 +122,8 @@ Command snapshot_command(const Options& o) {
       .commands = {
           asks(o, "save", "Save all objects to a file while the cluster is running",
                "Example:\n  coxctl store snapshot save /backup/cluster-$(date +%F).snap\n\n"
-               "The file contains all Secrets. It does not contain the certificates (pki/): back them up, "
-               "too.",
+               "The file does not contain pki/, with the certificates and with secrets.key, the key for its\n"
+               "Secrets. Back up that folder, too, and keep it in another place.",
                {file_of(o),
                 {"--local", &o->local,
                  "Save the data of the member that is asked, even when there is no quorum"}},
@@ -149,13 +170,13 @@ Command store_command() {
   const auto o = std::make_shared<StoreOptions>();
   return {
       .name = "store",
-      .summary = "Manage the built-in store: health, members, backups",
+      .summary = "Manage the built-in store: health, members, backups, keys",
       .examples =
           "Examples:\n"
           "  coxctl store status\n"
           "  coxctl store snapshot save cluster.snap\n"
           "  coxctl store member add four --peer-address 10.0.0.4:2380\n\n"
-          "Only the group system:masters may do this. For an external etcd use etcdctl.",
+          "Only the group system:masters may do this. For an external etcd use etcdctl, except for `keys`.",
       .commands = {asks(o, "status", "Show the role, revision, lag, size and health of each member",
                         "Examples:\n  coxctl store status\n  coxctl store status -o json", {output_of(o)},
                         &run_store_status),
@@ -182,7 +203,7 @@ Command store_command() {
                           "Compare the data at this revision (default: the present one)",
                           {.positive = true}}},
                         &run_store_hash),
-                   snapshot_command(o)}};
+                   keys_command(o), snapshot_command(o)}};
 }
 
 }  // namespace coxswain::cli

@@ -51,9 +51,9 @@ void say_flags(Session& connection, const json::Value& answer) {
   const std::string self = id + "=" + answer.get_string("peerAddress");
   if (("," + cluster + ",").find("," + self + ",") == std::string::npos) cluster += "," + self;
   sayf(
-      "Make a new data directory, copy the CA of the cluster into it (pki/ca.crt and pki/ca.key), and start "
-      "the "
-      "api-server:\n\n"
+      "Make a new data directory, copy pki/ca.crt, pki/ca.key and pki/secrets.key of the cluster into it, "
+      "and start "
+      "the api-server:\n\n"
       "  api-server --data-dir DIR --member-id %s --initial-cluster %s \\\n"
       "    --initial-cluster-state existing --cluster-id %s\n",
       id.c_str(), cluster.c_str(), list->get_string("clusterId").c_str());

@@ -164,6 +164,8 @@ void say_restored(const StoreOptions& options, const store::Restored& restored) 
   std::error_code ignored;
   if (!fs::exists(fs::path(options.data_dir) / "pki/ca.key", ignored))
     sayf("Copy the old pki/ back, too: without it, clients and nodes do not trust the api-server. ");
+  if (!fs::exists(fs::path(options.data_dir) / "pki/secrets.key", ignored))
+    sayf("Secrets need the old key file, pki/secrets.key.\n");
   if (restored.cluster_id.empty()) {
     sayf("Start it: api-server --data-dir %s\n", options.data_dir.c_str());
     return;
@@ -211,6 +213,9 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
   if (!summary.ok()) return fail(summary.error());
   if (const Result<void> done = (*part)->finish(); !done.ok()) return fail(done.error());
   sayf("saved %s: %s\n", options.file.c_str(), describe(*summary).c_str());
+  sayf(
+      "To read its Secrets, a restore needs the key file of the api-server, pki/secrets.key: back it up, "
+      "too.\n");
   warn_of_unapplied(last_index, summary->header);
   return 0;
 }

@@ -35,6 +35,11 @@ int run_transfer_leader(const GlobalOptions& global, const StoreOptions& options
 int run_store_compact(const GlobalOptions& global, const StoreOptions& options);
 int run_store_hash(const GlobalOptions& global, const StoreOptions& options);
 
+// These are in keys.cc.
+int run_keys_status(const GlobalOptions& global, const StoreOptions& options);
+int run_keys_rotate(const GlobalOptions& global, const StoreOptions& options);
+int run_keys_reset(const GlobalOptions& global, const StoreOptions& options);
+
 // These are in snapshots.cc. verify and restore need no server.
 int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options);
 int run_snapshot_verify(const StoreOptions& options);

@@ -4,9 +4,9 @@
 // A *level* is one number for everything that the members have to agree on after their handshake: the
 // commands in the log, what they mean, and the messages between members. A group has one level. It rises when
 // all members know the next one (membership/levels.h), so no member ever meets what it does not know.
-//
 //   level 1: transactions and compactions
 //   level 2: members compare their states; the command that raises the revisions after a restore
+//   level 3: values may be encrypted (docs/decisions/0034); there is no new command
 //
 // To add a command, or to change what one means:
 //   1. Describe the next level here, and return it in release.cc.

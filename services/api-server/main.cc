@@ -15,6 +15,9 @@ void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
   line.add_option("--store,--store-backend", options.store_backend,
                   "local (durable), memory (tests), or an external etcd: etcd://HOST:PORT,HOST:PORT,...")
       .capture_default_str();
+  line.add_option("--secrets-key-file", options.secrets_key_file,
+                  "File with the master keys that encrypt Secrets, the same for all api-servers (default: "
+                  "pki/secrets.key in --data-dir, which the first start makes)");
   line.add_option("--etcd-prefix", options.etcd_prefix, "Prefix of all keys in etcd (default: /coxswain)");
   line.add_option("--etcd-cafile", options.etcd_ca_path,
                   "CA that signed the certificates of etcd; turns on TLS");

@@ -10,6 +10,8 @@
 
 #include "libs/common/files/mounts.h"
 #include "libs/common/log/log.h"
+#include "libs/registry/sealing/key_file.h"
+#include "libs/registry/sealing/sealed_store.h"
 #include "libs/store/etcd/open.h"
 
 namespace coxswain::apiserver {
@@ -171,6 +173,19 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
   auto store = store::open_local_store(local_options(options));
   if (store.ok()) note_store(options);
   return store;
+}
+
+std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, const ServerOptions& options,
+                                           const ServerCertificates& certificates,
+                                           const std::string& server) {
+  namespace sealing = registry::sealing;
+  auto masters = options.secrets_key_file.empty()
+                     ? sealing::open_key_file(options.data_dir + "/pki/secrets.key", certificates.ca.key_path)
+                     : sealing::open_key_file(options.secrets_key_file, "");
+  sealing::SealingOptions settings;
+  if (may_share_store(options)) settings.server = server;
+  settings.admin = store::admin_of(*store);
+  return std::make_unique<sealing::SealedStore>(std::move(store), std::move(masters), std::move(settings));
 }
 
 }  // namespace coxswain::apiserver

@@ -20,4 +20,8 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
                                                  const ServerCertificates& certificates,
                                                  const std::string& advertise_address);
 
+// Puts the encryption of Secrets on top of `store`. `server` is the address in this api-server's lease.
+std::unique_ptr<store::Store> with_sealing(std::unique_ptr<store::Store> store, const ServerOptions& options,
+                                           const ServerCertificates& certificates, const std::string& server);
+
 }  // namespace coxswain::apiserver

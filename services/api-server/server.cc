@@ -232,6 +232,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   real.port = server->port();
   COX_ASSIGN_OR_RETURN(const CertificateOptions users, certificate_options(real, advertise));
   COX_RETURN_IF_ERROR(ensure_users(users));
+  store = with_sealing(std::move(store), options, certificates, advertise + ":" + std::to_string(real.port));
   registry = std::make_unique<registry::Registry>(*store, registry_options);
   registry->set_front_proxy(
       {certificates.front_proxy.certificate_path, certificates.front_proxy.key_path, ca_pem});

@@ -28,6 +28,8 @@ struct ServerOptions {
   std::string control_plane_endpoint;  // HOST[:PORT] of a load balancer for several api-servers; empty: none
   std::uint16_t shared_port = 0;       // of all api-servers of this machine; 0: none
 
+  std::string secrets_key_file;  // empty: pki/secrets.key, which is made when it is missing
+
   // Of an external etcd (libs/store/etcd/open.h).
   std::string etcd_prefix;  // empty: the store's default
   std::string etcd_ca_path;

@@ -32,7 +32,7 @@ void World::begin_badly() {
 
 Knowledge World::knowledge(raft::MemberId id) const {
   const store::Level newest = store::this_release().level;
-  return {older_.count(id) > 0 ? newest - 1 : newest, mixed_ ? store::kFirstLevel : newest,
+  return {older_.count(id) > 0 ? store::kFirstLevel : newest, mixed_ ? store::kFirstLevel : newest,
           histories_ || handshakes_};
 }
 

@@ -53,6 +53,7 @@ group_join() {
   mkdir -p "$dir/pki"
   chmod 700 "$dir" "$dir/pki"
   cp "$COXSWAIN_HOME/pki/ca.crt" "$COXSWAIN_HOME/pki/ca.key" "$dir/pki/"
+  [ ! -f "$COXSWAIN_HOME/pki/secrets.key" ] || cp "$COXSWAIN_HOME/pki/secrets.key" "$dir/pki/"
   id=$(member_id "$name")
   [ -n "$id" ] || coxctl store member add "$name" --peer-address "$(peer_address "$name")" >/dev/null
   id=$(member_id "$name")

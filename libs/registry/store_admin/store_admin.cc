@@ -6,6 +6,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/registry/request/respond.h"
+#include "libs/registry/store_admin/store_keys.h"
 #include "libs/registry/store_admin/store_streams.h"
 #include "libs/store/health.h"
 #include "libs/store/membership/members.h"
@@ -259,10 +260,17 @@ void compact(const Target& target) {
   handle_store_compact(target.call, static_cast<std::int64_t>(**revision));
 }
 
+void reset_keys(const CallPtr& call) {
+  const api::ApiResult<json::Value> body = read_body(*call, {"delete"});
+  if (!body.ok()) return respond_status(call, body.error());
+  handle_keys_reset(call, !body->get_bool("delete"));
+}
+
 struct Route {
   std::string_view method;
   std::string_view path;  // below kRoot; {id} is a member's
   void (*handler)(const Target& target);
+  void (*for_any_store)(const CallPtr& call) = nullptr;  // instead of `handler`
 };
 constexpr Route kRoutes[] = {
     {"GET", "status", get_status},
@@ -275,6 +283,9 @@ constexpr Route kRoutes[] = {
     {"POST", "compact", compact},
     {"GET", "hash", [](const Target& target) { handle_store_hash(target.call); }},
     {"GET", "snapshot", [](const Target& target) { handle_store_snapshot(target.call); }},
+    {"GET", "keys", nullptr, handle_keys_status},
+    {"POST", "keys/rotate", nullptr, handle_keys_rotate},
+    {"POST", "keys/reset", nullptr, reset_keys},
 };
 
 bool matches(const std::vector<std::string>& path, std::string_view pattern, std::string* id) {
@@ -303,6 +314,7 @@ void route(const CallPtr& call, std::string_view below) {
   if (!known) return respond_status(call, api::page_not_found());
   if (found == nullptr)
     return respond_status(call, api::method_not_allowed({"", "store/v1/" + path[0]}, request.method));
+  if (found->for_any_store != nullptr) return found->for_any_store(call);
   store::StoreAdmin* admin = call->core.options.store_admin;
   if (admin == nullptr) {
     return respond_status(

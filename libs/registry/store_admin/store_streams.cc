@@ -167,6 +167,10 @@ void compact_to(const TaskPtr& task, store::Revision revision) {
 
 }  // namespace
 
+void run_store_task(const CallPtr& call, std::function<void(const std::stop_token&)> body) {
+  run_task(call, [body = std::move(body)](const TaskPtr& task) { body(task->token()); });
+}
+
 void handle_store_compact(const CallPtr& call, std::int64_t revision) {
   run_task(call, [revision](const TaskPtr& task) { compact_to(task, revision); });
 }

@@ -3,10 +3,15 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <stop_token>
 
 #include "libs/registry/request/call.h"
 
 namespace coxswain::registry {
+
+// Runs `body` on such a thread, or answers 429. It is asked to stop when the client or the server goes.
+void run_store_task(const CallPtr& call, std::function<void(const std::stop_token&)> body);
 
 void handle_store_snapshot(const CallPtr& call);
 void handle_store_hash(const CallPtr& call);

@@ -70,7 +70,7 @@ Txn plan_levels(const Levels& levels, raft::MemberId self, Level own, bool leads
 }
 
 EntryPtr restored_level(Revision at) {
-  return make_entry(kLevelKey, std::to_string(level_of(Command::Type::kRaise)), at, at, 1);
+  return make_entry(kLevelKey, std::to_string(this_release().level), at, at, 1);
 }
 
 Error newer_level_error(Level level, Level own) {

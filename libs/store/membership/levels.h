@@ -48,8 +48,8 @@ Level common_level(const Levels& levels, raft::MemberId self, Level own);
 // raises the group's level when all members support it. Otherwise a member corrects its own row.
 Txn plan_levels(const Levels& levels, raft::MemberId self, Level own, bool leads);
 
-// The row of a state that was just restored. The first command there raises the revisions
-// (Member::raise_of_revisions()), so no release may use that state that does not know this command.
+// The row of a state that was just restored: the level of this release. The first command there raises the
+// revisions (Member::raise_of_revisions()), and the snapshot may have encrypted values.
 EntryPtr restored_level(Revision at);
 
 // Why a member cannot go on with a state or a log of that level.

@@ -266,7 +266,7 @@ class Group : private MemberHost {
   EngineBatch rows_of_level_two(Applied* applied, Revision revision) const {
     applied->configuration = initial_;
     applied->revision = applied->compacted = applied->swept = revision;
-    const EntryPtr level = restored_level(revision);
+    const EntryPtr level = make_entry(kLevelKey, std::to_string(kNew), revision, revision, 1);
     applied->content = hash_entry(*level);
     EngineBatch batch = {History::version_row(*level)};
     History::record_applied(*applied, &batch);

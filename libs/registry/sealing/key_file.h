@@ -1,0 +1,26 @@
+// Master keys in a file: one in each line, as 32 bytes in base64. Lines that begin with '#' are comments.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/registry/sealing/key_wrapper.h"
+
+namespace coxswain::registry::sealing {
+
+struct MasterKey {
+  std::string id;  // follows from the key, and is no secret
+  pki::CipherKey key;
+};
+// At least one key. Errors never quote the text.
+Result<std::vector<MasterKey>> parse_key_file(std::string_view text);
+
+// While the file is missing, the only master key is one that is derived from the file `seed_path`, unless
+// that is empty. So api-servers that share the key of their CA have the same master key without copying
+// another file. keep() writes that key to `path`, and the seed is not needed any more. A key that was read
+// once can unwrap until the process ends, whatever happens to the file.
+std::unique_ptr<KeyWrapper> open_key_file(std::string path, std::string seed_path);
+
+}  // namespace coxswain::registry::sealing

@@ -1,0 +1,402 @@
+#include "libs/registry/sealing/key_keeper.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <mutex>
+
+#include "libs/common/log/log.h"
+#include "libs/registry/system/server_endpoints_plan.h"
+#include "libs/store/membership/levels.h"
+
+namespace coxswain::registry::sealing {
+namespace {
+
+constexpr std::int64_t kLookSoonMs = 50, kLookAgainMs = 1'000, kLookIdleMs = 60'000;
+// Of one transaction. An etcd takes 128 operations, and the writes of clients wait behind it.
+constexpr std::size_t kBatchValues = 100, kBatchValueBytes = 256u << 10;
+constexpr int kRingAttempts = 5;
+
+// Gives `ask` a callback, and waits until the store has called it.
+template <typename T, typename Ask>
+Result<T> await_store(const std::stop_token& stop, const Ask& ask) {
+  struct Pending {
+    std::mutex mutex;
+    std::condition_variable_any arrived;
+    std::optional<Result<T>> result;  // guarded by mutex
+  };
+  const auto pending = std::make_shared<Pending>();
+  ask([pending](Result<T> result) {
+    const std::lock_guard lock(pending->mutex);
+    pending->result = std::move(result);
+    pending->arrived.notify_all();
+  });
+  std::unique_lock lock(pending->mutex);
+  if (!pending->arrived.wait(lock, stop, [&] { return pending->result.has_value(); }))
+    return make_error(ErrorCode::kCancelled, "stopped while the store had no answer yet");
+  return *std::move(pending->result);
+}
+
+// False: a condition does not hold.
+Result<bool> commit_txn(store::Store& store, store::Txn txn, const std::stop_token& stop) {
+  const Result<store::TxnResult> result = await_store<store::TxnResult>(
+      stop, [&](store::Store::TxnDone done) { store.txn(std::move(txn), std::move(done)); });
+  if (!result.ok()) return result.error();
+  return result->succeeded;
+}
+
+Result<void> catch_up_with(store::Store& store, const std::stop_token& stop) {
+  return await_store<void>(stop, [&](store::Store::BarrierDone done) { store.barrier(std::move(done)); });
+}
+
+bool has_master(const std::vector<std::string>& masters, const std::string& id) {
+  return std::find(masters.begin(), masters.end(), id) != masters.end();
+}
+
+Error not_now(std::string why) { return make_error(ErrorCode::kConflict, std::move(why)); }
+
+Error ring_keeps_changing() { return not_now("the keys were changed by others at the same time: try again"); }
+
+}  // namespace
+
+KeyKeeper::KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys, SealingOptions options,
+                     Decided decided)
+    : store_(store),
+      wrapper_(wrapper),
+      keys_(keys),
+      options_(std::move(options)),
+      decided_(std::move(decided)),
+      // The ring, the reports, and the leases of the api-servers.
+      follower_(store, "/coxswain/", [this](const std::stop_token& stop) { return look(stop); }) {
+  static_cast<void>(refresh());  // for the first request; the thread logs an error
+  follower_.start();
+}
+
+// ---- what the thread and the operator share ----
+
+Result<std::vector<std::string>> KeyKeeper::refresh() {
+  Result<std::vector<std::string>> masters = wrapper_.refresh();
+  keys_.forget_problem();
+  return masters;
+}
+
+Result<std::vector<LiveServer>> KeyKeeper::others() const {
+  if (options_.server.empty()) return std::vector<LiveServer>();
+  COX_ASSIGN_OR_RETURN(const store::RangeResult leases,
+                       store_.range({.prefix = std::string(kServerLeasePrefix)}));
+  COX_ASSIGN_OR_RETURN(const store::RangeResult reports,
+                       store_.range({.prefix = std::string(kReportPrefix)}));
+  std::vector<LiveServer> servers = live_servers(leases.entries, reports.entries);
+  std::erase_if(servers, [this](const LiveServer& server) { return server.address == options_.server; });
+  return servers;
+}
+
+// The errors are those of check_all_can_read(). Only the level also knows of members that are down.
+Result<void> KeyKeeper::check_readers(const std::string& master) const {
+  if (options_.admin != nullptr && options_.admin->status().level < kSealingLevel) {
+    return make_error(
+        ErrorCode::kUnimplemented,
+        "a member of the store runs an earlier release, or has never run: `coxctl store status` names it");
+  }
+  COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  return check_all_can_read(servers, master);
+}
+
+std::string KeyKeeper::problem_of(const DataKeys& keys,
+                                  const Result<std::vector<std::string>>& masters) const {
+  if (!masters.ok()) return masters.error().message;
+  if (keys.problem) return keys.problem->message;
+  if (keys.row == nullptr) {
+    const Result<void> ready = check_readers(masters->front());
+    return ready.ok() ? "" : "Secrets are not encrypted yet: " + ready.error().message;
+  }
+  if (has_master(*masters, keys.ring.master)) return {};
+  return "the master key " + keys.ring.master + " is no longer in " + wrapper_.place() +
+         ", so this api-server could not read Secrets after a restart. Put it back. If it is lost, run "
+         "`coxctl store "
+         "keys reset` before any restart, which then keeps all Secrets";
+}
+
+Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
+                                const std::stop_token& stop) {
+  COX_RETURN_IF_ERROR(wrapper_.keep(master));
+  KeyRing ring{master, {}};
+  if (!keys.problem) ring.keys = keys_to_keep(keys.ring, store_.stats().compacted);
+  for (WrappedKey& key : ring.keys) {
+    COX_ASSIGN_OR_RETURN(key.wrapped, wrapper_.wrap(master, keys.keys.at(key.number)));
+  }
+  COX_ASSIGN_OR_RETURN(const pki::CipherKey fresh, pki::random_cipher_key());
+  COX_ASSIGN_OR_RETURN(std::string wrapped, wrapper_.wrap(master, fresh));
+  ring.keys.push_back({keys.newest() + 1, std::move(wrapped), system_clock().unix_ms(), 0});
+  store::Txn txn{{keys.unchanged()},
+                 {{store::Op::Type::kPut, std::string(kKeyRingKey), encode_key_ring(ring)}}};
+  // A store with one member does not record its level. With this row, earlier releases refuse it.
+  if (keys.row == nullptr && options_.server.empty() && options_.admin != nullptr)
+    txn.ops.push_back({store::Op::Type::kPut, std::string(store::kLevelKey),
+                       std::to_string(options_.admin->status().level)});
+  COX_ASSIGN_OR_RETURN(const bool added, commit_txn(store_, std::move(txn), stop));
+  if (added)
+    log_info("Secrets have a new data key",
+             {{"number", std::to_string(keys.newest() + 1)}, {"master", master}});
+  return added;
+}
+
+Result<std::vector<store::EntryPtr>> KeyKeeper::read_some(Cursor& cursor) const {
+  for (; cursor.prefix < options_.prefixes.size(); cursor = {cursor.prefix + 1, {}}) {
+    COX_ASSIGN_OR_RETURN(store::RangeResult page, store_.range({.prefix = options_.prefixes[cursor.prefix],
+                                                                .after = cursor.after,
+                                                                .limit = kBatchValues}));
+    if (page.entries.empty()) continue;
+    std::size_t count = 1, bytes = page.entries.front()->value.size();
+    while (count < page.entries.size() && (bytes += page.entries[count]->value.size()) <= kBatchValueBytes)
+      ++count;
+    page.entries.resize(count);
+    cursor.after = page.entries.back()->key;
+    return std::move(page.entries);
+  }
+  return std::vector<store::EntryPtr>();
+}
+
+// ---- the thread ----
+
+Result<PrefixFollower::Next> KeyKeeper::look(const std::stop_token& stop) {
+  const Result<std::int64_t> wait_ms = care(stop);
+  if (wait_ms.ok()) return PrefixFollower::Next{0, *wait_ms};
+  const bool passes =
+      wait_ms.error().code == ErrorCode::kUnavailable || wait_ms.error().code == ErrorCode::kCancelled;
+  if (!passes && throttle_.due("error"))
+    log_warning("cannot look after the keys of Secrets", {{"error", wait_ms.error().message}});
+  return PrefixFollower::Next{0, kLookAgainMs};
+}
+
+Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
+  const Result<std::vector<std::string>> masters = refresh();
+  if (!store_.stats().serving) {
+    // What waits was not done. Later writes pass their own check of the store first.
+    if (serving_since_ms_)
+      decided_(make_error(ErrorCode::kUnavailable, "the store does not accept requests"));
+    return 5 * kLookSoonMs;
+  }
+  if (!serving_since_ms_) serving_since_ms_ = system_clock().now_ms();
+  const Result<void> reported = report(masters.value_or({}), stop);
+  COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
+  if (keys->row == nullptr) return begin(masters, stop);
+  decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
+  const std::string problem = problem_of(*keys, masters);
+  if (!problem.empty() && throttle_.due(problem)) log_error(problem);
+  if (keys->problem) return kLookAgainMs;
+  if (problem.empty()) COX_RETURN_IF_ERROR(wrapper_.keep(keys->ring.master));
+  COX_RETURN_IF_ERROR(rewrite(keys, stop));
+  if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
+  if (!reported.ok()) return reported.error();
+  return problem.empty() ? kLookIdleMs : kLookAgainMs;
+}
+
+Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& stop) {
+  COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  bool has_older = false;
+  for (const LiveServer& server : servers) {
+    has_older = has_older || !server.masters;
+    // One api-server rewrites: the first of those that can. When it dies, its lease ends.
+    if (server.address < options_.server && server.has(keys->ring.master)) {
+      rewriting_ = {};
+      return {};
+    }
+  }
+  if (rewriting_.to != keys->newest() || (rewriting_.done && rewriting_.again))
+    rewriting_ = {.to = keys->newest()};
+  rewriting_.again = rewriting_.again || has_older;
+  const std::int64_t until_ms = system_clock().now_ms() + kLookAgainMs;
+  while (!rewriting_.done && system_clock().now_ms() < until_ms && !stop.stop_requested()) {
+    COX_ASSIGN_OR_RETURN(const DataKeysPtr now, keys_.get());
+    if (now != keys) break;
+    COX_RETURN_IF_ERROR(rewrite_some(*keys, stop));
+  }
+  return {};
+}
+
+// Corrects the report of this server, and deletes those of servers that are gone.
+Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const std::stop_token& stop) {
+  if (options_.server.empty()) return {};
+  const Result<store::EntryPtr> lease = store_.get(std::string(kServerLeasePrefix) + options_.server);
+  if (!lease.ok()) return {};  // the next look follows when it is there
+  const store::Op own{store::Op::Type::kPut, std::string(kReportPrefix) + options_.server,
+                      encode_report((*lease)->create_revision, masters)};
+  COX_ASSIGN_OR_RETURN(const store::RangeResult reports,
+                       store_.range({.prefix = std::string(kReportPrefix), .limit = kBatchValues}));
+  store::Txn txn;
+  for (const store::EntryPtr& row : reports.entries) {
+    const std::string address(row->key.substr(kReportPrefix.size()));
+    if (row->key == own.key || store_.get(std::string(kServerLeasePrefix) + address).ok()) continue;
+    txn.compares.push_back({std::string(row->key), row->mod_revision});
+    txn.ops.push_back({store::Op::Type::kDelete, std::string(row->key), {}});
+  }
+  if (const Result<store::EntryPtr> row = store_.get(own.key); !row.ok() || (*row)->value != own.value)
+    txn.ops.push_back(own);
+  // When a condition fails, a report has changed, so the next look follows.
+  if (!txn.ops.empty()) COX_RETURN_IF_ERROR(commit_txn(store_, std::move(txn), stop));
+  return {};
+}
+
+// Makes the first ring, or decides what happens to writes until then.
+Result<std::int64_t> KeyKeeper::begin(const Result<std::vector<std::string>>& masters,
+                                      const std::stop_token& stop) {
+  const auto make = [&]() -> Result<bool> {
+    if (!masters.ok()) return masters.error();
+    COX_RETURN_IF_ERROR(check_readers(masters->front()));
+    COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
+    COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
+    if (keys->row != nullptr) return false;
+    COX_RETURN_IF_ERROR(check_readers(masters->front()));
+    return add_key(*keys, masters->front(), stop);
+  };
+  const Result<bool> made = make();
+  if (made.ok()) return *made ? 0 : kLookSoonMs;
+  const Error& error = made.error();
+  const bool has_values = std::any_of(options_.prefixes.begin(), options_.prefixes.end(),
+                                      [this](const std::string& prefix) { return store_.count(prefix) > 0; });
+  if (!has_values && system_clock().now_ms() < *serving_since_ms_ + options_.patience_ms) return kLookSoonMs;
+  // A store that has no room for the ring must still let its Secrets be deleted.
+  const bool plain =
+      error.code == ErrorCode::kUnimplemented || (error.code == ErrorCode::kResourceExhausted && has_values);
+  const std::string said =
+      (plain ? "Secrets are not encrypted yet: " : "Secrets cannot be written yet: ") + error.message;
+  decided_(plain ? Result<void>() : make_error(ErrorCode::kUnavailable, said));
+  if (!stop.stop_requested() && throttle_.due("begin")) log_warning(said);
+  return kLookAgainMs;
+}
+
+// Every write of a sealed value has the ring as a condition. So what is behind the cursor has the newest key,
+// and stays so.
+Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token& stop) {
+  Cursor next = rewriting_.cursor;
+  COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(next));
+  if (entries.empty()) return end_rewriting(keys, stop);
+  store::Txn txn{{keys.unchanged()}, {}};
+  std::int64_t failed = 0;
+  for (const store::EntryPtr& entry : entries) {
+    if (key_number_of(entry->value) == keys.newest()) continue;
+    Result<PlainValue> plain = is_sealed(entry->value) ? keys.open(*entry) : without_revision(*entry);
+    if (!plain.ok()) {
+      if (throttle_.due("value")) log_error(plain.error().message);
+      ++failed;
+      continue;
+    }
+    txn.compares.push_back({std::string(entry->key), entry->mod_revision});
+    txn.ops.push_back(
+        {store::Op::Type::kPut, std::string(entry->key), std::move(plain->bytes), plain->splice_at});
+    COX_RETURN_IF_ERROR(keys.seal(txn.ops.back()));
+  }
+  if (!txn.ops.empty()) {
+    const Result<bool> written = commit_txn(store_, std::move(txn), stop);
+    if (written.ok() && !*written) return {};  // a client has changed one of them: they are read again
+    if (!written.ok() && written.error().code != ErrorCode::kInvalidArgument) return written.error();
+    if (!written.ok()) {
+      log_error("a Secret is too large to be encrypted: make it smaller",
+                {{"key", next.after}, {"error", written.error().message}});
+      ++failed;
+    }
+  }
+  rewriting_.cursor = std::move(next);
+  rewriting_.failed += failed;
+  return {};
+}
+
+Result<void> KeyKeeper::end_rewriting(const DataKeys& keys, const std::stop_token& stop) {
+  const KeyRing ring = after_rewriting(keys.ring, store_.revision());
+  if (rewriting_.failed == 0 && ring != keys.ring) {
+    store::Txn txn{{keys.unchanged()},
+                   {{store::Op::Type::kPut, std::string(kKeyRingKey), encode_key_ring(ring)}}};
+    COX_ASSIGN_OR_RETURN(const bool written, commit_txn(store_, std::move(txn), stop));
+    if (!written) return {};
+    log_info("all Secrets have the newest data key", {{"number", std::to_string(keys.newest())}});
+  }
+  rewriting_.done = true;
+  return {};
+}
+
+// ---- the operator ----
+
+Result<KeyStatus> KeyKeeper::status() {
+  const Result<std::vector<std::string>> masters = refresh();
+  COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
+  KeyStatus status{.ring = keys->ring,
+                   .place = wrapper_.place(),
+                   .masters = masters.value_or({}),
+                   .problem = problem_of(*keys, masters)};
+  COX_ASSIGN_OR_RETURN(status.others, others());
+  if (status.problem.empty() && keys->row != nullptr) {
+    const Result<void> all = check_all_can_read(status.others, keys->ring.master);
+    if (!all.ok() && all.error().code == ErrorCode::kConflict) status.problem = all.error().message;
+  }
+  for (Cursor cursor;;) {
+    COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
+    if (entries.empty()) return status;
+    for (const store::EntryPtr& entry : entries)
+      ++(is_sealed(entry->value) ? status.sealed[key_number_of(entry->value).value_or(0)] : status.plain);
+  }
+}
+
+Result<void> KeyKeeper::rotate(const std::stop_token& stop) {
+  const Result<std::vector<std::string>> masters = refresh();
+  for (int attempt = 0; attempt < kRingAttempts; ++attempt) {
+    COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
+    COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
+    if (std::string problem = problem_of(*keys, masters); !problem.empty())
+      return not_now(std::move(problem));
+    if (const Result<void> ready = check_readers(masters->front()); !ready.ok())
+      return not_now(ready.error().message);
+    COX_ASSIGN_OR_RETURN(const bool added, add_key(*keys, masters->front(), stop));
+    if (added) return {};
+  }
+  return ring_keeps_changing();
+}
+
+Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry_run,
+                                                  const std::stop_token& stop) {
+  std::int64_t count = 0;
+  for (Cursor cursor;;) {
+    COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
+    if (entries.empty()) return count;
+    store::Txn txn{{keys.unchanged()}, {}, true};
+    for (const store::EntryPtr& entry : entries) {
+      if (!is_sealed(entry->value)) continue;
+      const Result<PlainValue> plain = keys.open(*entry);
+      if (plain.ok()) continue;
+      // Other errors may pass, and say nothing about the value.
+      if (plain.error().code != ErrorCode::kCorruption && plain.error().code != ErrorCode::kCompacted)
+        return plain.error();
+      txn.compares.push_back({std::string(entry->key), entry->mod_revision});
+      txn.ops.push_back({store::Op::Type::kDelete, std::string(entry->key), {}});
+    }
+    count += static_cast<std::int64_t>(txn.ops.size());
+    if (dry_run || txn.ops.empty()) continue;
+    COX_ASSIGN_OR_RETURN(const bool deleted, commit_txn(store_, txn, stop));
+    if (!deleted) return ring_keeps_changing();
+    for (const store::Op& op : txn.ops)
+      log_warning("a Secret that could not be decrypted was deleted", {{"key", op.key}});
+  }
+}
+
+// The ring changes last, so a reset that was interrupted can be repeated.
+Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop) {
+  const Result<std::vector<std::string>> masters = refresh();
+  if (!masters.ok()) return not_now(masters.error().message);
+  COX_RETURN_IF_ERROR(catch_up_with(store_, stop));
+  COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
+  if (keys->problem && keys->problem->code == ErrorCode::kUnavailable) return *keys->problem;
+  COX_ASSIGN_OR_RETURN(const std::vector<LiveServer> servers, others());
+  for (const LiveServer& server : servers) {
+    if (!has_master(*masters, keys->ring.master) && server.has(keys->ring.master))
+      return not_now("the master key is not lost: copy the key file of the api-server " + server.address +
+                     " to " + wrapper_.place());
+  }
+  if (const Result<void> ready = check_readers(masters->front()); !ready.ok())
+    return not_now(ready.error().message);
+  COX_ASSIGN_OR_RETURN(const std::int64_t count, delete_unreadable(*keys, dry_run, stop));
+  if (dry_run) return count;
+  COX_ASSIGN_OR_RETURN(const bool added, add_key(*keys, masters->front(), stop));
+  if (!added) return ring_keeps_changing();
+  return count;
+}
+
+}  // namespace coxswain::registry::sealing

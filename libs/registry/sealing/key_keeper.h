@@ -1,0 +1,109 @@
+// Looks after the key ring: makes the first one when all api-servers can read it, rotates it, and rewrites
+// the values that do not have its newest key. All that it does follows from the store, so any api-server can
+// continue after a crash.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/log/throttle.h"
+#include "libs/registry/sealing/data_keys.h"
+#include "libs/registry/system/prefix_follower.h"
+#include "libs/store/admin.h"
+
+namespace coxswain::registry::sealing {
+
+// The level of the store (libs/store/release.h) from which all members can read sealed values.
+inline constexpr store::Level kSealingLevel = 3;
+
+struct SealingOptions {
+  std::vector<std::string> prefixes = {"/registry/core/secrets/"};  // of the keys whose values are sealed
+  std::string server;  // IP:PORT as in its lease; empty: no other api-server has this store
+  const store::StoreAdmin* admin = nullptr;  // not owned; null: the store has no levels
+  // The api-servers of a new cluster need a moment to learn that none of them runs an earlier release. The
+  // first Secrets wait this long, instead of being stored in plain text.
+  std::int64_t patience_ms = 10'000;
+};
+
+struct KeyStatus {
+  KeyRing ring;
+  std::map<KeyNumber, std::int64_t> sealed;  // how many values each data key has; 0: unknown formats
+  std::int64_t plain = 0;
+  std::string place;                 // of the master keys of this api-server
+  std::vector<std::string> masters;  // that are there
+  std::vector<LiveServer> others;
+  std::string problem;  // and what to do; empty: none
+};
+
+class KeyKeeper {
+ public:
+  // Says what to do with writes while the store has no ring. Success: store them in plain text, as an earlier
+  // release needs it. Otherwise: refuse them. It is also called when there is a ring.
+  using Decided = std::function<void(Result<void>)>;
+
+  // `store` has the values as they are stored. All references outlive it. Its thread starts at once.
+  KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys, SealingOptions options,
+            Decided decided);
+
+  void stop() { follower_.stop(); }
+
+  // These are for the operator. They wait for the store, and may be called from any thread.
+  Result<KeyStatus> status();
+  // Adds a data key, and wraps all of them with the first master key. Values are rewritten afterwards.
+  // kConflict: not now; the message says why.
+  Result<void> rotate(const std::stop_token& stop);
+  // Deletes the values that cannot be decrypted, and then rotates without the data keys that are lost.
+  // Returns how many there are. With `dry_run` it only counts them.
+  Result<std::int64_t> reset(bool dry_run, const std::stop_token& stop);
+
+ private:
+  // A place in the values that are sealed.
+  struct Cursor {
+    std::size_t prefix = 0;
+    std::string after;
+  };
+  struct Rewriting {
+    KeyNumber to = 0;  // 0: another api-server rewrites
+    Cursor cursor;
+    std::int64_t failed = 0;
+    bool done = false;
+    bool again = false;  // an earlier release on the same etcd may have written plain values meanwhile
+  };
+
+  Result<PrefixFollower::Next> look(const std::stop_token& stop);
+  Result<std::int64_t> care(const std::stop_token& stop);  // returns the time until the next look
+  Result<void> report(const std::vector<std::string>& masters, const std::stop_token& stop);
+  Result<std::int64_t> begin(const Result<std::vector<std::string>>& masters, const std::stop_token& stop);
+  Result<void> rewrite(const DataKeysPtr& keys, const std::stop_token& stop);  // for about a second
+  Result<void> rewrite_some(const DataKeys& keys, const std::stop_token& stop);
+  Result<void> end_rewriting(const DataKeys& keys, const std::stop_token& stop);
+
+  Result<std::vector<std::string>> refresh();
+  Result<std::vector<LiveServer>> others() const;
+  Result<void> check_readers(const std::string& master) const;
+  std::string problem_of(const DataKeys& keys, const Result<std::vector<std::string>>& masters) const;
+  // False: another api-server has changed the ring meanwhile.
+  Result<bool> add_key(const DataKeys& keys, const std::string& master, const std::stop_token& stop);
+  Result<std::int64_t> delete_unreadable(const DataKeys& keys, bool dry_run, const std::stop_token& stop);
+  // The next few entries, and the cursor behind them. Empty: there are no more.
+  Result<std::vector<store::EntryPtr>> read_some(Cursor& cursor) const;
+
+  store::Store& store_;
+  KeyWrapper& wrapper_;
+  CurrentKeys& keys_;
+  const SealingOptions options_;
+  const Decided decided_;
+  // Only the thread uses these.
+  LogThrottle throttle_{60'000};
+  std::optional<std::int64_t> serving_since_ms_;
+  Rewriting rewriting_;
+  PrefixFollower follower_;  // last: it uses the others
+};
+
+}  // namespace coxswain::registry::sealing

@@ -1,0 +1,32 @@
+// The owner of the master keys, which encrypt ("wrap") the data keys in the store. key_file.h is one; a key
+// management service would be another. Any thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/common/pki/cipher.h"
+
+namespace coxswain::registry::sealing {
+
+class KeyWrapper {
+ public:
+  virtual ~KeyWrapper() = default;
+
+  // Where the master keys are, for messages.
+  virtual std::string place() const = 0;
+
+  // Looks which master keys there are now, and returns their ids: at least one. The first is for new data
+  // keys.
+  virtual Result<std::vector<std::string>> refresh() = 0;
+  // The cluster depends on this master key, or is about to: it must survive a power loss from now on.
+  virtual Result<void> keep(const std::string& id) = 0;
+
+  virtual Result<std::string> wrap(const std::string& id, const pki::CipherKey& data_key) const = 0;
+  // The first request after a rotation calls this, so it must not wait for a disk or a network.
+  // kUnavailable: ask again after the next refresh().
+  virtual Result<pki::CipherKey> unwrap(const std::string& id, std::string_view wrapped) const = 0;
+};
+
+}  // namespace coxswain::registry::sealing

@@ -1,0 +1,176 @@
+#include "libs/registry/sealing/sealed_store.h"
+
+#include <algorithm>
+
+namespace coxswain::registry::sealing {
+namespace {
+
+constexpr std::size_t kMostWaitingWrites = 1024;
+
+// Decrypts the entries of one read, and looks up the keys when the first one needs them.
+class EntryOpener {
+ public:
+  explicit EntryOpener(const CurrentKeys& current) : current_(&current) {}
+  explicit EntryOpener(DataKeysPtr keys) : keys_(std::move(keys)) {}
+
+  // The plain entry is the attachment of the sealed one. So each version is decrypted once, and all readers
+  // share it and its own attachment, as they do for other kinds.
+  Result<void> open(store::EntryPtr& entry) {
+    if (entry == nullptr || !is_sealed(entry->value)) return {};
+    if (entry->attachment() == nullptr) {
+      if (keys_ == nullptr) {
+        COX_ASSIGN_OR_RETURN(keys_, current_->get());
+      }
+      COX_ASSIGN_OR_RETURN(const PlainValue plain, keys_->open(*entry));
+      entry->set_attachment(store::make_entry(entry->key, plain.bytes, entry->create_revision,
+                                              entry->mod_revision, entry->version, plain.splice_at));
+    }
+    entry = std::static_pointer_cast<const store::Entry>(entry->attachment());
+    return {};
+  }
+
+ private:
+  const CurrentKeys* current_ = nullptr;
+  DataKeysPtr keys_;
+};
+
+// A key that the ring has dropped is like a compaction only for old versions.
+Error error_at(store::Revision revision, Error error) {
+  if (revision == 0 && error.code == ErrorCode::kCompacted) error.code = ErrorCode::kCorruption;
+  return error;
+}
+
+class OpeningWatcher : public store::Watcher {
+ public:
+  OpeningWatcher(std::unique_ptr<store::Watcher> below, const CurrentKeys& keys)
+      : below_(std::move(below)), keys_(keys) {}
+
+  Result<store::WatchBatch> poll(std::size_t max_events) override {
+    if (failed_) return *failed_;  // it must not go on behind the events that it has lost
+    COX_ASSIGN_OR_RETURN(store::WatchBatch batch, below_->poll(max_events));
+    EntryOpener opener(keys_);
+    for (std::shared_ptr<const store::Event>& event : batch.events) {
+      if (!is_sealed(event->entry->value) &&
+          (event->previous == nullptr || !is_sealed(event->previous->value)))
+        continue;
+      auto plain = std::make_shared<store::Event>(*event);
+      Result<void> opened = opener.open(plain->entry);
+      if (opened.ok()) opened = opener.open(plain->previous);
+      // To repeat the watch cannot help. Its client lists again, and that works or tells the reason.
+      if (!opened.ok()) return failed_.emplace(make_error(ErrorCode::kCompacted, opened.error().message));
+      event = std::move(plain);
+    }
+    return batch;
+  }
+
+  void arm(std::function<void()> wake) override { failed_ ? wake() : below_->arm(std::move(wake)); }
+
+ private:
+  const std::unique_ptr<store::Watcher> below_;
+  const CurrentKeys& keys_;
+  std::optional<Error> failed_;
+};
+
+Result<store::TxnResult> open_result(store::TxnResult result, const DataKeysPtr& keys) {
+  EntryOpener opener(keys);
+  for (store::EntryPtr& entry : result.entries) COX_RETURN_IF_ERROR(opener.open(entry));
+  // The other writer may have had a newer key. Callers read again after a conflict.
+  if (!opener.open(result.current).ok()) result.current = nullptr;
+  return result;
+}
+
+}  // namespace
+
+SealedStore::SealedStore(std::unique_ptr<store::Store> below, std::unique_ptr<KeyWrapper> wrapper,
+                         SealingOptions options)
+    : owned_(std::move(below)),
+      below_(*owned_),
+      wrapper_(std::move(wrapper)),
+      prefixes_(options.prefixes),
+      keys_(below_, *wrapper_),
+      keeper_(below_, *wrapper_, keys_, std::move(options),
+              [this](Result<void> decided) { decide(std::move(decided)); }) {}
+
+SealedStore::~SealedStore() {
+  keeper_.stop();
+  decide(make_error(ErrorCode::kUnavailable, "the server stops"));
+  owned_.reset();  // it answers the writes that wait, while this object is still whole
+}
+
+bool SealedStore::seals(std::string_view key) const {
+  return std::any_of(prefixes_.begin(), prefixes_.end(),
+                     [key](const std::string& prefix) { return key.starts_with(prefix); });
+}
+
+bool SealedStore::may_have_sealed(std::string_view prefix) const {
+  return std::any_of(prefixes_.begin(), prefixes_.end(), [prefix](const std::string& own) {
+    return prefix.starts_with(own) || own.starts_with(prefix);
+  });
+}
+
+Result<store::EntryPtr> SealedStore::get(std::string_view key, store::Revision revision) const {
+  if (!seals(key)) return below_.get(key, revision);
+  COX_ASSIGN_OR_RETURN(store::EntryPtr entry, below_.get(key, revision));
+  if (Result<void> opened = EntryOpener(keys_).open(entry); !opened.ok())
+    return error_at(revision, std::move(opened).error());
+  return entry;
+}
+
+Result<store::RangeResult> SealedStore::range(const store::RangeRequest& request) const {
+  if (!may_have_sealed(request.prefix)) return below_.range(request);
+  COX_ASSIGN_OR_RETURN(store::RangeResult result, below_.range(request));
+  EntryOpener opener(keys_);
+  for (store::EntryPtr& entry : result.entries)
+    if (Result<void> opened = opener.open(entry); !opened.ok())
+      return error_at(request.revision, std::move(opened).error());
+  return result;
+}
+
+Result<std::unique_ptr<store::Watcher>> SealedStore::watch(std::string_view prefix, store::Revision after) {
+  if (!may_have_sealed(prefix)) return below_.watch(prefix, after);
+  COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Watcher> watcher, below_.watch(prefix, after));
+  return std::unique_ptr<store::Watcher>(std::make_unique<OpeningWatcher>(std::move(watcher), keys_));
+}
+
+void SealedStore::txn(store::Txn txn, TxnDone done) {
+  if (std::none_of(txn.ops.begin(), txn.ops.end(), [this](const store::Op& op) { return seals(op.key); }))
+    return below_.txn(std::move(txn), std::move(done));
+  // The keeper decides after it has seen the ring. So with this lock, no write begins to wait too late.
+  std::unique_lock lock(mutex_);
+  Result<DataKeysPtr> keys = keys_.get();
+  if (keys.ok() && (*keys)->row == nullptr) {
+    if (!without_ring_ && waiting_.size() < kMostWaitingWrites) {
+      waiting_.emplace_back(std::move(txn), std::move(done));
+      return;
+    }
+    if (!without_ring_)
+      keys = make_error(ErrorCode::kUnavailable, "the keys for Secrets are being made: try again");
+    else if (!without_ring_->ok())
+      keys = without_ring_->error();
+  }
+  lock.unlock();
+  if (!keys.ok()) return done(std::move(keys).error());
+  seal_and_send(std::move(txn), std::move(done), *keys);
+}
+
+void SealedStore::seal_and_send(store::Txn txn, TxnDone done, const DataKeysPtr& keys) {
+  for (store::Op& op : txn.ops) {
+    const bool has_value = op.type == store::Op::Type::kPut || !op.value.empty();
+    if (keys->row == nullptr || !has_value || !seals(op.key)) continue;
+    if (Result<void> sealed = keys->seal(op); !sealed.ok()) return done(std::move(sealed).error());
+  }
+  txn.compares.push_back(keys->unchanged());
+  below_.txn(std::move(txn), [keys, done = std::move(done)](Result<store::TxnResult> result) {
+    done(result.ok() ? open_result(*std::move(result), keys) : std::move(result));
+  });
+}
+
+void SealedStore::decide(Result<void> without_ring) {
+  std::unique_lock lock(mutex_);
+  without_ring_ = std::move(without_ring);
+  auto waiting = std::exchange(waiting_, {});
+  lock.unlock();
+  for (auto& [waiting_txn, done] : waiting) txn(std::move(waiting_txn), std::move(done));
+}
+
+}  // namespace coxswain::registry::sealing

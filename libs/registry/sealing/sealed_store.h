@@ -1,0 +1,59 @@
+// A store that encrypts the values of some keys before they reach the store below it, and decrypts them for
+// all who read (decision 0034). All other keys cost one comparison of their prefix.
+//
+// A transaction with such a value gets one more condition behind its own: the key ring is the one that sealed
+// it. When `failed_compare` names that one, the caller tries again, as after any conflict.
+//
+// Reads of a value that cannot be decrypted fail with kCorruption, or with kCompacted for an old version.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "libs/registry/sealing/key_keeper.h"
+#include "libs/store/health.h"
+
+namespace coxswain::registry::sealing {
+
+class SealedStore final : public store::Store, public store::HealthReport {
+ public:
+  SealedStore(std::unique_ptr<store::Store> below, std::unique_ptr<KeyWrapper> wrapper,
+              SealingOptions options);
+  ~SealedStore() override;
+
+  KeyKeeper& keeper() { return keeper_; }
+
+  Result<store::EntryPtr> get(std::string_view key, store::Revision revision = 0) const override;
+  Result<store::RangeResult> range(const store::RangeRequest& request) const override;
+  void txn(store::Txn txn, TxnDone done) override;
+  Result<std::unique_ptr<store::Watcher>> watch(std::string_view prefix, store::Revision after) override;
+
+  std::int64_t count(std::string_view prefix) const override { return below_.count(prefix); }
+  Result<void> compact(store::Revision revision) override { return below_.compact(revision); }
+  void barrier(BarrierDone done) override { below_.barrier(std::move(done)); }
+  store::Revision revision() const override { return below_.revision(); }
+  store::Stats stats() const override { return below_.stats(); }
+  store::StoreHealth health() const override { return store::health_of(below_); }
+
+ private:
+  bool seals(std::string_view key) const;
+  bool may_have_sealed(std::string_view prefix) const;
+  void seal_and_send(store::Txn txn, TxnDone done, const DataKeysPtr& keys);
+  void decide(Result<void> without_ring);
+
+  std::unique_ptr<store::Store> owned_;
+  store::Store& below_;
+  const std::unique_ptr<KeyWrapper> wrapper_;
+  const std::vector<std::string> prefixes_;
+  CurrentKeys keys_;
+  std::mutex mutex_;
+  // What happens to writes while there is no ring (KeyKeeper::Decided). None: they wait. Guarded by mutex_.
+  std::optional<Result<void>> without_ring_;
+  std::vector<std::pair<store::Txn, TxnDone>> waiting_;  // guarded by mutex_
+  KeyKeeper keeper_;                                     // last: its thread uses the others
+};
+
+}  // namespace coxswain::registry::sealing

@@ -1,0 +1,380 @@
+#include <filesystem>
+#include <future>
+#include <thread>
+#include <catch2/catch.hpp>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
+#include "libs/registry/sealing/key_file.h"
+#include "libs/registry/sealing/sealed_store.h"
+#include "libs/registry/system/server_endpoints_plan.h"
+#include "libs/store/open.h"
+
+using namespace coxswain;
+using namespace coxswain::registry::sealing;
+using store::Op;
+
+namespace {
+
+const std::string kSecrets = "/registry/core/secrets/";
+const std::string kHead = R"({"metadata":{"resourceVersion":")";
+
+store::Txn put_secret(const std::string& name, const std::string& text) {
+  return {{}, {{Op::Type::kPut, kSecrets + name, kHead + R"("},"data":")" + text + "\"}", kHead.size()}}};
+}
+
+std::string secret_at(store::Revision revision, const std::string& text) {
+  return kHead + std::to_string(revision) + R"("},"data":")" + text + "\"}";
+}
+
+bool soon(const std::function<bool()>& holds) {
+  for (int i = 0; i < 6000 && !holds(); ++i) std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  return holds();
+}
+
+template <typename T>
+bool fails_with(const Result<T>& result, ErrorCode code, const std::string& text) {
+  if (!result.ok()) UNSCOPED_INFO(result.error().message);
+  return !result.ok() && result.error().code == code &&
+         result.error().message.find(text) != std::string::npos;
+}
+
+std::string key_line(char filler) { return base64_encode(std::string(32, filler)) + "\n"; }
+std::string id_of(char filler) { return parse_key_file(key_line(filler)).value().front().id; }
+
+// Lets several SealedStores share one store, and can delay a transaction.
+class Borrowed : public store::Store {
+ public:
+  explicit Borrowed(Store& real) : real_(real) {}
+  Result<store::EntryPtr> get(std::string_view key, store::Revision at) const override {
+    return real_.get(key, at);
+  }
+  Result<store::RangeResult> range(const store::RangeRequest& request) const override {
+    return real_.range(request);
+  }
+  std::int64_t count(std::string_view prefix) const override { return real_.count(prefix); }
+  void txn(store::Txn txn, TxnDone done) override {
+    if (txn.ops.front().key.ends_with("/late")) before_late();
+    real_.txn(std::move(txn), std::move(done));
+  }
+  Result<std::unique_ptr<store::Watcher>> watch(std::string_view prefix, store::Revision after) override {
+    return real_.watch(prefix, after);
+  }
+  Result<void> compact(store::Revision revision) override { return real_.compact(revision); }
+  store::Revision revision() const override { return real_.revision(); }
+  store::Stats stats() const override { return real_.stats(); }
+
+  std::function<void()> before_late;
+
+ private:
+  Store& real_;
+};
+
+struct Sealing {
+  Sealing() {
+    REQUIRE(mkdtemp(dir.data()) != nullptr);
+    write("ca.key", "seed\n");
+  }
+  ~Sealing() {
+    sealed.reset();
+    std::filesystem::remove_all(dir);
+  }
+  void write(const std::string& file, const std::string& text) const {
+    REQUIRE(write_file_atomic(dir + "/" + file, text, 0600).ok());
+  }
+  void start(SealingOptions options = {}, bool with_seed = true) {
+    sealed.reset();
+    auto below = std::make_unique<Borrowed>(*raw);
+    borrowed = below.get();
+    sealed = std::make_unique<SealedStore>(
+        std::move(below), open_key_file(dir + "/keys", with_seed ? dir + "/ca.key" : ""), options);
+  }
+  // Tries again when only the key ring has changed, as the write path does.
+  store::Revision put(const std::string& name, const std::string& text) const {
+    for (;;)
+      if (const store::TxnResult done = sealed->txn_wait(put_secret(name, text)).value(); done.succeeded)
+        return done.revision;
+  }
+  std::string stored(const std::string& name) const {
+    return std::string(raw->get(kSecrets + name).value()->value);
+  }
+  void put_raw(const std::string& key, const std::string& value) const {
+    REQUIRE(raw->txn_wait({{}, {{Op::Type::kPut, key, value}}}).ok());
+  }
+  bool reads(const std::string& name, const std::string& text) const {
+    const Result<store::EntryPtr> entry = sealed->get(kSecrets + name);
+    return entry.ok() && (*entry)->value == secret_at((*entry)->mod_revision, text);
+  }
+  KeyRing ring() const { return parse_key_ring(raw->get(kKeyRingKey).value()->value).value(); }
+  void rotate() const {
+    REQUIRE(sealed->keeper().rotate({}).ok());
+    REQUIRE(soon([this] { return ring().keys.rbegin()[1].unused_since != 0; }));
+  }
+  // Another api-server, which has these master keys.
+  void add_server(const std::string& address, const std::optional<std::vector<std::string>>& masters) const {
+    const std::string lease = std::string(registry::kServerLeasePrefix) + address;
+    put_raw(lease, "{}");
+    if (masters)
+      put_raw(std::string(kReportPrefix) + address,
+              encode_report(raw->get(lease).value()->create_revision, *masters));
+  }
+
+  std::string dir = std::filesystem::temp_directory_path() / "coxswain-sealing-XXXXXX";
+  std::unique_ptr<store::Store> raw = store::open_memory_store().value();
+  Borrowed* borrowed = nullptr;
+  std::unique_ptr<SealedStore> sealed;
+};
+
+}  // namespace
+
+// Stored data depends on these bytes for ever. The cipher is test case 16 of the specification of GCM.
+TEST_CASE("the cipher and the derivation of keys agree with published examples") {
+  const auto bytes = [](const std::string& hex) {
+    std::string out;
+    for (std::size_t i = 0; i < hex.size(); i += 2)
+      out += static_cast<char>(std::stoi(hex.substr(i, 2), nullptr, 16));
+    return out;
+  };
+  pki::CipherKey key;
+  bytes("feffe9928665731c6d6a8f9467308308feffe9928665731c6d6a8f9467308308").copy(key.data(), key.size());
+  const Result<std::string> text = pki::decrypt(
+      key, bytes("feedfacedeadbeeffeedfacedeadbeefabaddad2"),
+      bytes("cafebabefacedbaddecaf888"
+            "522dc1f099567d07f47f37a32a84427d643a8cdcbfe5c0c97598a2bd2555d1aa8cb08e48590dbb3da7b08b1056828838"
+            "c5f61e6393ba7a0abcc9f662"
+            "76fc6ece0f4e1768cddf8853bb2d551b"));
+  REQUIRE(text.ok());
+  CHECK(hex_encode(*text).starts_with("d9313225f88406e5a55909c5aff5269a"));
+  CHECK(hex_encode(pki::bytes_of(pki::derive_cipher_key("Jefe", "what do ya want for nothing?").value())) ==
+        "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843");  // RFC 4231
+}
+
+TEST_CASE_METHOD(Sealing, "what the first release with sealing has stored stays readable") {
+  put_raw(std::string(kKeyRingKey),
+          R"({"master":"93d351a03eae9518","keys":[{"number":1,"wrapped":)"
+          R"("bm5ubm5ubm5ubm5uK6FqcRykmkL1R7DUsFiQvCO8iwdl4MQKx7hB7PS8uoctt9TIqE3xLc/JtqQA9+LT"}]})");
+  put_raw(kSecrets + "ns/a",
+          base64_decode("c2VhbGVkOnYxOgAAAAAAAAABAAAAAAAAACBtbW1tbW1tbW1tbW3OFs+mxAMgPSei+ke3xEWW5nkf"
+                        "79U/Xe0J+zn8nuFhMSPxgmIOBxevnlKIvn/dnvfFWakPlR3HrNo9OwVQQlljIdiR")
+              .value());
+  start();
+  CHECK(reads("ns/a", "canary"));
+}
+
+TEST_CASE("a sealed value opens only unchanged, under its own name and with its own key") {
+  const pki::CipherKey key = pki::random_cipher_key().value();
+  const std::string value = seal_value(7, key, "/a", "text", 2).value();
+  CHECK(value != seal_value(7, key, "/a", "text", 2).value());
+  CHECK(key_number_of(value) == 7);
+  CHECK(open_value(key, "/a", value).value().bytes == "text");
+  CHECK(open_value(key, "/a", value).value().splice_at == 2);
+  CHECK_FALSE(open_value(key, "/b", value).ok());
+  CHECK_FALSE(open_value(pki::random_cipher_key().value(), "/a", value).ok());
+  CHECK_FALSE(seal_value(7, key, "/a", "text", 5).ok());
+  for (std::size_t i = 0; i < value.size(); ++i) {
+    std::string changed = value;
+    changed[i] ^= 1;
+    CHECK_FALSE(open_value(key, "/a", changed).ok());
+    CHECK_FALSE(open_value(key, "/a", value.substr(0, i)).ok());
+  }
+}
+
+TEST_CASE("key files have keys and comments, and errors do not quote them") {
+  CHECK(parse_key_file("# new\r\n " + key_line('a') + "\n" + key_line('b')).value().size() == 2);
+  CHECK(id_of('a') != id_of('b'));
+  for (const std::string& text :
+       {std::string(), std::string("# nothing"), key_line('a') + "YWFhYWFh", key_line('a').substr(1)}) {
+    const auto keys = parse_key_file(text);
+    REQUIRE_FALSE(keys.ok());
+    CHECK(keys.error().message.find("YWFh") == std::string::npos);
+  }
+}
+
+TEST_CASE_METHOD(Sealing, "all reads give plain values, and the store below has none") {
+  start();
+  const store::Revision first = put("ns/a", "canary-1"), second = put("ns/a", "canary-2");
+  CHECK(sealed->get(kSecrets + "ns/a").value()->value == secret_at(second, "canary-2"));
+  CHECK(sealed->get(kSecrets + "ns/a").value() == sealed->get(kSecrets + "ns/a").value());  // decrypted once
+  CHECK(sealed->get(kSecrets + "ns/a", first).value()->value == secret_at(first, "canary-1"));
+  for (const std::string& prefix : {std::string("/registry/"), kSecrets, kSecrets + "ns/a"})
+    CHECK(sealed->range({.prefix = prefix}).value().entries.at(0)->value == secret_at(second, "canary-2"));
+  store::Txn again = put_secret("ns/a", "canary-3");
+  again.compares.push_back({kSecrets + "ns/a", 0});
+  CHECK(sealed->txn_wait(again).value().current->value == secret_at(second, "canary-2"));
+
+  store::Txn removal = put_secret("ns/a", "canary-last");
+  removal.ops[0].type = Op::Type::kDelete;
+  const store::TxnResult removed = sealed->txn_wait(removal).value();
+  CHECK(removed.entries.at(0)->value == secret_at(removed.revision, "canary-last"));
+  const auto events = sealed->watch(kSecrets, first).value()->poll(10).value().events;
+  REQUIRE(events.size() == 2);
+  CHECK(events[0]->previous->value == secret_at(first, "canary-1"));
+  CHECK(events[1]->entry->value == secret_at(removed.revision, "canary-last"));
+  const auto below = raw->watch(kSecrets, first - 1).value()->poll(10).value().events;
+  REQUIRE(below.size() == 3);
+  for (const auto& event : below) CHECK(event->entry->value.find("canary") == std::string::npos);
+
+  REQUIRE(sealed->txn_wait({{}, {{Op::Type::kPut, "/registry/core/secretsx/a", "sealed: no"}}}).ok());
+  CHECK(sealed->get("/registry/core/secretsx/a").value() == raw->get("/registry/core/secretsx/a").value());
+}
+
+TEST_CASE_METHOD(Sealing, "plain values of an earlier release are rewritten when that release has gone") {
+  for (int i = 0; i < 250; ++i) REQUIRE(raw->txn_wait(put_secret("ns/" + std::to_string(i), "old")).ok());
+  add_server("10.0.0.2:6443", std::nullopt);
+  write("keys", key_line('a'));
+  start({.server = "10.0.0.1:6443"});
+  put("ns/new", "new");
+  CHECK_FALSE(is_sealed(stored("ns/new")));
+  CHECK(reads("ns/7", "old"));
+  CHECK(fails_with(sealed->keeper().rotate({}), ErrorCode::kConflict, "10.0.0.2:6443"));
+
+  add_server("10.0.0.2:6443", {{id_of('b')}});
+  REQUIRE(soon([&] { return !sealed->txn_wait(put_secret("ns/new", "new")).ok(); }));
+  CHECK(sealed->keeper().status().value().problem.find("does not have the master key") != std::string::npos);
+
+  add_server("10.0.0.2:6443", {{id_of('b'), id_of('a')}});
+  REQUIRE(soon([&] { return sealed->keeper().status().value().sealed[1] == 251; }));
+  CHECK(reads("ns/7", "old"));
+  CHECK(reads("ns/new", "new"));
+}
+
+TEST_CASE_METHOD(Sealing, "the first Secret of a new cluster waits for the other api-servers") {
+  write("keys", key_line('a'));
+  add_server("10.0.0.2:6443", std::nullopt);
+  start({.server = "10.0.0.1:6443", .patience_ms = 600'000});
+  auto written = std::async(std::launch::async, [this] { return put("ns/a", "canary"); });
+  CHECK(written.wait_for(std::chrono::milliseconds(200)) == std::future_status::timeout);
+  add_server("10.0.0.2:6443", {{id_of('a')}});
+  CHECK(is_sealed(raw->get(kSecrets + "ns/a", written.get()).value()->value));
+}
+
+TEST_CASE("a report counts only for the lease that it was written with") {
+  const auto lease = store::make_entry(std::string(registry::kServerLeasePrefix) + "a:1", "{}", 5, 9, 2);
+  const auto report = [](store::Revision of) {
+    return store::make_entry(std::string(kReportPrefix) + "a:1", encode_report(of, {"m"}), 6, 6, 1);
+  };
+  CHECK(live_servers({lease}, {report(5)}).at(0).has("m"));
+  CHECK_FALSE(live_servers({lease}, {report(2)}).at(0).masters.has_value());
+}
+
+TEST_CASE_METHOD(Sealing, "a rotation rewrites all values, and keeps old keys as long as old versions") {
+  start();
+  const store::Revision first = put("ns/a", "one");
+  rotate();
+  rotate();
+  start();
+  CHECK(key_number_of(stored("ns/a")) == 3);
+  CHECK(reads("ns/a", "one"));
+  CHECK(sealed->get(kSecrets + "ns/a", first).value()->value == secret_at(first, "one"));
+  REQUIRE(sealed->compact(sealed->revision()).ok());
+  rotate();
+  CHECK(ring().keys.front().number == 3);
+  CHECK(reads("ns/a", "one"));
+}
+
+TEST_CASE_METHOD(Sealing, "when the api-server that rewrites is gone, the next one continues") {
+  write("keys", key_line('a'));
+  add_server("10.0.0.1:6443", {{id_of('a')}});
+  add_server("10.0.0.2:6443", std::nullopt);
+  start({.server = "10.0.0.2:6443"});
+  put("ns/a", "one");
+  REQUIRE(sealed->keeper().rotate({}).ok());
+  std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  CHECK(key_number_of(stored("ns/a")) == 1);
+  REQUIRE(
+      raw->txn_wait({{}, {{Op::Type::kDelete, std::string(registry::kServerLeasePrefix) + "10.0.0.1:6443"}}})
+          .ok());
+  CHECK(soon([this] { return key_number_of(stored("ns/a")) == 2; }));
+  CHECK(soon([this] { return raw->count(kReportPrefix) == 1; }));
+}
+
+TEST_CASE_METHOD(Sealing, "an api-server that still knows a lost master key saves all Secrets") {
+  write("keys", key_line('a'));
+  start();
+  put("ns/a", "one");
+  std::filesystem::remove(dir + "/keys");
+  CHECK(sealed->keeper().status().value().problem.find("before any restart") != std::string::npos);
+  CHECK(sealed->keeper().reset(false, {}).value() == 0);
+  start();
+  CHECK(soon([this] { return key_number_of(stored("ns/a")) == 2; }));
+  CHECK(reads("ns/a", "one"));
+}
+
+TEST_CASE_METHOD(Sealing, "a value that was sealed before a rotation is not stored after it") {
+  start();
+  put("ns/a", "one");
+  borrowed->before_late = [this] { rotate(); };
+  CHECK_FALSE(sealed->txn_wait(put_secret("ns/late", "late")).value().succeeded);
+}
+
+TEST_CASE_METHOD(Sealing, "the master key changes when all api-servers have the new one") {
+  start({.server = "10.0.0.1:6443"});
+  put("ns/a", "one");
+  const std::string old_file = read_file(dir + "/keys").value(), old_id = ring().master;
+  add_server("10.0.0.2:6443", {{old_id}});
+  write("keys", key_line('n') + old_file);
+  CHECK(fails_with(sealed->keeper().rotate({}), ErrorCode::kConflict, "10.0.0.2:6443 does not have"));
+  add_server("10.0.0.2:6443", {{id_of('n'), old_id}});
+  write("keys", key_line('n'));
+  CHECK(fails_with(sealed->keeper().rotate({}), ErrorCode::kConflict, "is no longer in"));
+  write("keys", key_line('n') + old_file);
+  rotate();
+  CHECK(ring().master == id_of('n'));
+  write("keys", key_line('n'));
+  start();
+  CHECK(reads("ns/a", "one"));
+}
+
+TEST_CASE_METHOD(Sealing, "a wrong master key changes nothing until the operator resets the keys") {
+  start();
+  put("ns/a", "one");
+  const KeyRing before = ring();
+  const std::string right = read_file(dir + "/keys").value();
+  sealed.reset();
+  put_raw(kSecrets + "ns/a", stored("ns/a"));  // as after a restart, nothing is decrypted
+  std::filesystem::remove(dir + "/keys");
+  write("ca.key", "another CA");
+  start({.server = "10.0.0.1:6443"});
+  CHECK(fails_with(sealed->get(kSecrets + "ns/a"), ErrorCode::kCorruption, dir + "/keys"));
+  CHECK(fails_with(sealed->txn_wait(put_secret("ns/b", "two")), ErrorCode::kCorruption, before.master));
+  CHECK_FALSE(sealed->keeper().rotate({}).ok());
+  CHECK(sealed->keeper().reset(true, {}).value() == 1);
+  CHECK(ring() == before);
+  CHECK_FALSE(std::filesystem::exists(dir + "/keys"));
+
+  SECTION("the file comes back") {
+    write("keys", right);
+    CHECK(soon([this] { return reads("ns/a", "one"); }));
+  }
+  SECTION("another api-server has it") {
+    add_server("10.0.0.2:6443", {{before.master}});
+    CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, "is not lost"));
+  }
+  SECTION("it is lost") {
+    const auto watcher = sealed->watch(kSecrets, 0).value();
+    CHECK(sealed->keeper().reset(false, {}).value() == 1);
+    CHECK(fails_with(sealed->get(kSecrets + "ns/a"), ErrorCode::kNotFound, ""));
+    for (int i = 0; i < 2; ++i) CHECK(fails_with(watcher->poll(10), ErrorCode::kCompacted, ""));
+    put("ns/b", "two");
+    CHECK(std::filesystem::exists(dir + "/keys"));
+  }
+}
+
+TEST_CASE_METHOD(Sealing, "a reset deletes only what cannot be decrypted") {
+  start();
+  put("ns/a", "one");
+  put_raw(kSecrets + "thief/a", stored("ns/a"));
+  CHECK(fails_with(sealed->range({.prefix = kSecrets}), ErrorCode::kCorruption, "thief/a"));
+  CHECK(sealed->keeper().reset(false, {}).value() == 1);
+  CHECK(sealed->range({.prefix = kSecrets}).value().entries.size() == 1);
+  CHECK(reads("ns/a", "one"));
+}
+
+TEST_CASE_METHOD(Sealing, "a key file that was named is never made, and no Secret is stored without it") {
+  start({.patience_ms = 0}, false);
+  CHECK(fails_with(sealed->txn_wait(put_secret("ns/a", "one")), ErrorCode::kUnavailable, dir + "/keys"));
+  CHECK_FALSE(std::filesystem::exists(dir + "/keys"));
+  write("keys", key_line('a'));
+  CHECK(soon([this] { return sealed->txn_wait(put_secret("ns/a", "one")).ok(); }));
+  CHECK(is_sealed(stored("ns/a")));
+}

@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+"""Secrets are encrypted at rest: on the disk, in snapshots and in etcd; rotation, restores and lost keys."""
+from server import *
+from test_etcd import On
+from test_store_admin import coxctl, restored_server
+
+SECRETS = "/api/v1/namespaces/default/secrets"
+CANARY = "canary-7f3a9c51e2d8b604"
+MERGE = {"Content-Type": "application/merge-patch+json"}
+
+
+def encoded(text):
+    return base64.b64encode(text.encode()).decode()
+
+
+def put_secret(s, name, value=CANARY, **more):
+    return s.call("POST", SECRETS, {"metadata": {"name": name, "labels": {"name": name}, "annotations": {"note": value}},
+                                    "stringData": {"v": value}}, **more)
+
+
+def secrets(s, query=""):
+    answer = s.call("GET", SECRETS + query)
+    equal(answer.status, 200, f"a list: {answer.body[:300]}")
+    return {i["metadata"]["name"]: base64.b64decode(i["data"]["v"]).decode() for i in answer.json()["items"]}
+
+
+def keys(s):
+    return s.call("GET", "/store/v1/keys").json()
+
+
+def files_with(folder, text):
+    found = []
+    for file in (f for f in folder.rglob("*") if f.is_file() and "reserve" not in f.parts):
+        try:
+            content = file.read_bytes()
+        except FileNotFoundError:
+            continue
+        if text.encode() in content or encoded(text).encode() in content:
+            found.append(file.name)
+    return found
+
+
+def use_secrets(s):
+    """Every way to write and read one. The ConfigMap shows that the search finds what is not encrypted."""
+    equal(s.put_map("control", {"v": "control-5d1e"}).status, 201, "a ConfigMap")
+    made = put_secret(s, "gone").json()
+    equal(made["data"]["v"], encoded(CANARY), "the answer to a creation")
+    equal(put_secret(s, "gone").status, 409, "the same name again")
+    equal(s.call("PUT", SECRETS + "/gone", made).json(), made, "an update that changes nothing")
+    changed = s.call("PATCH", SECRETS + "/gone", json.dumps({"metadata": {"labels": {"name": "other"}}}), MERGE).json()
+    equal(s.call("GET", SECRETS + "/gone").json(), changed, "what was patched")
+    applied = s.call("PATCH", SECRETS + "/kept?fieldManager=test", json.dumps(
+        {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "kept"}, "data": {"v": encoded(CANARY)}}),
+        {"Content-Type": "application/apply-patch+yaml"})
+    equal(applied.status, 201, "an apply")
+    page = s.call("GET", SECRETS + "?limit=1").json()["metadata"]["continue"]
+    equal(secrets(s, "?labelSelector=name%3Dother&fieldSelector=type%3DOpaque"), {"gone": CANARY}, "selectors")
+    equal(s.call("DELETE", SECRETS + "?labelSelector=name").status, 200, "a deletion")
+    s.stop(signal.SIGKILL)
+    s.start()
+    equal(secrets(s), {"kept": CANARY}, "after a restart")
+    equal(secrets(s, f"?limit=1&continue={page}"), {"kept": CANARY}, "a page of an old revision")
+    table = s.call("GET", SECRETS, headers={"Accept": "application/json;as=Table;v=v1;g=meta.k8s.io"}).json()
+    equal(table["rows"][0]["cells"][:3], ["kept", "Opaque", 1], "a table")
+    for selector, types in (("name", ["MODIFIED", "DELETED"]), ("name%3Dgone", ["DELETED"])):
+        watch = Watch(s, f"{SECRETS}?watch=1&labelSelector={selector}&resourceVersion={made['metadata']['resourceVersion']}")
+        events = [watch.next() for _ in types]
+        equal([(e["type"], e["object"]["data"]["v"]) for e in events], [(t, encoded(CANARY)) for t in types], "a watch of the history")
+        equal(events[0]["object"]["metadata"]["resourceVersion"], changed["metadata"]["resourceVersion"], "its revision")
+        watch.close()
+    check(files_with(s.home, "control-5d1e"), "the ConfigMap is found")
+    equal(files_with(s.home, CANARY), [], "files with the Secret")
+
+
+@starts_itself
+def test_a_canary_is_nowhere(s):
+    arguments = s.arguments
+    s.arguments = lambda port: [a if a != "warning" else "debug" for a in arguments(port)]
+    s.start()
+    use_secrets(s)
+    equal((s.data / "pki/secrets.key").stat().st_mode & 0o777, 0o600, "the mode of the key file")
+    check("data key 2" in coxctl(s, "store", "keys", "rotate"), "a rotation")
+    check("secrets.key" in coxctl(s, "store", "snapshot", "save", s.home / "a.snap"), "a backup is told what it needs")
+    for path in ("keys", "keys/rotate", "keys/reset"):
+        answer = s.call("GET" if path == "keys" else "POST", "/store/v1/" + path, context=s.tls("controller-manager-client"))
+        equal(answer.status, 403, f"{path} for others than the administrator")
+    s.stop()
+    check("a.snap" in files_with(s.home, "control-5d1e"), "the ConfigMap is in the snapshot")
+    equal(files_with(s.home, CANARY), [], "files with the Secret")
+
+
+@starts_itself
+def test_in_an_external_etcd(s):
+    with On(s):
+        s.start = lambda: Server.start(s) and wait_until("it is ready", 30, s.ready)
+        use_secrets(s)
+        coxctl(s, "store", "keys", "rotate")
+        equal([(k["number"], k["secrets"]) for k in keys(s)["dataKeys"]], [(1, 0), (2, 1)], "the keys")
+        equal(secrets(s), {"kept": CANARY}, "after a rotation")
+        equal(files_with(s.home, CANARY), [], "files with the Secret")
+
+
+def test_restores_and_lost_keys(s):
+    file = s.data / "pki/secrets.key"
+    equal(put_secret(s, "a").status, 201, "a Secret")
+    coxctl(s, "store", "snapshot", "save", s.home / "before.snap")
+    first = keys(s)["masterKey"]
+    file.write_text(base64.b64encode(os.urandom(32)).decode() + "\n" + file.read_text())
+    coxctl(s, "store", "keys", "rotate")
+    second = keys(s)["masterKey"]
+    check(first != second, "the master key has changed")
+    coxctl(s, "store", "snapshot", "save", s.home / "after.snap")
+    s.stop()
+
+    for snapshot, comes_back in (("before", True), ("after", True), ("after", False)):
+        other = restored_server(s, s.home / f"{snapshot}.snap")
+        try:
+            other.start()
+            if snapshot == "after":
+                for answer in (other.call("GET", SECRETS + "/a"), other.call("GET", SECRETS), put_secret(other, "b")):
+                    check(answer.status == 500 and second.encode() in answer.body and b"pki/secrets.key" in answer.body, f"why: {answer.body}")
+                check(other.ready() and other.put_map("m", {}).status == 201, "other kinds work")
+                check(second in coxctl(other, "store", "keys", "status", code=1), "the status says why")
+                coxctl(other, "store", "keys", "rotate", code=1)
+                check("deleted: 1." in coxctl(other, "store", "keys", "reset", code=1), "a reset only shows what it would do")
+                check(not (other.data / "pki/secrets.key").exists(), "no new key was made")
+            if comes_back:
+                shutil.copy(file, other.data / "pki")
+                wait_until("the Secret is read without a restart", 30, lambda: secrets(other) == {"a": CANARY})
+            else:
+                coxctl(other, "store", "keys", "reset", "--yes")
+                equal(put_secret(other, "b").status, 201, "a new Secret")
+                equal(secrets(other), {"b": CANARY}, "after the reset")
+            coxctl(other, "store", "keys", "status")
+        finally:
+            other.remove()
+
+
+if __name__ == "__main__":
+    main(globals())

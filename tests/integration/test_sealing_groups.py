@@ -1,0 +1,123 @@
+#!/usr/bin/env python3
+"""Encrypted Secrets with three api-servers: a rotation under writes with a kill, and a rolling upgrade.
+
+COXSWAIN_OLDER_API_SERVER names the api-server of a real earlier release, instead of the one of tests/chaos.
+"""
+import concurrent.futures
+import threading
+
+from server import *
+from test_sealing import CANARY, MERGE, SECRETS, encoded, files_with, keys, put_secret, secrets
+from test_store_admin import Group, coxctl, with_group
+
+
+class Writers:
+    """Each changes a Secret of its own, and creates others, through one api-server."""
+
+    def __init__(self, servers):
+        self.stop, self.acknowledged, self.failed = threading.Event(), {}, []
+        self.threads = [threading.Thread(target=self.write, args=(s, f"w{i}")) for i, s in enumerate(servers)]
+        for thread in self.threads:
+            thread.start()
+
+    def write(self, s, own):
+        connection, n = s.connect(timeout=60), 0
+        put_secret(s, own, connection=connection)
+        while not self.stop.wait(0.005):
+            n += 1
+            name, value = (own if n % 2 else f"{own}-{n}"), f"{CANARY}-{n}"
+            self.acknowledged.pop(name, None)
+            answer = (s.call("PATCH", f"{SECRETS}/{own}", json.dumps({"stringData": {"v": value}}), MERGE, connection=connection)
+                      if name == own else put_secret(s, name, value, connection=connection))
+            if answer.status < 300:
+                self.acknowledged[name] = value
+            elif answer.status not in (429, 503, 504):  # as for all kinds while the leader changes
+                self.failed.append(answer.body)
+
+    def end(self):
+        self.stop.set()
+        for thread in self.threads:
+            thread.join()
+
+
+def start_again(member):
+    member.launch()
+    wait_until(f"member {member.id} is ready again", 60, member.well)
+
+
+def all_have_key(s, number):
+    status = keys(s)
+    return status["dataKeys"][-1]["number"] == number and not status["plainSecrets"] and not any(k["secrets"] for k in status["dataKeys"][:-1])
+
+
+@with_group
+def test_rotation_under_writes_with_a_kill(s, group):
+    rewriter, *others = sorted(group.members.values(), key=lambda m: str(m.port))  # the first address rewrites
+    large = CANARY + "x" * 20_000  # so that the rewriting takes many transactions
+
+    def fill(n):
+        connection = others[n % 2].connect()
+        for i in range(50):
+            equal(put_secret(others[n % 2], f"s{n}-{i}", large, connection=connection).status, 201, "a Secret")
+
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        list(pool.map(fill, range(8)))
+    writers = Writers(others * 2)
+    try:
+        wait_until("the writers write", 30, lambda: len(writers.acknowledged) > 20)
+        coxctl(others[0], "store", "keys", "rotate")
+        number, connection = 2, others[1].connect()
+        while all_have_key(others[1], number):  # until the kill has come in the middle of a rotation
+            check(number < 8, "the kill always comes too late")
+            if rewriter.process is None:
+                start_again(rewriter)
+            number += 1
+            wait_until("a rotation", 30, lambda: others[1].call("POST", "/store/v1/keys/rotate", connection=connection).status == 200)
+            rewriter.stop(signal.SIGKILL)
+        start_again(rewriter)  # otherwise another one would continue after 15 s, which sealing_test covers
+        wait_until("the rotation is completed", 90, lambda: all_have_key(others[1], number))
+    finally:
+        writers.end()
+    equal(writers.failed, [], "writes that failed")
+    wanted = {**writers.acknowledged, **{f"s{n}-{i}": large for n in range(8) for i in range(50)}}
+    for member in group.members.values():
+        found = secrets(member)
+        equal([name for name in wanted if found.get(name) != wanted[name]], [], f"lost at member {member.id}")
+    coxctl(rewriter, "store", "hash")
+    group.stop()
+    equal(files_with(s.home, CANARY), [], "files with a Secret")
+
+
+@starts_itself
+def test_a_rolling_upgrade(s):
+    older = os.environ.get("COXSWAIN_OLDER_API_SERVER", pathlib.Path(s.binary).parents[1] / "tests/api-server-older")
+    if not pathlib.Path(older).exists():
+        raise Skipped(f"{older} is not built")
+    s.start().stop()
+    group = Group(s)
+    one, two, three = group.members.values()
+    try:
+        for member in (one, two, three):
+            member.binary = older
+        group.start()
+        # The older api-server of the tests lets the first Secret of a cluster wait.
+        equal(put_secret(three, "0").status, 201, "a Secret of the earlier release")
+        for n, member in enumerate((one, two, three), 1):
+            equal(secrets(three), {str(i): CANARY for i in range(n)}, "what the earlier release reads")
+            member.stop()
+            member.binary = s.binary
+            start_again(member)
+            if member is not three:
+                equal(put_secret(member, str(n)).status, 201, "a Secret during the upgrade")
+                check("earlier release" in coxctl(member, "store", "keys", "rotate", code=1), "no rotation yet")
+                equal(keys(member)["plainSecrets"], n + 1, "Secrets in plain text")
+        wait_until("all are rewritten", 60, lambda: all_have_key(one, 1))
+        equal(secrets(three), {str(i): CANARY for i in range(3)}, "after the upgrade")
+        coxctl(one, "store", "snapshot", "save", s.home / "a.snap")
+        check(encoded(CANARY).encode() not in (s.home / "a.snap").read_bytes(), "a new snapshot has no plain Secret")
+    finally:
+        group.remove()
+
+
+if __name__ == "__main__":
+    main(globals())
