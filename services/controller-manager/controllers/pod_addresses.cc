@@ -1,6 +1,8 @@
 // Publishes an IPAddress for each pod, from which the nodes learn the peers of NetworkPolicies
 // (libs/api/rules/pod_address.h).
+#include <algorithm>
 #include <atomic>
+#include <iterator>
 #include <optional>
 #include <tuple>
 
@@ -15,8 +17,9 @@
 namespace coxswain::controllers {
 namespace {
 
-// Every node keeps all of these objects in its memory.
-constexpr std::size_t kMostPublishedLabelBytes = 16 << 10, kMostPublishedPorts = 256;
+// Every node keeps all of these objects in its memory, where even the shortest label takes 100 bytes.
+constexpr std::size_t kMostPublishedLabelBytes = 16 << 10, kMostPublishedLabels = 256,
+                      kMostPublishedPorts = 256;
 
 const client::ReflectorOptions kNamesOfPolicies{.metadata_only = true};
 
@@ -60,6 +63,9 @@ std::vector<std::string> address_in_use(const PodView& pod) {
   return {};
 }
 
+// An index.
+std::vector<std::string> pod_range_of(const api::core::v1::Node& node) { return {node.spec.podCIDR}; }
+
 std::string published_ports(const PodView& pod) {
   std::vector<std::string> out;
   for (const PodPort& port : pod.named_ports) {
@@ -73,7 +79,7 @@ std::string published_ports(const PodView& pod) {
 bool labels_can_be_published(const PodView& pod) {
   std::size_t bytes = 0;
   for (const auto& [key, value] : pod.metadata.labels) bytes += key.size() + value.size();
-  return bytes <= kMostPublishedLabelBytes;
+  return bytes <= kMostPublishedLabelBytes && pod.metadata.labels.size() <= kMostPublishedLabels;
 }
 
 json::Value address_object(const std::string& address, const PodView& pod, const PublishedAddress* known) {
@@ -96,6 +102,8 @@ class PodAddresses {
 
   explicit PodAddresses(Context& context)
       : client_(context.client),
+        cluster_(Ipv4Range::parse(context.settings.cluster_cidr)),
+        usual_length_(context.settings.node_cidr_mask_size),
         pods_(context.informers.get<PodView>().lister()),
         nodes_(context.informers.get<Node>().lister()),
         addresses_(context.informers.get<PublishedAddress>().lister()) {}
@@ -136,7 +144,11 @@ class PodAddresses {
   std::vector<std::string> node_changed(const client::Change<Node>& change) const {
     if (!needed_ || (change.old_object && change.old_object->spec.podCIDR == change.object->spec.podCIDR))
       return {};
-    return addresses_of(pods_.by_index(node_of, change.object->metadata.name));
+    std::vector<PodPointer> pods = pods_.by_index(node_of, change.object->metadata.name);
+    if (const auto owner = oldest_with_range(change.object->spec.podCIDR);
+        owner && owner->metadata.name != change.object->metadata.name)
+      std::ranges::copy(pods_.by_index(node_of, owner->metadata.name), std::back_inserter(pods));
+    return addresses_of(pods);
   }
 
  private:
@@ -145,6 +157,26 @@ class PodAddresses {
     for (const PodPointer& pod : pods)
       for (std::string& address : address_in_use(*pod)) out.push_back(std::move(address));
     return out;
+  }
+
+  std::shared_ptr<const Node> oldest_with_range(const std::string& range) const {
+    const auto all = nodes_.by_index(pod_range_of, range);
+    const auto found = std::ranges::min_element(all, {}, [](const auto& node) {
+      return std::pair(node->metadata.creationTimestamp.unix_ms, node->metadata.name);
+    });
+    return found == all.end() ? nullptr : *found;
+  }
+
+  // A node that registers can name any range. As for the routes of the kubelets, it must be inside that of
+  // the cluster. Of ranges that overlap, one that node-ipam could have given out wins, and then the older
+  // Node.
+  bool has_address(const Node& node, Ipv4Address address) const {
+    const Ipv4Range own = Ipv4Range::parse(node.spec.podCIDR);
+    if (!own.contains(address) || !cluster_.contains(address) || own.length < cluster_.length) return false;
+    const std::string length = "/" + std::to_string(usual_length_);
+    const Ipv4Range usual = Ipv4Range::parse(ipv4_text(address) + length);
+    const auto owner = oldest_with_range(ipv4_text(usual.network) + length);
+    return !owner || owner->metadata.name == node.metadata.name;
   }
 
   // A node writes the addresses of its pods, so only those of its own range are believed. This also leaves
@@ -157,13 +189,15 @@ class PodAddresses {
     PodPointer out;
     for (const PodPointer& pod : pods_.by_index(address_in_use, address)) {
       const auto node = nodes_.get(pod->node);
-      if (!node || !Ipv4Range::parse(node->spec.podCIDR).contains(parse_ipv4(address).value_or(0))) continue;
+      if (!node || !has_address(*node, parse_ipv4(address).value_or(0))) continue;
       if (!out || rank(*out) < rank(*pod)) out = pod;
     }
     return out && labels_can_be_published(*out) ? out : nullptr;
   }
 
   client::ApiClient& client_;
+  const Ipv4Range cluster_;
+  const int usual_length_;
   const client::Lister<PodView>& pods_;
   const client::Lister<Node>& nodes_;
   const client::Lister<PublishedAddress>& addresses_;

@@ -11,17 +11,21 @@ const std::string kPodsWithAddresses = "/api/v1/namespaces/default/pods";
 using AddressList = std::map<std::string, std::string>;  // "POD APP PORTS" by address
 
 struct AddressCluster : TestCluster {
-  AddressCluster() {
+  AddressCluster() { add_node("n1", "10.244.1.0/24"); }
+  void add_node(const std::string& name, const std::string& range) {
     api.json("POST", "/api/v1/nodes", 201,
-             R"({"metadata":{"name":"n1"},"spec":{"podCIDR":"10.244.1.0/24"}})");
+             R"({"metadata":{"name":")" + name + R"("},"spec":{"podCIDR":")" + range + R"("}})");
   }
   void patch(const std::string& target, const std::string& body) {
     api.json("PATCH", kPodsWithAddresses + "/" + target, 200, body, "application/merge-patch+json");
   }
-  void add_pod(const std::string& name, const std::string& address) {
-    api.json("POST", kPodsWithAddresses, 201,
-             R"({"metadata":{"name":")" + name + R"(","labels":{"app":"web"}},
-        "spec":{"nodeName":"n1","containers":[{"name":"c","image":"i","ports":[{"name":"http","containerPort":80}]}]}})");
+  void add_pod(const std::string& name, const std::string& address, const std::string& node = "n1") {
+    api.json(
+        "POST", kPodsWithAddresses, 201,
+        R"({"metadata":{"name":")" + name + R"(","labels":{"app":"web"}},
+        "spec":{"nodeName":")" +
+            node +
+            R"(","containers":[{"name":"c","image":"i","ports":[{"name":"http","containerPort":80}]}]}})");
     patch(name + "/status",
           R"({"status":{"podIP":")" + address + R"(","podIPs":[{"ip":")" + address + R"("}]}})");
   }
@@ -67,6 +71,33 @@ TEST_CASE("the addresses of pods are published from the first NetworkPolicy on")
   for (int i = 0; i < 300; ++i) labels += ",\"k" + std::to_string(i) + "\":\"" + std::string(60, 'v') + "\"";
   cluster.patch("b", R"({"metadata":{"labels":{)" + labels + "}}}");
   CHECK(cluster.comes_to({{"10.96.0.7", "s  "}}));
+}
+
+TEST_CASE("a node that names the range of another one gets no address of it") {
+  AddressCluster cluster;
+  cluster.add_pod("a", "10.244.1.5");
+  const std::pair<std::string, const char*> liars[] = {
+      {"same", "10.244.1.0/24"}, {"larger", "10.244.0.0/17"}, {"a-smaller", "10.244.1.0/25"}};
+  for (const auto& [node, range] : liars) {
+    cluster.add_node(node, range);
+    cluster.add_pod("on-" + node, "10.244.1.5", node);
+    cluster.patch("on-" + node + "/status",
+                  R"({"status":{"conditions":[{"type":"Ready","status":"True"}]}})");
+  }
+  cluster.add_node("outside", "192.0.2.0/24");
+  cluster.add_pod("a-machine", "192.0.2.7", "outside");
+  cluster.add_pod("in-a-free-range", "10.244.9.5", "larger");
+  cluster.api.json("POST", "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies", 201,
+                   R"({"metadata":{"name":"deny"},"spec":{"podSelector":{}}})");
+  cluster.run("pod_addresses");
+  CHECK(cluster.comes_to(
+      {{"10.244.1.5", "a web http/TCP=80"}, {"10.244.9.5", "in-a-free-range web http/TCP=80"}}));
+
+  std::string labels = R"("app":"web")";
+  for (int i = 0; i < 300; ++i) labels += ",\"k" + std::to_string(i) + "\":\"\"";
+  cluster.patch("in-a-free-range", R"({"metadata":{"labels":{)" + labels + "}}}");
+  cluster.api.json("DELETE", "/api/v1/nodes/n1", 200);
+  CHECK(cluster.comes_to({{"10.244.1.5", "on-same web http/TCP=80"}}));
 }
 
 }  // namespace
