@@ -41,17 +41,6 @@ Result<std::string> address_towards(const ServerUrl& server) {
                                                  server.host + ": check the network, or use --node-ip");
 }
 
-bool can_listen_at(const std::string& ip, std::uint16_t port) {
-  const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const int yes = 1;
-  ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(parse_ipv4(ip).value_or(0));
-  return ::bind(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-}
-
 Result<void> check_machine(const NodeOptions& options) {
   const auto refuse = [](std::string why) { return make_error(ErrorCode::kUnavailable, std::move(why)); };
   if (::geteuid() != 0) return refuse("a node needs root for containers and nftables: run this with sudo");
@@ -61,8 +50,7 @@ Result<void> check_machine(const NodeOptions& options) {
   if (!can_listen_at(options.ip, 0))
     return refuse(options.ip + " is not an address of this machine: check --node-ip");
   std::error_code unknown;
-  if (!std::filesystem::exists(options.data_dir + "/run/wanted/kubelet", unknown) &&
-      !can_listen_at("0.0.0.0", 10250))
+  if (!std::filesystem::exists(options.data_dir + "/run/wanted/kubelet", unknown) && a_kubelet_runs())
     return refuse(
         "port 10250 is in use, so this machine seems to be a node already: stop that kubelet first, for "
         "example with `./dev down`");

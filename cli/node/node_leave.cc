@@ -83,6 +83,10 @@ Result<void> remove_pods(const std::string& socket, const std::string& owner) {
 }
 
 Result<void> remove_packet_rules() {
+  if (a_kubelet_runs()) {  // such as that of ./dev up, started after a reboot
+    say("Another kubelet runs on this machine, so the packet rules and routes stay.\n");
+    return {};
+  }
   using netfilter::Family;
   for (const auto& [name, family] :
        {std::pair("coxswain", Family::kIpv4), std::pair("coxswain-kubelet", Family::kIpv4),

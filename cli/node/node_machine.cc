@@ -1,6 +1,7 @@
 #include "cli/node/node_machine.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <spawn.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -10,6 +11,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "libs/common/base/ipv4.h"
 #include "libs/common/base/run_program.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
@@ -68,6 +70,19 @@ Result<std::string> ask_socket(const std::string& socket, const char* method, co
   return make_error(answer.status == 404 ? ErrorCode::kNotFound : ErrorCode::kIo,
                     std::string(trim(answer.body)));
 }
+
+bool can_listen_at(const std::string& ip, std::uint16_t port) {
+  const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int yes = 1;
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(port);
+  address.sin_addr.s_addr = htonl(parse_ipv4(ip).value_or(0));
+  return ::bind(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
+}
+
+bool a_kubelet_runs() { return !can_listen_at("0.0.0.0", 10250); }
 
 Result<NodeMachine> find_node_machine() {
   NodeMachine out;

@@ -18,6 +18,9 @@ bool wait_until(std::int64_t seconds, const std::function<bool()>& done);
 // The body of a successful answer over a unix socket. kNotFound: 404.
 Result<std::string> ask_socket(const std::string& socket, const char* method, const std::string& target);
 
+bool can_listen_at(const std::string& ip, std::uint16_t port);
+bool a_kubelet_runs();  // its port is in use
+
 Result<NodeMachine> find_node_machine();  // fails when a program is missing
 
 // Makes the folder, or checks that it is that of a node and that no other user can change it. No other join

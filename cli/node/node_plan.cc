@@ -100,6 +100,13 @@ Result<void> check_join_options(const NodeOptions& options) {
         return wrong_option("write the flags of daemons as NAME=VALUE without dashes, like max-pods=50");
     }
   }
+  // `leave` finds the pods by these three.
+  for (const std::string& flag : options.kubelet_flags) {
+    const std::string name = flag.substr(0, flag.find('='));
+    if (name == "root-dir" || name == "node-name" || name == "docker-socket")
+      return wrong_option("use --" + (name == "root-dir" ? "data-dir" : name) + " instead of --kubelet-arg " +
+                          name);
+  }
   return {};
 }
 

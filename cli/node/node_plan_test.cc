@@ -37,6 +37,14 @@ TEST_CASE("options of a join cannot add lines to the files of the supervisor") {
   CHECK_FALSE(check_join_options(options).ok());
 }
 
+TEST_CASE("no flag for the kubelet hides its pods from leave") {
+  for (const char* flag : {"root-dir=/data", "node-name=other", "docker-socket=/run/other.sock"}) {
+    NodeOptions options = good_join_options();
+    options.kubelet_flags = {"max-pods=50", flag};
+    CHECK_FALSE(check_join_options(options).ok());
+  }
+}
+
 TEST_CASE("a flag for a daemon replaces its default") {
   NodeOptions options = good_join_options();
   options.proxy_flags = {"client-cidrs=10.0.0.0/8"};

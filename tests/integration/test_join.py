@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """How a machine gets the credentials of a node with `coxctl node join`, and what its token and its certificates must not allow."""
 import contextlib
+import socketserver
+import threading
 
 from server import *
 
@@ -96,6 +98,33 @@ def test_a_machine_joins_renews_and_leaves(s):
     equal([path.name for path in (s.home / "a").iterdir()], ["mine"], "what is left")
     refused(node(s, "leave", "--data-dir", s.data), "nothing was removed")
     refused(join(s, "data", "worker", token, server, ca_hash), "has other files in it")
+
+
+def test_leave_keeps_the_packet_rules_of_another_kubelet(s):
+    """The node has not started after a reboot, and `./dev up` runs instead."""
+    if not shutil.which("nft") or subprocess.run(["unshare", "--net", "nft", "list", "tables"], capture_output=True).returncode != 0:
+        raise Skipped("root and nft are needed")
+
+    class DockerWithoutContainers(socketserver.StreamRequestHandler):
+        def handle(self):
+            while self.rfile.readline().strip():
+                pass
+            self.wfile.write(b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n[]")
+
+    script = """import socket, subprocess, sys
+kubelet = socket.create_server(("", int(sys.argv[1])))
+for command in (["nft", "add", "table", "ip", "coxswain-policies"], sys.argv[2:], ["nft", "list", "tables"]):
+    subprocess.run(command, check=True)"""
+    with socketserver.UnixStreamServer(str(s.home / "docker.sock"), DockerWithoutContainers) as docker:
+        threading.Thread(target=docker.serve_forever, daemon=True).start()
+        for port, stays in ((10250, True), (10251, False)):
+            (s.home / "a").mkdir(0o700)
+            (s.home / "a/.coxswain-node").write_text(docker.server_address)
+            done = subprocess.run(["unshare", "--net", sys.executable, "-c", script, str(port), pathlib.Path(s.binary).parent / "coxctl",
+                                   "node", "leave", "--data-dir", s.home / "a"], capture_output=True, text=True, timeout=150)
+            succeeds(done)
+            equal("coxswain-policies" in done.stdout, stays, f"the table stays while a program listens at {port}")
+        docker.shutdown()
 
 
 def test_wrong_tokens_and_a_wrong_hash(s):
