@@ -63,7 +63,7 @@ class NodeEnforcer final : public Enforcer {
         addresses_(client, kEager),
         namespaces_(client, kEagerMetadata),
         controller_({.name = "network-policies"}, [this](const std::string& key) { return reconcile(key); }) {
-    policies_.add_handler([this](const client::Change<Policy>& change) {
+    policies_.add_handler([this](const client::Change<StoredPolicy>& change) {
       controller_.enqueue_after(change.object->metadata.namespace_, kCoalesceMs);
     });
     addresses_.add_handler([this](const client::Change<Endpoint>&) { peers_changed(); });
@@ -142,6 +142,7 @@ class NodeEnforcer final : public Enforcer {
   struct NamespaceState {
     std::int64_t rests_until_ms = 0;
     std::set<std::string> complaints;  // the versions of the policies that have got an event
+    std::vector<PolicyPointer> policies;
   };
 
   bool any_policy() const { return policies_.lister().size() > 0; }
@@ -162,7 +163,7 @@ class NodeEnforcer final : public Enforcer {
     });
     for (std::int64_t waited_ms = 0; waited_ms <= kCatchUpMs; waited_ms += 10) {
       std::erase_if(versions, [&](const auto& wanted) {
-        const PolicyPointer known = policies_.lister().get(ns, wanted.first);
+        const auto known = policies_.lister().get(ns, wanted.first);
         return known && number(known->metadata.resourceVersion) >= wanted.second;
       });
       if (versions.empty() && synced()) return {};
@@ -226,6 +227,10 @@ class NodeEnforcer final : public Enforcer {
     return pod && pod->metadata.uid == sandbox.uid ? pod : nullptr;
   }
 
+  bool has_sandbox_in(const std::string& ns) const {
+    return std::ranges::any_of(sandboxes_, [&](const auto& entry) { return entry.second.ns == ns; });
+  }
+
   void record(const ObservedContainer& seen) {
     sandboxes_[*parse_ipv4(seen.ip)] = {seen.id, seen.pod_namespace, seen.pod_name, seen.pod_uid,
                                         seen.started_ms};
@@ -275,12 +280,13 @@ class NodeEnforcer final : public Enforcer {
     return commit({});
   }
 
-  // A namespace rests after its plan, in proportion to the time that it has taken from the others.
+  // A namespace rests after its plan, in proportion to the time that it has taken from the others. Policies
+  // that select no pod take time, too.
   Result<void> update(const std::string& ns) {
     const std::int64_t began_ms = system_clock().now_ms();
     const Result<void> done = commit(plan(ns));
     const std::int64_t now_ms = system_clock().now_ms();
-    if (rules_.has(ns))
+    if (rules_.has(ns) || has_sandbox_in(ns))
       states_[ns].rests_until_ms = now_ms + std::min(9 * (now_ms - began_ms), kMostRestMs);
     else
       states_.erase(ns);
@@ -289,13 +295,15 @@ class NodeEnforcer final : public Enforcer {
 
   netfilter::Transaction plan(const std::string& ns) {
     const std::uint16_t number = rules_.number_for(ns);
-    const auto is_of_ns = [&](const auto& entry) { return entry.second.ns == ns; };
     PlanInput input{ns, number, {}, {}};
-    if (std::ranges::any_of(sandboxes_, is_of_ns)) input.policies = policies_.lister().list(ns);
+    if (has_sandbox_in(ns)) {
+      std::vector<PolicyPointer>& known = states_[ns].policies;
+      input.policies = known = read_policies(policies_.lister().list(ns), known);
+    }
     if (input.policies.empty()) return rules_.set(ns, number, {});
     if (cluster_is_old_.exchange(false)) cluster_ = read_cluster();
     for (auto& entry : sandboxes_)
-      if (is_of_ns(entry)) input.pods.push_back(endpoint(entry.first, entry.second));
+      if (entry.second.ns == ns) input.pods.push_back(endpoint(entry.first, entry.second));
     Plan made = make_plan(std::move(input), cluster_);
     complain(ns, made.too_large);
     return rules_.set(ns, number, std::move(made));
@@ -384,7 +392,7 @@ class NodeEnforcer final : public Enforcer {
   bool cleared_ = false;  // without policies: the table of an earlier kubelet was removed
   bool kernel_differs_ = false;
 
-  client::Informer<Policy> policies_;
+  client::Informer<StoredPolicy> policies_;
   client::Informer<Endpoint> addresses_;
   client::Informer<NamespaceLabels> namespaces_;
   Controller controller_;

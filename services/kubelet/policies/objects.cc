@@ -129,7 +129,7 @@ bool contains(const Spans& spans, std::uint32_t value) {
 }
 
 // The api-server has filled in `policyTypes`.
-void from_json(const json::Value& value, Policy& policy) {
+void from_json(const json::Value& value, StoredPolicy& policy) {
   policy.metadata = metadata_in(value);
   policy.created = value.get_string_path({"metadata", "creationTimestamp"});
   const json::Value* spec = json::object_at(value, "spec");
@@ -138,9 +138,22 @@ void from_json(const json::Value& value, Policy& policy) {
     if (type == json::Value("Ingress")) policy.isolates[kIngress] = true;
     if (type == json::Value("Egress")) policy.isolates[kEgress] = true;
   }
+  policy.spec = json::write(*spec);
+  policy.spec.shrink_to_fit();
+}
+
+Policy unread_policy(const StoredPolicy& stored) {
+  return {{}, stored.metadata, stored.created, {}, stored.isolates, {}, true};
+}
+
+Policy read_policy(const StoredPolicy& stored) {
+  Policy policy = unread_policy(stored);
+  policy.unread = false;
+  const Result<json::Value> spec = json::parse(stored.spec);
+  if (!spec.ok()) return policy;
   if (const json::Value* pods = json::object_at(*spec, "podSelector")) {
     auto selector = api::LabelSelector::from_json(*pods);
-    if (!selector.ok()) return;  // it isolates all pods
+    if (!selector.ok()) return policy;  // it isolates all pods
     policy.selected = *std::move(selector);
   }
   for (const Direction direction : kDirections) {
@@ -154,6 +167,7 @@ void from_json(const json::Value& value, Policy& policy) {
       break;
     }
   }
+  return policy;
 }
 
 void from_json(const json::Value& value, Endpoint& endpoint) {

@@ -38,6 +38,7 @@ bool contains(const Spans& spans, std::uint32_t value);
 
 struct Metadata {
   std::string namespace_, name, uid, resourceVersion;
+  bool operator==(const Metadata&) const = default;
 };
 
 struct PodPeer {
@@ -54,20 +55,33 @@ struct Allowance {
   std::vector<std::string> port_names;  // like "http/TCP"
 };
 
-struct Policy {
+struct PolicyKind {
   static constexpr std::string_view kGroup = "networking.k8s.io";
   static constexpr std::string_view kVersion = "v1";
   static constexpr std::string_view kKind = "NetworkPolicy";
   static constexpr std::string_view kPlural = "networkpolicies";
   static constexpr bool kNamespaced = true;
+};
 
+struct Policy : PolicyKind {
   Metadata metadata;
   std::string created;  // as RFC 3339 in UTC, which sorts by time
   api::LabelSelector selected;
   std::array<bool, 2> isolates{};  // by Direction
   std::array<std::vector<Allowance>, 2> allows;
+  bool unread = false;  // it selects all pods and allows nothing, whatever it says
 };
-void from_json(const json::Value& value, Policy& policy);
+
+// As the informer keeps it. A Policy can take sixteen times as much, and every node hears of all policies.
+struct StoredPolicy : PolicyKind {
+  Metadata metadata;
+  std::string created;
+  std::array<bool, 2> isolates{};
+  std::string spec;  // as JSON
+};
+void from_json(const json::Value& value, StoredPolicy& policy);
+Policy read_policy(const StoredPolicy& stored);
+Policy unread_policy(const StoredPolicy& stored);
 
 // A pod, as policies see it. As a kind it is an IPAddress (libs/api/rules/pod_address.h).
 struct Endpoint {

@@ -41,6 +41,10 @@ Rule peer_in(Direction direction, Set set, std::uint32_t list, int ignored_bits 
   return out + load_list(list, 1) + Rule{InSet{name_of(set), 0}};
 }
 
+constexpr auto is_older_policy = [](const auto& a, const auto& b) {
+  return std::tie(a->created, a->metadata.name) < std::tie(b->created, b->metadata.name);
+};
+
 class Planner {
  public:
   Planner(const PlanInput& input, const Cluster& cluster) : input_(input), cluster_(cluster) {}
@@ -91,7 +95,7 @@ class Planner {
       for (const Direction direction : kDirections)
         pods_[direction][i].isolated |= policy->isolates[direction];
     }
-    if (!fits() || (!selected.empty() && !add_allowances(*policy, selected)))
+    if (policy->unread || !fits() || (!selected.empty() && !add_allowances(*policy, selected)))
       out_.too_large.push_back(policy);
   }
 
@@ -303,11 +307,26 @@ std::string chain_of_pods(const std::string& ns, std::uint32_t list) {
   return "ns/" + ns + "/pods/" + std::to_string(list & 0xffff);
 }
 
+std::vector<PolicyPointer> read_policies(std::vector<std::shared_ptr<const StoredPolicy>> stored,
+                                         const std::vector<PolicyPointer>& before) {
+  std::ranges::sort(stored, is_older_policy);
+  std::vector<PolicyPointer> out;
+  std::size_t bytes = 0;
+  for (const auto& policy : stored) {
+    bytes += policy->spec.size();
+    const bool unread = bytes > kMostBytes;
+    const auto known = std::lower_bound(before.begin(), before.end(), policy, is_older_policy);
+    if (known != before.end() && (*known)->metadata == policy->metadata && (*known)->unread == unread)
+      out.push_back(*known);
+    else
+      out.push_back(std::make_shared<const Policy>(unread ? unread_policy(*policy) : read_policy(*policy)));
+  }
+  return out;
+}
+
 Plan make_plan(PlanInput input, const Cluster& cluster) {
   if (input.pods.empty()) return {};
-  std::ranges::sort(input.policies, [](const PolicyPointer& a, const PolicyPointer& b) {
-    return std::tie(a->created, a->metadata.name) < std::tie(b->created, b->metadata.name);
-  });
+  std::ranges::sort(input.policies, is_older_policy);
   return Planner(input, cluster).run();
 }
 

@@ -25,6 +25,7 @@ namespace coxswain::kubelet::policies {
 inline constexpr std::size_t kMostSteps = 4096;      // rules that a packet can pass
 inline constexpr std::size_t kMostEntries = 65'536;  // elements of sets, and jumps to policies
 inline constexpr std::size_t kMostWork = 2'000'000;  // comparisons of labels and the like, for one plan
+inline constexpr std::size_t kMostBytes = 4 << 20;   // of the JSON of its policies
 
 using EndpointPointer = std::shared_ptr<const Endpoint>;
 using PolicyPointer = std::shared_ptr<const Policy>;
@@ -64,6 +65,11 @@ struct Plan {
   // come first.
   std::vector<PolicyPointer> too_large;
 };
+
+// Reads the oldest policies of a namespace, as far as kMostBytes goes, and leaves the others unread.
+// `before`: the last result, which saves reading again what has not changed.
+std::vector<PolicyPointer> read_policies(std::vector<std::shared_ptr<const StoredPolicy>> stored,
+                                         const std::vector<PolicyPointer>& before);
 
 struct PlanInput {
   std::string ns;

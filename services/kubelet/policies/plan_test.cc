@@ -215,5 +215,27 @@ TEST_CASE("a policy that is too large isolates its pods, allows nothing, and har
   }
 }
 
+TEST_CASE("only the oldest policies of a namespace are read, and each version once") {
+  Shop shop;
+  const std::string to_all = R"("podSelector":{},"policyTypes":["Ingress"],"ingress":[{"ports":[{"port":)";
+  const std::string padding = R"(,"padding":")" + std::string(kMostBytes / 2, 'x') + "\"";
+  shop.add_policy("shop", into_db(R"({"ports":[{"port":1}]})") + padding);
+  shop.add_policy("shop", into_db(R"({"ports":[{"port":2}]})") + padding);
+  shop.add_policy("other", to_all + "3}]}]");
+  shop.sync();
+  CHECK(shop.passes(kStranger, kDb, tcp(1)));
+  CHECK_FALSE(shop.passes(kStranger, kDb, tcp(2)));
+  CHECK_FALSE(shop.passes(kStranger, kWeb, tcp(1)));  // the unread policy might select it
+  CHECK(shop.passes(kWeb, kStranger, tcp(3)));
+  CHECK(shop.plan("shop", shop.rules).too_large.size() == 1);
+
+  const auto first = read_policies(shop.stored_in("shop"), {});
+  CHECK(read_policies(shop.stored_in("shop"), first) == first);
+  shop.policies[0]["metadata"].set("resourceVersion", "2");
+  CHECK(read_policies(shop.stored_in("shop"), first).at(0) != first[0]);
+  shop.policies.erase(shop.policies.begin());
+  CHECK_FALSE(read_policies(shop.stored_in("shop"), first).at(0)->unread);
+}
+
 }  // namespace
 }  // namespace coxswain::kubelet::policies

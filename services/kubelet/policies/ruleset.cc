@@ -45,13 +45,14 @@ void add_shared_sets(Transaction& out) {
   add(Set::kPorts, {Part::kNumber, Part::kProtocol, Part::kPort});
 }
 
-// The bridge gives such a packet to all pods, and these rules do not see for which one a copy is.
-void drop_broadcasts(const Range& pods, const std::string& chain, Transaction& out) {
+// These rules know the receiver by its address. But the bridge gives a broadcast or a multicast to all pods,
+// and a packet for an address elsewhere to the pod that its sender names as the router.
+void drop_without_receiver(const Range& pods, const std::string& chain, Transaction& out) {
   std::string bridge = kBridge;
   bridge.resize(16);  // as the kernel compares names of interfaces
   const Rule drop{LoadOutputInterface{0}, Compare{Compare::kEqual, 0, bridge}, Verdict{Verdict::kDrop, ""}};
-  for (const Range& all :
-       {Range::parse("224.0.0.0/3"), Range{pods.network, 32}, Range{pods.network + pods.size() - 1, 32}})
+  out.push_back(AddRule{chain, address_in(PacketField::kDestinationAddress, pods, false) + drop});
+  for (const Range& all : {Range{pods.network, 32}, Range{pods.network + pods.size() - 1, 32}})
     out.push_back(AddRule{chain, address_in(PacketField::kDestinationAddress, all) + drop});
 }
 
@@ -67,7 +68,7 @@ void add_policy_hooks(const Range& pods, Transaction& out) {
     const bool is_ingress = map == Set::kIngress;
     const PacketField pod = is_ingress ? PacketField::kDestinationAddress : PacketField::kSourceAddress;
     out.push_back(AddChain{chain, Hook{where, Hook::kFilter, kAfterRejects + is_ingress}});
-    if (is_ingress) drop_broadcasts(pods, chain, out);
+    if (is_ingress) drop_without_receiver(pods, chain, out);
     const std::string unknown = "new_" + chain;  // answers and later packets pass at once
     out.push_back(AddChain{unknown, {}});
     out.push_back(AddRule{chain, connection_is_unknown() + Rule{Verdict{Verdict::kGoto, unknown}}});

@@ -38,21 +38,26 @@ struct World {
                            .value());
   }
 
+  std::vector<std::shared_ptr<const StoredPolicy>> stored_in(const std::string& ns) const {
+    std::vector<std::shared_ptr<const StoredPolicy>> out;
+    for (const json::Value& object : policies) {
+      if (object.get_string_path({"metadata", "namespace"}) != ns) continue;
+      const auto policy = std::make_shared<StoredPolicy>();
+      from_json(object, *policy);
+      out.push_back(policy);
+    }
+    return out;
+  }
+
   Plan plan(const std::string& ns, const Ruleset& node) const {
     Cluster cluster{{}, {{ip("10.96.0.10")}, kTestDnsPort}};
     for (const auto& [name, labels] : namespaces)
       cluster.namespaces[name].object = std::make_shared<NamespaceLabels>(NamespaceLabels{{}, labels});
-    PlanInput input{ns, node.number_for(ns), {}, {}};
+    PlanInput input{ns, node.number_for(ns), read_policies(stored_in(ns), {}), {}};
     for (const Endpoint& each : pods) {
       const auto pod = std::make_shared<const Endpoint>(each);
       if (pod->known) cluster.namespaces[pod->ns].pods.push_back(pod);
       if (pod->ns == ns && node.pods().contains(pod->address)) input.pods.push_back(pod);
-    }
-    for (const json::Value& object : policies) {
-      if (object.get_string_path({"metadata", "namespace"}) != ns) continue;
-      const auto policy = std::make_shared<Policy>();
-      from_json(object, *policy);
-      input.policies.push_back(policy);
     }
     return make_plan(std::move(input), cluster);
   }

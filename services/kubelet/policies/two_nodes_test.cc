@@ -94,6 +94,9 @@ struct TwoNodes : World {
       REQUIRE(shell(inside(*pod, "ip route add default via 10.244.0.1")));
     for (const Pod* pod : {&far_web, &far_stranger})
       REQUIRE(shell(inside(*pod, "ip route add default via 10.244.1.1")));
+    // For the rules, a pod with a second address is like one that is a router or a transparent proxy.
+    REQUIRE(shell(inside(db, "ip addr add 198.51.100.1/32 dev lo; ip link set lo up")));
+    REQUIRE(shell(inside(stranger, "ip route add 198.51.100.1 via 10.244.0.2")));
     REQUIRE(Forwarding::set_up("10.244.0.0/24", "10.244.0.0/16", {}).ok());
     filter_bridge(kBridge);
     allow_hairpin(kBridge);
@@ -170,6 +173,7 @@ struct TwoNodes : World {
             {"a broadcast", s, d, "10.244.0.255", kUdp, 99, false},
             {"a broadcast to all networks", s, d, "255.255.255.255", kUdp, 99, false},
             {"a multicast", s, d, "224.0.0.1", kUdp, 99, false},
+            {"a stranger that uses the pod as its router", s, d, "198.51.100.1", kUdp, 99, false},
             {"pods that no policy selects", s, far_s, "10.244.1.3", kTcp, 99, true}};
   }
 
