@@ -13,7 +13,8 @@ RUN [ "$PROGRAMS" != compile ] || /tmp/setup/install-packages /tmp/setup/package
 COPY . /src
 RUN if [ "$PROGRAMS" = compile ]; then \
       cmake -S /src -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCOXSWAIN_TESTS=OFF && \
-      ninja -C /build api-server scheduler controller-manager kubelet kube-proxy coxswain-dns coxctl coxswain-supervisor && \
+      ninja -C /build api-server scheduler controller-manager kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress \
+        coxctl coxswain-supervisor && \
       strip /build/bin/*; \
     else mkdir /build && cp -r "/src/$PROGRAMS" /build/bin; fi
 

@@ -1,5 +1,5 @@
 set(COXSWAIN_PRECOMPILED cox_client)
-foreach(dir IN ITEMS api-server scheduler controller-manager kubelet kube-proxy dns supervisor)
+foreach(dir IN ITEMS api-server scheduler controller-manager kubelet kube-proxy dns cloud-controller-manager ingress supervisor)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${dir}/main.cc)
     add_subdirectory(${dir})
   endif()

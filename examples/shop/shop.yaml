@@ -1,5 +1,5 @@
-# A shop: a web front end, a database with a volume of its own, and a job that runs every minute. README.md says what to try.
-# All of them use the image of the guestbook example, which `./dev up` makes. No registry is needed.
+# A shop: a web front end behind an Ingress, a database with a volume of its own, and a job that runs every minute.
+# README.md says what to try. All of them use the image of the guestbook example, which `./dev up` makes.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -54,6 +54,22 @@ spec:
       accessModes: [ReadWriteOnce]
       resources:
         requests: {storage: 100Mi}
+---
+# Browsers and curl take every name that ends in .localhost for this machine.
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: web
+  namespace: shop
+spec:
+  rules:
+  - host: shop.localhost
+    http:
+      paths:
+      - path: /
+        pathType: Prefix
+        backend:
+          service: {name: web, port: {name: http}}
 ---
 apiVersion: v1
 kind: Service

@@ -142,6 +142,9 @@ Result<void> ensure_users(const CertificateOptions& options) {
   COX_RETURN_IF_ERROR(ensure_user(options, ca, "controller-manager", "system:kube-controller-manager", {}));
   COX_RETURN_IF_ERROR(ensure_user(options, ca, "kube-proxy", "system:kube-proxy", {}));
   COX_RETURN_IF_ERROR(ensure_user(options, ca, "coxswain-dns", "system:coxswain-dns", {}));
+  COX_RETURN_IF_ERROR(ensure_user(options, ca, "coxswain-ingress", "system:coxswain-ingress", {}));
+  COX_RETURN_IF_ERROR(
+      ensure_user(options, ca, "cloud-controller-manager", "system:cloud-controller-manager", {}));
   if (const std::string own = host_name(); check_node_name(own).ok())
     return ensure_node_certificates(options, own, {"127.0.0.1", options.advertise_address});
   return {};  // a kubelet here needs --node-name, and `issue-node` makes what belongs to it

@@ -50,6 +50,12 @@ std::vector<DockerNetwork> docker_networks(const std::vector<OwnAddress>& addres
   return out;
 }
 
+// An index of the Services that may have an address of this machine.
+std::vector<std::string> has_outside_address(const api::core::v1::Service& service) {
+  if (service.spec.externalIPs.empty() && service.spec.type != "LoadBalancer") return {};
+  return {"yes"};
+}
+
 }  // namespace
 
 // A node as the informer keeps it: its addresses, and the range of its pods.
@@ -135,6 +141,8 @@ Surroundings ClusterChanges::surroundings() const {
   out.containers = docker_networks(own);
   for (const OwnAddress& each : own) out.own.insert(each.address);
   out.nodes = out.own;
+  if (!services_.lister().by_index(has_outside_address, "yes").empty())
+    out.listeners = netfilter::read_listeners();
   const auto nodes = nodes_.lister().list();
   for (const auto& node : nodes) add_node(node->metadata.name, node->addresses, out);
   // Without other nodes, a packet from another address of the cluster is forged.

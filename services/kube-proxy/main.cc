@@ -11,6 +11,7 @@
 #include "libs/common/log/log.h"
 #include "libs/controllers/controller.h"
 #include "services/kube-proxy/changes.h"
+#include "services/kube-proxy/health_ports.h"
 #include "services/kube-proxy/proxy.h"
 
 namespace {
@@ -62,6 +63,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
   // Fail at the start, and not in every retry, if this process may not change nftables.
   COX_RETURN_IF_ERROR(dataplane->commit({netfilter::AddTable{}}));
   proxy::Proxy proxy(*dataplane);
+  proxy::HealthPorts health_ports;
   client::EventRecorder events(*api, "kube-proxy", options.cluster.node_name);
   client::InformerSet informers(*api);
   proxy::ClusterChanges changes(options.cluster, informers);
@@ -75,6 +77,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
     const auto synced = proxy.sync(changes.surroundings(), changed, system_clock().now_ms());
     report(proxy, events);
     healthy.store(synced.ok());
+    health_ports.set(proxy.plans(), synced.ok());
     if (synced.ok()) return Requeue::after(kVerifyMs);
     log_error("cannot apply the rules",
               {{"error", synced.error().message}, {"retry_ms", std::to_string(kRetryMs)}});

@@ -7,11 +7,14 @@
 #include <optional>
 #include <unordered_map>
 
+#include "libs/api/rules/routable.h"
 #include "libs/common/base/strings.h"
 
 namespace coxswain::proxy {
 namespace {
 
+using api::is_loopback;
+using api::is_special;
 using api::core::v1::Service;
 using api::core::v1::ServicePort;
 using api::discovery::v1::Endpoint;
@@ -19,15 +22,9 @@ using api::discovery::v1::EndpointSlice;
 
 constexpr std::size_t kMaxComplaints = 5;
 constexpr std::size_t kMaxExternalRows = 10'000;  // external addresses times ports
+constexpr std::size_t kMaxSources = 1'000;        // each is a rule that a new connection may have to pass
 constexpr std::uint32_t kDefaultAffinityS = 10800;
 constexpr std::uint32_t kMaxAffinityS = 86400;
-
-bool is_loopback(Address a) { return a >> 24 == 127; }
-
-// Addresses that cannot be a destination, or that mean a different machine on each node.
-bool is_special(Address a) {
-  return a >> 24 == 0 || is_loopback(a) || a >> 16 == 0xa9fe /* 169.254: link-local */ || a >> 28 >= 0xe;
-}
 
 std::optional<std::uint8_t> parse_protocol(const std::string& name) {
   if (name.empty() || name == "TCP") return IPPROTO_TCP;
@@ -98,13 +95,17 @@ class Planner {
     out_.internal_local = spec.internalTrafficPolicy.value_or("Cluster") == "Local";
     out_.external_local = spec.externalTrafficPolicy == "Local";
     out_.affinity_s = affinity_s();
-    for (const std::string& ip : spec.externalIPs) add_external_ip(ip);
+    for (const std::string& ip : spec.externalIPs) {
+      if (const auto address = outside_address("externalIPs ", ip)) out_.external_ips.push_back(*address);
+    }
     sort_and_unite(out_.external_ips);
     for (const EndpointSlicePtr& slice : slices) add_slice(*slice);
     finish_groups();
     for (const ServicePort& port : spec.ports) add_port(port);
     spare_the_cluster();
     bound_external_ips();
+    spare_the_machine();
+    if (spec.type == "LoadBalancer") add_load_balancer();
     sort_and_unite(out_.neighbours);
     return std::move(out_);
   }
@@ -144,15 +145,95 @@ class Planner {
 
   // An external address must not capture the traffic of pods or of ClusterIPs, including those of later
   // Services.
-  void add_external_ip(const std::string& text) {
+  std::optional<Address> outside_address(const char* field, const std::string& text) {
     const auto address = parse_ipv4(text);
-    if (!address) return leave_out("externalIPs " + text, "not an IPv4 address");
-    if (is_special(*address)) return leave_out("externalIPs " + text, "no address that can be routed");
-    if (surroundings_.services.contains(*address))
-      return leave_out("externalIPs " + text, "in the range of ClusterIPs");
-    if (surroundings_.pods.contains(*address))
-      return leave_out("externalIPs " + text, "in the pods' network");
-    out_.external_ips.push_back(*address);
+    const char* why = !address                                    ? "not an IPv4 address"
+                      : is_special(*address)                      ? "no address that can be routed"
+                      : surroundings_.services.contains(*address) ? "in the range of ClusterIPs"
+                      : surroundings_.pods.contains(*address)     ? "in the pods' network"
+                                                                  : nullptr;
+    if (why == nullptr) return address;
+    leave_out(field + text, why);
+    return std::nullopt;
+  }
+
+  // Reports it when a program of this machine listens at this address and port.
+  bool is_of_a_program(const char* field, Address ip, const PortPlan& port) {
+    if (!surroundings_.own.contains(ip) ||
+        !netfilter::is_listening(surroundings_.listeners, {ip, port.protocol, port.port}))
+      return false;
+    leave_out(field + ipv4_text(ip), "a program of this node listens at port " + std::to_string(port.port) +
+                                         ": give the Service another port");
+    return true;
+  }
+
+  void spare_the_machine() {
+    std::erase_if(out_.external_ips, [this](Address ip) {
+      return std::any_of(out_.ports.begin(), out_.ports.end(),
+                         [&](const PortPlan& port) { return is_of_a_program("externalIPs ", ip, port); });
+    });
+  }
+
+  void add_load_balancer() {
+    std::set<Address> seen;
+    for (const auto& entry : service_.status.loadBalancer.ingress) {
+      // A proxy must see the traffic of pods, too.
+      if (entry.ip.empty() || entry.ipMode.value_or("VIP") != "VIP") continue;
+      const auto address = outside_address("load balancer ", entry.ip);
+      if (!address || !seen.insert(*address).second) continue;
+      if (seen.size() * out_.ports.size() > kMaxExternalRows) {
+        leave_out("load balancer " + entry.ip, "there are too many addresses for so many ports");
+        break;
+      }
+      add_balancer_ip(*address, entry.ports);
+    }
+    add_sources();
+    if (service_.spec.healthCheckNodePort == 0) return;
+    out_.health_port = node_port(service_.spec.healthCheckNodePort, IPPROTO_TCP);
+    std::set<Address> ready;
+    for (const auto& [ports, group] : groups_) ready.insert(group.ready.here.begin(), group.ready.here.end());
+    out_.ready_here = ready.size();
+  }
+
+  // When the status lists ports, only those count. Else a user could add the port of another Service to the
+  // spec, and would have it until the provider has refused it.
+  void add_balancer_ip(Address ip, const std::vector<api::core::v1::PortStatus>& listed) {
+    std::set<std::pair<std::uint8_t, std::int32_t>> granted;
+    for (const auto& port : listed) {
+      if (!port.error) granted.emplace(parse_protocol(port.protocol).value_or(0), port.port);
+    }
+    const bool elsewhere = surroundings_.nodes.contains(ip) && !surroundings_.own.contains(ip);
+    for (PortPlan& port : out_.ports) {
+      if (!listed.empty() && !granted.contains({port.protocol, port.port})) continue;
+      const bool is_machine = surroundings_.machines.contains({ip, kSshPort});
+      if ((is_machine && surroundings_.reserved_ports.contains(port.port)) ||
+          (port.protocol == IPPROTO_TCP && surroundings_.machines.contains({ip, port.port})))
+        leave_out("load balancer " + ipv4_text(ip), kept_for_the_cluster(port.port));
+      else if (!is_of_a_program("load balancer ", ip, port))
+        (elsewhere ? port.balancer_nodes : port.balancer_ips).push_back(ip);
+    }
+  }
+
+  // A network that cannot be used allows no client, so a list of such networks allows none at all.
+  void add_sources() {
+    std::vector<std::string> texts = service_.spec.loadBalancerSourceRanges;
+    const auto& annotations = service_.metadata.annotations;
+    const auto old_form = annotations.find("service.beta.kubernetes.io/load-balancer-source-ranges");
+    if (texts.empty() && old_form != annotations.end() && !trim(old_form->second).empty())
+      texts = split(old_form->second, ',');
+    if (texts.empty()) return;
+    std::vector<Range> ranges;
+    for (const std::string& text : texts) {
+      if (trim(text) == "0.0.0.0/0") return;
+      const Range range = Range::parse(trim(text));
+      if (range.length == 0)
+        leave_out("loadBalancerSourceRanges " + text, "not an IPv4 network");
+      else if (ranges.size() < kMaxSources)
+        ranges.push_back(range);
+      else
+        leave_out("loadBalancerSourceRanges " + text, "only " + std::to_string(kMaxSources) + " are used");
+    }
+    out_.sources = std::move(ranges);
   }
 
   // The cluster's daemons reach each other at the machines' own addresses. A Service that captured this
@@ -254,7 +335,7 @@ class Planner {
     if (!seen_ports_.insert({*protocol, *number}).second)
       return leave_out(what, "the Service lists this port twice");
     PortPlan plan{.protocol = *protocol, .port = *number};
-    if (port.nodePort != 0) plan.node_port = node_port(port, *protocol);
+    if (port.nodePort != 0) plan.node_port = node_port(port.nodePort, *protocol);
     if (const auto found = by_port_.find({port.name, *protocol}); found != by_port_.end()) {
       // KEP-1669: with a Local policy the choice between ready and draining is made among the node's own, so
       // that a node drains what a load balancer still sends.
@@ -265,8 +346,8 @@ class Planner {
   }
 
   // The range of node ports is an option of the api-servers, and may contain the cluster's own ports.
-  std::uint16_t node_port(const ServicePort& port, std::uint8_t protocol) {
-    const std::uint16_t number = parse_port(port.nodePort).value_or(0);
+  std::uint16_t node_port(std::int64_t wanted, std::uint8_t protocol) {
+    const std::uint16_t number = parse_port(wanted).value_or(0);
     if (!(protocol == IPPROTO_TCP && number == kSshPort) && !surroundings_.reserved_ports.contains(number))
       return number;
     leave_out("nodePort " + std::to_string(number), kept_for_the_cluster(number));

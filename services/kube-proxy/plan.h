@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,6 +22,7 @@
 #include "api/types/discovery_v1.h"
 #include "libs/api/rules/host_ports.h"
 #include "libs/netfilter/address.h"
+#include "libs/netfilter/listeners.h"
 
 namespace coxswain::proxy {
 
@@ -58,7 +60,8 @@ struct Surroundings {
   // Docker's other networks on this machine. Their containers may connect to pods, too. No Service leads to
   // them, because Docker would take it for a published port.
   std::vector<DockerNetwork> containers{};
-  std::set<Address> own{};  // the addresses of this machine's network cards
+  std::set<Address> own{};                    // the addresses of this machine's network cards
+  std::set<netfilter::Listener> listeners{};  // no Service takes the clients of these programs
   bool operator==(const Surroundings&) const = default;
 };
 
@@ -85,6 +88,9 @@ struct PortPlan {
   std::uint16_t node_port = 0;   // 0: none
   std::vector<Choice> anywhere;  // all endpoints to use
   std::vector<Choice> here;      // those on this node
+  // The addresses of its load balancer. Those of other nodes are left to these nodes, which know their own
+  // programs and endpoints.
+  std::vector<Address> balancer_ips{}, balancer_nodes{};
   bool operator==(const PortPlan&) const = default;
 };
 
@@ -93,7 +99,10 @@ struct ServicePlan {
   std::int64_t created_ms = 0;  // if two Services want the same external address, the older one gets it
   Address cluster_ip = 0;
   std::vector<Address> external_ips;
-  bool internal_local = false;  // internalTrafficPolicy: Local
+  std::optional<std::vector<Range>> sources;  // who may use the load balancer; nullopt: all clients
+  std::uint16_t health_port = 0;              // healthCheckNodePort; 0: none
+  std::size_t ready_here = 0;                 // what that port tells: the ready endpoints on this node
+  bool internal_local = false;                // internalTrafficPolicy: Local
   bool external_local = false;
   std::uint32_t affinity_s = 0;  // 0: no session affinity
   // Endpoints whose slices have the same ports are in one list, which all ports share. So a Service with 400

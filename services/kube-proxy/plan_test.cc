@@ -494,3 +494,69 @@ TEST_CASE("a Service costs the sum of its ports and endpoints") {
   CHECK(node.kernel.size() < 20'000);
   CHECK(node.proxy.take_complaints().size() == 1);
 }
+
+namespace {
+
+// A load balancer with the ports 80 and 81 in its spec.
+ServiceInput balanced(const std::string& ip, const std::string& spec = "", std::vector<int> granted = {},
+                      std::vector<EndpointSlicePtr> slices = {make_slice(kTwo)}) {
+  auto service = std::make_shared<api::core::v1::Service>(*make_service(
+      "ns/lb",
+      spec +
+          R"("type":"LoadBalancer","clusterIP":"10.96.0.6","ports":[{"name":"http","port":80,"nodePort":30080},
+                         {"name":"http","port":81}])",
+      1000));
+  auto& address = service->status.loadBalancer.ingress.emplace_back();
+  address.ip = ip;
+  for (const int port : granted) address.ports.push_back({port, "TCP"});
+  return {"ns/lb", service, std::move(slices)};
+}
+
+Surroundings around_two_nodes() {
+  Surroundings out = around();
+  out.own = {*parse_ipv4(kNode)};
+  out.nodes = {*parse_ipv4(kNode), *parse_ipv4("192.0.2.11")};
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("a load balancer has the ports that its status lists, or all") {
+  CHECK(Node({balanced("203.0.113.1")}).ask(kOutside, "203.0.113.1", 81) == kBoth);
+  const Node node({balanced(kNode, "", {80})});
+  CHECK(node.ask(kOutside, kNode, 80) == kBoth);
+  CHECK(node.ask(kOutside, kNode, 81).empty());
+  CHECK(Node({balanced(kNode, "", {}, {})}).send(kOutside, kNode, 80).otherwise == Outcome::kRejected);
+  const Node local({balanced(kNode, R"("externalTrafficPolicy":"Local",)")});
+  CHECK(local.ask(kOutside, kNode, 80) == Endpoints{{"10.244.0.2", 8080}});
+  CHECK(!local.send(kOutside, kNode, 80).masqueraded);
+}
+
+TEST_CASE("source ranges close the load balancer, and not the node port") {
+  const Node node({balanced(kNode, R"("loadBalancerSourceRanges":["10.1.0.0/16"," 198.51.100.0/29"],)")});
+  CHECK(node.ask(kOutside, kNode, 81) == kBoth);
+  CHECK(node.send("198.51.100.8", kNode, 81).otherwise == Outcome::kDropped);
+  CHECK(node.ask("198.51.100.8", kNode, 30080) == kBoth);
+  CHECK(Node({balanced(kNode, R"("loadBalancerSourceRanges":["fd00::/8"],)")})
+            .ask(kOutside, kNode, 80)
+            .empty());
+  CHECK(Node({balanced(kNode, R"("loadBalancerSourceRanges":["0.0.0.0/0"],)")}).ask(kOutside, kNode, 80) ==
+        kBoth);
+}
+
+TEST_CASE("externalIPs take nothing from a load balancer, and neither takes a port of a program") {
+  const ServiceInput thief = web(R"("externalIPs":["192.0.2.10","192.0.2.11"],)" + std::string(kPort),
+                                 {make_slice(R"({"addresses":["10.244.0.66"]})")});
+  Surroundings here = around_two_nodes();
+  CHECK(Node({thief, balanced(kNode)}, here).ask(kOutside, kNode, 80) == kBoth);
+  CHECK(Node({thief, balanced(kNode, "", {}, {})}, here).send(kOutside, kNode, 80).otherwise ==
+        Outcome::kRejected);
+  // The other node decides about its own address.
+  CHECK(Node({thief, balanced("192.0.2.11")}, here).ask(kPod, "192.0.2.11", 80).empty());
+
+  here.listeners = {{0, 6, 80}};
+  Node node({thief, balanced(kNode)}, here);
+  CHECK(node.ask(kOutside, kNode, 80).empty());
+  CHECK(node.ask(kOutside, kNode, 81) == kBoth);
+  CHECK(node.proxy.take_complaints().size() == 2);
+}

@@ -28,6 +28,7 @@ void each_udp_destination(const ServicePlan& plan, Visit&& visit) {
     if (port.protocol != IPPROTO_UDP) continue;
     visit(UdpDestination{plan.cluster_ip, port.port}, port);
     for (const Address address : plan.external_ips) visit(UdpDestination{address, port.port}, port);
+    for (const Address address : port.balancer_ips) visit(UdpDestination{address, port.port}, port);
     if (port.node_port != 0) visit(UdpDestination{0, port.node_port}, port);
   }
 }

@@ -36,6 +36,8 @@ class Proxy {
   Result<void> sync(const Surroundings& surroundings, const std::vector<ServiceInput>& changed,
                     std::int64_t now_ms);
 
+  // The plans that the kernel has, by Service.
+  const std::map<std::string, Ruleset::PlanPtr>& plans() const { return ruleset_.plans(); }
   std::vector<Complaint> take_complaints() { return std::exchange(complaints_, {}); }
 
  private:

@@ -31,8 +31,10 @@ enum Table : char {
   kNeighbours,      // pods of this node that may reach themselves
   kTakenNodePorts,  // those of all Services
   kNodes,           // addresses of nodes
+  kBalancers,       // addresses of load balancers
+  kUnservedBalancers,
 };
-const std::array<AddSet, 10> kTables{{
+const std::array<AddSet, 12> kTables{{
     {"cluster_ips", {Part::kAddress}, {}},
     {"service_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
     {"external_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
@@ -43,6 +45,8 @@ const std::array<AddSet, 10> kTables{{
     {"neighbours", {Part::kAddress, Part::kAddress}, {}},
     {"taken_node_ports", {Part::kProtocol, Part::kPort}, {}},
     {"node_ips", {Part::kAddress}, {}},
+    {"balancer_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
+    {"unserved_balancer_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
 }};
 
 // Client, protocol, port of the Service, port of the endpoint.
@@ -110,12 +114,15 @@ void add_routing(const Surroundings& around, Transaction& out) {
   // the Service that it was given to, so node ports come first.
   rule("services", to_this_node() + follow(kNodePorts));
   rule("services", to_other_node() + go_to("leave"));
+  // A load balancer was given to its Service, too, while users choose their externalIPs themselves.
+  rule("services", follow(kBalancers));
   rule("services", follow(kExternalServices));
   add_clients(around, out);
 
   rule("unserved", to_cluster_ip + go_to("unserved_cluster_ip"));
   rule("unserved", to_this_node() + follow(kUnservedNodePorts));
   rule("unserved", to_other_node() + go_to("leave"));
+  rule("unserved", follow(kUnservedBalancers));
   rule("unserved", follow(kUnservedExternal));
   if (around.services.length != 0) {
     rule("unserved",
@@ -171,8 +178,13 @@ std::string chain_name(const char* kind, const ServicePlan& plan, const PortPlan
 }
 
 bool is_external(const ServicePlan& plan, const PortPlan& port) {
-  return port.node_port != 0 || !plan.external_ips.empty();
+  return port.node_port != 0 || !plan.external_ips.empty() || !port.balancer_ips.empty();
 }
+bool checks_sources(const ServicePlan& plan, const PortPlan& port) {
+  return plan.sources && !port.balancer_ips.empty() && !port.anywhere.empty();
+}
+// All ports of a Service share this chain.
+std::string sources_name(const ServicePlan& plan) { return "sources/" + plan.name; }
 bool uses_all(const ServicePlan& plan, const PortPlan& port) {
   return !port.anywhere.empty() && (!plan.internal_local || is_external(plan, port));
 }
@@ -212,6 +224,16 @@ std::vector<Row> rows_of(const ServicePlan& plan) {
     for (const Address address : plan.external_ips)
       add(served ? kExternalServices : kUnservedExternal, key_of(address, port.protocol, port.port),
           external);
+    const std::string balanced = checks_sources(plan, port) ? chain_name("balancer/", plan, port) : external;
+    for (const Address address : port.balancer_ips) {
+      const std::string key = key_of(address, port.protocol, port.port);
+      add(kBalancers, key, served ? balanced : "keep_destination");
+      if (!served) add(kUnservedBalancers, key, external);
+    }
+    for (const Address address : port.balancer_nodes) {
+      for (const Table table : {kBalancers, kUnservedBalancers})
+        add(table, key_of(address, port.protocol, port.port), "leave");
+    }
     if (port.node_port == 0) continue;
     const std::string node_key = key_of(port.protocol, port.node_port);
     // Without endpoints it is refused, and not left to a pod with this host port.
@@ -236,16 +258,30 @@ class ChainWriter {
   }
 
   Chains run() {
+    bool needs_sources = false;
     for (const PortPlan& port : plan_.ports) {
       if (uses_all(plan_, port)) add_choice("all/", port, port.anywhere);
       if (uses_here(plan_, port)) add_choice("here/", port, port.here);
       if (is_external(plan_, port) && !port.anywhere.empty())
         out_.emplace_back(chain_name("external/", plan_, port), external_rules(port));
+      if (!checks_sources(plan_, port)) continue;
+      needs_sources = true;
+      out_.emplace_back(chain_name("balancer/", plan_, port),
+                        std::vector{jump(sources_name(plan_)), go_to(chain_name("external/", plan_, port))});
     }
+    if (needs_sources) out_.emplace_back(sources_name(plan_), source_rules());
     return std::move(out_);
   }
 
  private:
+  std::vector<Rule> source_rules() const {
+    std::vector<Rule> out;
+    for (const Range& range : *plan_.sources)
+      out.push_back(address_in(PacketField::kSourceAddress, range) + Rule{Verdict{Verdict::kReturn, ""}});
+    out.push_back(Rule{Verdict{Verdict::kDrop, ""}});
+    return out;
+  }
+
   std::vector<Rule> external_rules(const PortPlan& port) const {
     const Rule to_all = go_to(chain_name("all/", plan_, port));
     if (!plan_.external_local)
@@ -332,6 +368,7 @@ std::set<std::string> chain_names(const ServicePlan& plan) {
     if (uses_all(plan, port)) out.insert(chain_name("all/", plan, port));
     if (uses_here(plan, port)) out.insert(chain_name("here/", plan, port));
     if (is_external(plan, port) && !port.anywhere.empty()) out.insert(chain_name("external/", plan, port));
+    if (checks_sources(plan, port)) out.insert({chain_name("balancer/", plan, port), sources_name(plan)});
   }
   return out;
 }

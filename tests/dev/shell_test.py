@@ -632,7 +632,7 @@ def test_further_arguments_are_refused(m):
 
 def test_no_daemon_is_judged_by_a_port_that_other_users_can_fill(m):
     m.home.mkdir()
-    for name in ("scheduler", "controller-manager", "kubelet", "kube-proxy", "coxswain-dns"):
+    for name in ("scheduler", "controller-manager", "kubelet", "kube-proxy", "coxswain-dns", "cloud-controller-manager", "coxswain-ingress"):
         socket_path = f"/run/coxswain/{name}.health"
         said = m.output("docker_socket() { echo /docker.sock; }; daemon_arguments $1; daemon_check $1; ask() { echo $@; }; node_ready() { echo True; }; "
                         "daemon_pid() { :; }; listens() { :; }; daemon_ready $1", name).splitlines()
@@ -668,7 +668,7 @@ def test_kube_proxy_and_the_kubelet_know_all_ports_of_the_cluster(m):
         return lists[0]
 
     m.home.mkdir()
-    usual = {2379, 2380, 2381, 2382, 2383, 2384, 6443, 10053, 10248, 10250, 10254, 10256, 10257, 10259}
+    usual = {2379, 2380, 2381, 2382, 2383, 2384, 6443, 10053, 10248, 10250, 10253, 10254, 10256, 10257, 10258, 10259}
     check(reserved() == usual, f"{reserved()}")
     moved = {"COXSWAIN_PORT": "7443", "COXSWAIN_PEER_PORT": "3380"}
     check(reserved(**moved) == usual | {7443, 3380}, f"{reserved(**moved)}")
@@ -1001,7 +1001,8 @@ def test_the_build_belongs_to_the_owner_of_the_sources(m):
 
 def test_only_what_a_cluster_needs_is_built(m):
     said = m.output('build_all() { echo "$@"; }; build_cluster').splitlines()[1]
-    check(said.split() == ["api-server", "controller-manager", "scheduler", "kubelet", "kube-proxy", "coxswain-dns", "coxctl", "coxswain-supervisor"], said)
+    check(said.split() == ["api-server", "controller-manager", "scheduler", "kubelet", "kube-proxy", "coxswain-dns", "cloud-controller-manager",
+                           "coxswain-ingress", "coxctl", "coxswain-supervisor"], said)
 
 
 def in_new_folder(test):

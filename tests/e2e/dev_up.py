@@ -20,7 +20,7 @@ ROOT = HERE.parents[1]
 sys.path.insert(0, str(HERE.parent))
 from checks import check, run_tests, wait_until  # noqa: E402
 
-DAEMONS = ("api-server", "scheduler", "controller-manager", "kubelet", "kube-proxy", "coxswain-dns")
+DAEMONS = ("api-server", "scheduler", "controller-manager", "kubelet", "kube-proxy", "coxswain-dns", "cloud-controller-manager", "coxswain-ingress")
 
 
 class Dev:
@@ -101,9 +101,11 @@ def test_entries_of_the_example_outlive_its_pods(dev):
 
 
 def test_the_shop_keeps_its_orders(dev):
-    """examples/shop: names, commands in pods, and a claim that outlives its pod."""
+    """examples/shop: an Ingress, names, commands in pods, and a claim that outlives its pod."""
     def kubectl(*arguments):
         return dev.run("kubectl", "-n", "shop", *arguments).stdout
+    with socket.create_server(("", 80)):
+        check("another program has port 80" in dev.run("up").stderr, "the cluster comes up without the port, and says so")
     kubectl("apply", "-f", str(ROOT / "examples/shop/shop.yaml"))
     for name in ("statefulset/db", "deployment/web"):
         kubectl("rollout", "status", name, "--timeout=60s")
@@ -111,6 +113,8 @@ def test_the_shop_keeps_its_orders(dev):
     kubectl("delete", "pod", "db-0")
     wait_until("the new db-0 has the order", 60, lambda:
                "<li>boat</li>" in kubectl("exec", "db-0", "--", "wget", "-qO-", "http://web/cgi-bin/guestbook"))
+    wait_until("the Ingress shows it", 30, lambda: "<li>boat</li>" in shell("curl -fsS --noproxy '*' --max-time 15 http://shop.localhost/cgi-bin/guestbook"))
+    check("another program" not in dev.run("up").stderr, "the port of its own Ingress is no problem")
     kubectl("delete", "namespace", "shop")
 
 
@@ -351,7 +355,7 @@ def test_one_api_server_becomes_three(dev):
     check(sum(f"{name}-{n}" in maps for name in servers for n in range(5)) == 15, f"nothing was lost: {maps}")
     status = store_status(dev)
     check(status.count(" leader ") == 1 and status.count(" follower ") == 2, f"one leads, two follow: {status}")
-    check("[12/12] example" in out, f"the stages are counted: {out}")
+    check("[14/14] example" in out, f"the stages are counted: {out}")
 
 
 def test_three_api_servers_become_one_and_three_again(dev):
@@ -362,8 +366,8 @@ def test_three_api_servers_become_one_and_three_again(dev):
     removed = dev.run("up", ok=False)
     check(removed.returncode != 0 and "api-server-3 was removed from the group" in removed.stderr, removed.stderr)
     out = dev.run("up", "--api-servers", "1").stdout
-    check("[12/12] example" in out and not list(dev.home.glob("api-server-*")), out)
-    check("[10/10] example" in dev.run("up").stdout, "it stays one")
+    check("[14/14] example" in out and not list(dev.home.glob("api-server-*")), out)
+    check("[12/12] example" in dev.run("up").stdout, "it stays one")
     status = store_status(dev)
     check(status.count(" leader ") == 1 and " follower " not in status, status)
     dev.run("up", "--api-servers", "3")

@@ -34,7 +34,8 @@ def flow_names():
 
 
 # These keep to namespaces of their own and stop no daemon: they run side by side, the longest first, before the others.
-TOGETHER = ("f3_rollout", "f14_pulls", "f2_restarts", "g_kubectl", "g_metrics", "f16_controllers", "f19_sets", "f19_jobs", "f13_runtime", "f7_deletion", "f4_pods",
+TOGETHER = ("f3_rollout", "f14_pulls", "f2_restarts", "g_ingress",
+            "g_kubectl", "g_metrics", "f16_controllers", "f19_sets", "f19_jobs", "f13_runtime", "f7_deletion", "f4_pods",
             "f11_probes", "f12_volumes", "g_coxctl", "g_clients", "g_exec", "g_claims", "g_resize")
 LANES = 3
 

@@ -5,7 +5,7 @@ for part in home daemons machine needs nodes boot; do
   source "$COXSWAIN_ROOT/tools/dev/$part.sh"
 done
 
-OTHER_DAEMONS=(controller-manager scheduler kubelet kube-proxy coxswain-dns)
+OTHER_DAEMONS=(controller-manager scheduler kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress)
 CLUSTER_DNS=10.96.0.10 # the ClusterIP of the Service kube-dns
 KUBELET_PORT=10250
 
@@ -41,6 +41,13 @@ daemon_arguments() {
       printf '%s\n' --kubeconfig "$conf/coxswain-dns.conf" --node-name "$node" --node-ip "$(node_ip)" --cluster-dns "$CLUSTER_DNS" \
         --client-cidrs 10.244.0.0/16 --resolv-conf "$(node_resolv_conf)"
       ;;
+    cloud-controller-manager) # there is only one, and an election would write to the disk all the time
+      printf '%s\n' --kubeconfig "$conf/$1.conf" --no-leader-elect --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)"
+      ;;
+    coxswain-ingress)
+      printf '%s\n' --kubeconfig "$conf/$1.conf" --node-name "$node" --http-port "$COXSWAIN_HTTP_PORT" --https-port "$COXSWAIN_HTTPS_PORT" \
+        --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)"
+      ;;
     kubelet)
       # Kubernetes' limits of 10 and 15 % are for servers: many disks of laptops are fuller, and would take no pods.
       printf '%s\n' --eviction-hard 'memory.available<100Mi,nodefs.available<1Gi,nodefs.inodesFree<5%,imagefs.available<1Gi,imagefs.inodesFree<5%' \
@@ -75,6 +82,8 @@ daemon_port() {
     kubelet) printf 10248 ;;
     kube-proxy) printf 10256 ;;
     coxswain-dns) printf 10254 ;;
+    cloud-controller-manager) printf 10258 ;;
+    coxswain-ingress) printf 10253 ;;
   esac
 }
 
@@ -226,9 +235,22 @@ cluster_up() {
   done
   nodes_up "$nodes"
   check_dns
+  check_ingress_ports
   stage "example: guestbook"
   example_up
   cluster_summary
+}
+
+# check_ingress_ports: warns when another program has a port that Ingresses will need.
+check_ingress_ports() {
+  local setting port
+  for setting in COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT; do
+    port=${!setting}
+    if grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$port") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6 &&
+      ! listens "$(daemon_pid coxswain-ingress)" "$port"; then
+      warn "another program has port $port, so Ingresses cannot use it. Stop that program, or run: sudo $GIVEN$setting=$((8000 + port % 1000)) ./dev up"
+    fi
+  done
 }
 
 # stop_unwanted: stops api-servers whose folder was deleted.
@@ -287,7 +309,7 @@ cluster_down() {
   fi
   supervisor_pid >/dev/null || stop_unsupervised
   nodes_down
-  for name in kubelet coxswain-dns kube-proxy scheduler controller-manager $(api_servers | sort -r); do
+  for name in coxswain-ingress cloud-controller-manager kubelet coxswain-dns kube-proxy scheduler controller-manager $(api_servers | sort -r); do
     if daemon_stop "$name"; then
       stopped=yes
       say "stopped $name"
@@ -331,15 +353,15 @@ cluster_status() {
     say "the cluster in $COXSWAIN_HOME is not running: start it with ./dev up"
     return 1
   fi
-  printf '%-20s %-9s %-10s %-9s %s\n' DAEMON PID STATE MEMORY RESTARTS
+  printf '%-25s %-9s %-10s %-9s %s\n' DAEMON PID STATE MEMORY RESTARTS
   for name in $(daemons) dockerd $(extra_nodes); do
     if pid=$(daemon_pid "$name"); then
       state=running
       ! daemon_ready "$name" >/dev/null 2>&1 || state=ready
-      printf '%-20s %-9s %-10s %-9s %s\n' "$name" "$pid" "$state" \
+      printf '%-25s %-9s %-10s %-9s %s\n' "$name" "$pid" "$state" \
         "$(daemon_memory "$name" "$pid")" "$(state_value "$name" restarts)"
     elif [ "$name" != dockerd ] || [ -f "$RUN/wanted/dockerd" ]; then
-      printf '%-20s %-9s %-10s %-9s %s\n' "$name" - stopped - "$(state_value "$name" restarts)"
+      printf '%-25s %-9s %-10s %-9s %s\n' "$name" - stopped - "$(state_value "$name" restarts)"
     fi
   done
   status_problems

@@ -9,7 +9,7 @@ quoted() { printf %q "$1"; }
 
 # The settings of this shell, for commands that ./dev shows: sudo does not pass them on.
 GIVEN=
-for name in COXSWAIN_HOME COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_DOCKER COXSWAIN_BUILD_DIR; do
+for name in COXSWAIN_HOME COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_DOCKER COXSWAIN_BUILD_DIR; do
   [ -z "${!name:-}" ] || GIVEN+="$name=$(quoted "${!name}") "
 done
 
@@ -22,6 +22,8 @@ setting() {
 }
 COXSWAIN_PORT=$(setting COXSWAIN_PORT 6443)
 COXSWAIN_PEER_PORT=$(setting COXSWAIN_PEER_PORT 2380)
+COXSWAIN_HTTP_PORT=$(setting COXSWAIN_HTTP_PORT 80)
+COXSWAIN_HTTPS_PORT=$(setting COXSWAIN_HTTPS_PORT 443)
 COXSWAIN_DOCKER=$(setting COXSWAIN_DOCKER '')
 [ -z "$COXSWAIN_DOCKER" ] || COXSWAIN_DOCKER=$(absolute "$COXSWAIN_DOCKER")
 BUILD_DIR=$(absolute "${COXSWAIN_BUILD_DIR:-$COXSWAIN_ROOT/build}")

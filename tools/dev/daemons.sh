@@ -1,7 +1,7 @@
 # Starts and stops the daemons. ./dev writes a file into run/wanted/ for each daemon that should run. coxswain-supervisor reads these
 # files, starts the daemons, and restarts them when they stop (services/supervisor/supervisor.h describes the files in run/).
 
-PROGRAMS="api-server controller-manager scheduler kubelet kube-proxy coxswain-dns coxctl coxswain-supervisor"
+PROGRAMS="api-server controller-manager scheduler kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress coxctl coxswain-supervisor"
 RUN=$COXSWAIN_HOME/run
 
 # process_start PID: prints when the process was started, which tells it from a later process with the same number. Returns false when it

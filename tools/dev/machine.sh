@@ -13,7 +13,7 @@ locked() {
   machine_lock_prepare
   flock --nonblock "$MACHINE/lock" true || say "another ./dev up or ./dev down is running; waiting for it"
   export COXSWAIN_HOME COXSWAIN_BUILD_DIR=$BUILD_DIR COXSWAIN_LOCKED=yes
-  export COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_DOCKER
+  export COXSWAIN_PORT COXSWAIN_PEER_PORT COXSWAIN_HTTP_PORT COXSWAIN_HTTPS_PORT COXSWAIN_DOCKER
   exec flock --close "$MACHINE/lock" "$COXSWAIN_ROOT/dev" "$@"
 }
 

@@ -56,7 +56,7 @@ test_chaos() {
 
 # End-to-end flows: all of them, or those named, on one control plane.
 test_e2e() {
-  build_all api-server controller-manager scheduler kubelet kube-proxy coxswain-dns coxctl
+  build_all api-server controller-manager scheduler kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress coxctl
   local code=0
   python3 tests/e2e/run.py "$BUILD_DIR" "$@" || code=$?
   [ "$code" != 77 ] || fail "nothing was run: see above"

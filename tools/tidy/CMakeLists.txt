@@ -11,7 +11,8 @@ set_tests_properties(units_self_test tidy tidy_self_test licences_self_test PROP
 
 # The licences of the libraries that the programs link. Skipped when no program is built.
 set(programs)
-foreach(program IN ITEMS api-server controller-manager scheduler kubelet kube-proxy coxswain-dns coxswain-supervisor coxctl)
+foreach(program IN ITEMS api-server controller-manager scheduler kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress
+    coxswain-supervisor coxctl)
   list(APPEND programs ${PROJECT_BINARY_DIR}/bin/${program})
 endforeach()
 add_test(NAME licences COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/licences.py ${PROJECT_SOURCE_DIR} ${programs})

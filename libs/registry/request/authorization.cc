@@ -48,6 +48,12 @@ bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
          (info.subresource == "exec" || info.subresource == "attach" || info.subresource == "portforward");
 }
 
+// The ingress controller faces the network, and a role cannot limit it to the Secrets of one type.
+bool is_secret_beyond_ingress(const UserInfo& user, const RequestInfo& info, const Selectors& selectors) {
+  return user.name == "system:coxswain-ingress" && info.resource == "secrets" &&
+         (!info.name.empty() || selected_value(selectors.fields, "type") != "kubernetes.io/tls");
+}
+
 }  // namespace
 
 bool is_administrator(const UserInfo& user) {
@@ -90,6 +96,7 @@ api::ApiResult<void> authorize(Call& call, const http::Request& head) {
     access.verb = "create";
     found = permission(call.core, user, access, selectors);
   }
+  if (is_secret_beyond_ingress(user, info, selectors)) found = Permission::kRefused;
   call.needs_relation = found == Permission::kIfRelated;
   if (found != Permission::kRefused) return {};
   const api::GroupResource about =

@@ -148,6 +148,24 @@ constexpr Line kLines[] = {
     {"system:kube-dns", "list,watch", "discovery.k8s.io", "endpointslices"},
     {"system:coxswain-dns", "get,list,watch,create", "core", "services"},
     {"system:coxswain-dns", "get,list,watch,create,update", "discovery.k8s.io", "endpointslices"},
+    {"system:cloud-controller-manager", "list,watch", "core", "nodes"},
+    {"system:cloud-controller-manager", "list,watch,patch", "core", "services"},  // patch: for its finalizer
+    {"system:cloud-controller-manager", "patch", "core", "services/status"},
+    {"system:cloud-controller-manager", "list,watch", "discovery.k8s.io", "endpointslices"},
+    {"system:cloud-controller-manager", "list,watch", "networking.k8s.io", "ingresses"},
+    {"system:cloud-controller-manager", "create,patch,update", "core", "events"},
+    {"system:cloud-controller-manager", "create", "coordination.k8s.io", "leases"},
+    {"system:cloud-controller-manager", "get,update", "coordination.k8s.io", "leases",
+     "cloud-controller-manager"},
+    // admission/ingress_controller.cc limits what it creates, and request/authorization.cc its Secrets.
+    {"system:coxswain-ingress", "list,watch", "core", "nodes,services,secrets"},
+    {"system:coxswain-ingress", "list,watch", "discovery.k8s.io", "endpointslices"},
+    {"system:coxswain-ingress", "list,watch", "networking.k8s.io", "ingresses"},
+    {"system:coxswain-ingress", "patch", "networking.k8s.io", "ingresses/status"},
+    {"system:coxswain-ingress", "list,watch,create", "networking.k8s.io", "ingressclasses"},
+    {"system:coxswain-ingress", "create", "core", "configmaps"},
+    {"system:coxswain-ingress", "list,watch,update", "core", "configmaps", "coxswain-ingress-hosts"},
+    {"system:coxswain-ingress", "create,patch,update", "core", "events"},
     {"system:auth-delegator", "create", "authentication.k8s.io", "tokenreviews"},
     {"system:auth-delegator", "create", "authorization.k8s.io", "subjectaccessreviews"},
     {"system:persistent-volume-provisioner", "get,list,watch,create,delete", "core", "persistentvolumes"},
@@ -183,6 +201,8 @@ constexpr Subject kSubjects[] = {
     {"system:kube-controller-manager", "User", "system:kube-controller-manager"},
     {"system:kube-dns", "ServiceAccount", "kube-dns"},
     {"system:coxswain-dns", "User", "system:coxswain-dns"},
+    {"system:cloud-controller-manager", "User", "system:cloud-controller-manager"},
+    {"system:coxswain-ingress", "User", "system:coxswain-ingress"},
     {"system:service-account-issuer-discovery", "Group", "system:serviceaccounts"},
 };
 

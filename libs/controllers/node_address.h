@@ -1,0 +1,35 @@
+// A node, for those that tell clients where to reach it.
+#pragma once
+
+#include <string>
+
+#include "libs/api/rules/routable.h"
+#include "libs/client/core_kinds.h"
+#include "libs/common/json/members.h"
+
+namespace coxswain::controllers {
+
+struct NodeAddress : client::NodeKind {
+  struct Metadata {
+    std::string namespace_, name, resourceVersion;
+  } metadata;
+  Ipv4Address address = 0;  // its first InternalIP that can be routed; 0: it has none
+  bool balances = false;    // it is ready, and no label keeps load balancers away from it
+};
+
+inline void from_json(const json::Value& value, NodeAddress& node) {
+  node.metadata.name = value.get_string_path({"metadata", "name"});
+  node.metadata.resourceVersion = value.get_string_path({"metadata", "resourceVersion"});
+  for (const json::Value& entry : json::list_at_path(value, {"status", "addresses"})) {
+    const Ipv4Address address = parse_ipv4(entry.get_string("address")).value_or(0);
+    if (node.address == 0 && entry.get_string("type") == "InternalIP" && !api::is_special(address))
+      node.address = address;
+  }
+  if (value.find_path({"metadata", "labels", "node.kubernetes.io/exclude-from-external-load-balancers"}))
+    return;
+  for (const json::Value& condition : json::list_at_path(value, {"status", "conditions"})) {
+    if (condition.get_string("type") == "Ready") node.balances = condition.get_string("status") == "True";
+  }
+}
+
+}  // namespace coxswain::controllers

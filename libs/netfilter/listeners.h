@@ -1,0 +1,30 @@
+// The ports at which programs of this machine wait for clients. A packet rule for such a port would take
+// their clients away.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <set>
+
+#include "libs/netfilter/address.h"
+
+namespace coxswain::netfilter {
+
+struct Listener {
+  Address address = 0;  // 0: all addresses of the machine
+  std::uint8_t protocol = 0;
+  std::uint16_t port = 0;
+  auto operator<=>(const Listener&) const = default;
+};
+
+// Those of TCP and UDP in this network namespace that IPv4 clients can reach. It takes some milliseconds.
+std::set<Listener> read_listeners();
+
+// Whether a program gets what is sent to `place`, whose address is one of this machine.
+inline bool is_listening(const std::set<Listener>& listeners, const Listener& place) {
+  return listeners.contains(place) || listeners.contains({0, place.protocol, place.port});
+}
+
+bool is_own_address(Address address);
+
+}  // namespace coxswain::netfilter

@@ -1,0 +1,25 @@
+// The ingress controller creates its IngressClass, and the ConfigMap that says whose hosts are whose. A role
+// cannot limit the names of new objects.
+#include "libs/registry/admission/plugin.h"
+
+namespace coxswain::registry {
+namespace {
+
+std::string refuse_ingress_controller(Surroundings&, const Operation& operation) {
+  if (operation.user->name != "system:coxswain-ingress") return {};
+  const std::string name = operation.object.get_string_path({"metadata", "name"});
+  if (operation.resource == "configmaps" &&
+      (operation.ns != "kube-system" || name != "coxswain-ingress-hosts"))
+    return "the ingress controller may only write the ConfigMap kube-system/coxswain-ingress-hosts";
+  if (operation.resource == "ingressclasses" && name != "coxswain")
+    return "the ingress controller may only write the IngressClass coxswain";
+  return {};
+}
+
+}  // namespace
+
+AdmissionPlugin ingress_controller() {
+  return {.name = "", .order = 32, .validate = refuse_ingress_controller};
+}
+
+}  // namespace coxswain::registry

@@ -1,0 +1,169 @@
+#include "services/cloud-controller-manager/node_provider.h"
+
+#include <netinet/in.h>
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+namespace coxswain::cloud {
+namespace {
+
+constexpr const char* kClass = "coxswain.io/nodes";
+constexpr int kSshPort = 22;
+// The status lists each port for each address, so both are limited.
+constexpr std::size_t kMostPorts = 100, kMostAddresses = 32;
+
+using Port = std::pair<std::string, int>;  // protocol and number
+
+std::set<Port> wanted_ports(const Service& service) {
+  std::set<Port> out;
+  for (const auto& port : service.spec.ports) out.emplace(port.protocol, port.port);
+  return out;
+}
+
+std::set<Port> held_ports(const Service& service) {
+  std::set<Port> out;
+  for (const LoadBalancerIngress& address : service.status.loadBalancer.ingress) {
+    for (const auto& port : address.ports) out.emplace(port.protocol, port.port);
+  }
+  return out;
+}
+
+// The nodes that clients should use. When none is fit, worse ones are named: a Service without an address
+// would lose its ports.
+std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& nodes) {
+  const std::string& chosen = wish.service->spec.loadBalancerIP;
+  const std::optional<Ipv4Address> chosen_address = parse_ipv4(chosen);
+  std::set<Ipv4Address> serving, ready, all;
+  for (const Node& node : nodes) {
+    if (!chosen.empty() && chosen_address != node.address) continue;
+    all.insert(node.address);
+    if (node.balances) ready.insert(node.address);
+    if (node.balances && wish.nodes_with_endpoints.contains(node.name)) serving.insert(node.address);
+  }
+  std::set<Ipv4Address> out = !serving.empty() ? serving : !ready.empty() ? ready : all;
+  while (out.size() > kMostAddresses) out.erase(std::prev(out.end()));
+  return out;
+}
+
+class PortSharing {
+ public:
+  PortSharing(const Cluster& cluster, const PortRules& rules, const std::set<netfilter::Listener>& listeners,
+              const std::set<Ipv4Address>& own)
+      : cluster_(cluster), rules_(rules), listeners_(listeners), own_(own) {
+    std::set<std::string> nodes;
+    for (const Node& node : cluster.nodes) nodes.insert(ipv4_text(node.address));
+    const auto is_node = [&](const std::string& ip) { return nodes.contains(ip); };
+    // Age decides only among Services that do not have the port yet. Else the user of an old Service could
+    // take any port, by adding it. kube-proxy follows the status, so a port is held until it has left it,
+    // also when the Service no longer wants it or is being deleted.
+    for (const ServicePtr& service : cluster.outward) {
+      if (service->spec.loadBalancerClass.value_or(kClass) != kClass &&
+          std::ranges::none_of(service->status.loadBalancer.ingress, is_node, &LoadBalancerIngress::ip))
+        continue;
+      for (const Port& port : held_ports(*service)) holders_.try_emplace(port, service.get());
+    }
+    for (const ServicePtr& service : cluster.outward) {
+      if (std::ranges::none_of(service->spec.externalIPs, is_node)) continue;
+      for (const Port& port : wanted_ports(*service)) holders_.try_emplace(port, service.get());
+    }
+  }
+
+  // A new Service gets all of its ports or none. One that has ports keeps those that it can.
+  Grant grant(const Wish& wish) {
+    const Service& service = *wish.service;
+    const std::set<Ipv4Address> addresses = addresses_for(wish, cluster_.nodes);
+    if (addresses.empty() && service.spec.loadBalancerIP.empty())
+      return {{}, "no node has an IPv4 address yet: see kubectl get nodes -o wide"};
+    if (addresses.empty())
+      return {{}, "spec.loadBalancerIP is not the address of a node: remove it, or name a node's"};
+    if (service.spec.ports.size() > kMostPorts)
+      return {{}, "a load balancer can have " + std::to_string(kMostPorts) + " ports: divide the Service"};
+    Grant out;
+    std::vector<api::core::v1::PortStatus> ports;
+    for (const Port& port : wanted_ports(service)) {
+      const std::string why = refusal(service, port);
+      if (why.empty())
+        ports.push_back({port.second, port.first, std::nullopt});
+      else if (out.problem.empty())
+        out.problem = "port " + std::to_string(port.second) + "/" + port.first + " of the nodes " + why;
+    }
+    if (ports.empty() || (!out.problem.empty() && held_ports(service).empty())) return out;
+    for (const auto& port : ports) holders_.try_emplace({port.protocol, port.port}, &service);
+    for (const Ipv4Address address : addresses)
+      out.addresses.push_back({ipv4_text(address), "", "VIP", ports});
+    return out;
+  }
+
+ private:
+  std::string refusal(const Service& service, const Port& port) const {
+    const auto& [protocol, number] = port;
+    const std::string choose = ": choose another port in spec.ports";
+    if (number == kSshPort || rules_.reserved.contains(static_cast<std::uint16_t>(number)))
+      return "is kept for the cluster's own machines" + choose;
+    if (number >= rules_.first_node_port && number <= rules_.last_node_port)
+      return "is in the range of node ports" + choose;
+    if (protocol == "TCP" && cluster_.ingress_ports.contains(number))
+      return "serves the Ingresses: make an Ingress for this Service, or choose another port in spec.ports";
+    const std::uint8_t code = protocol == "TCP"   ? IPPROTO_TCP
+                              : protocol == "UDP" ? IPPROTO_UDP
+                                                  : IPPROTO_SCTP;
+    for (const Ipv4Address address : own_) {
+      if (netfilter::is_listening(listeners_, {address, code, static_cast<std::uint16_t>(number)}))
+        return "belongs to a program on " + ipv4_text(address) + choose;
+    }
+    const auto holder = holders_.find(port);
+    if (holder == holders_.end() || holder->second->metadata.uid == service.metadata.uid) return {};
+    // The user may not be allowed to know the names in other namespaces.
+    const auto& other = holder->second->metadata;
+    return (other.namespace_ == service.metadata.namespace_ ? "belongs to the Service " + other.name
+                                                            : "belongs to a Service of another namespace") +
+           choose;
+  }
+
+  const Cluster& cluster_;
+  const PortRules& rules_;
+  const std::set<netfilter::Listener>& listeners_;
+  const std::set<Ipv4Address>& own_;
+  std::map<Port, const Service*> holders_;
+};
+
+class NodeProvider final : public Provider {
+ public:
+  explicit NodeProvider(PortRules rules) : rules_(std::move(rules)) {}
+  std::string_view class_name() const override { return kClass; }
+
+  // It sees the programs of its own machine only. On other nodes, kube-proxy protects them.
+  std::vector<Grant> ensure(const Cluster& cluster) override {
+    std::set<Ipv4Address> own;
+    for (const Node& node : cluster.nodes) {
+      if (netfilter::is_own_address(node.address)) own.insert(node.address);
+    }
+    return share_ports(cluster, rules_, netfilter::read_listeners(), own);
+  }
+
+  // The status of the Service is all that there is of its load balancer.
+  Result<void> remove(const Service&) override { return {}; }
+
+ private:
+  const PortRules rules_;
+};
+
+}  // namespace
+
+std::vector<Grant> share_ports(const Cluster& cluster, const PortRules& rules,
+                               const std::set<netfilter::Listener>& listeners,
+                               const std::set<Ipv4Address>& own) {
+  PortSharing sharing(cluster, rules, listeners, own);
+  std::vector<Grant> out;
+  for (const Wish& wish : cluster.wishes) out.push_back(sharing.grant(wish));
+  return out;
+}
+
+std::unique_ptr<Provider> make_node_provider(PortRules rules) {
+  return std::make_unique<NodeProvider>(std::move(rules));
+}
+
+}  // namespace coxswain::cloud

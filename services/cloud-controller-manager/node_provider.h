@@ -1,0 +1,29 @@
+// The provider for clusters without a cloud. A load balancer is a set of ports on the addresses of the nodes,
+// and kube-proxy routes them. So all Services share the ports with each other and with the machines. The
+// status of a Service lists its ports, and no other Service gets them while it does (decision 0032).
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "libs/api/rules/host_ports.h"
+#include "libs/netfilter/listeners.h"
+#include "services/cloud-controller-manager/provider.h"
+
+namespace coxswain::cloud {
+
+struct PortRules {
+  std::set<std::uint16_t> reserved = api::kDaemonPorts;  // beside that of SSH
+  std::int64_t first_node_port = 30000, last_node_port = 32767;
+};
+
+// Pure. `listeners` are the programs of the machine that has the nodes with the addresses `own`.
+std::vector<Grant> share_ports(const Cluster& cluster, const PortRules& rules,
+                               const std::set<netfilter::Listener>& listeners,
+                               const std::set<Ipv4Address>& own);
+
+std::unique_ptr<Provider> make_node_provider(PortRules rules);
+
+}  // namespace coxswain::cloud

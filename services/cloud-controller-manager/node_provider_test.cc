@@ -1,0 +1,113 @@
+#include "services/cloud-controller-manager/node_provider.h"
+
+#include <catch2/catch.hpp>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/json/json.h"
+
+using namespace coxswain;
+using namespace coxswain::cloud;
+
+namespace {
+
+const Ipv4Address kFirst = *parse_ipv4("192.0.2.1");
+
+// `held`: the ports that its status lists.
+std::shared_ptr<Service> balanced(const std::string& ns, const std::vector<int>& ports,
+                                  const std::vector<int>& held = {}) {
+  static int count = 0;
+  auto out = std::make_shared<Service>();
+  out->metadata.namespace_ = ns;
+  out->metadata.name = "web";
+  out->metadata.uid = std::to_string(++count);
+  for (const int port : ports) out->spec.ports.push_back({.protocol = "TCP", .port = port});
+  for (const int port : held) out->status.loadBalancer.ingress.push_back({.ports = {{port, "TCP"}}});
+  return out;
+}
+
+Cluster cluster_of(const std::vector<ServicePtr>& services) {
+  Cluster out{.nodes = {{"n1", kFirst, true}, {"n2", kFirst + 1, true}, {"n3", kFirst + 2, false}}};
+  out.outward = services;
+  for (const ServicePtr& service : services) out.wishes.push_back({service, {}});
+  return out;
+}
+
+// For each Service its ports, and the problem. Programs listen at 5432, and at 631 of loopback.
+std::vector<std::string> outcome(const Cluster& cluster) {
+  std::vector<std::string> out;
+  for (const Grant& grant : share_ports(cluster, {}, {{0, 6, 5432}, {0x7f000001, 6, 631}}, {kFirst})) {
+    std::string text;
+    if (!grant.addresses.empty())
+      for (const auto& port : grant.addresses[0].ports) text += std::to_string(port.port) + " ";
+    out.push_back(text + "|" + grant.problem);
+  }
+  return out;
+}
+
+std::string addresses(const Cluster& cluster) {
+  std::vector<std::string> out;
+  const std::vector<Grant> grants = share_ports(cluster, {}, {}, {});
+  for (const auto& address : grants[0].addresses) out.push_back(address.ip);
+  return join(out, " ");
+}
+
+}  // namespace
+
+TEST_CASE("no load balancer gets a port of the machine or of the cluster") {
+  const std::vector<std::pair<int, const char*>> rows{{22, "is kept for"},
+                                                      {6443, "is kept for"},
+                                                      {10250, "is kept for"},
+                                                      {30080, "is in the range of node ports"},
+                                                      {5432, "belongs to a program on 192.0.2.1"},
+                                                      {443, "serves the Ingresses"}};
+  for (const auto& [port, why] : rows) {
+    Cluster cluster = cluster_of({balanced("a", {80, port})});
+    cluster.ingress_ports = {443};
+    CHECK_THAT(outcome(cluster)[0],
+               Catch::StartsWith("|port " + std::to_string(port) + "/TCP of the nodes " + why));
+  }
+  CHECK(outcome(cluster_of({balanced("a", {631})}))[0] == "631 |");
+}
+
+TEST_CASE("a port belongs to the Service that has it, and a free one to the oldest") {
+  auto found = outcome(cluster_of({balanced("a", {80}), balanced("a", {80, 81}), balanced("b", {81})}));
+  CHECK(found[0] == "80 |");
+  CHECK_THAT(found[1], Catch::StartsWith("|port 80/TCP of the nodes belongs to the Service web"));
+  CHECK(found[2] == "81 |");
+
+  found = outcome(cluster_of({balanced("old", {80, 81}, {81}), balanced("young", {80}, {80})}));
+  CHECK_THAT(found[0],
+             Catch::StartsWith("81 |port 80/TCP of the nodes belongs to a Service of another namespace"));
+  CHECK(found[1] == "80 |");
+}
+
+TEST_CASE("a port is free only when it has left the status of its last Service") {
+  Cluster cluster = cluster_of({balanced("changed", {81}, {80}), balanced("b", {80})});
+  CHECK(outcome(cluster)[0] == "81 |");
+  CHECK_THAT(outcome(cluster)[1], Catch::StartsWith("|port 80/TCP"));
+  cluster.wishes.erase(cluster.wishes.begin());  // it is being deleted
+  CHECK_THAT(outcome(cluster)[0], Catch::StartsWith("|port 80/TCP"));
+}
+
+TEST_CASE("a new load balancer takes no port from externalIPs, and loses none to them") {
+  const auto external = balanced("a", {80, 81});
+  external->spec.externalIPs = {"192.0.2.2"};
+  Cluster cluster = cluster_of({balanced("b", {80}), balanced("c", {81}, {81})});
+  cluster.outward.insert(cluster.outward.begin(), external);
+  CHECK_THAT(outcome(cluster)[0], Catch::StartsWith("|port 80/TCP"));
+  CHECK(outcome(cluster)[1] == "81 |");
+}
+
+TEST_CASE("the addresses are those of the best nodes") {
+  const auto service = balanced("a", {80});
+  Cluster cluster = cluster_of({service});
+  CHECK(addresses(cluster) == "192.0.2.1 192.0.2.2");
+  cluster.wishes[0].nodes_with_endpoints = {"n2", "n3"};
+  CHECK(addresses(cluster) == "192.0.2.2");
+  for (Node& node : cluster.nodes) node.balances = false;
+  CHECK(addresses(cluster) == "192.0.2.1 192.0.2.2 192.0.2.3");
+  service->spec.loadBalancerIP = "192.0.2.3";
+  CHECK(addresses(cluster) == "192.0.2.3");
+  service->spec.loadBalancerIP = "8.8.8.8";
+  CHECK_THAT(outcome(cluster)[0], Catch::StartsWith("|spec.loadBalancerIP is not"));
+}

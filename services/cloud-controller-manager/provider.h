@@ -1,0 +1,58 @@
+// What makes load balancers: a cloud, or the nodes of the cluster. A new provider is a class of this type,
+// and a name for --cloud-provider in main.cc.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/types/core_v1.h"
+#include "libs/common/base/ipv4.h"
+#include "libs/common/base/result.h"
+
+namespace coxswain::cloud {
+
+using api::core::v1::LoadBalancerIngress;
+using api::core::v1::Service;
+using ServicePtr = std::shared_ptr<const Service>;
+
+// A Service that wants a load balancer of this provider.
+struct Wish {
+  ServicePtr service;
+  std::set<std::string> nodes_with_endpoints;  // only with `externalTrafficPolicy: Local`
+};
+
+struct Node {
+  std::string name;
+  Ipv4Address address = 0;
+  bool balances = false;  // load balancers may send traffic to it
+};
+
+struct Cluster {
+  std::vector<Wish> wishes;  // the oldest first
+  std::vector<Node> nodes;
+  std::vector<ServicePtr> outward;  // all Services with a load balancer of any class, or with externalIPs
+  std::set<int> ingress_ports;      // TCP ports at which a node answers for Ingresses
+};
+
+struct Grant {
+  std::vector<LoadBalancerIngress> addresses;  // for the status of the Service
+  std::string problem;                         // for its user: what is refused, and what to do
+};
+
+// One thread calls it. Both functions are called again and again with the same objects, also after a crash.
+class Provider {
+ public:
+  virtual ~Provider() = default;
+  // Services with this loadBalancerClass are its own, like those without a class.
+  virtual std::string_view class_name() const = 0;
+  // Makes or changes the load balancers, and returns one grant for each wish. It sees all wishes together,
+  // because they may compete for the same addresses.
+  virtual std::vector<Grant> ensure(const Cluster& cluster) = 0;
+  // The Service keeps its finalizer until this has succeeded.
+  virtual Result<void> remove(const Service& service) = 0;
+};
+
+}  // namespace coxswain::cloud

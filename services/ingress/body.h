@@ -1,0 +1,33 @@
+// Passes the body of one message on as it arrives. Chunks are decoded and written anew, without extensions
+// and trailers. Pure.
+#pragma once
+
+#include <string>
+
+#include "libs/http/chunked_body.h"
+#include "services/ingress/head.h"
+
+namespace coxswain::ingress {
+
+class Body {
+ public:
+  Body() = default;
+  Body(const Framing& framing, bool write_chunks);
+
+  // Moves what belongs to the body from `in` to `out`. False: it is malformed.
+  bool pass(std::string& in, std::string& out);
+  // The sender has closed its connection in order, and all its bytes have been passed.
+  void end(std::string& out);
+  bool done() const { return done_; }
+
+ private:
+  void write(std::string_view data, std::string& out) const;
+  void finish(std::string& out);
+
+  Framing framing_;  // `length` is what is still to come
+  http::ChunkedBody chunks_;
+  bool write_chunks_ = false;
+  bool done_ = true;
+};
+
+}  // namespace coxswain::ingress

@@ -1,0 +1,106 @@
+#include "services/ingress/certificate.h"
+
+#include <openssl/core_names.h>
+#include <openssl/ssl.h>
+
+#include <vector>
+
+#include "libs/common/pki/openssl_parts.h"
+#include "libs/common/tls/certificate_list.h"
+
+namespace coxswain::ingress {
+
+struct Certificate {
+  std::vector<pki::Certificate> chain;  // its own comes first
+  pki::Key key;
+};
+
+namespace {
+
+Error unusable(const std::string& why) {
+  ERR_clear_error();
+  return make_error(ErrorCode::kInvalidArgument, why);
+}
+
+struct PemBlock {
+  std::string name, der;
+};
+
+// OpenSSL's readers of PEM decode what they find at once, and ask the terminal for passwords.
+std::vector<PemBlock> pem_blocks(const std::string& pem) {
+  const pki::Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+  std::vector<PemBlock> out;
+  char *name = nullptr, *header = nullptr;
+  unsigned char* data = nullptr;
+  for (long size = 0; PEM_read_bio(bio.get(), &name, &header, &data, &size) == 1;) {
+    out.push_back({name, std::string(reinterpret_cast<char*>(data), static_cast<std::size_t>(size))});
+    OPENSSL_free(name);
+    OPENSSL_free(header);
+    OPENSSL_free(data);
+  }
+  ERR_clear_error();
+  return out;
+}
+
+int bits_of(const EVP_PKEY* key, const char* part) {
+  BIGNUM* number = nullptr;
+  const int bits = EVP_PKEY_get_bn_param(key, part, &number) == 1 ? BN_num_bits(number) : 0;
+  BN_clear_free(number);
+  return bits;
+}
+
+// The parts of an RSA key need not fit its modulus, and each of them can make a signature slow.
+bool is_quick_to_use(const EVP_PKEY* key) {
+  if (EVP_PKEY_is_a(key, "EC") == 1 || EVP_PKEY_is_a(key, "ED25519") == 1) return true;
+  const int bits = EVP_PKEY_get_bits(key);
+  if (EVP_PKEY_is_a(key, "RSA") != 1 || bits < 2048 || bits > 4096) return false;
+  for (const char* half : {OSSL_PKEY_PARAM_RSA_FACTOR1, OSSL_PKEY_PARAM_RSA_FACTOR2,
+                           OSSL_PKEY_PARAM_RSA_EXPONENT1, OSSL_PKEY_PARAM_RSA_EXPONENT2}) {
+    if (bits_of(key, half) > bits / 2 + 64) return false;
+  }
+  return bits_of(key, OSSL_PKEY_PARAM_RSA_E) <= 33 && bits_of(key, OSSL_PKEY_PARAM_RSA_D) <= bits &&
+         bits_of(key, OSSL_PKEY_PARAM_RSA_FACTOR3) == 0;
+}
+
+}  // namespace
+
+Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std::string& key_pem) {
+  constexpr std::size_t kLongestKey = 2'500;  // in DER; RSA with 4096 bits takes 2,400
+  const std::string kinds =
+      ": use RSA with 2048 to 4096 bits, P-256, P-384, P-521 or Ed25519, without a password";
+  auto out = std::make_shared<Certificate>();
+  for (const PemBlock& block : pem_blocks(chain_pem)) {
+    if (block.name != "CERTIFICATE") continue;
+    if (out->chain.size() == tls::kMostCertificates)
+      return unusable("has too many certificates: leave out those that clients do not need");
+    if (!tls::has_cheap_key(block.der)) return unusable("has a certificate that cannot be used" + kinds);
+    const auto* bytes = reinterpret_cast<const unsigned char*>(block.der.data());
+    out->chain.emplace_back(d2i_X509(nullptr, &bytes, static_cast<long>(block.der.size())));
+    if (!out->chain.back()) return unusable("has a damaged certificate: write tls.crt again");
+  }
+  if (out->chain.empty()) return unusable("has no certificate: put one into tls.crt, in PEM");
+  for (const PemBlock& block : pem_blocks(key_pem)) {
+    if (!block.name.ends_with("PRIVATE KEY")) continue;
+    const auto* bytes = reinterpret_cast<const unsigned char*>(block.der.data());
+    if (block.der.size() <= kLongestKey)
+      out->key.reset(d2i_AutoPrivateKey(nullptr, &bytes, static_cast<long>(block.der.size())));
+    break;
+  }
+  if (!out->key || !is_quick_to_use(out->key.get())) return unusable("has no key that can be used" + kinds);
+  if (X509_check_private_key(out->chain[0].get(), out->key.get()) != 1)
+    return unusable("has the key of another certificate: tls.key must belong to the first one in tls.crt");
+  ERR_clear_error();
+  return CertificatePtr(std::move(out));
+}
+
+bool show_certificate(const Certificate& certificate, SSL* connection) {
+  SSL_certs_clear(connection);  // a client may say hello twice
+  if (SSL_use_cert_and_key(connection, certificate.chain[0].get(), certificate.key.get(), nullptr, 1) != 1)
+    return false;
+  for (std::size_t i = 1; i < certificate.chain.size(); ++i) {
+    if (SSL_add1_chain_cert(connection, certificate.chain[i].get()) != 1) return false;
+  }
+  return true;
+}
+
+}  // namespace coxswain::ingress

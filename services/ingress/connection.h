@@ -1,0 +1,60 @@
+// The sockets of one Session: that of its client, with or without TLS, and that to a backend.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "libs/common/files/descriptor.h"
+#include "libs/common/tls/context.h"
+#include "services/ingress/session.h"
+
+struct ssl_st;  // SSL
+
+namespace coxswain::ingress {
+
+// For connections that choose their certificates by the name that the client asks for.
+Result<tls::Context> make_tls_context();
+
+class Connection {
+ public:
+  // Its sockets tell `epoll` of their edges, with `id`. `context` is used when client.tls is set.
+  Connection(Descriptor socket, const Client& client, ssl_ctx_st* context, int epoll, std::uint64_t id,
+             std::int64_t now_ms);
+  ~Connection();
+
+  enum class State {
+    kWaits,  // for an event of a socket
+    kBusy,   // it has had its turn, and can do more
+    kClosed,
+  };
+  State work(const Table& table, std::int64_t now_ms);
+  bool is_late(std::int64_t now_ms) const;
+  void time_out(std::int64_t now_ms);  // call work() next
+
+  bool choose_certificate(const char* host);  // OpenSSL calls it, during work()
+
+ private:
+  // Each returns whether something has happened.
+  bool read_client();
+  bool write_client();
+  bool follow_link(std::int64_t now_ms);
+  bool read_backend();
+  bool write_backend();
+  bool watch(const Descriptor& socket) const;
+  bool is_connecting() const { return backend_ && !connected_; }
+
+  const int epoll_;
+  const std::uint64_t id_;
+  Session session_;
+  Descriptor client_, backend_;
+  ssl_st* tls_ = nullptr;
+  const Table* table_ = nullptr;  // during work()
+  std::uint64_t link_ = 0;        // of the session, that backend_ belongs to
+  bool connected_ = false;
+  bool client_ended_ = false, broken_ = false;
+  // All is sent. To close a socket with unread bytes would reset it, and the client could lose the answer.
+  bool lingers_ = false;
+  std::int64_t moved_ms_, link_ms_ = 0;
+};
+
+}  // namespace coxswain::ingress

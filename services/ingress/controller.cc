@@ -1,0 +1,338 @@
+#include "services/ingress/controller.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "libs/api/rules/service_of.h"
+#include "libs/client/event_recorder.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/log/log.h"
+#include "libs/common/log/throttle.h"
+#include "libs/controllers/builder.h"
+#include "libs/controllers/node_address.h"
+#include "libs/controllers/status_writer.h"
+#include "services/ingress/certificate.h"
+
+namespace coxswain::ingress {
+namespace {
+
+using api::core::v1::ConfigMap;
+using api::core::v1::Service;
+using api::discovery::v1::EndpointSlice;
+using api::networking::v1::IngressClass;
+using Address = api::networking::v1::IngressLoadBalancerIngress;
+using controllers::NodeAddress;
+using Keys = std::vector<std::string>;
+
+constexpr const char* kAll = "all";  // the only key
+constexpr const char* kController = "coxswain.io/ingress";
+constexpr const char* kClass = "coxswain";
+constexpr const char* kIsDefault = "ingressclass.kubernetes.io/is-default-class";
+constexpr const char* kOwnersNamespace = "kube-system";
+constexpr const char* kOwnersName = "coxswain-ingress-hosts";
+constexpr std::int64_t kRetryMs = 2'000, kRemindMs = 30 * 60'000;  // events expire after an hour
+constexpr int kMostWrites = 50;                                    // in one round: new endpoints wait for it
+
+const client::ReflectorOptions kOwnersView{.ns = kOwnersNamespace,
+                                           .field_selector = std::string("metadata.name=") + kOwnersName};
+const client::ReflectorOptions kTlsView{.field_selector = "type=kubernetes.io/tls"};
+
+struct TlsSecret {
+  static constexpr std::string_view kGroup = "";
+  static constexpr std::string_view kVersion = "v1";
+  static constexpr std::string_view kKind = "Secret";
+  static constexpr std::string_view kPlural = "secrets";
+  static constexpr bool kNamespaced = true;
+
+  struct Metadata {
+    std::string namespace_, name, resourceVersion;
+  } metadata;
+  std::string chain, key;
+  mutable std::optional<Result<CertificatePtr>> read;  // by the worker, when an Ingress first needs it
+};
+
+void from_json(const json::Value& value, TlsSecret& secret) {
+  constexpr std::size_t kMostBytes = 64 * 1024;
+  secret.metadata = {value.get_string_path({"metadata", "namespace"}),
+                     value.get_string_path({"metadata", "name"}),
+                     value.get_string_path({"metadata", "resourceVersion"})};
+  const std::string chain = value.get_string_path({"data", "tls.crt"}),
+                    key = value.get_string_path({"data", "tls.key"});
+  if (chain.size() + key.size() > kMostBytes) {
+    secret.read = make_error(ErrorCode::kInvalidArgument,
+                             "is too large: leave out the certificates that clients do not need");
+    return;
+  }
+  secret.chain = base64_decode(chain).value_or("");
+  secret.key = base64_decode(key).value_or("");
+}
+
+// An index: "ADDRESS:PORT" of the TCP ports that the load balancer of a Service has.
+Keys balanced_ports(const Service& service) {
+  Keys out;
+  for (const auto& address : service.status.loadBalancer.ingress) {
+    for (const auto& port : address.ports) {
+      if (port.protocol == "TCP") out.push_back(address.ip + ":" + std::to_string(port.port));
+    }
+  }
+  return out;
+}
+
+bool is_default(const IngressClass& one) {
+  const auto found = one.metadata.annotations.find(kIsDefault);
+  return found != one.metadata.annotations.end() && found->second == "true";
+}
+
+json::Value status_with(const std::vector<Address>& addresses) {
+  json::Value list;  // null removes the list
+  for (const Address& address : addresses) list.push_back(client::encode(address));
+  return json::Value::object({{"loadBalancer", json::Value::object({{"ingress", std::move(list)}})}});
+}
+
+class Ingresses {
+ public:
+  explicit Ingresses(Context& context)
+      : context_(context),
+        ingresses_(context.informers.get<Ingress>().lister()),
+        classes_(context.informers.get<IngressClass>().lister()),
+        services_(context.informers.get<Service>().lister()),
+        slices_(context.informers.get<EndpointSlice>().lister()),
+        secrets_(context.informers.get<TlsSecret>(kTlsView).lister()),
+        owners_(context.informers.get<ConfigMap>(kOwnersView).lister()),
+        nodes_(context.informers.get<NodeAddress>().lister()) {}
+
+  template <typename T>
+  Keys beside_an_ingress(const T& object) const {
+    return ingresses_.list(object.metadata.namespace_).empty() ? Keys{} : Keys{kAll};
+  }
+
+  ReconcileResult reconcile(const std::string&) {
+    retry_ = false;
+    writes_ = 0;
+    keep_class();
+    look_at_nodes();
+    const auto recorded = owners_.get(kOwnersNamespace, kOwnersName);
+    Plan plan = make_plan(objects(recorded.get()), guard());
+    const bool any = std::ranges::any_of(plan.reports, &Report::served);
+    const bool any_tls = std::ranges::any_of(
+        plan.reports, [](const Report& r) { return r.served && !r.ingress->spec.tls.empty(); });
+    const std::array<std::string, 2> closed{keep_door(kHttp, any), keep_door(kHttps, any_tls)};
+    context_.server.set(std::make_shared<const Table>(std::move(plan.table)), doors_);
+    // A host is safe from other namespaces before its user sees an address.
+    const bool is_recorded = record_owners(recorded.get(), plan.owners);
+
+    std::map<std::string, Told> before = std::exchange(told_, {});
+    for (Report& report : plan.reports) {
+      Address own{own_address_, "", {}};
+      for (const std::size_t door : {kHttp, kHttps}) {
+        if (!report.served || (door == kHttps && report.ingress->spec.tls.empty())) continue;
+        if (doors_[door])
+          own.ports.push_back({doors_[door]->port, "TCP", std::nullopt});
+        else
+          report.problems.push_back(closed[door]);
+      }
+      if (is_recorded || own.ports.empty()) publish(*report.ingress, own);
+      tell(report, before[client::key_of(*report.ingress)]);
+    }
+    // These have another class now. Their new controller may write the same address, so this happens once.
+    for (auto& [key, told] : before) {
+      const IngressPtr left = told_.contains(key) ? nullptr : ingresses_.get(key);
+      if (left && !publish(*left, {own_address_, "", {}})) told_[key] = told;
+    }
+    if (writes_ == kMostWrites) return Requeue::after(0);
+    if (retry_) return Requeue::after(kRetryMs);
+    return plan.reports.empty() ? Requeue::none() : Requeue::after(kRemindMs);
+  }
+
+ private:
+  struct Told {
+    std::string problems;
+    std::int64_t at_ms = 0;
+  };
+
+  // Other nodes write the same objects, so a conflict is usual.
+  template <typename T>
+  bool succeeded(const api::ApiResult<T>& done, const char* what) {
+    if (done.ok()) return true;
+    retry_ = true;
+    if (!client::is_conflict(done.error()) && !client::is_already_exists(done.error()) && throttle_.due(what))
+      log_warning("cannot write an object; trying again",
+                  {{"object", what}, {"error", done.error().message}});
+    return false;
+  }
+
+  void keep_class() {
+    const auto classes = classes_.list();
+    if (std::ranges::any_of(classes, [](const auto& one) {
+          return one->spec.controller == kController || one->metadata.name == kClass;
+        }))
+      return;
+    IngressClass own;
+    own.metadata.name = kClass;
+    own.spec.controller = kController;
+    if (std::ranges::none_of(classes, [](const auto& one) { return is_default(*one); }))
+      own.metadata.annotations[kIsDefault] = "true";
+    succeeded(context_.client.create(own), "the IngressClass");
+  }
+
+  void look_at_nodes() {
+    own_address_.clear();
+    node_addresses_.clear();
+    for (const auto& node : nodes_.list()) {
+      if (node->address == 0) continue;
+      node_addresses_.insert(node->address);
+      if (node->metadata.name == context_.settings.node_name) own_address_ = ipv4_text(node->address);
+    }
+  }
+
+  Guard guard() const {
+    Guard out = context_.settings.guard;
+    for (const Ipv4Address address : node_addresses_) {
+      for (const std::uint16_t port : context_.settings.ports) out.proxies.insert({address, port});
+    }
+    return out;
+  }
+
+  Objects objects(const ConfigMap* recorded) const {
+    std::set<std::string> names;  // "": the default class is one of them
+    for (const auto& one : classes_.list()) {
+      if (one->spec.controller != kController) continue;
+      names.insert(one->metadata.name);
+      if (is_default(*one)) names.insert("");
+    }
+    Objects out;
+    for (const IngressPtr& ingress : ingresses_.list()) {
+      const auto& annotations = ingress->metadata.annotations;
+      const auto old_form = annotations.find("kubernetes.io/ingress.class");
+      if (names.contains(
+              ingress->spec.ingressClassName.value_or(old_form == annotations.end() ? "" : old_form->second)))
+        out.ingresses.push_back(ingress);
+    }
+    if (recorded != nullptr) out.owners = recorded->data;
+    out.service = [this](const std::string& key) { return services_.get(key); };
+    out.slices = [this](const std::string& key) { return slices_.by_index(api::service_of, key); };
+    out.certificate = [this](const std::string& key) -> Result<CertificatePtr> {
+      const auto secret = secrets_.get(key);
+      if (!secret)
+        return make_error(ErrorCode::kNotFound,
+                          "does not exist in this namespace with the type kubernetes.io/tls: run kubectl "
+                          "create secret tls");
+      if (!secret->read) secret->read = read_certificate(secret->chain, secret->key);
+      return *secret->read;
+    };
+    return out;
+  }
+
+  // Holds a port of the machine only while an Ingress needs it. Returns why it cannot be opened.
+  std::string keep_door(std::size_t door, bool needed) {
+    if (!needed) doors_[door] = nullptr;
+    if (!needed || doors_[door]) return {};
+    const std::string port = std::to_string(context_.settings.ports[door]);
+    std::string why = "belongs to a Service of the type LoadBalancer: give that Service another port";
+    if (services_.by_index(balanced_ports, own_address_ + ":" + port).empty()) {
+      auto opened = open_door(context_.settings.ports[door]);
+      if (opened.ok()) {
+        doors_[door] = std::move(*opened);
+        log_info("listening", {{"port", port}});
+        return {};
+      }
+      why = opened.error().code == ErrorCode::kAlreadyExists
+                ? "belongs to another program: stop that program"
+                : "cannot be opened (" + opened.error().message + "): run coxswain-ingress as root";
+    }
+    retry_ = true;
+    why = "port " + port + " of the node " + context_.settings.node_name + " " + why +
+          ", or start coxswain-ingress with another " + (door == kHttp ? "--http-port" : "--https-port");
+    if (throttle_.due(port)) log_warning(why);
+    return why;
+  }
+
+  bool record_owners(const ConfigMap* recorded, const Owners& owners) {
+    if (recorded == nullptr ? owners.empty() : recorded->data == owners) return true;
+    ConfigMap next;
+    if (recorded != nullptr) next = *recorded;
+    next.metadata.namespace_ = kOwnersNamespace;
+    next.metadata.name = kOwnersName;
+    next.data = owners;
+    return succeeded(recorded != nullptr ? context_.client.update(next) : context_.client.create(next),
+                     "the owners of hosts");
+  }
+
+  // Each node writes its own entry, and removes those of nodes that are gone. Without ports it has none.
+  bool publish(const Ingress& ingress, const Address& own) {
+    const std::vector<Address>& before = ingress.status.loadBalancer.ingress;
+    std::vector<Address> addresses = before;
+    const bool serves = !own.ports.empty() && !own.ip.empty();
+    std::erase_if(addresses, [&](const Address& address) {
+      return address.ip == own.ip ? !own.ip.empty()
+                                  : serves && !node_addresses_.contains(parse_ipv4(address.ip).value_or(0));
+    });
+    if (serves) {
+      addresses.push_back(own);
+      std::ranges::sort(addresses, {}, &Address::ip);
+    }
+    const json::Value old_status = status_with(before), status = status_with(addresses);
+    if (status == old_status) return true;
+    if (writes_ == kMostWrites ||
+        !succeeded(controllers::write_status(context_.client, client::resource_of<Ingress>(),
+                                             ingress.metadata, old_status, status),
+                   "the status of an Ingress"))
+      return false;
+    ++writes_;
+    return true;
+  }
+
+  void tell(const Report& report, Told told) {
+    const std::string problems = join(report.problems, "; ");
+    const std::int64_t now_ms = context_.clock.now_ms();
+    if (problems != told.problems || now_ms - told.at_ms >= kRemindMs) {
+      told = {problems, now_ms};
+      if (!problems.empty()) context_.events.warning(*report.ingress, "NotRouted", problems);
+    }
+    told_[client::key_of(*report.ingress)] = std::move(told);
+  }
+
+  Context& context_;
+  const client::Lister<Ingress>& ingresses_;
+  const client::Lister<IngressClass>& classes_;
+  const client::Lister<Service>& services_;
+  const client::Lister<EndpointSlice>& slices_;
+  const client::Lister<TlsSecret>& secrets_;
+  const client::Lister<ConfigMap>& owners_;
+  const client::Lister<NodeAddress>& nodes_;
+  Doors doors_;
+  std::map<std::string, Told> told_;  // by the key of each Ingress of this controller
+  LogThrottle throttle_{60'000};
+  // Of the present round.
+  std::string own_address_;
+  std::set<Ipv4Address> node_addresses_;
+  bool retry_ = false;
+  int writes_ = 0;
+};
+
+template <typename T>
+Keys everything(const T&) {
+  return {kAll};
+}
+
+Keys new_address(const client::Change<NodeAddress>& change) {
+  return change.old_object && change.old_object->address == change.object->address ? Keys{} : Keys{kAll};
+}
+
+}  // namespace
+
+std::unique_ptr<controllers::Loop> make_controller(Context& context) {
+  return controllers::build_controller<Ingresses>(context, {.name = "ingress"})
+      .watches<Ingress>(everything<Ingress>)
+      .watches<IngressClass>(everything<IngressClass>)
+      .watches<ConfigMap>(everything<ConfigMap>, kOwnersView)
+      .watches<Service>(&Ingresses::beside_an_ingress<Service>)
+      .watches<EndpointSlice>(&Ingresses::beside_an_ingress<EndpointSlice>)
+      .watches<TlsSecret>(&Ingresses::beside_an_ingress<TlsSecret>, kTlsView)
+      .watches<NodeAddress>(new_address)
+      .begins_with(kAll)
+      .loop();
+}
+
+}  // namespace coxswain::ingress

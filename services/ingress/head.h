@@ -1,0 +1,71 @@
+// The heads of HTTP/1.1 messages, as a proxy reads and writes them. Pure.
+//
+// The reader of libs/http keeps whole bodies and reads no answers, so the proxy cannot use it. Nothing that
+// says where a message ends is passed on: the proxy decides it once, and writes it anew. What two programs
+// could read in different ways is refused (RFC 9112, section 6.3).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "libs/common/base/result.h"
+#include "libs/http/server.h"
+
+namespace coxswain::ingress {
+
+inline constexpr std::size_t kLongestHead = 32 * 1024;
+
+struct Framing {
+  enum class Kind { kNone, kLength, kChunked, kUntilClose } kind = Kind::kNone;
+  std::uint64_t length = 0;
+};
+
+struct Head {
+  http::Headers fields;  // those that are passed on
+  Framing framing;
+  bool keep_alive = false;
+  bool websocket = false;  // it asks for this upgrade, or agrees to it
+};
+
+struct RequestHead : Head {
+  std::string method, target;
+  std::string authority;  // the field Host
+  std::string host;       // for routing: in lower case, without port and final dot
+  std::string path;       // for routing: see plain_path()
+  bool http_1_0 = false;
+};
+
+struct AnswerHead : Head {
+  int status = 0;
+  std::string reason;
+};
+
+struct Refusal {
+  const char* status;  // "400 Bad Request"
+  const char* why;
+};
+
+// Who has sent a request, and how.
+struct Client {
+  std::string address;
+  std::uint16_t port = 0;  // of the proxy
+  bool tls = false;
+};
+
+// The size of the head at the start of `bytes`; 0: its end is not here yet. No head ends before `looked_at`.
+std::size_t head_size(std::string_view bytes, std::size_t looked_at);
+
+Result<RequestHead, Refusal> parse_request(std::string_view head);
+std::optional<AnswerHead> parse_answer(std::string_view head, bool to_head_request);
+
+std::string write_request(const RequestHead& request, const Client& client);
+// `framing` and `keep_alive` are those towards the client.
+std::string write_answer(const AnswerHead& answer, const Framing& framing, bool keep_alive);
+
+// Decodes a path and joins repeated slashes. Nothing: it is malformed, or has a segment like "..", with which
+// a backend would serve another path than the one that was routed.
+std::optional<std::string> plain_path(std::string_view path);
+
+}  // namespace coxswain::ingress

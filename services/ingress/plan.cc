@@ -1,0 +1,236 @@
+#include "services/ingress/plan.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "libs/api/rules/routable.h"
+#include "services/ingress/head.h"
+
+namespace coxswain::ingress {
+namespace {
+
+using api::networking::v1::IngressBackend;
+using api::networking::v1::IngressServiceBackend;
+
+constexpr std::size_t kMostProblems = 5;
+constexpr std::size_t kMostHostsOfNamespace = 500;
+constexpr std::size_t kMostOwnerBytes = 900'000;  // a ConfigMap holds 1 MiB
+constexpr std::uint16_t kSshPort = 22;
+
+std::string owner_key(const std::string& host) {
+  if (host.empty()) return "_";
+  return host[0] == '*' ? "_" + host.substr(1) : host;
+}
+
+// The hosts that an Ingress has rules for. One that has nothing but a default backend is for all hosts.
+std::set<std::string> hosts_with_rules(const Ingress& ingress) {
+  std::set<std::string> out;
+  for (const auto& rule : ingress.spec.rules) out.insert(rule.host);
+  if (out.empty()) out.insert("");
+  return out;
+}
+
+std::set<std::string> named_hosts(const Ingress& ingress) {
+  std::set<std::string> out = hosts_with_rules(ingress);
+  for (const auto& tls : ingress.spec.tls) out.insert(tls.hosts.begin(), tls.hosts.end());
+  return out;
+}
+
+void complain(Report& report, std::string problem) {
+  if (report.problems.size() < kMostProblems && std::ranges::count(report.problems, problem) == 0)
+    report.problems.push_back(std::move(problem));
+}
+
+class TableMaker {
+ public:
+  TableMaker(const Objects& objects, const Guard& guard) : objects_(objects), guard_(guard) {}
+
+  Plan run() {
+    for (const IngressPtr& ingress : objects_.ingresses) out_.reports.push_back({ingress, false, {}});
+    std::ranges::sort(out_.reports, {}, [](const Report& report) {
+      const auto& meta = report.ingress->metadata;
+      return std::tie(meta.creationTimestamp.unix_ms, meta.namespace_, meta.name);
+    });
+    for (const Report& report : out_.reports) keep_hosts(*report.ingress);
+    for (Report& report : out_.reports) claim_hosts(report);
+    for (Report& report : out_.reports) {
+      add_rules(report);
+      add_certificates(report);
+    }
+    // A default backend beside rules also gets the hosts that have no site, unless a namespace owns those.
+    for (Report& report : out_.reports) {
+      const Ingress& ingress = *report.ingress;
+      if (!report.served || !ingress.spec.defaultBackend || out_.table.sites.contains("")) continue;
+      out_.table.sites[""] = {.ns = ingress.metadata.namespace_,
+                              .fallback = backend(*ingress.spec.defaultBackend, report)};
+    }
+    return std::move(out_);
+  }
+
+ private:
+  struct Resolved {
+    std::vector<Endpoint> endpoints;
+    std::string problem;
+  };
+
+  void give(const std::string& host, const std::string& ns) {
+    if (!out_.table.sites.try_emplace(host, Site{.ns = ns}).second) return;
+    ++hosts_of_[ns];
+    owner_bytes_ += host.size() + ns.size() + 8;
+    if (owner_bytes_ <= kMostOwnerBytes) out_.owners[owner_key(host)] = ns;
+  }
+
+  void keep_hosts(const Ingress& ingress) {
+    for (const std::string& host : named_hosts(ingress)) {
+      const auto owner = objects_.owners.find(owner_key(host));
+      if (owner != objects_.owners.end() && owner->second == ingress.metadata.namespace_)
+        give(host, owner->second);
+    }
+  }
+
+  void claim_hosts(Report& report) {
+    const std::string& ns = report.ingress->metadata.namespace_;
+    const auto& sites = out_.table.sites;
+    for (const std::string& host : named_hosts(*report.ingress)) {
+      auto site = sites.find(host);
+      const bool is_new = site == sites.end();
+      if (const std::string wildcard = wildcard_of(host); is_new && !wildcard.empty())
+        site = sites.find(wildcard);
+      if (site != sites.end() && site->second.ns != ns) {
+        complain(report, host.empty()
+                             ? "another namespace has the rules without a host: give each rule a host"
+                             : "another namespace has the host " + site->first + ": choose another host");
+      } else if (is_new && hosts_of_[ns] >= kMostHostsOfNamespace) {
+        complain(report,
+                 "a namespace can have " + std::to_string(kMostHostsOfNamespace) + " hosts: use a wildcard");
+      } else {
+        give(host, ns);
+        report.served = true;
+      }
+    }
+  }
+
+  Site* own_site(const std::string& host, const Report& report) {
+    const auto found = out_.table.sites.find(host);
+    const bool own =
+        found != out_.table.sites.end() && found->second.ns == report.ingress->metadata.namespace_;
+    return own ? &found->second : nullptr;
+  }
+
+  // Within a namespace, the oldest Ingress gets a path.
+  void add_rules(Report& report) {
+    const auto& spec = report.ingress->spec;
+    for (const auto& rule : spec.rules) {
+      Site* site = own_site(rule.host, report);
+      if (site == nullptr || !rule.http) continue;
+      for (const auto& entry : rule.http->paths) {
+        std::optional<std::string> path = plain_path(entry.path.empty() ? "/" : entry.path);
+        if (!path || path->size() > kLongestRulePath) {
+          complain(report,
+                   "no request can have the path " + entry.path.substr(0, 100) + ": correct or shorten it");
+          continue;
+        }
+        const bool exact = entry.pathType == "Exact";
+        if (!exact && path->ends_with('/')) path->pop_back();
+        const Backend wanted = backend(entry.backend, report);
+        if ((exact ? site->exact : site->prefix).try_emplace(*path, wanted).first->second != wanted)
+          complain(report,
+                   "an earlier rule has the path " + rule.host + entry.path + ": remove one of the two");
+      }
+    }
+    if (!spec.defaultBackend) return;
+    for (const std::string& host : hosts_with_rules(*report.ingress)) {
+      Site* site = own_site(host, report);
+      if (site != nullptr && !site->fallback) site->fallback = backend(*spec.defaultBackend, report);
+    }
+  }
+
+  void add_certificates(Report& report) {
+    const Ingress& ingress = *report.ingress;
+    bool all_hosts_done = false;
+    for (const auto& tls : ingress.spec.tls) {
+      if (tls.secretName.empty()) continue;  // it relies on the certificate of a wildcard
+      const auto certificate = objects_.certificate(ingress.metadata.namespace_ + "/" + tls.secretName);
+      if (!certificate.ok()) {
+        complain(report, "the Secret " + tls.secretName + " " + certificate.error().message);
+        continue;
+      }
+      std::set<std::string> hosts(tls.hosts.begin(), tls.hosts.end());
+      if (hosts.empty() && !std::exchange(all_hosts_done, true)) hosts = hosts_with_rules(ingress);
+      for (const std::string& host : hosts) {
+        Site* site = own_site(host, report);
+        if (site != nullptr && !site->certificate) site->certificate = *certificate;
+      }
+    }
+  }
+
+  // All rules that lead to the same port of a Service share its endpoints.
+  Backend backend(const IngressBackend& wanted, Report& report) {
+    const IngressServiceBackend service = wanted.service.value_or({});
+    const std::string key = report.ingress->metadata.namespace_ + "/" + service.name;
+    std::shared_ptr<const Resolved>& found = backends_[{key, service.port.name, service.port.number}];
+    if (!found) found = std::make_shared<const Resolved>(resolve(key, service));
+    if (!found->problem.empty()) complain(report, found->problem);
+    return {found, &found->endpoints};
+  }
+
+  Resolved resolve(const std::string& key, const IngressServiceBackend& wanted) const {
+    if (wanted.name.empty()) return {{}, "a backend must be a Service: replace `resource` by `service`"};
+    const std::string what = "the Service " + wanted.name;
+    const auto service = objects_.service(key);
+    if (!service) return {{}, what + " does not exist in this namespace: create it"};
+    if (service->spec.type == "ExternalName")
+      return {{}, what + " has the type ExternalName: use one with endpoints"};
+    const auto port = std::ranges::find_if(service->spec.ports, [&](const auto& one) {
+      return one.protocol == "TCP" &&
+             (wanted.port.name.empty() ? one.port == wanted.port.number : one.name == wanted.port.name);
+    });
+    if (port == service->spec.ports.end())
+      return {{},
+              what + " has no TCP port " +
+                  (wanted.port.name.empty() ? std::to_string(wanted.port.number) : wanted.port.name) +
+                  ": name one of its spec.ports"};
+    Resolved out;
+    std::vector<Endpoint> draining;
+    for (const auto& slice : objects_.slices(key)) {
+      const auto target = std::ranges::find_if(
+          slice->ports, [&](const auto& one) { return one.name.value_or("") == port->name; });
+      if (slice->addressType != "IPv4" || target == slice->ports.end() || !target->port) continue;
+      for (const auto& endpoint : slice->endpoints) {
+        const Endpoint place{parse_ipv4(endpoint.addresses.empty() ? "" : endpoint.addresses[0]).value_or(0),
+                             static_cast<std::uint16_t>(*target->port)};
+        if (!may_reach(place))
+          out.problem =
+              what + " has an endpoint that belongs to a node itself and is left out: lead it to pods";
+        else if (endpoint.conditions.ready.value_or(true))
+          out.endpoints.push_back(place);
+        else if (endpoint.conditions.serving.value_or(false) &&
+                 endpoint.conditions.terminating.value_or(false))
+          draining.push_back(place);
+      }
+    }
+    if (out.endpoints.empty()) out.endpoints = std::move(draining);
+    std::ranges::sort(out.endpoints);
+    return out;
+  }
+
+  bool may_reach(const Endpoint& place) const {
+    if (api::is_special(place.address) || place.port == 0 || guard_.proxies.contains(place)) return false;
+    return guard_.pods.contains(place.address) ||
+           (place.port != kSshPort && !guard_.reserved_ports.contains(place.port));
+  }
+
+  const Objects& objects_;
+  const Guard& guard_;
+  Plan out_;
+  std::map<std::string, std::size_t> hosts_of_;  // by namespace
+  std::size_t owner_bytes_ = 0;
+  std::map<std::tuple<std::string, std::string, int>, std::shared_ptr<const Resolved>> backends_;
+};
+
+}  // namespace
+
+Plan make_plan(const Objects& objects, const Guard& guard) { return TableMaker(objects, guard).run(); }
+
+}  // namespace coxswain::ingress

@@ -1,0 +1,146 @@
+#include "services/ingress/plan.h"
+
+#include <catch2/catch.hpp>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/json/json.h"
+
+using namespace coxswain;
+using namespace coxswain::ingress;
+
+namespace {
+
+template <typename T>
+std::shared_ptr<T> object_of(const std::string& text) {
+  auto out = std::make_shared<T>();
+  from_json(*json::parse(text), *out);
+  return out;
+}
+
+// The Service "N" has the endpoint 10.244.0.N. Other names are addresses of endpoints.
+std::string to_service(const std::string& name) {
+  return R"({"service":{"name":")" + name + R"(","port":{"number":80}}})";
+}
+
+std::string rule(const std::string& host, const std::string& type, const std::string& path,
+                 const std::string& service) {
+  return R"({"host":")" + host + R"(","http":{"paths":[{"path":")" + path + R"(","pathType":")" + type +
+         R"(","backend":)" + to_service(service) + "}]}}";
+}
+
+struct World : Objects {
+  World() {
+    service = [](const std::string&) {
+      return object_of<api::core::v1::Service>(R"({"spec":{"ports":[{"port":80,"protocol":"TCP"}]}})");
+    };
+    slices = [this](const std::string& key) {
+      const std::string name = key.substr(key.find('/') + 1);
+      const std::shared_ptr<const api::discovery::v1::EndpointSlice> slice =
+          object_of<api::discovery::v1::EndpointSlice>(
+              R"({"addressType":"IPv4","ports":[{"port":)" + std::to_string(target_port) +
+              R"(}],"endpoints":[{"addresses":[")" + (parse_int64(name) ? "10.244.0." : "") + name +
+              R"("]},{"addresses":["10.244.9.9"],"conditions":{"ready":false}}]})");
+      return std::vector{slice};
+    };
+    certificate = [this](const std::string& key) -> Result<CertificatePtr> {
+      secrets.push_back(key);
+      return CertificatePtr(CertificatePtr(),
+                            reinterpret_cast<const Certificate*>(this));  // the plan never looks into it
+    };
+  }
+
+  // Each is younger than those before it.
+  World& add(const std::string& ns, const std::vector<std::string>& rules, const std::string& more = "") {
+    const auto ingress =
+        object_of<Ingress>(R"({"spec":{)" + more + R"("rules":[)" + join(rules, ",") + "]}}");
+    ingress->metadata.namespace_ = ns;
+    ingress->metadata.creationTimestamp.unix_ms = static_cast<std::int64_t>(ingresses.size());
+    ingresses.push_back(ingress);
+    return *this;
+  }
+
+  Plan plan() const {
+    return make_plan(*this, {.pods = Ipv4Range::parse("10.244.0.0/16"), .proxies = {{0xc0000201, 80}}});
+  }
+
+  // The last byte of the endpoint's address, or the status of the answer.
+  unsigned route(const std::string& host, const std::string& path) const {
+    const Backend backend = plan().table.route(host, path);
+    return !backend ? 404 : backend->size() != 1 ? 503 : backend->front().address % 256;
+  }
+
+  int target_port = 8080;
+  std::vector<std::string> secrets;
+};
+
+}  // namespace
+
+TEST_CASE("hosts and paths match as Kubernetes documents it") {
+  World world;
+  world.add("a", {rule("a.test", "Prefix", "/aaa", "1"), rule("a.test", "Prefix", "/aaa/bbb/", "2"),
+                  rule("a.test", "Exact", "/aaa", "3"), rule("*.a.test", "Prefix", "/", "4"),
+                  rule("x.a.test", "Exact", "/x/", "5"), rule("", "ImplementationSpecific", "/all", "6")});
+  const std::vector<std::tuple<std::string, std::string, unsigned>> rows{
+      {"a.test", "/aaa", 3},       {"a.test", "/aaa/", 1},
+      {"a.test", "/aaa/bbbx", 1},  {"a.test", "/aaa/bbb", 2},
+      {"a.test", "/aaa/bbb/c", 2}, {"a.test", "/aaab", 404},
+      {"a.test", "/AAA", 404},     {"y.a.test", "/", 4},
+      {"z.y.a.test", "/", 404},    {"x.a.test", "/x/", 5},
+      {"x.a.test", "/x", 4},       {"other", "/all/x", 6},
+      {"a.test", "/all", 6},       {"a.test", "/aaa/" + std::string(5000, 'x'), 1}};
+  for (const auto& [host, path, expected] : rows) {
+    INFO(host << path);
+    CHECK(world.route(host, path) == expected);
+  }
+}
+
+TEST_CASE("a default backend gets what no rule matches, but not for the hosts of other namespaces") {
+  World world;
+  world.add("a", {rule("a.test", "Exact", "/", "1")}, R"("defaultBackend":)" + to_service("2") + ",");
+  world.add("b", {rule("b.test", "Exact", "/", "3")});
+  CHECK(world.route("a.test", "/x") == 2);
+  CHECK(world.route("unknown", "/") == 2);
+  CHECK(world.route("b.test", "/x") == 404);
+  world.add("c", {}, R"("defaultBackend":)" + to_service("4") + ",");
+  CHECK(world.route("unknown", "/") == 4);
+  CHECK(world.route("a.test", "/x") == 2);
+}
+
+TEST_CASE("a namespace gets no path, name or handshake of another one's host") {
+  World world;
+  world.add("a", {rule("a.test", "Prefix", "/", "1"), rule("*.w.test", "Prefix", "/", "1")});
+  world.add("thief", {rule("a.test", "Exact", "/login", "9"), rule("x.w.test", "Prefix", "/", "9")},
+            R"("tls":[{"hosts":["a.test"],"secretName":"s"}],)");
+  world.add("thief", {rule("*.test", "Prefix", "/", "9")}, R"("tls":[{"secretName":"s"}],)");
+  CHECK(world.route("a.test", "/login") == 1);
+  CHECK(world.route("x.w.test", "/") == 1);
+  const Plan plan = world.plan();
+  CHECK(plan.table.site_with_certificate("a.test") == nullptr);
+  CHECK(plan.table.site_with_certificate("free.test") != nullptr);
+  CHECK(world.secrets.at(0) == "thief/s");
+  CHECK(!plan.reports[1].served);
+  CHECK(plan.reports[1].problems.size() == 2);
+  CHECK(plan.owners == Owners{{"_.test", "thief"}, {"_.w.test", "a"}, {"a.test", "a"}});
+}
+
+TEST_CASE("a recorded host stays with its namespace against older Ingresses, while it is named there") {
+  World world;
+  world.add("old", {rule("a.test", "Prefix", "/", "9")}).add("a", {rule("a.test", "Prefix", "/", "1")});
+  world.owners = {{"a.test", "a"}};
+  CHECK(world.route("a.test", "/") == 1);
+  world.ingresses.pop_back();
+  CHECK(world.route("a.test", "/") == 9);
+}
+
+TEST_CASE("endpoints do not lead into the node") {
+  const std::vector<std::tuple<std::string, int, unsigned>> rows{
+      {"127.0.0.1", 8080, 503},  {"0.0.0.0", 8080, 503}, {"169.254.169.254", 80, 503},
+      {"192.0.2.1", 10250, 503}, {"192.0.2.1", 22, 503}, {"192.0.2.1", 80, 503},
+      {"192.0.2.1", 8080, 1},    {"10.244.0.7", 6443, 7}};
+  for (const auto& [address, port, expected] : rows) {
+    World world;
+    world.target_port = port;
+    INFO(address << ":" << port);
+    CHECK(world.add("a", {rule("", "Prefix", "/", address)}).route("", "/") == expected);
+  }
+}

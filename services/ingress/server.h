@@ -1,0 +1,60 @@
+// The thread of the proxy: it accepts clients, and gives their connections turns.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <stop_token>
+
+#include "libs/http/connection_table.h"
+#include "services/ingress/connection.h"
+
+namespace coxswain::ingress {
+
+// A port of all addresses of this machine. It is free again when the last holder lets go of it.
+struct Door {
+  Descriptor socket;
+  std::uint16_t port = 0;
+};
+Result<std::shared_ptr<const Door>> open_door(std::uint16_t port);
+
+inline constexpr std::size_t kHttp = 0, kHttps = 1;
+using Doors = std::array<std::shared_ptr<const Door>, 2>;  // null: closed
+
+class Server {
+ public:
+  // When there are more clients than `most_connections`, the address with the most connections loses its
+  // longest idle one.
+  static Result<std::unique_ptr<Server>> make(std::size_t most_connections);
+
+  void set(std::shared_ptr<const Table> table, Doors doors);  // from any thread; for all later requests
+  void run(const std::stop_token& stop);
+
+ private:
+  Server() = default;
+  void take_news();
+  void accept_clients(std::size_t door);
+  void work(std::uint64_t id);
+  void close(std::uint64_t id);
+  void look_for_late_ones();
+
+  std::mutex mutex_;
+  std::shared_ptr<const Table> next_table_;  // guarded by mutex_
+  Doors next_doors_;                         // guarded by mutex_
+
+  std::size_t most_connections_ = 0;
+  tls::Context context_;
+  Descriptor epoll_, wake_;
+  std::shared_ptr<const Table> table_;
+  Doors doors_;
+  std::map<std::uint64_t, std::unique_ptr<Connection>> connections_;
+  http::ConnectionGroups by_address_;
+  std::set<std::uint64_t> due_;  // connections that get a turn in the next round
+  std::uint64_t last_id_ = 0;
+  std::int64_t now_ms_ = 0, looked_ms_ = 0;
+};
+
+}  // namespace coxswain::ingress
