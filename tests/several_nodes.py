@@ -60,3 +60,19 @@ def check_policies(kubectl, folder, server, peer, stranger):
     finally:
         kubectl("delete", "networkpolicy", "one-peer")
     wait_until("without it, the stranger comes in", 60, lambda: reaches(stranger))
+
+
+def check_ways_from_outside(kubectl, server, how_many):
+    """A load balancer answers at each node, and an Ingress at the first one, for the pod `server`."""
+    def addresses(name):
+        return kubectl("get", name, "-o", "jsonpath={.status.loadBalancer.ingress[*].ip}").split()
+
+    def answers(address):
+        return kubectl("exec", server, "--", "timeout", "5", "wget", "-qO-", "--header", "Host: peer.test", f"http://{address}/").strip() == server
+
+    kubectl("expose", "pod", server, "--name=balanced", "--type=LoadBalancer", "--port=8000", "--target-port=8080")
+    kubectl("create", "ingress", "peer", f"--rule=peer.test/={server}:80")
+    wait_until("the load balancer has all nodes", 60, lambda: len(addresses("service/balanced")) == how_many, 1)
+    for address in [*(f"{ip}:8000" for ip in addresses("service/balanced")), *wait_until("an address", 60, lambda: addresses("ingress/peer"), 1)]:
+        wait_until(f"{address} leads to {server}", 60, lambda: answers(address), 1)
+    kubectl("delete", "service/balanced", "ingress/peer")

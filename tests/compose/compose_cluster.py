@@ -16,7 +16,7 @@ import tempfile
 
 from compose_ha import BASE, PROGRAMS, ROOT, compose_commands, missing, run, show_logs
 from checks import Failure, check, run_tests, wait_until
-from several_nodes import check_pods_reach_each_other, start_pods
+from several_nodes import check_pods_reach_each_other, check_ways_from_outside, start_pods
 
 SERVICES = ("control-plane", "node-1", "node-2")
 CAP_SYS_RESOURCE = 24
@@ -48,7 +48,7 @@ class Cluster:
             shutil.copytree(ROOT / folder, context / folder)
         (context / ".dockerignore").write_text((ROOT / ".dockerignore").read_text() + "!bin\n")
         (context / "bin").mkdir()
-        for program in {*PROGRAMS, "coxswain-supervisor"}:
+        for program in {*PROGRAMS, "coxswain-supervisor", "cloud-controller-manager", "coxswain-ingress"}:
             run("strip", "-o", context / "bin" / program, pathlib.Path(build_dir) / "bin" / program)
         services = dict.fromkeys(SERVICES, instead_of_privileged())
         services["control-plane"] = {**services["control-plane"], "build": {"args": {"PROGRAMS": "bin"}}}
@@ -79,6 +79,7 @@ def test_up(c):
 def test_pods_reach_each_other(c):
     start_pods(c.kubectl, c.home)
     check_pods_reach_each_other(c.kubectl, 3)
+    check_ways_from_outside(c.kubectl, "on-node-2", 3)
 
 
 def test_down_keeps_the_cluster_and_down_v_does_not(c):

@@ -14,7 +14,7 @@ import sys
 
 from dev_up import HERE, Dev, alive
 from checks import check, run_tests, wait_until
-from several_nodes import IMAGE, check_pods_reach_each_other, check_policies, start_pods
+from several_nodes import IMAGE, check_pods_reach_each_other, check_policies, check_ways_from_outside, start_pods
 
 UNITS = pathlib.Path("/etc/systemd/system")
 
@@ -50,6 +50,7 @@ def test_pods_of_three_nodes_reach_each_other(dev):
     kubectl = kubectl_of(dev)
     start_pods(kubectl, dev.home.parent)
     check_pods_reach_each_other(kubectl, 3)
+    check_ways_from_outside(kubectl, "on-node-3", 3)
     port = kubectl("get", "service", "on-node-3", "-o", "jsonpath={.spec.ports[0].nodePort}")
     wait_until("a node port of this machine leads to another node", 60, lambda: "on-node-3" in run("curl", "-sm", "5", f"http://192.0.2.10:{port}/"))
     check(not kubectl("get", "secrets", "-n", "kube-system", "--field-selector=type=bootstrap.kubernetes.io/token"), "no token is left")
