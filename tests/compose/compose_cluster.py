@@ -22,6 +22,7 @@ SERVICES = ("control-plane", "node-1", "node-2")
 CAP_SYS_RESOURCE = 24
 WRITABLE = """for point in $(awk '$2 ~ "^/proc/" { print $2 }' /proc/mounts); do umount $point; done
 for point in $(awk '$2 == "/sys" || $2 ~ "^/sys/fs/cgroup" { print $2 }' /proc/mounts); do mount -o remount,bind,rw $point; done
+mount -o remount,rw /sys
 exec "$@"
 """.replace("$", "$$")
 
