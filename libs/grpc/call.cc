@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -29,10 +30,12 @@ class Caller {
 
   CallAnswer run() {
     CallAnswer out;
+    const bool is_local = !request_.unix_socket.empty();
     while (!over()) {
       out.end = {kGrpcUnavailable, "the connection broke", false, true};
-      if (!connect()) {
+      if (!(is_local ? connect_locally() : connect())) {
         out.end.message = std::strerror(errno);
+        if (is_local && errno != EAGAIN) return out;  // EAGAIN: many clients wait to be accepted
       } else if (talk(&out)) {
         return out;
       }
@@ -57,6 +60,18 @@ class Caller {
       if (::poll(&waiter, 1, static_cast<int>(std::min({left, left_ms(), kLookMs}))) > 0) return true;
     }
     return false;
+  }
+
+  bool connect_locally() {
+    sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    if (request_.unix_socket.size() >= sizeof address.sun_path) {
+      errno = ENAMETOOLONG;
+      return false;
+    }
+    request_.unix_socket.copy(address.sun_path, request_.unix_socket.size());
+    fd_ = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    return fd_ >= 0 && ::connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
   }
 
   bool connect() {
@@ -85,11 +100,13 @@ class Caller {
   // True: the call has ended, one way or the other. False: the connection broke.
   bool talk(CallAnswer* out) {
     GrpcOptions options;
-    options.authority = join_host_port(request_.address, request_.port);
+    options.authority =
+        !request_.unix_socket.empty() ? "localhost" : join_host_port(request_.address, request_.port);
     options.user_agent = request_.user_agent;
     options.max_message_bytes = request_.max_message_bytes;
     options.headers = {
         {"grpc-timeout", std::to_string(std::clamp<std::int64_t>(left_ms(), 1, 99'999'999)) + "m"}};
+    options.headers.insert(options.headers.end(), request_.headers.begin(), request_.headers.end());
     const auto session = open_grpc_session(options);
     if (!session->call(request_.path, request_.message, false).ok()) return false;
     char buffer[16 * 1024];

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <stop_token>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "libs/grpc/session.h"
 
@@ -18,6 +20,8 @@ struct CallRequest {
   std::string user_agent = "coxswain";
   std::int64_t timeout_ms = 1000;  // of everything
   std::size_t max_message_bytes = 4u << 20;
+  std::string unix_socket{};  // when set, it is used instead of `address` and `port`
+  std::vector<std::pair<std::string, std::string>> headers{};  // names in lower case
 };
 
 struct CallAnswer {
@@ -26,7 +30,8 @@ struct CallAnswer {
   std::string message;     // when end.code is kGrpcOk
 };
 
-// Blocks. A server that is not there yet is tried again until the time is up.
+// Blocks. A server that is not there yet is tried again until the time is up, unless it has a unix
+// socket: there, it is known at once that no server runs.
 CallAnswer call_once(const CallRequest& request, std::stop_token stop = {});
 
 }  // namespace coxswain::grpc

@@ -38,6 +38,9 @@ TEST_CASE("grpc: one call, its answer and its error") {
   const CallAnswer bad = call_once(other);
   CHECK(bad.end.code == kGrpcUnimplemented);
   CHECK(bad.end.message == "not here");
+  CallRequest modest = to(server.port());
+  modest.max_message_bytes = 70'000;
+  CHECK(call_once(modest).end.code == kGrpcResourceExhausted);  // at once, and not when its time is up
 }
 
 TEST_CASE("grpc: a server that does not answer or is not there, and a call that is cancelled") {

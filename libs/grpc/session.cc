@@ -26,7 +26,7 @@ struct Stream {
   int http_status = 0;
   std::optional<int> code;
   std::string message;
-  std::optional<CallEnd> refused;  // by us
+  bool refused = false;  // by us
   std::size_t header_bytes = 0;
 };
 
@@ -153,7 +153,7 @@ class Session : public GrpcSession {
                      void* user) {
     Session* me = self(user);
     Stream* stream = me->find(id);
-    if (stream == nullptr || stream->refused.has_value()) return 0;
+    if (stream == nullptr || stream->refused) return 0;
     const std::size_t before = stream->reader.buffered();
     Result<void> read = stream->reader.append({reinterpret_cast<const char*>(data), size});
     while (auto message = stream->reader.next())
@@ -162,7 +162,10 @@ class Session : public GrpcSession {
     if (read.ok()) read = stream->reader.append({});
     me->buffered_ += stream->reader.buffered() - before;
     if (!read.ok()) {
-      stream->refused = CallEnd{kGrpcResourceExhausted, read.error().message, false};
+      // The call ends now: the stream closes only while the reset is sent, and the server may never say more.
+      stream->refused = true;
+      const CallEnd end{kGrpcResourceExhausted, read.error().message, false};
+      me->events_.push_back({GrpcEvent::Type::kClosed, id, "", end});
       nghttp2_submit_rst_stream(me->session_, NGHTTP2_FLAG_NONE, id, NGHTTP2_CANCEL);
     }
     return 0;
@@ -180,14 +183,14 @@ class Session : public GrpcSession {
     Session* me = self(user);
     const auto it = me->streams_.find(id);
     if (it == me->streams_.end()) return 0;
-    me->events_.push_back({GrpcEvent::Type::kClosed, id, "", end_of(*it->second, error)});
+    if (!it->second->refused)
+      me->events_.push_back({GrpcEvent::Type::kClosed, id, "", end_of(*it->second, error)});
     me->buffered_ -= it->second->reader.buffered();
     me->streams_.erase(it);
     return 0;
   }
 
   static CallEnd end_of(const Stream& stream, std::uint32_t error) {
-    if (stream.refused.has_value()) return *stream.refused;
     if (error == NGHTTP2_REFUSED_STREAM) return {kGrpcUnavailable, "the server refused the call", true};
     if (stream.code.has_value()) return {*stream.code, stream.message, false};
     if (stream.http_status != 0 && stream.http_status != 200)

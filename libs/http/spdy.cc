@@ -237,6 +237,20 @@ Result<void> Session::open_stream(std::string_view payload, bool last, const OnE
   return {};
 }
 
+std::string Session::request_stream(StreamId stream, const Headers& headers) {
+  std::string block, payload;
+  append_number(block, static_cast<std::uint32_t>(headers.size()));
+  for (const auto& [name, value] : headers) {
+    for (const std::string& text : {to_lower(name), value}) {
+      append_number(block, static_cast<std::uint32_t>(text.size()));
+      block += text;
+    }
+  }
+  append_number(payload, stream);
+  payload.append(6, '\0');  // it belongs to no other stream, and has no priority
+  return control_frame(kSynStream, payload + packing_->pack(block));
+}
+
 std::string data_frame(StreamId stream, std::string_view bytes, bool last) {
   std::string out;
   out.reserve(kHeadBytes + bytes.size());

@@ -45,6 +45,10 @@ class Session {
   // the connection has to end. The memory that a client can take here is bounded by kMostHeadBytes.
   Result<void> feed(std::string_view bytes, const OnEvent& on_event, std::string& answer);
 
+  // For a session that is the client's side, which reads frames in the same way. Returns the frame that opens
+  // a stream, whose number is odd and higher than all before. `headers` have 200 bytes at most.
+  std::string request_stream(StreamId stream, const Headers& headers);
+
   static constexpr std::size_t kMostHeadBytes = 64 * 1024;  // of the headers of a stream, packed or not
 
  private:

@@ -11,11 +11,13 @@ coxswain_folder(kubelet_pods pods
   DEPS cox_kubelet_volumes cox_client cox_controllers PRIVATE_DEPS cox_grpc cox_http_client cox_log OpenSSL::Crypto)
 coxswain_folder(kubelet_node node server
   DEPS cox_kubelet_network cox_kubelet_pods cox_client PRIVATE_DEPS cox_http_server cox_log cox_threads)
+coxswain_folder(kubelet_host runtime/host DEPS cox_base cox_pause_binary PRIVATE_DEPS cox_files cox_json OpenSSL::Crypto)
+coxswain_folder(kubelet_cri runtime/cri EXCEPT runtime/cri/containerd_test.cc TEST kubelet_cri_parts_test
+  DEPS cox_files cox_grpc cox_json cox_kubelet_host cox_kubelet_network PRIVATE_DEPS cox_http_client cox_http_server cox_log)
 coxswain_folder(kubelet_docker runtime/docker EXCEPT runtime/docker/docker_test.cc
-  TEST kubelet_docker_parts_test TEST_DEPS cox_files
-  DEPS cox_json cox_http_client cox_kubelet_core cox_kubelet_network cox_pause_binary PRIVATE_DEPS cox_files cox_log OpenSSL::Crypto)
+  DEPS cox_json cox_http_client cox_kubelet_core cox_kubelet_host cox_kubelet_network PRIVATE_DEPS cox_files cox_log)
 
-coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet_docker cox_kubelet_node cox_kubelet_policies cox_log)
+coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet_cri cox_kubelet_docker cox_kubelet_node cox_kubelet_policies cox_log)
 
 # Tests of several parts together.
 file(GLOB network_tests CONFIGURE_DEPENDS node/*_test.cc network/*_test.cc)
@@ -23,5 +25,10 @@ coxswain_test(kubelet_network_test SRCS ${network_tests} DEPS cox_kubelet_node)
 file(GLOB pods_tests CONFIGURE_DEPENDS runtime/*.cc pods/*_test.cc server/*_test.cc)
 coxswain_test(kubelet_pods_test SRCS ${pods_tests}
   DEPS cox_kubelet_pods cox_kubelet_node cox_grpc_testing cox_http_client cox_pki)
+file(GLOB docker_tests CONFIGURE_DEPENDS runtime/docker/*_test.cc runtime/host/*_test.cc)
+list(FILTER docker_tests EXCLUDE REGEX "/docker_test\\.cc$")
+coxswain_test(kubelet_docker_parts_test SRCS ${docker_tests} DEPS cox_kubelet_docker cox_files)
+coxswain_test(kubelet_containerd_test SRCS runtime/cri/containerd_test.cc DEPS cox_kubelet_cri LABELS containerd TIMEOUT 300
+              WRAPPER ${PROJECT_SOURCE_DIR}/tests/e2e/containerd.py)
 coxswain_test(kubelet_docker_test SRCS runtime/docker/docker_test.cc DEPS cox_kubelet_docker cox_kubelet_node LABELS docker TIMEOUT 300
               WRAPPER ${PROJECT_SOURCE_DIR}/tests/e2e/with-dockerd)

@@ -20,6 +20,8 @@
 #include "services/kubelet/pods/pod_manager.h"
 #include "services/kubelet/pods/start_pods.h"
 #include "services/kubelet/policies/enforcer.h"
+#include "services/kubelet/runtime/cri/cri_bridge.h"
+#include "services/kubelet/runtime/cri/cri_runtime.h"
 #include "services/kubelet/runtime/docker/docker_bridge.h"
 #include "services/kubelet/runtime/docker/docker_runtime.h"
 #include "services/kubelet/server/server.h"
@@ -35,6 +37,7 @@ struct Flags {
   std::string docker_socket = "/var/run/docker.sock", cluster_cidr = "10.244.0.0/16",
               cluster_domain = "cluster.local";
   std::vector<std::string> cluster_dns;
+  std::string runtime_endpoint, cni_conf_dir = "/etc/cni/net.d";
   std::string cert, key, client_ca, address = "0.0.0.0";
   std::string eviction_hard = kDefaultEvictionHard, resolv_conf = "/etc/resolv.conf";
   std::vector<std::uint16_t> reserved_ports{api::kDaemonPorts.begin(), api::kDaemonPorts.end()};
@@ -91,15 +94,26 @@ policies::EnforcerOptions policy_options(const Flags& flags) {
   return {flags.node_name, flags.cluster_dns, flags.dns_port};
 }
 
+std::string owner_of(const Flags& flags, const std::string& root) { return flags.node_name + "@" + root; }
+
+Result<std::unique_ptr<Runtime>> chosen_runtime(const Flags& flags, const std::string& root) {
+  if (flags.runtime_endpoint.empty()) return make_docker_runtime(flags.docker_socket, owner_of(flags, root));
+  return make_cri_runtime(flags.runtime_endpoint, owner_of(flags, root), root + "/" + kRuntimeFiles);
+}
+
+Result<std::unique_ptr<Bridge>> chosen_bridge(const Flags& flags, const std::string& root) {
+  if (flags.runtime_endpoint.empty()) return make_docker_bridge(flags.docker_socket, owner_of(flags, root));
+  return make_cri_bridge(flags.runtime_endpoint, flags.cni_conf_dir);
+}
+
 Result<void> run(const Flags& flags, Daemon& daemon) {
   COX_ASSIGN_OR_RETURN(const std::string root, open_root(flags.root_dir));
   COX_ASSIGN_OR_RETURN(const Descriptor root_is_ours, take_root(root, flags.node_name));
   COX_ASSIGN_OR_RETURN(auto client, client::ApiClient::from_kubeconfig(
                                         flags.server.kubeconfig, std::string("kubelet/") + kVersion,
                                         {.servers = flags.server.api_servers}));
-  const std::string owner = flags.node_name + "@" + root;
-  COX_ASSIGN_OR_RETURN(const auto runtime, make_docker_runtime(flags.docker_socket, owner));
-  COX_ASSIGN_OR_RETURN(const auto bridge, make_docker_bridge(flags.docker_socket, owner));
+  COX_ASSIGN_OR_RETURN(const auto runtime, chosen_runtime(flags, root));
+  COX_ASSIGN_OR_RETURN(const auto bridge, chosen_bridge(flags, root));
   const std::stop_token stop = daemon.stop_token();
   share_kernel_limits();
   const Machine machine = read_machine(root);
@@ -162,6 +176,18 @@ Result<void> run(const Flags& flags, Daemon& daemon) {
   return {};
 }
 
+void add_runtime_flags(CommandLine& line, Flags& flags) {
+  line.add_option("--docker-socket", flags.docker_socket, "Docker Engine's unix socket")
+      .capture_default_str();
+  line.add_option("--container-runtime-endpoint", flags.runtime_endpoint,
+                  "Socket of a CRI runtime, which is then used instead of Docker: "
+                  "unix:///run/containerd/containerd.sock");
+  line.add_option(
+          "--cni-conf-dir", flags.cni_conf_dir,
+          "Folder in which the CRI runtime looks for the network of pods; the kubelet writes it there")
+      .capture_default_str();
+}
+
 int main_with(int argc, char** argv) {
   Flags flags;
   char host[256] = {};
@@ -172,8 +198,7 @@ int main_with(int argc, char** argv) {
   line.add_option("--node-name", flags.node_name, "Name of the Node object").capture_default_str();
   line.add_option("--node-ip", flags.node_ip, "Address that other machines see").capture_default_str();
   line.add_option("--root-dir", flags.root_dir, "Where volumes and pod files live").capture_default_str();
-  line.add_option("--docker-socket", flags.docker_socket, "Docker Engine's unix socket")
-      .capture_default_str();
+  add_runtime_flags(line, flags);
   line.add_option("--address", flags.address, "Address to serve on").capture_default_str();
   line.add_option("--port", flags.port, "Port of the HTTPS server").capture_default_str();
   line.add_option("--tls-cert-file", flags.cert, "Serving certificate");

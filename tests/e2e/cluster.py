@@ -10,21 +10,25 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from checks import Failure, check, wait_until  # noqa: E402,F401  (the flows take them from here)
+from containerd import Containerd  # noqa: E402
 from control_plane import KINDS, NODE_IP, PORT, kind_of, number  # noqa: E402
+from docker_engine import Docker  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 NODE = "e2e-node"
 IMAGE = "coxswain/e2e:1"
+RUNTIMES = {"docker": Docker, "containerd": Containerd}
 HEALTH_PORTS = {"controller-manager": 10257, "scheduler": 10259}
 # Kubernetes' limits are shares of the disk: on a machine whose disk is rather full, no pod would start.
 EVICTION_HARD = "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi"
 
 
 class Cluster:
-    def __init__(self, build_dir, control_plane="alone"):
+    def __init__(self, build_dir, control_plane="alone", runtime="docker"):
         self.bin = pathlib.Path(build_dir).resolve() / "bin"
         self.home = pathlib.Path(tempfile.mkdtemp(prefix="coxswain-e2e-"))
-        self.socket = self.home / "docker.sock"
+        self.engine = RUNTIMES[runtime](self.home)
+        self.socket = self.engine.socket
         self.processes = {}
         self.extra = {}  # kind of daemon -> extra flags
         self.eviction_hard = EVICTION_HARD
@@ -48,7 +52,7 @@ class Cluster:
         flags = {
             "kube-proxy": ["--node-name", NODE, "--cluster-cidr", "10.244.0.0/16"],
             "coxswain-dns": ["--node-name", NODE, "--node-ip", NODE_IP],
-            "kubelet": ["--node-name", NODE, "--node-ip", NODE_IP, "--root-dir", self.home / "kubelet", "--docker-socket", self.socket,
+            "kubelet": ["--node-name", NODE, "--node-ip", NODE_IP, "--root-dir", self.home / "kubelet", *self.engine.kubelet_flags,
                         "--tls-cert-file", pki / f"kubelet-{NODE}.crt", "--tls-private-key-file", pki / f"kubelet-{NODE}.key",
                         "--client-ca-file", pki / "ca.crt", "--eviction-hard", self.eviction_hard, "--cluster-dns", "10.96.0.10"],
         }.get(kind, [])
@@ -74,11 +78,9 @@ class Cluster:
         self.processes[name].send_signal(how)
         return self.processes[name].wait(30)
 
-    def start_docker(self):
-        self.spawn("dockerd", "dockerd", "--data-root", self.home / "docker", "--exec-root", "/run/docker",
-                   "--pidfile", "/run/dockerd.pid", "--host", f"unix://{self.socket}",
-                   "--add-runtime", f"other={shutil.which('runc')}")
-        wait_until("dockerd", 60, lambda: self.docker("version", "-f", "{{.Server.Version}}"))
+    def start_engine(self):
+        self.spawn(self.engine.name, *self.engine.command())
+        wait_until(self.engine.name, 60, self.engine.answers)
         self.import_image(IMAGE)
 
     def import_image(self, name):
@@ -96,17 +98,15 @@ class Cluster:
         shutil.copytree(source, rootfs / "app", dirs_exist_ok=True)
         for program in ("udp", "thief"):
             subprocess.run(["cc", "-O1", "-static", "-o", rootfs / "app" / program, source / f"{program}.c"], check=True)
-        tar = subprocess.Popen(["tar", "-C", rootfs, "--owner=0", "--group=0", "-c", "."], stdout=subprocess.PIPE)
-        subprocess.run(["docker", "-H", f"unix://{self.socket}", "import", "-c", 'CMD ["/app/web"]', "-", name],
-                       stdin=tar.stdout, check=True, capture_output=True)
-        tar.wait()
+        layer = subprocess.run(["tar", "-C", rootfs, "--owner=0", "--group=0", "-c", "."], capture_output=True, check=True).stdout
+        self.engine.import_image(name, layer, ["/app/web"])
 
     def start(self):
         self.plane.prepare()
         servers = [*self.plane.stores, *self.plane.instances("api-server")]
         for name in servers:  # members wait for each other
             self.start_daemon(name)
-        self.start_docker()
+        self.start_engine()
         wait_until("api-server ready", 60, self.api_ready)
         for name in self.daemons:
             if name not in servers:
@@ -163,8 +163,10 @@ class Cluster:
         return self.kubectl("apply", "-f", "-", stdin=text)
 
     def docker(self, *arguments):
-        return subprocess.run(["docker", "-H", f"unix://{self.socket}", *arguments], capture_output=True, text=True,
-                              check=True).stdout.strip()
+        return self.engine.docker(*arguments)
+
+    def container_exec(self, container, *command):
+        return subprocess.run(self.engine.exec_command(container, *command), capture_output=True, text=True, check=True).stdout.strip()
 
     def curl(self, url, *options, timeout=3):
         return subprocess.run(["curl", "-sS", "--fail", "--max-time", str(timeout), *options, url], capture_output=True,
@@ -190,9 +192,9 @@ class Cluster:
                           lambda: (lambda pods: pods if len(pods) == count else None)(self.ready_pods(ns, selector)))
 
     def pod_exec(self, pod, *command):
-        """Runs a command in the pod's first container, through Docker."""
+        """Runs a command in the pod's first container, through the container runtime."""
         container = pod["status"]["containerStatuses"][0]["containerID"].split("//")[1]
-        return self.docker("exec", container, *command)
+        return self.container_exec(container, *command)
 
 
 def health_address(name):

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""End-to-end tests: the real daemons, the real kubectl, a real dockerd.
+"""End-to-end tests: the real daemons, the real kubectl, a real dockerd or containerd.
 
-usage: run.py BUILD_DIR [--control-plane alone|three|etcd] [FLOW...]
+usage: run.py BUILD_DIR [--control-plane alone|three|etcd] [--runtime docker|containerd] [FLOW...]
                                        run all flows, or those named (file names in flows/, without .py)
        run.py --list
 
@@ -10,7 +10,7 @@ two schedulers and two controller-managers; etcd are two api-servers on three me
 
 COXSWAIN_KUBECTL names another kubectl than the one in PATH; from 1.20 (Debian 12's kubernetes-client) on every flow
 runs. Runs inside `in-own-machine`, so it needs root and disturbs nothing. Exits 77 (skipped) without root,
-kubectl or dockerd, and says so.
+kubectl or the runtime, and says so.
 """
 import argparse
 import concurrent.futures
@@ -24,7 +24,7 @@ import traceback
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE))
-from cluster import KINDS, Cluster  # noqa: E402
+from cluster import KINDS, RUNTIMES, Cluster  # noqa: E402
 SKIPPED = 77
 
 
@@ -40,15 +40,15 @@ TOGETHER = ("f3_rollout", "f14_pulls", "f2_restarts", "g_ingress",
 LANES = 3
 
 
-def missing(control_plane):
+def missing(control_plane, runtime):
     if os.geteuid() != 0:
         return "root is needed for containers and nftables"
-    tools = [os.environ.get("COXSWAIN_KUBECTL", "kubectl"), "dockerd", "docker", "nft", "curl", "ip", "unshare"]
+    tools = [os.environ.get("COXSWAIN_KUBECTL", "kubectl"), "nft", "curl", "ip", "unshare"]
     packages = {"kubectl": "kubernetes-client", "etcd": "etcd-server"}
     for tool in [*tools, *(["etcd", "openssl"] if control_plane == "etcd" else [])]:
         if shutil.which(tool) is None:
             return f"{tool} is not installed" + (f": apt-get install {packages[tool]}" if tool in packages else "")
-    return None
+    return RUNTIMES[runtime].missing()
 
 
 def run_flow(cluster, name):
@@ -61,6 +61,9 @@ def run_flow(cluster, name):
     passed = 0
     for test, function in list(vars(module).items()):
         if not test.startswith("test_"):
+            continue
+        if cluster.engine.name == "containerd" and test in getattr(module, "ONLY_DOCKER", ()):
+            print(f"  skip  {name}.{test}: it is about Docker", flush=True)
             continue
         started = time.monotonic()
         try:
@@ -88,7 +91,7 @@ def show_logs(cluster):
     nodes = cluster.kubectl("describe", "nodes", ok=False)
     print(f"--- kubectl describe nodes\n{nodes.stdout}{nodes.stderr}", flush=True)
     for log in sorted(cluster.home.glob("*.log")):
-        if log.name == "dockerd.log":
+        if log.stem == cluster.engine.name:
             continue
         print(f"--- last lines of {log.name}")
         print("\n".join(log.read_text(errors="replace").splitlines()[-15:]), flush=True)
@@ -99,6 +102,7 @@ def parse():
     parser.add_argument("build_dir", nargs="?")
     parser.add_argument("flows", nargs="*")
     parser.add_argument("--control-plane", default="alone", choices=list(KINDS))
+    parser.add_argument("--runtime", default="docker", choices=list(RUNTIMES))
     parser.add_argument("--list", action="store_true")
     options = parser.parse_intermixed_args()
     unknown = sorted(set(options.flows) - set(flow_names()))
@@ -114,14 +118,14 @@ def main():
     if options.list:
         print("\n".join(flow_names()))
         return 0
-    reason = missing(options.control_plane)
+    reason = missing(options.control_plane, options.runtime)
     if reason:
         print(f"SKIPPED: {reason}")
         return SKIPPED
     if os.environ.get("COXSWAIN_E2E_INSIDE") != "1":
         os.environ["COXSWAIN_E2E_INSIDE"] = "1"
         os.execv(str(HERE / "in-own-machine"), [str(HERE / "in-own-machine"), sys.executable, __file__, *sys.argv[1:]])
-    cluster = Cluster(options.build_dir, options.control_plane)
+    cluster = Cluster(options.build_dir, options.control_plane, options.runtime)
     note = "" if cluster.kubectl_minor >= 32 else ": checks of verbs and flags that are younger are left out"
     print(f"{cluster.kubectl_binary} is version 1.{cluster.kubectl_minor}{note}", flush=True)
     failures, passed, began = [], 0, time.monotonic()

@@ -29,6 +29,7 @@ LAYERS = {
 
 # Folders whose headers only a few other files may include.
 PRIVATE = {
+    "services/kubelet/runtime/cri/": r"services/kubelet/main\.cc|tests/fuzz/.*",
     "services/kubelet/runtime/docker/": r"services/kubelet/main\.cc|tests/fuzz/.*",
 }
 

@@ -31,6 +31,7 @@ class RuntimeContract {
     a_program_that_is_missing();
     runtime_handlers();
     a_target();
+    containers_outlive_their_sandbox();
     logs();
     exec();
     events();
@@ -224,7 +225,7 @@ class RuntimeContract {
     const auto seen = runtime_.inspect(*id);
     REQUIRE(seen.ok());
     CHECK(seen->state == RunState::kExited);  // not "created": that one would be started again and again
-    CHECK(seen->exit_code == 127);
+    CHECK((seen->exit_code == 127 || seen->exit_code == 128));  // of Docker, and of containerd
     CHECK_FALSE(seen->error.empty());
     CHECK(runtime_.remove(*id).ok());
   }
@@ -240,13 +241,14 @@ class RuntimeContract {
       const auto outer = runtime_.run_sandbox(other);
       REQUIRE(outer.ok());
       CHECK(runtime_.inspect(*outer)->runtime_handler == handler);
-      CHECK(runtime_.remove_sandbox(*outer).ok());
       ContainerSpec wanted = spec("other", {"true"});
+      wanted.sandbox_id = *outer;
       wanted.runtime_handler = handler;
       const auto id = runtime_.create(wanted);
       REQUIRE(id.ok());
       CHECK(runtime_.inspect(*id)->runtime_handler == handler);
       CHECK(runtime_.remove(*id).ok());
+      CHECK(runtime_.remove_sandbox(*outer).ok());
     }
     ContainerSpec unknown = spec("unknown", {"true"});
     unknown.runtime_handler = "no-such-handler";
@@ -262,6 +264,25 @@ class RuntimeContract {
     CHECK(ended(debugger).exit_code == 3);
     CHECK(runtime_.inspect(target)->state == RunState::kRunning);
     for (const auto& id : {debugger, target}) CHECK(runtime_.remove(id).ok());
+  }
+
+  // Or a container that must run only once would run again in the next sandbox of its pod.
+  void containers_outlive_their_sandbox() {
+    const auto first = runtime_.run_sandbox(sandbox("twice"));
+    REQUIRE(first.ok());
+    ContainerSpec wanted = spec("once", {"sh", "-c", "exit 3"});
+    wanted.pod_uid = "uid-twice";
+    wanted.sandbox_id = *first;
+    const std::string id = run(wanted);
+    ended(id);
+    CHECK(runtime_.remove_sandbox(*first).ok());
+    CHECK(runtime_.inspect(*first).error().code == ErrorCode::kNotFound);
+    CHECK(runtime_.list()->size() == 2);
+    const auto second = runtime_.run_sandbox(sandbox("twice"));
+    if (!second.ok()) FAIL(second.error().message);
+    CHECK(ended(id).exit_code == 3);
+    CHECK(runtime_.remove(id).ok());
+    CHECK(runtime_.remove_sandbox(*second).ok());
   }
 
   void logs() {

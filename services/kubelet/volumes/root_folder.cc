@@ -23,7 +23,7 @@ Result<std::string> open_root(const std::string& path) {
   for (const auto& entry : fs::directory_iterator(path, ec)) {
     const std::string name = entry.path().filename();
     ours = ours && (name == "pods" || name == "local-volumes" || name == kPodRecords || name == kImagePulls ||
-                    name == kRootLock);
+                    name == kRootLock || name == kRuntimeFiles);
   }
   if (ours) fs::permissions(path, fs::perms(0750), ec);
   const std::string root = fs::canonical(path, ec);

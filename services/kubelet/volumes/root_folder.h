@@ -10,6 +10,7 @@ namespace coxswain::kubelet {
 
 inline constexpr const char* kRootLock = "kubelet.lock";   // in the root folder; has the node's name in it
 inline constexpr const char* kImagePulls = "image-pulls";  // in the root folder; see pods/pull_records.h
+inline constexpr const char* kRuntimeFiles = "cri";  // in the root folder; see runtime/cri/cri_runtime.h
 
 // Makes the folder `path` if there is none. It is closed to other users, unless it has files that no kubelet
 // made. Returns its path without links.

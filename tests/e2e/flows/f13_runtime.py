@@ -28,8 +28,9 @@ def status(c, name):
     return get(c, name)["status"]["containerStatuses"][0]
 
 
-def inspect(c, name, template):
-    return c.docker("inspect", "-f", template, status(c, name)["containerID"].split("//")[1])
+def inspect(c, name, keys):
+    settings = c.engine.settings(status(c, name)["containerID"].split("//")[1])
+    return " ".join(str(settings[key]) for key in keys.split())
 
 
 def sh(c, name, script):
@@ -57,13 +58,13 @@ def test_security_context(c):
                lambda: status(c, "root")["state"]["waiting"]["reason"] == "CreateContainerConfigError")
     check("runAsNonRoot" in status(c, "root")["state"]["waiting"]["message"], "with the reason")
     # Whether it may then start is the machine's business; some grant their own root less than all.
-    wait_until("privileged", 20, lambda: privileged(c) == "true")
+    wait_until("privileged", 20, lambda: privileged(c))
 
 
 def privileged(c):
     now = status(c, "priv")
     identifier = now.get("containerID") or now["lastState"]["terminated"]["containerID"]
-    return c.docker("inspect", "-f", "{{.HostConfig.Privileged}}", identifier.split("//")[1])
+    return c.engine.settings(identifier.split("//")[1])["Privileged"]
 
 
 def lowest_oom_score():
@@ -80,15 +81,15 @@ def test_resources_and_qos(c):
                           '[/bin/sh, -c, "x=a; while true; do x=$x$x; done"]'))
     for name in ("guaranteed", "burstable", "besteffort"):
         c.wait_ready(NS, f"app={name}", 1)
-    check(inspect(c, "guaranteed", "{{.HostConfig.CpuShares}} {{.HostConfig.CpuQuota}} {{.HostConfig.Memory}}") ==
+    check(inspect(c, "guaranteed", "CpuShares CpuQuota Memory") ==
           f"512 50000 {64 << 20}", "limits")
-    check(inspect(c, "burstable", "{{.HostConfig.CpuShares}} {{.HostConfig.Memory}}") == "256 0", "requests")
+    check(inspect(c, "burstable", "CpuShares Memory") == "256 0", "requests")
     check([get(c, n)["status"]["qosClass"] for n in ("guaranteed", "burstable", "besteffort")] ==
           ["Guaranteed", "Burstable", "BestEffort"], "QoS classes")
-    check(inspect(c, "guaranteed", "{{.HostConfig.OomScoreAdj}}") == str(lowest_oom_score()),
+    check(inspect(c, "guaranteed", "OomScoreAdj") == str(lowest_oom_score()),
           "guaranteed OOM score")
-    check(inspect(c, "besteffort", "{{.HostConfig.OomScoreAdj}}") == "1000", "best effort OOM score")
-    check(2 <= int(inspect(c, "burstable", "{{.HostConfig.OomScoreAdj}}")) < 1000, "burstable OOM score")
+    check(inspect(c, "besteffort", "OomScoreAdj") == "1000", "best effort OOM score")
+    check(2 <= int(inspect(c, "burstable", "OomScoreAdj")) < 1000, "burstable OOM score")
 
     def killed():
         # The engine may hear of the end before it hears of the reason, and then never tells it: another life will.
@@ -140,7 +141,7 @@ def test_runtime_classes(c):
     c.apply(runtime_class % ("e2e-other", "other") + "---\n" + runtime_class % ("e2e-missing", "missing"))
     c.apply(one("other", "", "  runtimeClassName: e2e-other") + "---" + one("missing", "", "  runtimeClassName: e2e-missing"))
     c.wait_ready(NS, "app=other", 1)
-    check(inspect(c, "other", "{{.HostConfig.Runtime}}") == "other", "the handler runs the container")
+    check(inspect(c, "other", "Runtime") == "other", "the handler runs the container")
     wait_until("an event says that the node does not have the handler", 30, lambda: any(
         'has no handler "missing"' in event["message"] for event in c.get("events", "-n", NS)["items"]))
     c.kubectl("delete", "runtimeclass", "e2e-other", "e2e-missing")
@@ -198,8 +199,6 @@ def test_health_and_metrics_of_the_node(c):
 
 
 def test_images(c):
-    c.docker("tag", "coxswain/e2e:1", "coxswain/never:1")
-    c.docker("rmi", "coxswain/never:1")
     c.apply(pod("never", NS, """  containers: [{name: c, image: "coxswain/never:1", imagePullPolicy: Never}]
 """) + "---" + pod("badname", NS, """  containers: [{name: c, image: "No Such:Image"}]
 """))

@@ -1,5 +1,4 @@
 """Flow 14: real pulls from a registry, with and without credentials, and what is said when they fail."""
-import subprocess
 import time
 
 from cluster import IMAGE, check, wait_until
@@ -10,7 +9,7 @@ NS = "pulls"
 
 
 def saved_image(c):
-    return subprocess.run(["docker", "-H", f"unix://{c.socket}", "save", IMAGE], capture_output=True, check=True).stdout
+    return c.engine.saved_image(IMAGE)
 
 
 def one(name, image, policy="Always", secret=""):
@@ -42,7 +41,7 @@ def test_pull_by_tag_and_digest(c):
         check(events(c, "tag", "Pulling") == [f'Pulling image "{registry.address}/team/app:1"'], "a Pulling event")
         check("Successfully pulled image" in events(c, "tag", "Pulled")[0], "a Pulled event")
         check(registry.digest in status(c, "tag")["imageID"], f"the digest: {status(c, 'tag')['imageID']}")
-        c.docker("rmi", "-f", f"{registry.address}/team/app:1")
+        c.engine.remove_image(f"{registry.address}/team/app:1")
         c.apply(one("digest", f"{registry.address}/team/app@{registry.digest}", "IfNotPresent"))
         c.wait_ready(NS, "app=digest", 1)
         before = len(registry.requests)
@@ -79,7 +78,7 @@ def test_a_private_image_on_the_node_needs_its_credentials(c):
                   "--docker-username=robot", "--docker-password=pass word")
         c.apply(one("owner", image, "IfNotPresent", "own"))
         c.wait_ready(NS, "app=owner", 1)
-        short_id = c.docker("images", "--quiet", image).strip()
+        short_id = c.engine.image_id(image)[:12]
         c.apply("---".join([one("second", image, "Never", "own"), one("by-name", image, "Never"),
                             one("by-id", f"sha256:{short_id}", "Never")]))
         c.wait_ready(NS, "app=second", 1)
@@ -111,14 +110,14 @@ def test_an_image_with_megabytes_of_labels_is_refused(c):
         c.apply(one("labels", image, "IfNotPresent"))
         wait_until("it is refused", 30, lambda: any("more than 1 MiB" in m for m in events(c, "labels", "Failed")))
         wait_until("a pause before the next pull", 30, lambda: waiting(c, "labels").get("reason") == "ImagePullBackOff")
-        check("team/labels" not in c.docker("images"), "it is deleted")
+        check("team/labels" not in c.engine.images(), "it is deleted")
         # The image of the user stays, also when a pod asks for it.
-        c.docker("pull", image)
+        c.engine.pull(image)
         c.kubectl("delete", "pod", "labels", "-n", NS, "--now")
         c.apply(one("labels", image))
         wait_until("it is refused again", 30, lambda: "more than 1 MiB" in waiting(c, "labels").get("message", ""))
-        check("team/labels" in c.docker("images"), "it is still there")
-        c.docker("rmi", image)
+        check("team/labels" in c.engine.images(), "it is still there")
+        c.engine.remove_image(image)
     finally:
         registry.stop()
 

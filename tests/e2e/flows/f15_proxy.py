@@ -34,7 +34,7 @@ def test_no_endpoints_is_refused_at_once(c):
     pod = c.ready_pods(NS, "app=web")[0]
     container = pod["status"]["containerStatuses"][0]["containerID"].split("//")[1]
     started = time.monotonic()
-    done = subprocess.run(["docker", "-H", f"unix://{c.socket}", "exec", container, "/bin/nc", "-w", "5", vip(c, "empty"), "80"],
+    done = subprocess.run(c.engine.exec_command(container, "/bin/nc", "-w", "5", vip(c, "empty"), "80"),
                           capture_output=True, text=True)
     check(done.returncode != 0 and time.monotonic() - started < 3, f"a pod is refused too: {done.stderr}")
     check(refused("127.0.0.1", 30201) < 1, "node ports are not on loopback, and say so at once")
@@ -133,6 +133,7 @@ def test_cleanup(c):
     tables = subprocess.run(["nft", "list", "tables"], capture_output=True, text=True, check=True).stdout.splitlines()
     c.start_daemon("kube-proxy")
     check("table ip coxswain" not in tables, f"our table is gone: {tables}")
-    check("table ip nat" in tables, f"Docker's tables stay: {tables}")
+    others = "table ip nat" if c.engine.name == "dockerd" else "table ip coxswain-kubelet"
+    check(others in tables, f"the tables of others stay: {tables}")
     wait_until("it routes again", 10, lambda: reachable(c, f"http://{vip(c, 'web')}/cgi-bin/who"))
     c.kubectl("delete", "namespace", NS, "--timeout=90s")

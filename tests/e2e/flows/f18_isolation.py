@@ -9,6 +9,7 @@ from cluster import check, wait_until
 from flows.manifests import namespace, pod
 
 NS, OTHER = "victims", "thieves"
+ONLY_DOCKER = ["test_no_pod_reaches_docker"]
 VICTIM = """  terminationGracePeriodSeconds: 1
   containers:
   - name: c
@@ -25,7 +26,7 @@ def start_thief(c, victim):
     thief = c.wait_ready(OTHER, None, 1)[0]
     node = pathlib.Path("/sys/class/net/cox0/address").read_text().strip()
     container = thief["status"]["containerStatuses"][0]["containerID"].split("//")[1]
-    c.docker("exec", "-d", container, "/bin/sh", "-c", f"/app/thief {victim} 10.244.0.1 {node} >/tmp/stolen")
+    c.container_exec(container, "/bin/sh", "-c", f"/app/thief {victim} 10.244.0.1 {node} >/tmp/stolen 2>/dev/null </dev/null &")
     wait_until("the thief works", 5, lambda: "ready" in c.pod_exec(thief, "/bin/cat", "/tmp/stolen"))
     return thief
 
@@ -77,7 +78,7 @@ def test_no_pod_reaches_docker(c):
 
 
 def test_a_pod_has_few_files_in_memory(c):
-    process = c.docker("inspect", "-f", "{{.State.Pid}}", c.pods(OTHER)[0]["status"]["containerStatuses"][0]["containerID"].split("//")[1])
+    process = c.engine.process(c.pods(OTHER)[0]["status"]["containerStatuses"][0]["containerID"].split("//")[1])
     for folder, most in (("dev/shm", 2048), ("dev", 512)):
         files = os.statvfs(f"/proc/{process}/root/{folder}").f_files
         check(files == most, f"a pod can have {files} files in /{folder}")
@@ -88,7 +89,7 @@ def rules():
 
 
 def test_pods_leave_processes_to_the_node(c):
-    process = c.docker("inspect", "-f", "{{.State.Pid}}", c.pods(NS)[0]["status"]["containerStatuses"][0]["containerID"].split("//")[1])
+    process = c.engine.process(c.pods(NS)[0]["status"]["containerStatuses"][0]["containerID"].split("//")[1])
     groups = [line.split(":", 2) for line in pathlib.Path(f"/proc/{process}/cgroup").read_text().splitlines()]
     group = next((f"/sys/fs/cgroup/pids{path}" for _, kind, path in groups if kind == "pids"), f"/sys/fs/cgroup{groups[-1][2]}")
     limits = [float((folder / "pids.max").read_text().replace("max", "inf")) for folder in (pathlib.Path(group), pathlib.Path(group).parent)]

@@ -15,7 +15,7 @@ def test_killed_container_restarts(c):
     c.apply(namespace(NS) + "---" + deployment("web", NS, replicas=1))
     before = c.wait_ready(NS, "app=web", 1)[0]
     status = before["status"]["containerStatuses"][0]
-    c.docker("kill", status["containerID"].split("//")[1])
+    c.engine.kill(status["containerID"].split("//")[1])
 
     def restarted():
         now = c.pods(NS, "app=web")[0]

@@ -49,7 +49,7 @@ def container_of(c, name):
 
 
 def sh(c, container, script):
-    return c.docker("exec", container_of(c, container), "/bin/sh", "-c", script)
+    return c.container_exec(container_of(c, container), "/bin/sh", "-c", script)
 
 
 def test_environment_and_volumes(c):

@@ -38,12 +38,12 @@ def test_cluster_still_works(c):
 
 
 def started_containers(c, ns, selector):
-    """Container id -> (restart count, Docker's own time of start) of every ready pod."""
+    """Container id -> (restart count, the runtime's own time of start) of every ready pod."""
     out = {}
     for pod in c.ready_pods(ns, selector):
         for status in pod["status"]["containerStatuses"]:
             container = status["containerID"].split("//")[1]
-            out[container] = (status["restartCount"], c.docker("inspect", "-f", "{{.State.StartedAt}}", container))
+            out[container] = (status["restartCount"], c.engine.started(container))
     return out
 
 
@@ -90,9 +90,9 @@ def test_random_kills_under_load(c):
     check(len(kills) >= 10, f"enough kills: {what}")
     check(started_containers(c, ns, "app=steady") == before, f"no standing container was restarted ({what})")
 
-    def docker_names():
-        return [n for n in c.docker("ps", "--format", "{{.Names}}").split() if "rolling" in n]
-    wait_until("no container is left of pods that are gone", 30, lambda: len(docker_names()) == 4)  # 2 x (pause + web)
+    def running():
+        return len(c.engine.containers("pod-namespace", ns, running=True))
+    wait_until("no container is left of pods that are gone", 30, lambda: running() == 2 * (len(before) + 2))  # pause and web
     c.kubectl("delete", "namespace", ns, "--timeout=90s")
 
 

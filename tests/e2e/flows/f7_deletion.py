@@ -1,4 +1,5 @@
 """Flow 7: namespaces, owners, finalizers, graceful termination."""
+import subprocess
 import time
 
 from cluster import check, wait_until
@@ -19,8 +20,7 @@ def test_namespace_takes_everything(c):
     uids = {p["metadata"]["uid"] for p in pods}
 
     def containers():
-        lines = c.docker("ps", "-a", "--no-trunc", "--format", "{{.ID}} {{.Labels}}").splitlines()
-        return [line for line in lines if any(uid in line for uid in uids)]
+        return [container for uid in uids for container in c.engine.containers("pod-uid", uid)]
     check(len(containers()) == 4, f"two pods, a sandbox and a container each: {containers()}")
     kinds = [k for k in c.kubectl("api-resources", "--namespaced", "--verbs=list", "-o", "name").split() if k]
     counted = {kind: len(c.get(kind, "-n", NS)["items"]) for kind in kinds}
@@ -55,7 +55,7 @@ def test_finalizer_holds_deletion(c):
 
 
 def test_graceful_termination(c):
-    script = "trap 'echo got-term; sleep 1; echo done; exit 0' TERM; while true; do sleep 1 & wait $!; done"
+    script = "trap 'echo got-term; sleep 1; echo done; exit 0' TERM; echo up; while true; do sleep 1 & wait $!; done"
     c.apply(pod("polite", "default", f"""  terminationGracePeriodSeconds: 20
   containers:
   - name: c
@@ -63,10 +63,9 @@ def test_graceful_termination(c):
     command: [/bin/sh, -c, "{script}"]
     lifecycle: {{preStop: {{exec: {{command: [/bin/sh, -c, "echo pre-stop > /proc/1/fd/1"]}}}}}}
 """))
-    p = c.wait_ready("default", "app=polite", 1)[0]
-    container = p["status"]["containerStatuses"][0]["containerID"].split("//")[1]
-    import subprocess
-    logs = subprocess.Popen(["docker", "-H", f"unix://{c.socket}", "logs", "-f", container], stdout=subprocess.PIPE, text=True)
+    c.wait_ready("default", "app=polite", 1)
+    logs = subprocess.Popen([c.kubectl_binary, "logs", "-f", "polite"], stdout=subprocess.PIPE, text=True, env=c.environment())
+    check(logs.stdout.readline() == "up\n", "the log is followed")
     started = time.monotonic()
     c.kubectl("delete", "pod", "polite")
     took = time.monotonic() - started

@@ -1,4 +1,4 @@
-"""Flow 9: the Docker Engine goes away under running pods and comes back."""
+"""Flow 9: the container runtime goes away under running pods and comes back."""
 import signal
 
 from cluster import NODE, check, wait_until
@@ -15,13 +15,18 @@ def ready_condition(c):
 def test_stopped_engine_is_said_and_pods_come_back(c):
     c.apply(namespace(NS) + "---" + deployment("web", NS, replicas=1))
     before = c.wait_ready(NS, "app=web", 1)[0]
-    c.kill("dockerd", signal.SIGTERM)  # without live-restore its containers end with it
+    c.kill(c.engine.name, signal.SIGTERM)  # without live-restore, the containers of Docker end with it
     lost = wait_until("the node is not ready", 45, lambda: next(
         (x for x in [ready_condition(c)] if x["status"] == "False"), None))
     check(lost["reason"] == "KubeletNotReady", f"the reason: {lost}")
     check("start dockerd" in lost["message"] or "container runtime" in lost["message"], f"what to do: {lost}")
-    c.start_docker()
+    c.start_engine()
     wait_until("the node is ready again", 45, lambda: ready_condition(c)["status"] == "True")
+    if c.engine.name == "containerd":
+        container = before["status"]["containerStatuses"][0]["containerID"]
+        check(c.wait_ready(NS, "app=web", 1, 60)[0]["status"]["containerStatuses"][0]["containerID"] == container, "the container runs on")
+        for one in c.engine.containers("pod-uid", before["metadata"]["uid"], running=True):  # as in a restart of the machine
+            c.engine.kill(one)
 
     def restarted():
         pods = c.ready_pods(NS, "app=web")
@@ -31,5 +36,5 @@ def test_stopped_engine_is_said_and_pods_come_back(c):
     # The Engine answers while it stops its containers one by one: the kubelet may bring some back meanwhile.
     restarts = after["status"]["containerStatuses"][0]["restartCount"]
     check(restarts <= 3, f"a few restarts, not {restarts}")
-    running = c.docker("ps", "-q", "--filter", f"label=io.coxswain.pod-uid={after['metadata']['uid']}").split()
+    running = c.engine.containers("pod-uid", after["metadata"]["uid"], running=True)
     check(len(running) == 2, f"one sandbox and one container, not {len(running)}")

@@ -33,7 +33,7 @@ def status(c, name):
 def wait_cleared(c, name):
     uid = c.get("pod", name, *N)["metadata"]["uid"]
     wait_until(f"the containers and the folder of {name} are gone", 120, lambda: status(c, name)["phase"] in ("Failed", "Succeeded")
-               and not c.docker("ps", "-aq", "-f", f"name={uid}") and not (c.home / "kubelet/pods" / uid).exists())
+               and not c.engine.containers("pod-uid", uid) and not (c.home / "kubelet/pods" / uid).exists())
 
 
 def check_evicted(c, name, message, disruption):

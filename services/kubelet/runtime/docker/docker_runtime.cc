@@ -21,12 +21,12 @@
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/docker_streams.h"
-#include "services/kubelet/runtime/docker/end_process.h"
 #include "services/kubelet/runtime/docker/engine_reads.h"
-#include "services/kubelet/runtime/docker/image_mount.h"
-#include "services/kubelet/runtime/docker/own_memory.h"
-#include "services/kubelet/runtime/docker/pause_image.h"
-#include "services/kubelet/runtime/docker/shared_memory.h"
+#include "services/kubelet/runtime/host/end_process.h"
+#include "services/kubelet/runtime/host/image_mount.h"
+#include "services/kubelet/runtime/host/own_memory.h"
+#include "services/kubelet/runtime/host/pause_image.h"
+#include "services/kubelet/runtime/host/shared_memory.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -207,7 +207,7 @@ class DockerRuntime : public Runtime {
   }
 
   Result<void> limit_shared_files(const ObservedContainer& sandbox) override {
-    return kubelet::limit_shared_files(sandbox.id);
+    return kubelet::limit_shared_files("/containers/" + sandbox.id + "/mounts/shm");
   }
 
   Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,

@@ -28,7 +28,7 @@
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/docker_runtime.h"
-#include "services/kubelet/runtime/docker/pause_image.h"
+#include "services/kubelet/runtime/host/pause_image.h"
 #include "services/kubelet/runtime/runtime_contract.h"
 
 using namespace coxswain;

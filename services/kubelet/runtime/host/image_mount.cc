@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/image_mount.h"
+#include "services/kubelet/runtime/host/image_mount.h"
 
 #include <fcntl.h>
 #include <sys/mount.h>

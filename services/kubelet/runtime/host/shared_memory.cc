@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/shared_memory.h"
+#include "services/kubelet/runtime/host/shared_memory.h"
 
 #include <sys/mount.h>
 #include <sys/statvfs.h>
@@ -12,11 +12,10 @@
 
 namespace coxswain::kubelet {
 
-// Through Docker's own mount, because a program of the pod could change what a path inside of the sandbox
-// means.
-Result<void> limit_shared_files(const std::string& sandbox_id) {
+// Through the runtime's own mount, because a program of the pod could change what a path inside of the
+// sandbox means.
+Result<void> limit_shared_files(const std::string& end) {
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> mounts, mounts_below("/"));
-  const std::string end = "/containers/" + sandbox_id + "/mounts/shm";
   const auto found = std::find_if(mounts.begin(), mounts.end(),
                                   [&](const std::string& mount) { return mount.ends_with(end); });
   if (found == mounts.end()) return {};

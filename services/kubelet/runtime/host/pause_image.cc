@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/pause_image.h"
+#include "services/kubelet/runtime/host/pause_image.h"
 
 #include <openssl/sha.h>
 
@@ -53,26 +53,29 @@ std::string tar_entry(const std::string& path, std::string_view content, int mod
 
 std::string tar_end() { return std::string(1024, '\0'); }
 
-std::string pause_image_tar() {
+std::string pause_image_tar(std::string_view name) {
+  const std::string_view binary(reinterpret_cast<const char*>(kPauseBinary), kPauseBinarySize);
+  return image_tar(name, tar_entry("pause", binary, 0755) + tar_end(), "/pause");
+}
+
+std::string image_tar(std::string_view name, const std::string& layer, const std::string& entry_point) {
 #if defined(__aarch64__)
   const char* architecture = "arm64";
 #else
   const char* architecture = "amd64";
 #endif
-  const std::string_view binary(reinterpret_cast<const char*>(kPauseBinary), kPauseBinarySize);
-  const std::string layer = tar_entry("pause", binary, 0755) + tar_end();
   const std::string config = json::write(json::Value::object({
       {"architecture", architecture},
       {"os", "linux"},
       {"created", "1970-01-01T00:00:00Z"},
-      {"config", json::Value::object({{"Entrypoint", json::Value::array({"/pause"})}})},
+      {"config", json::Value::object({{"Entrypoint", json::Value::array({entry_point})}})},
       {"rootfs", json::Value::object({{"type", "layers"},
                                       {"diff_ids", json::Value::array({"sha256:" + sha256_hex(layer)})}})},
   }));
   const std::string config_name = sha256_hex(config) + ".json";
   const std::string manifest = json::write(json::Value::array({json::Value::object({
       {"Config", config_name},
-      {"RepoTags", json::Value::array({std::string(kPauseImage)})},
+      {"RepoTags", json::Value::array({std::string(name)})},
       {"Layers", json::Value::array({"layer/layer.tar"})},
   })}));
   return tar_entry(config_name, config, 0644) + tar_entry("layer/layer.tar", layer, 0644) +

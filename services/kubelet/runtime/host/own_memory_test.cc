@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/own_memory.h"
+#include "services/kubelet/runtime/host/own_memory.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/end_process.h"
+#include "services/kubelet/runtime/host/end_process.h"
 
 #include <signal.h>
 #include <sys/syscall.h>

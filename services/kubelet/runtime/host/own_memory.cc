@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/own_memory.h"
+#include "services/kubelet/runtime/host/own_memory.h"
 
 #include <fcntl.h>
 #include <linux/capability.h>
@@ -20,18 +20,19 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::size_t kDeviceField = 2, kRootField = 3;  // of a line of mountinfo; see proc(5)
+constexpr std::size_t kDeviceField = 2, kRootField = 3,
+                      kPointField = 4;  // of a line of mountinfo; see proc(5)
 
 struct MountLine {
-  std::string device, root, type;
+  std::string device, root, point, type;
   std::vector<std::string> options;  // of the file system
 };
 
 MountLine parse_line(const std::string& line) {
   const std::vector<std::string> fields = split(line, ' ');
   const auto dash = std::find(fields.begin(), fields.end(), "-");  // then: type, source, options
-  if (fields.size() <= kRootField || fields.end() - dash < 4) return {};
-  return {fields[kDeviceField], fields[kRootField], dash[1], split(dash[3], ',')};
+  if (fields.size() <= kPointField || fields.end() - dash < 4) return {};
+  return {fields[kDeviceField], fields[kRootField], fields[kPointField], dash[1], split(dash[3], ',')};
 }
 
 bool needs_limit(const MountLine& mount) {
@@ -87,6 +88,8 @@ Result<std::vector<OwnMemory>> own_memory(std::string_view container_mounts, std
   std::vector<OwnMemory> out;
   for (const std::string& line : split(container_mounts, '\n')) {
     const MountLine mount = parse_line(line);
+    // No program reaches a mount that a later one covers, such as the first /dev/shm of containerd's sandbox.
+    std::erase_if(out, [&](const OwnMemory& earlier) { return earlier.path == mount.point; });
     if (!needs_limit(mount) || of_node.contains(mount.device)) continue;
     COX_ASSIGN_OR_RETURN(const std::vector<std::string> points, parse_mountinfo(line));
     if (points.size() == 1) out.push_back({points.front(), mount.device});

@@ -1,5 +1,5 @@
-// Docker before version 28 cannot mount an image as a volume. So the kubelet stacks the layers of the image
-// itself, as Docker does for a container. Nothing is copied.
+// Docker before 28 and containerd before 2.1 cannot mount an image as a volume. So the kubelet stacks the
+// layers of the image itself, as they do for a container. Nothing is copied.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-#include "services/kubelet/runtime/docker/shared_memory.h"
+#include "services/kubelet/runtime/host/shared_memory.h"
 
 #include <catch2/catch.hpp>
 
@@ -24,7 +24,7 @@ TEST_CASE("a pod can have few files in its shared memory, and as many bytes as b
   std::filesystem::create_directories(shared);
   REQUIRE(::mount("shm", shared.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "size=64m") == 0);
   for (int look = 0; look < 2; ++look) {
-    const auto limited = limit_shared_files(id);
+    const auto limited = limit_shared_files("/" + id + "/mounts/shm");
     INFO((limited.ok() ? "" : limited.error().message));
     CHECK(limited.ok());
     struct statvfs now {};

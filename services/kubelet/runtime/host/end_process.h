@@ -14,10 +14,10 @@ namespace coxswain::kubelet {
 // keep running. False: `pid` was not ours, or could not be killed.
 bool end_process(pid_t pid, const std::function<bool(pid_t)>& is_ours);
 
-// Kills all processes in a container of a Docker Engine. False: there was none.
+// Kills all processes in a container. False: there was none.
 bool end_container(std::string_view container_id);
 
-// Whether a process is in a container of a Docker Engine: its control groups are named after the container.
+// Whether a process is in a container: its control groups are named after the container.
 bool in_container(pid_t pid, std::string_view container_id);
 
 }  // namespace coxswain::kubelet

@@ -1,0 +1,61 @@
+// Reads the answers of a runtime with the Container Runtime Interface. Pure.
+// Source of all field numbers: k8s.io/cri-api, pkg/apis/runtime/v1/api.proto.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "services/kubelet/runtime/cri/message.h"
+#include "services/kubelet/runtime/runtime.h"
+
+namespace coxswain::kubelet::cri {
+
+// A sandbox or container, with what only this runtime needs to know of it.
+struct Described : ObservedContainer {
+  std::string owner;
+  bool lost = false;       // the runtime does not know whether it runs
+  int sandbox_number = 0;  // see Placement
+  std::string hostname;    // sandboxes
+  std::string stop_signal;
+  bool terminal = false;
+  std::int64_t pids_limit = 0, user_limit = 0;
+};
+
+std::vector<Described> read_sandbox_list(const Reader& answer);
+std::vector<Described> read_container_list(const Reader& answer);
+// Only the answer to a verbose request has the process, and the folders of the volumes that an image
+// declares.
+Described read_sandbox_status(const Reader& answer);
+Described read_container_status(const Reader& answer);
+
+struct DescribedImage : ImageInfo {
+  // From a verbose answer:
+  std::size_t volumes = 0;
+  std::string top_layer;  // containerd's name for all layers together
+};
+DescribedImage read_image(const Reader& image);
+std::optional<DescribedImage> read_image_status(const Reader& answer);
+
+// What the verbose status of a runtime tells. Most of it comes from containerd only.
+struct Settings {
+  std::string network_problem;           // "": sandboxes can get addresses
+  std::map<std::string, bool> handlers;  // whether systemd manages the control groups of their containers
+  std::string default_handler;
+  std::string sandbox_image;
+  std::string snapshotter;
+  bool ignores_selinux = false;
+};
+Settings read_settings(const Reader& answer);
+
+// The folders of the layers in containerd's answer to Snapshots.View, the top one first.
+std::vector<std::string> read_layers(const Reader& answer);
+// The folder that a container writes into, in the answer to Snapshots.Mounts. "": it is no overlay.
+std::string read_upper_layer(const Reader& answer);
+
+// The exit code in the Status that ends the streams of a command. nullopt: the text is not whole yet.
+std::optional<Result<int>> read_command_status(std::string_view text);
+
+}  // namespace coxswain::kubelet::cri

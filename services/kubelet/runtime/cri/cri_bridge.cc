@@ -1,0 +1,201 @@
+#include "services/kubelet/runtime/cri/cri_bridge.h"
+
+#include <arpa/inet.h>
+#include <linux/sockios.h>
+#include <net/if.h>
+#include <net/if_arp.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include <bit>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+
+#include "libs/common/base/ipv4.h"
+#include "libs/common/base/run_program.h"
+#include "libs/common/base/sleep.h"
+#include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
+#include "libs/common/json/json.h"
+#include "libs/common/log/log.h"
+#include "services/kubelet/network/inside.h"
+#include "services/kubelet/runtime/cri/cri_client.h"
+
+namespace coxswain::kubelet {
+namespace {
+
+constexpr const char* kCniFile = "10-coxswain.conflist";
+constexpr int kNetworkLooks = 20, kNetworkPauseMs = 50;
+
+// A network interface of the calling thread, as netdevice(7) describes it.
+class Card {
+ public:
+  explicit Card(const std::string& name) : socket_(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) {
+    name.copy(request.ifr_name, IFNAMSIZ - 1);
+  }
+  bool call(unsigned long what) { return ::ioctl(socket_.get(), what, &request) == 0; }
+  Ipv4Address get(unsigned long what) {  // 0: it has none
+    sockaddr_in address{};
+    if (call(what)) std::memcpy(&address, &request.ifr_addr, sizeof address);
+    return ntohl(address.sin_addr.s_addr);
+  }
+  bool set(unsigned long what, Ipv4Address value) {
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(value);
+    std::memcpy(&request.ifr_addr, &address, sizeof address);
+    return call(what);
+  }
+  // A bridge without an address of its own takes that of a port, and changes it when that pod ends.
+  bool set_hardware_address(Ipv4Address gateway) {
+    const std::uint32_t bytes = htonl(gateway);
+    request.ifr_hwaddr = {ARPHRD_ETHER, {0x02, 0x43}};
+    std::memcpy(request.ifr_hwaddr.sa_data + 2, &bytes, sizeof bytes);
+    return call(SIOCSIFHWADDR);
+  }
+  bool set_up() {
+    if (!call(SIOCGIFFLAGS)) return false;
+    request.ifr_flags |= IFF_UP;
+    return call(SIOCSIFFLAGS);
+  }
+
+  ifreq request{};
+
+ private:
+  const Descriptor socket_;
+};
+
+Result<void> make_bridge_device(const BridgeSpec& spec) {
+  const Ipv4Address gateway = parse_ipv4(spec.gateway).value_or(0),
+                    mask = 0 - Ipv4Range::parse(spec.subnet).size();
+  const auto failed = [&] {
+    return make_error(ErrorCode::kIo, "cannot set up the bridge " + spec.name + ": " + std::strerror(errno));
+  };
+  Card bridge(spec.name);
+  if (!bridge.call(SIOCBRADDBR) && errno != EEXIST) return failed();
+  if (bridge.get(SIOCGIFADDR) != gateway || bridge.get(SIOCGIFNETMASK) != mask) {
+    std::error_code unknown;
+    if (!std::filesystem::is_empty("/sys/class/net/" + spec.name + "/brif", unknown) && !unknown) {
+      return make_error(ErrorCode::kConflict, "the bridge " + spec.name +
+                                                  " has pods with other addresses than " + spec.subnet +
+                                                  ": drain this node, or restart its machine");
+    }
+    if (!bridge.set_hardware_address(gateway) || !bridge.set(SIOCSIFADDR, gateway) ||
+        !bridge.set(SIOCSIFNETMASK, mask))
+      return failed();
+  }
+  if (!bridge.set_up()) return failed();
+  return {};
+}
+
+// The kubelet's own packet rules masquerade. The addresses that are in use are kept in /run, because no pod
+// outlives a restart of the machine.
+std::string cni_configuration(const BridgeSpec& spec) {
+  using json::Value;
+  const Value addresses = Value::object({{"type", "host-local"},
+                                         {"subnet", spec.subnet},
+                                         {"gateway", spec.gateway},
+                                         {"routes", Value::array({Value::object({{"dst", "0.0.0.0/0"}})})},
+                                         {"dataDir", "/run/coxswain-cni"}});
+  const Value bridge = Value::object({{"type", "bridge"},
+                                      {"bridge", spec.name},
+                                      {"isGateway", true},
+                                      {"ipMasq", false},
+                                      {"ipam", addresses}});
+  const Value ports =
+      Value::object({{"type", "portmap"}, {"capabilities", Value::object({{"portMappings", true}})}});
+  return json::write(Value::object(
+             {{"cniVersion", "0.4.0"}, {"name", "coxswain"}, {"plugins", Value::array({bridge, ports})}})) +
+         "\n";
+}
+
+class CriBridge : public Bridge {
+ public:
+  CriBridge(cri::Client client, std::string folder)
+      : client_(std::move(client)), folder_(std::move(folder)) {}
+
+  Result<void> make(const BridgeSpec& spec) override {
+    COX_RETURN_IF_ERROR(check_other_networks());
+    COX_RETURN_IF_ERROR(make_bridge_device(spec));
+    const std::string path = folder_ + "/" + kCniFile, text = cni_configuration(spec);
+    if (read_file(path).value_or("") != text) COX_RETURN_IF_ERROR(write_file_atomic(path, text, 0644));
+    for (int look = 0;; ++look) {
+      COX_ASSIGN_OR_RETURN(const cri::Settings settings, client_.settings());
+      if (settings.network_problem.empty()) return {};
+      if (look == kNetworkLooks) {
+        return make_error(ErrorCode::kUnavailable, "the container runtime does not use " + path + " (" +
+                                                       settings.network_problem +
+                                                       "): set --cni-conf-dir to the folder that it reads");
+      }
+      sleep_for_ms(kNetworkPauseMs, {});
+    }
+  }
+
+  // A Docker on the same machine drops all forwarded packets that no rule accepts. These rules come after its
+  // own, so pods reach the published ports of its containers, and nothing else in its networks.
+  void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
+    using Arguments = std::vector<const char*>;
+    const auto forward = [](const char* action, Arguments rule) {
+      rule.insert(rule.begin(), {"iptables", "-w", "5", action, "FORWARD"});
+      return run_program(std::move(rule)) == 0;
+    };
+    if (!forward("-C", {"-j", "DOCKER-USER"})) return;
+    const char* bridge = name.c_str();
+    for (const Arguments& rule :
+         {Arguments{"-i", bridge, "-o", "docker+", "-j", "DROP"},
+          Arguments{"-i", bridge, "-o", "br-+", "-j", "DROP"}, Arguments{"-i", bridge, "-j", "ACCEPT"},
+          Arguments{"-o", bridge, "-j", "ACCEPT"},
+          Arguments{"-m", "conntrack", "--ctstate", "DNAT", "--ctreplsrc", cluster_cidr.c_str(), "-j",
+                    "ACCEPT"}}) {
+      if (forward("-C", rule) || forward("-A", rule)) continue;
+      return log_warning("cannot add rules with iptables: the rules of Docker may drop the packets of pods");
+    }
+  }
+
+ private:
+  // The runtime uses the first configuration by name. Pods in another network would have no protection.
+  Result<void> check_other_networks() const {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    fs::create_directories(folder_, error);
+    for (fs::directory_iterator file(folder_, error), end; !error && file != end; file.increment(error)) {
+      const std::string kind = file->path().extension();
+      if ((kind == ".conf" || kind == ".conflist" || kind == ".json") && file->path().filename() < kCniFile) {
+        return make_error(ErrorCode::kConflict,
+                          "the container runtime would connect pods to the network in " +
+                              file->path().string() + ": move this file away");
+      }
+    }
+    if (error)
+      return make_error(ErrorCode::kIo, "cannot read --cni-conf-dir " + folder_ + ": " + error.message());
+    return {};
+  }
+
+  const cri::Client client_;
+  const std::string folder_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Bridge>> make_cri_bridge(const std::string& endpoint, const std::string& cni_folder) {
+  COX_ASSIGN_OR_RETURN(cri::Client client, cri::Client::make(endpoint));
+  return std::unique_ptr<Bridge>(std::make_unique<CriBridge>(std::move(client), cni_folder));
+}
+
+Result<void> cri::read_network_card(ObservedContainer& sandbox) {
+  const auto read = run_inside(static_cast<pid_t>(sandbox.process), [&]() -> Result<void> {
+    Card card("eth0");
+    sandbox.ip_prefix = std::popcount(card.get(SIOCGIFNETMASK));
+    if (!card.call(SIOCGIFHWADDR)) return make_error(ErrorCode::kIo, std::strerror(errno));
+    std::vector<std::string> bytes;
+    for (int i = 0; i < 6; ++i) bytes.push_back(hex_encode({card.request.ifr_hwaddr.sa_data + i, 1}));
+    sandbox.hardware_address = join(bytes, ":");
+    return {};
+  });
+  if (read.ok()) return {};
+  return make_error(ErrorCode::kIo,
+                    "cannot read the addresses of eth0 in a sandbox: " + read.error().message);
+}
+
+}  // namespace coxswain::kubelet

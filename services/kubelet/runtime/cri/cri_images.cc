@@ -1,0 +1,123 @@
+#include "services/kubelet/runtime/cri/cri_images.h"
+
+#include <unistd.h>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/base/run_program.h"
+#include "libs/common/base/sleep.h"
+#include "libs/common/files/whole_file.h"
+#include "libs/common/log/log.h"
+#include "services/kubelet/runtime/host/image_mount.h"
+#include "services/kubelet/runtime/host/pause_image.h"
+
+namespace coxswain::kubelet::cri {
+namespace {
+
+constexpr std::int64_t kLongestPullMs = 900'000;
+constexpr std::size_t kMostDescriptionBytes = 1 << 20;
+constexpr std::size_t kMostDeclaredVolumes = 100;  // the runtime makes a folder and a mount for each
+constexpr int kImportLooks = 100, kImportPauseMs = 50;
+
+Writer about_image(const std::string& reference) { return Writer().child(1, Writer().text(1, reference)); }
+
+}  // namespace
+
+// The runtime keeps the labels and settings of all images in its memory, and those of an image again for each
+// of its containers.
+Result<std::optional<DescribedImage>> Images::find(const std::string& reference) const {
+  const auto answer = client_.images("ImageStatus", about_image(reference).number(2, true),
+                                     {kQuestionMs, kMostDescriptionBytes});
+  if (failed_with(answer, ErrorCode::kResourceExhausted)) {
+    return make_error(ErrorCode::kResourceExhausted,
+                      "the labels and settings of image " + reference +
+                          " have more than 1 MiB, which would keep this node busy: use an image with fewer");
+  }
+  if (!answer.ok()) return answer.error();
+  std::optional<DescribedImage> image = read_image_status(Reader(*answer));
+  if (!image || image->volumes <= kMostDeclaredVolumes) return image;
+  return make_error(ErrorCode::kResourceExhausted,
+                    "image " + reference + " has " + std::to_string(image->volumes) +
+                        " volumes, and this kubelet takes at most " + std::to_string(kMostDeclaredVolumes) +
+                        ": use an image with fewer");
+}
+
+Result<void> Images::pull(const std::string& reference, const std::optional<Credentials>& credentials,
+                          std::stop_token stop) const {
+  Writer request = about_image(reference);
+  if (credentials) request.child(2, Writer().text(1, credentials->user).text(2, credentials->password));
+  const auto before = find(reference);
+  if (const auto pulled = client_.images("PullImage", request, {.timeout_ms = kLongestPullMs, .stop = stop});
+      !pulled.ok()) {
+    // The kubelet needs to know whether a part of the image may be on the node now.
+    const Error& error = pulled.error();
+    if (error.message.find("failed to resolve reference") != std::string::npos)
+      return make_error(ErrorCode::kInvalidArgument, error.message);
+    return make_error(error.code == ErrorCode::kNotFound ? ErrorCode::kIo : error.code, error.message);
+  }
+  const auto now = find(reference);
+  if (!failed_with(now, ErrorCode::kResourceExhausted)) return {};
+  // The image is too large. Delete it, unless it was too large before the pull: then a user has loaded it.
+  if (before.ok() && !client_.images("RemoveImage", about_image(reference)).ok())
+    log_warning("an image with very many labels or volumes keeps this node busy: delete it",
+                {{"image", reference}});
+  return now.error();
+}
+
+Result<std::vector<ImageInfo>> Images::list() const {
+  COX_ASSIGN_OR_RETURN(const std::string answer, client_.images("ListImages", {}, {kQuestionMs}));
+  std::vector<ImageInfo> out;
+  for (const Reader& image : Reader(answer).all(1)) out.push_back(read_image(image));
+  return out;
+}
+
+// A view of the image's snapshot tells where the layers are. It is not needed afterwards, and containerd
+// deletes one that is left. Source: containerd's api/services/snapshots/v1/snapshots.proto.
+Result<void> Images::mount(const std::string& reference, const std::string& folder) const {
+  COX_ASSIGN_OR_RETURN(const auto image, find(reference));
+  if (!image) return make_error(ErrorCode::kNotFound, "the image " + reference + " is not on this node");
+  const Error impossible = make_error(
+      ErrorCode::kUnimplemented,
+      "image volumes need an image with at least one layer, and containerd with the snapshotter overlayfs");
+  if (image->top_layer.empty()) return impossible;
+  const std::string key = "coxswain " + std::to_string(system_clock().unix_ms()) + " " + folder;
+  const Writer view = Writer().text(1, kOverlaySnapshotter).text(2, key);
+  const auto answer = client_.snapshots("View", Writer(view).text(3, image->top_layer));
+  if (failed_with(answer, ErrorCode::kNotFound) || failed_with(answer, ErrorCode::kUnimplemented))
+    return impossible;
+  if (!answer.ok()) return answer.error();
+  (void)client_.snapshots("Remove", view);
+  const std::vector<std::string> layers = read_layers(Reader(*answer));
+  if (layers.empty()) return impossible;
+  return mount_layers(layers, folder);
+}
+
+Result<std::string> Images::folder() const {
+  COX_ASSIGN_OR_RETURN(const std::string answer, client_.images("ImageFsInfo", {}, {kQuestionMs}));
+  return Reader(answer).child(1).child(2).text(1);
+}
+
+// The Container Runtime Interface can only pull images. ctr comes with containerd.
+Result<void> Images::provide_sandbox_image(const Settings& settings) {
+  if (settings.sandbox_image != kOwnSandboxImage) return {};
+  const std::lock_guard lock(importing_);
+  COX_ASSIGN_OR_RETURN(const auto present, find(kOwnSandboxImage));
+  if (present) return {};
+  const std::string tar = folder_ + "/pause.tar";
+  COX_RETURN_IF_ERROR(write_file_atomic(tar, pause_image_tar(kOwnSandboxImage), 0600, Durability::kRemade));
+  const int exit_code = run_program({"ctr", "--address", client_.socket().c_str(), "--namespace",
+                                     kContainerdNamespace, "--timeout", "60s", "images", "import",
+                                     "--snapshotter", settings.snapshotter.c_str(), tar.c_str()});
+  for (int look = 0; exit_code == 0 && look < kImportLooks; ++look) {  // its CRI service hears of it later
+    COX_ASSIGN_OR_RETURN(const auto imported, find(kOwnSandboxImage));
+    if (imported) {
+      ::unlink(tar.c_str());
+      return {};
+    }
+    sleep_for_ms(kImportPauseMs, {});
+  }
+  return make_error(ErrorCode::kIo, "cannot give containerd the pause image: run `ctr --address " +
+                                        client_.socket() + " -n k8s.io images import " + tar +
+                                        "` to see why");
+}
+
+}  // namespace coxswain::kubelet::cri

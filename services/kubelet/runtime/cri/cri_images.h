@@ -1,0 +1,36 @@
+// The images of a CRI runtime. The functions are those of Runtime. Thread-safe.
+#pragma once
+
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "services/kubelet/runtime/cri/cri_client.h"
+
+namespace coxswain::kubelet::cri {
+
+// The name of the kubelet's own pause image. No registry can have it.
+inline constexpr const char* kOwnSandboxImage = "coxswain.invalid/pause:1";
+
+class Images {
+ public:
+  // `folder` is for files that are needed for a moment.
+  Images(const Client& client, std::string folder) : client_(client), folder_(std::move(folder)) {}
+
+  Result<std::optional<DescribedImage>> find(const std::string& reference) const;
+  Result<void> pull(const std::string& reference, const std::optional<Credentials>& credentials,
+                    std::stop_token stop) const;
+  Result<std::vector<ImageInfo>> list() const;
+  Result<void> mount(const std::string& reference, const std::string& folder) const;
+  Result<std::string> folder() const;
+  // Gives containerd the pause image of the kubelet, if its configuration names it. It pulls any other one.
+  Result<void> provide_sandbox_image(const Settings& settings);
+
+ private:
+  const Client& client_;
+  const std::string folder_;
+  std::mutex importing_;
+};
+
+}  // namespace coxswain::kubelet::cri

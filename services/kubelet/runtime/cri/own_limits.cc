@@ -1,0 +1,128 @@
+#include "services/kubelet/runtime/cri/own_limits.h"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
+#include "services/kubelet/runtime/containers.h"
+
+namespace coxswain::kubelet::cri {
+namespace {
+
+constexpr rlim_t kMessageQueueBytes = 400 << 10;  // the node has twice as much by default
+
+std::string proc_file(pid_t process, const char* name) {
+  return read_file("/proc/" + std::to_string(process) + "/" + name).value_or("");
+}
+
+// The word at `index` behind `title`, in a file of /proc.
+std::optional<std::int64_t> number_behind(const std::string& text, std::string_view title, int index) {
+  const std::size_t at = text.find(title);
+  if (at == std::string::npos) return std::nullopt;
+  std::istringstream words(text.substr(at + title.size()));
+  std::string word;
+  for (int i = 0; i <= index; ++i) words >> word;
+  return parse_int64(word);
+}
+
+Result<void> write_setting(const std::string& folder, const std::string& name, const std::string& value) {
+  if (folder.empty())
+    return make_error(ErrorCode::kIo, "there is no control group with " + name + ": enable it in the kernel");
+  const std::string path = folder + "/" + name;
+  if (trim(read_file(path).value_or("")) == value) return {};
+  std::ofstream out(path);
+  if (out << value << std::flush) return {};
+  return make_error(ErrorCode::kIo, "cannot write " + path + ": " + std::strerror(errno));
+}
+
+// Limits of a user, not of a container: what others with the same number have counts, too.
+Result<void> lower_user_limits(pid_t process, std::int64_t most) {
+  const auto many = static_cast<rlim_t>(most);
+  for (const auto& [resource, limit] :
+       {std::pair{RLIMIT_NPROC, many}, {RLIMIT_SIGPENDING, many}, {RLIMIT_MSGQUEUE, kMessageQueueBytes}}) {
+    rlimit now{};
+    const bool known = ::prlimit(process, resource, nullptr, &now) == 0;
+    now = {std::min(now.rlim_cur, limit), std::min(now.rlim_max, limit)};
+    if (!known || ::prlimit(process, resource, &now, nullptr) != 0)
+      return make_error(ErrorCode::kIo, std::string("cannot limit the processes and signals of a user: ") +
+                                            std::strerror(errno));
+  }
+  return {};
+}
+
+std::string prepared_group(const std::string& id) {
+  return "/sys/fs/cgroup/pids/" + std::string(kPodsGroup) + "/" + url_encode(id);
+}
+
+}  // namespace
+
+bool has_unified_groups() { return ::access("/sys/fs/cgroup/cgroup.controllers", F_OK) == 0; }
+
+std::string group_folder(const std::string& groups, const std::string& id, const std::string& controller) {
+  std::string unified;
+  for (const std::string& line : split(groups, '\n')) {
+    // "3:cpu,cpuacct:/coxswain/ID" or "0::/coxswain.slice/cri-containerd-ID.scope", and perhaps a group
+    // below.
+    const std::size_t first = line.find(':'), path = line.find(":/"), name = line.find(id);
+    if (path == std::string::npos || name == std::string::npos || path <= first || name < path) continue;
+    const std::string group = line.substr(0, line.find('/', name)).substr(path + 1);
+    const std::vector<std::string> controllers = split(line.substr(first + 1, path - first - 1), ',');
+    if (std::find(controllers.begin(), controllers.end(), controller) != controllers.end())
+      return "/sys/fs/cgroup/" + controller + group;
+    if (line.starts_with("0::")) unified = "/sys/fs/cgroup" + group;
+  }
+  return unified;
+}
+
+Result<void> prepare_process_limit(const std::string& id, std::int64_t most) {
+  if (most <= 0 || has_unified_groups()) return {};
+  std::error_code told_below;
+  std::filesystem::create_directories(prepared_group(id), told_below);
+  return write_setting(prepared_group(id), "pids.max", std::to_string(most));
+}
+
+void remove_prepared_limit(const std::string& id) { ::rmdir(prepared_group(id).c_str()); }
+
+Result<void> limit_shim(pid_t sandbox, std::int64_t user_limit) {
+  const auto parent =
+      static_cast<pid_t>(number_behind(proc_file(sandbox, "status"), "\nPPid:", 0).value_or(0));
+  if (user_limit <= 0 || !proc_file(parent, "comm").starts_with("containerd-shim")) return {};
+  return lower_user_limits(parent, user_limit);
+}
+
+Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pids_limit,
+                           std::int64_t user_limit) {
+  if (pids_limit > 0) {
+    const std::string group = group_folder(proc_file(process, "cgroup"), id, "pids");
+    COX_RETURN_IF_ERROR(write_setting(group, "pids.max", std::to_string(pids_limit)));
+  }
+  const auto hard = number_behind(proc_file(process, "limits"), "Max processes", 1);
+  if (user_limit <= 0 || (hard && *hard <= user_limit)) return {};
+  return lower_user_limits(process, user_limit);
+}
+
+// The same as a sandbox of Docker has.
+Result<void> limit_sandbox(pid_t process, const std::string& id) {
+  const std::string groups = proc_file(process, "cgroup"), bytes = std::to_string(32 << 20);
+  const auto set = [&](const char* controller, const char* name, const std::string& value) {
+    return write_setting(group_folder(groups, id, controller), name, value);
+  };
+  COX_RETURN_IF_ERROR(set("pids", "pids.max", "64"));
+  if (has_unified_groups()) {
+    COX_RETURN_IF_ERROR(set("memory", "memory.max", bytes));
+    return set("cpu", "cpu.max", "250000 1000000");
+  }
+  COX_RETURN_IF_ERROR(set("memory", "memory.limit_in_bytes", bytes));
+  COX_RETURN_IF_ERROR(set("cpu", "cpu.cfs_period_us", "1000000"));
+  return set("cpu", "cpu.cfs_quota_us", "250000");
+}
+
+}  // namespace coxswain::kubelet::cri

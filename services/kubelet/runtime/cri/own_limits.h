@@ -1,0 +1,36 @@
+// Limits that protect the node, and for which the Container Runtime Interface has no field. The kubelet sets
+// them itself.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <string>
+
+#include "libs/common/base/result.h"
+
+namespace coxswain::kubelet::cri {
+
+bool has_unified_groups();  // the node has the second version of control groups
+
+// Pure. The folder of a container's control group for `controller`, such as "pids". `groups` is the text of
+// /proc/PID/cgroup. "": there is none.
+std::string group_folder(const std::string& groups, const std::string& id, const std::string& controller);
+
+// With the first version of control groups, makes the group of a container before the runtime does. So its
+// limit holds from its first instruction on.
+Result<void> prepare_process_limit(const std::string& id, std::int64_t most);
+void remove_prepared_limit(const std::string& id);
+
+// Sets ContainerSpec::user_limit for containerd's shim of a sandbox. The containers of the pod, and the
+// commands in them, inherit it from there. Nothing happens with other runtimes.
+Result<void> limit_shim(pid_t sandbox, std::int64_t user_limit);
+
+// Checks that a container which has started has both limits, and sets those that it lacks. 0: none.
+Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pids_limit,
+                           std::int64_t user_limit);
+
+// A container that shares the processes of its pod may be able to run code in the sandbox.
+Result<void> limit_sandbox(pid_t process, const std::string& id);
+
+}  // namespace coxswain::kubelet::cri

@@ -1,0 +1,34 @@
+// Reads hostile bytes as the answers of a CRI runtime, and as the log of a container. A log has the same text
+// whether it is read at once or byte by byte.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "libs/common/base/check.h"
+#include "services/kubelet/runtime/cri/answers.h"
+#include "services/kubelet/runtime/cri/log_files.h"
+#include "services/kubelet/runtime/cri/own_limits.h"
+#include "tests/fuzz/grow.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace coxswain::kubelet::cri;  // NOLINT
+  const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+  const Reader answer(bytes);
+  COX_CHECK(read_sandbox_list(answer).size() <= size && read_container_list(answer).size() <= size);
+  read_sandbox_status(answer);
+  read_container_status(answer);
+  read_image_status(answer);
+  read_settings(answer);
+  read_layers(answer);
+  read_upper_layer(answer);
+  read_command_status(bytes);
+  const std::string text = grow(bytes);
+  group_folder(text, "abc", "pids");
+  const coxswain::kubelet::LogOptions options{.timestamps = size % 2 == 0, .since_unix_s = size % 3 == 0};
+  LogRecords slow(options);
+  std::string read;
+  for (const char& byte : text) read += slow.feed({&byte, 1});
+  COX_CHECK(read == LogRecords(options).feed(text) && read.size() <= text.size());
+  return 0;
+}
