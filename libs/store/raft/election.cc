@@ -116,6 +116,36 @@ bool Raft::lacks_commit(Index last, Term last_term) const {
   return std::pair(last_term, last) < heard_commit_;
 }
 
+bool Raft::leads_alone() const {
+  return options_.heeds_commits && role_ == Role::kLeader && !configuration_.joint() &&
+         configuration_.voters.size() == 1 && configuration_.is_voter(options_.id);
+}
+
+// The only voter needs no vote, so no election shows that it runs on an old copy of its disk. But until it
+// changes the members, nothing is committed without it. If another member knows a committed entry that it
+// lacks, it has forgotten that entry.
+bool Raft::alone_lacks_commit(const Message& m) const {
+  if (!leads_alone()) return false;
+  // Terms begin with the time, so the voters that it has forgotten may have chosen the same one.
+  if (is_from_leader(m.kind) && m.term == term_) return true;
+  if (m.commit_term == 0 || pending_change_ > log_.applied()) return false;
+  if (m.commit < term_start_) return log_.contradicts(m.commit, m.commit_term);
+  return m.commit > log_.last() || m.commit_term != term_;
+}
+
+// Such a leader has no majority behind it, so a member that it contradicts does not stop, and does not take
+// its term. It tells the leader what is committed, and the leader stops. True: the message is dropped.
+bool Raft::refuse_old_sole_voter(const Message& m) {
+  if (!is_from_leader(m.kind) || m.hint == 0) return false;
+  if (!log_.contradicts(m.hint, m.term) && !(m.term >= term_ && contradicts_committed(m))) return false;
+  Message reply;
+  reply.kind = MessageKind::kHeartbeatReply;
+  reply.to = m.from;
+  tell_commit(&reply);
+  send(std::move(reply));
+  return true;
+}
+
 // An old copy has just been started. An election may be over before the slowest answer arrives, so a member
 // that finds no leader asks the others before its first election. The question is a pre-vote for an empty log
 // in the present term, which changes nothing, and which every release answers. It is asked only once, because

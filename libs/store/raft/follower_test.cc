@@ -214,3 +214,53 @@ TEST_CASE("an election has at least the term of the floor, and a pre-vote change
     CHECK(raft.term() == term);
   }
 }
+
+TEST_CASE("a follower tells the only voter of an old configuration what is committed, and goes on") {
+  const StoredLog log({1, 1, 2, 2});
+  Raft follower = follower_of_three(log, 4);
+  Message heartbeat = from_leader(MessageKind::kHeartbeat);
+  heartbeat.hint = GENERATE(3, 5);  // where its term begins
+  follower.step(heartbeat);
+  const bool old = heartbeat.hint == 3;
+  CHECK(follower.leader() == (old ? kNoMember : 1));
+  CHECK(follower.term() == (old ? 2 : 3));
+  CHECK_FALSE(follower.group_forgot());
+  const Ready ready = follower.ready();
+  REQUIRE(ready.after_persist.size() == 1);
+  CHECK(ready.after_persist[0].commit == (old ? 4 : 0));
+}
+
+TEST_CASE("the only voter stops when another member knows a committed entry that it lacks") {
+  struct Row {
+    const char* name;
+    MessageKind kind;
+    Index commit;
+    Term commit_term;
+    bool forgot;
+  };
+  const Row row = GENERATE(values<Row>({
+      {"an earlier entry", MessageKind::kPreVote, 2, 2, false},
+      {"its own entry", MessageKind::kPreVote, 3, 3, false},
+      {"an earlier entry of another term", MessageKind::kPreVote, 2, 1, true},
+      {"another entry in the place of its own", MessageKind::kHeartbeatReply, 3, 2, true},
+      {"a longer log", MessageKind::kPreVote, 4, 3, true},
+      {"another leader in its term", MessageKind::kHeartbeat, 0, 0, true},
+  }));
+  INFO(row.name);
+  const StoredLog log({1, 2});
+  Options options;
+  options.id = 2;
+  Start start;
+  start.hard_state = {2, kNoMember, 2};
+  start.applied = 2;
+  start.configuration.voters = {2};
+  Raft alone(options, log, start);
+  alone.campaign();
+  REQUIRE(alone.term() == 3);
+  Message message = from_leader(row.kind);
+  message.commit = row.commit;
+  message.commit_term = row.commit_term;
+  alone.step(message);
+  CHECK(alone.forgot() == row.forgot);
+  CHECK((alone.role() == Role::kLeader) == !row.forgot);
+}

@@ -63,6 +63,7 @@ void Raft::become_leader() {
   sync_progress();
   // There may be a change among the old entries: none may be proposed until they are applied.
   pending_change_ = log_.last();
+  term_start_ = log_.last() + 1;
   // §6.4, §5.4.2 of the paper: no old entry is committed, and nothing read, until this one is committed.
   append({Entry{}});
   broadcast_append();
@@ -96,6 +97,7 @@ void Raft::send(Message message) {
   message.from = options_.id;
   // Votes carry the term that they are about.
   if (message.term == 0) message.term = term_;
+  if (is_from_leader(message.kind) && leads_alone()) message.hint = term_start_;
   messages_.push_back(std::move(message));
 }
 
@@ -103,7 +105,11 @@ void Raft::step(Message message) {
   if (message.to != options_.id || message.from == options_.id) return;
   if (message.kind == MessageKind::kHeartbeatReply && message.hint > log_.last()) forgot_ = true;
   note_commit(message);  // what is committed stays committed, so the term of the message does not matter
-  if (forgot_ || !step_term(message)) return;
+  if (alone_lacks_commit(message)) {
+    forgot_ = true;
+    become_follower(term_, kNoMember);  // a leader without other members would go on serving reads
+  }
+  if (forgot_ || refuse_old_sole_voter(message) || !step_term(message)) return;
   const bool question = message.kind == MessageKind::kVote || message.kind == MessageKind::kPreVote;
   if (question || message.kind == MessageKind::kVoteReply || message.kind == MessageKind::kPreVoteReply)
     learn_commit(message);
@@ -122,8 +128,7 @@ void Raft::step(Message message) {
 // §3.3, §4.2.3, §9.6. Returns false if the message needs no further handling.
 bool Raft::step_term(const Message& m) {
   const bool question = m.kind == MessageKind::kVote || m.kind == MessageKind::kPreVote;
-  const bool from_leader =
-      m.kind == MessageKind::kAppend || m.kind == MessageKind::kHeartbeat || m.kind == MessageKind::kSnapshot;
+  const bool from_leader = is_from_leader(m.kind);
   if (m.term > term_) {
     if (question && !m.transfer && leader_ != kNoMember && election_elapsed_ < options_.election_ticks) {
       return false;  // stickiness: this member has recently heard from a leader

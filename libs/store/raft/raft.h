@@ -149,6 +149,9 @@ class Raft {
   void tell_commit(Message* message) const;
   void learn_commit(const Message& message);
   void note_commit(const Message& message);
+  bool leads_alone() const;
+  bool alone_lacks_commit(const Message& message) const;
+  bool refuse_old_sole_voter(const Message& message);
   bool lacks_commit(Index last, Term last_term) const;
   void watch_commits();
   void check_quorum();
@@ -210,6 +213,7 @@ class Raft {
   // Used only by the leader.
   std::map<MemberId, Progress> progress_;  // of all other members
   MemberId transferee_ = kNoMember;
+  Index term_start_ = 0;      // its first entry in this term
   Index pending_change_ = 0;  // no other change before this is applied
   std::size_t uncommitted_bytes_ = 0;
   std::deque<PendingRead> reads_;  // waiting for a quorum, oldest first

@@ -64,6 +64,10 @@ enum class MessageKind : std::uint8_t {
   kTransfer,        // context: the new leader (kNoMember: the member with the longest log); not for the core
 };
 
+constexpr bool is_from_leader(MessageKind kind) {
+  return kind == MessageKind::kAppend || kind == MessageKind::kHeartbeat || kind == MessageKind::kSnapshot;
+}
+
 struct Message {
   MessageKind kind = MessageKind::kAppend;
   MemberId from = kNoMember;
@@ -73,7 +77,7 @@ struct Message {
   Term log_term = 0;
   Index commit = 0;
   Term commit_term = 0;  // of the entry at `commit`
-  Index hint = 0;
+  Index hint = 0;        // from a leader that is the only voter: the first entry of its term
   std::uint64_t context = 0;
   bool reject = false;
   bool transfer = false;  // kVote: part of a leadership transfer, so voters ignore the old leader's lease

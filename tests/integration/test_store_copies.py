@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Old copies of a store, and of its files, come back. The api-server that has one must not serve without acknowledged
+writes, and must not stop the members that have them."""
+from server import *
+from test_store_accidents import copy_of, put_back, refuses_to_start, says
+from test_store_admin import Group, coxctl, maps, put_maps
+
+
+def with_members(*ids):
+    """The test gets a group whose members are not started."""
+    def decorate(test):
+        def run(s):
+            s.stop()
+            group = Group(s, ids)
+            try:
+                test(*group.members.values())
+            finally:
+                group.remove()
+        return run
+    return decorate
+
+
+def launch(*members):
+    for member in members:
+        member.launch()
+    for member in members:
+        wait_until(f"member {member.id} is ready", 30, member.well)
+
+
+def add(first, *members):
+    cluster = first.call("GET", "/store/v1/status").json()["clusterId"]
+    for member in members:
+        coxctl(first, "store", "member", "add", f"added-{member.id}", "--peer-address", member.peer)
+        member.flags += ["--initial-cluster-state", "existing", "--cluster-id", cluster]
+    launch(*members)
+
+
+def promote(first, *members):
+    for member in members:
+        coxctl(first, "store", "member", "promote", member.id)
+
+
+def count(s, prefix):
+    return len([name for name in maps(s) if name.startswith(prefix)])
+
+
+def serves_nothing(member):
+    equal(member.call("GET", MAPS).status, 503, f"a list at member {member.id}")
+    equal(member.put_map("lost", {}).status, 503, f"a write at member {member.id}")
+
+
+@with_members(1, 2, 3)
+def test_an_image_of_the_only_voter(one, two, three):
+    """The image is taken while the member runs, so its count of starts is right."""
+    one.flags[-1] = f"1={one.peer}"
+    launch(one)
+    add(one, two, three)
+    one.process.send_signal(signal.SIGSTOP)
+    os.waitpid(one.process.pid, os.WUNTRACED)
+    copy_of(one, "image")
+    one.process.send_signal(signal.SIGCONT)
+    promote(one, two, three)
+    put_maps(two, "new", 20)
+    one.stop(signal.SIGKILL)
+    put_back(one, "image")
+    one.launch()
+    says(one, "an old copy")  # there are two messages: it may first hear of a new leader
+    serves_nothing(one)
+    for member in (two, three):
+        wait_until(f"member {member.id} takes writes", 30, lambda: member.put_map(f"by-{member.id}", {}).status in (201, 409))
+        equal(count(member, "new-"), 20, "everything that was acknowledged")
+
+
+if __name__ == "__main__":
+    main(globals())
