@@ -71,5 +71,26 @@ def test_an_image_of_the_only_voter(one, two, three):
         equal(count(member, "new-"), 20, "everything that was acknowledged")
 
 
+@with_members(1, 2)
+def test_a_copy_from_before_the_group(one, two):
+    flags, one.flags = one.flags, []
+    launch(one)
+    put_maps(one, "old", 5)
+    one.stop()
+    copy_of(one, "backup")
+    one.flags = flags
+    launch(one)
+    add(one, two)
+    promote(one, two)
+    put_maps(two, "new", 20)
+    one.stop(signal.SIGKILL)
+    put_back(one, "backup")
+    for _ in range(2):  # the second start finds the file MEMBER of the first one
+        one.launch()
+        says(one, "a copy from before its group?")
+        serves_nothing(one)
+        one.stop(signal.SIGKILL)
+
+
 if __name__ == "__main__":
     main(globals())

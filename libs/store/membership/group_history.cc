@@ -43,10 +43,17 @@ bool began_empty(const Index& state) {
 }
 
 // Only a restore creates these two keys at the same revision, which is that of the snapshot.
+static bool has_restored_history(const Index& state) {
+  const EntryPtr history = state.find(kHistoryKey), level = state.find(kLevelKey);
+  return history != nullptr && level != nullptr && history->create_revision == level->create_revision;
+}
+
+bool began_with_own_data(const Index& state) {
+  return state.find(kHistoryKey) != nullptr && !began_empty(state) && !has_restored_history(state);
+}
+
 bool runs_after_restore(const State::Snapshot& state) {
-  const EntryPtr history = state.index.find(kHistoryKey), level = state.index.find(kLevelKey);
-  return history != nullptr && level != nullptr && history->create_revision == level->create_revision &&
-         state.revision > history->create_revision;
+  return has_restored_history(state.index) && state.revision > state.index.find(kHistoryKey)->create_revision;
 }
 
 void OwnHistory::applied(const Index& state) {

@@ -39,6 +39,8 @@ EntryPtr restored_history(const StateHash& content, Revision at);
 
 // Whether the group began without data, and not from a snapshot or with an earlier release.
 bool began_empty(const Index& state);
+// Whether the group began with the data of an api-server that was alone, or of an earlier release.
+bool began_with_own_data(const Index& state);
 // Whether the group was restored from a snapshot, and a majority of its members has committed something
 // since.
 bool runs_after_restore(const State::Snapshot& state);

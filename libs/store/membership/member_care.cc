@@ -61,6 +61,7 @@ void MemberCare::consider_voting() {
       options_.founding_ms > 0 && options_.clock->now_ms() - started_ms_ >= options_.founding_ms;
   const State::Snapshot state = member_.state().snapshot();
   beginner.began_empty = began_empty(state.index);
+  beginner.began_with_own_data = began_with_own_data(state.index);
   beginner.runs_after_restore = runs_after_restore(state);
   beginner.objects = static_cast<std::uint64_t>(state.index.size());
   roster_.set_objects(beginner.objects);

@@ -45,8 +45,8 @@ class Roster {
   // How many objects the data of this member has.
   void set_objects(std::uint64_t objects);
   std::uint64_t objects() const;
-  // Whether this member has begun a cluster alone and without data. If another cluster counts it as a member,
-  // too, the cluster with fewer objects stops. `objects`: how many the other cluster has; 0: unknown.
+  // Whether this member has begun a cluster alone (see began_alone()). If another cluster counts it as a
+  // member, too, the cluster with fewer objects stops. `objects`: how many the other cluster has; 0: unknown.
   void set_yields(bool yields);
   bool yields(std::uint64_t objects) const;
 

@@ -78,9 +78,12 @@ std::string why_claimed(const std::string& self, const std::string& by, const Be
   const std::string sizes = their_objects == 0 ? ""
                                                : " (" + std::to_string(their_objects) + " objects; " + self +
                                                      " has " + std::to_string(beginner.objects) + ")";
-  return self + " began alone with an empty data directory, but " + by + " has data of another cluster" +
-         sizes + ", of which " + self +
-         " is a member: it neither votes nor serves, so that no new, empty cluster begins beside that data. "
+  const std::string began =
+      beginner.began_with_own_data
+          ? " began with the data of an api-server that was alone (a copy from before its group?), but "
+          : " began alone with an empty data directory, but ";
+  return self + began + by + " has data of another cluster" + sizes + ", of which " + self +
+         " is a member: it neither votes nor serves, so that no second cluster begins beside that data. "
          "If a majority of that cluster runs: stop this api-server, move the folder store of its data "
          "directory away, then coxctl store member replace " +
          std::to_string(beginner.self) + ". If that data is not needed: stop " + by +

@@ -48,12 +48,15 @@ struct Beginner {
   std::uint64_t objects = 0;        // in its data
   bool has_had_others = false;      // its group has a learner, or has removed a member
   bool runs_after_restore = false;  // see membership/group_history.h
+  bool began_with_own_data = false;  // see there, too
 };
 
-// Whether this member may have begun its cluster only because it had lost its disk. That is not so for a
-// member whose group has had others, and what is tried on their machines must not stop it.
+// Whether this member may have begun its cluster only because it had lost its disk, or had got back a copy
+// from before its group. That is not so for a member whose group has had others, and what is tried on their
+// machines must not stop it.
 inline bool began_alone(const Beginner& beginner) {
-  return beginner.alone && !beginner.has_had_others && (beginner.empty || beginner.began_empty);
+  return beginner.alone && !beginner.has_had_others &&
+         (beginner.empty || beginner.began_empty || beginner.began_with_own_data);
 }
 
 // If two clusters count the same member as theirs, the one with fewer objects has to stop. Returns whether
