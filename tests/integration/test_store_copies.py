@@ -92,5 +92,19 @@ def test_a_copy_from_before_the_group(one, two):
         one.stop(signal.SIGKILL)
 
 
+def newest_segment(s):
+    return max((s.data / "store/raft").glob("*.wal"))
+
+
+def test_the_open_file_of_the_log_is_replaced(s):
+    """As rsync does when it is run in the wrong direction."""
+    shutil.copy(newest_segment(s), s.home / "copy")
+    put_maps(s, "new", 5)
+    os.rename(s.home / "copy", newest_segment(s))
+    wait_until("it notices", 20, lambda: "or replaced, while this process used it" in s.log.read_text())
+    s.stop(signal.SIGKILL)
+    refuses_to_start(s, "restore a backup")
+
+
 if __name__ == "__main__":
     main(globals())

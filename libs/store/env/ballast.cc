@@ -30,6 +30,7 @@ class BallastFile : public File {
   Result<void> truncate(std::uint64_t size) override { return file_->truncate(size); }
   Result<std::uint64_t> size() override { return file_->size(); }
   Result<std::uint64_t> disk_bytes() override { return file_->disk_bytes(); }
+  bool is_at(const std::string& path) const override { return file_->is_at(path); }
 
  private:
   BallastEnv& env_;

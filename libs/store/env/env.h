@@ -38,8 +38,10 @@ class File {
   virtual Result<std::uint64_t> size() = 0;
   // The disk space that the file uses. It is less than the size if the file system cannot reserve space.
   virtual Result<std::uint64_t> disk_bytes() { return size(); }
-  // False: the file was moved or deleted since it was opened.
+  // False: the directory (see Env::open_dir()) was moved or deleted since it was opened.
   virtual bool in_place() const { return true; }
+  // False: `path` leads to another file, or to none.
+  virtual bool is_at(const std::string& /*path*/) const { return true; }
 };
 
 // Held until destroyed, or until the process ends in whatever way.

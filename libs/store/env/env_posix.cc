@@ -49,6 +49,13 @@ class Descriptor {
   int fd_;
 };
 
+bool leads_to(const std::string& path, int fd) {
+  struct stat named {
+  }, held{};
+  return ::stat(path.c_str(), &named) == 0 && ::fstat(fd, &held) == 0 && named.st_dev == held.st_dev &&
+         named.st_ino == held.st_ino;
+}
+
 class PosixFile : public File {
  public:
   PosixFile(int fd, std::string path) : fd_(fd), path_(std::move(path)) {}
@@ -125,17 +132,12 @@ class PosixFile : public File {
     return static_cast<std::uint64_t>(info.st_blocks) * kBlock;
   }
 
+  bool is_at(const std::string& path) const override { return leads_to(path, fd_.get()); }
+
  private:
   const Descriptor fd_;
   const std::string path_;
 };
-
-bool leads_to(const std::string& path, int fd) {
-  struct stat named {
-  }, held{};
-  return ::stat(path.c_str(), &named) == 0 && ::fstat(fd, &held) == 0 && named.st_dev == held.st_dev &&
-         named.st_ino == held.st_ino;
-}
 
 class PosixDir : public File {
  public:

@@ -62,8 +62,9 @@ class Wal {
   void keep_spares();
   bool lacks_spares() const { return spares_.size() < options_.spare_segments; }
 
-  // False: the log was moved or deleted, and what is appended now would be lost.
-  bool in_place() const { return dir_->in_place(); }
+  // False: the log or its open segment was moved, deleted or replaced, and what is appended now would be
+  // lost.
+  bool in_place() const { return dir_->in_place() && file_->is_at(segments_.back().path); }
   std::uint64_t first_number() const { return segments_.front().first; }
   std::uint64_t last_number() const { return last_; }
   bool segment_is_empty() const;                                    // the open one

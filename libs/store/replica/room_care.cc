@@ -37,9 +37,14 @@ void Replica::look_at_room() {
   const std::int64_t now_ms = clock_.now_ms();
   if (room_ == Room::kEnough && now_ms < look_at_ms_) return;
   look_at_ms_ = now_ms + kLookMs;
-  // The log may be alone on a disk of its own.
-  if ((lock_ != nullptr && !lock_->in_place()) || !member_.log().in_place())
+  if (lock_ != nullptr && !lock_->in_place())
     member_.report_corruption("the data directory was moved or deleted while this process used it");
+  if (member_.health() != Health::kStopped && member_.damage().empty() && !member_.log().in_place()) {
+    // With this flush, the next start refuses a log that lacks acknowledged writes.
+    (void)engine_->flush();
+    member_.report_corruption(
+        "a file of the log was moved or deleted, or replaced, while this process used it");
+  }
   const RoomFound& own = keeper_.look(state_.data_bytes(), static_cast<std::uint64_t>(member_.log_bytes()));
   std::vector<MemberRoom> voters;
   bool any_short = own.room != Room::kEnough;
