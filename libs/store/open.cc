@@ -385,6 +385,13 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options) {
   COX_RETURN_IF_ERROR(check_log_is_own(env, options.dir));
   if (Result<void> opened = open_directory(replica.ballast, options, &replica.member); !opened.ok())
     return with_backup(std::move(opened).error(), options.dir);
+  if (Result<void> counted = starts->count_log(replica.member.log_dir); !counted.ok()) {
+    Error error = std::move(counted).error();
+    if (error.code == ErrorCode::kCorruption)
+      error.message += ". Otherwise restore a backup. To go on with this log nevertheless, delete " +
+                       options.dir + "/LIFE and " + replica.member.log_dir + "/STARTS";
+    return error;
+  }
   auto store = open_and_trim(std::move(replica));
   if (!store.ok()) return with_backup(std::move(store).error(), options.dir);
   note_accepted(env, options.dir, *starts);

@@ -2,7 +2,7 @@
 """Old copies of a store, and of its files, come back. The api-server that has one must not serve without acknowledged
 writes, and must not stop the members that have them."""
 from server import *
-from test_store_accidents import copy_of, put_back, refuses_to_start, says
+from test_store_accidents import copy_of, put_back, refuses_to_start, says, swap
 from test_store_admin import Group, coxctl, maps, put_maps
 
 
@@ -104,6 +104,27 @@ def test_the_open_file_of_the_log_is_replaced(s):
     wait_until("it notices", 20, lambda: "or replaced, while this process used it" in s.log.read_text())
     s.stop(signal.SIGKILL)
     refuses_to_start(s, "restore a backup")
+
+
+def test_an_old_log_of_an_api_server_alone(s):
+    store = s.data / "store"
+    s.stop()
+    shutil.copytree(store / "raft", s.home / "log-copy")
+    s.start()
+    put_maps(s, "new", 5)
+    s.stop(signal.SIGKILL)
+    swap(s.home / "log-copy", store / "raft")
+    refuses_to_start(s, "is an old copy of the log")
+    swap(s.home / "log-copy", store / "raft")
+    s.start()
+    equal(count(s, "new-"), 5, "everything, with the right log")
+    s.stop()
+    (store / "raft/STARTS").write_text("damaged")
+    refuses_to_start(s, "To go on with this log nevertheless")
+    for name in ("LIFE", "raft/STARTS"):
+        (store / name).unlink()
+    s.start()
+    equal(count(s, "new-"), 5, "everything, after the advice of the message")
 
 
 if __name__ == "__main__":
