@@ -127,5 +127,16 @@ def test_an_old_log_of_an_api_server_alone(s):
     equal(count(s, "new-"), 5, "everything, after the advice of the message")
 
 
+def test_a_store_that_is_a_link_stays_on_its_disk(s):
+    s.stop()
+    for link in (s.data / "store", s.data / "store/raft"):
+        os.rename(link, s.home / "disk")
+        link.symlink_to(s.home / "disk")
+        said = coxctl(s, "store", "member", "force-alone", "--yes", "--data-dir", s.data, code=1)
+        check(f"{link} is a link" in said, f"force-alone refuses it: {said}")
+        link.unlink()
+        os.rename(s.home / "disk", link)
+
+
 if __name__ == "__main__":
     main(globals())

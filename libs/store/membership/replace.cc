@@ -92,6 +92,16 @@ Result<void> check_can_be_moved(const std::string& dir) {
             "the volume elsewhere, and copy its files into the folder first). To have the log on a volume "
             "again, stop the api-server and move the files of the new log there");
   }
+  for (const std::string& path : {dir.substr(0, dir.find_last_not_of('/') + 1), log}) {
+    std::error_code ignored;
+    if (!fs::is_symlink(path, ignored)) continue;
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        path + " is a link, and this command puts another folder in the place of " + dir +
+            ": the new data would not be on the disk that the link leads to. Nothing was changed. Remove the "
+            "link and run the command again (force-alone needs the data: copy the folder that the link leads "
+            "to into its place first). Then move the new folder to that disk, and make the link again");
+  }
   if (is_mount_point(dir + "/state")) return check_state_is_folder(dir);
   if (!is_mount_point(dir)) return {};
   return make_error(

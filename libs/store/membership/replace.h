@@ -35,7 +35,7 @@ Result<std::string> replace_directory(Env& env, const ReplacedMember& member, st
 // kInvalidArgument: it is a volume of its own, or a link.
 Result<void> check_state_is_folder(const std::string& dir);
 // Whether the directory can be renamed, to put another one in its place. kInvalidArgument: a volume is
-// mounted there.
+// mounted there or at its log, or one of them is a link.
 Result<void> check_can_be_moved(const std::string& dir);
 // Deletes files that a renamed directory does not need: the reserved disk space (env/ballast.h), and a state
 // that did not arrive completely. Files that cannot be deleted stay.
