@@ -138,5 +138,12 @@ def test_a_store_that_is_a_link_stays_on_its_disk(s):
         os.rename(s.home / "disk", link)
 
 
+def test_a_log_file_that_was_not_copied_to_its_end(s):
+    put_maps(s, "new", 5)
+    s.stop(signal.SIGKILL)
+    os.truncate(newest_segment(s), newest_segment(s).read_bytes().rindex(b"new-3"))
+    refuses_to_start(s, "has lost its end")
+
+
 if __name__ == "__main__":
     main(globals())

@@ -57,6 +57,13 @@ std::optional<Record> parse_record(std::string_view bytes) {
   return Record{get64(bytes, 8), get64(bytes, 16), payload, record_bytes(size)};
 }
 
+bool is_cut_record(std::string_view bytes, std::uint64_t index) {
+  if (bytes.size() < sizeof kRecordMagic || get32(bytes, 0) != kRecordMagic) return false;
+  if (bytes.size() < kRecordHeaderBytes) return true;
+  return get32(bytes, 28) == crc32c(bytes.substr(0, kRecordHeaderBytes - 4)) && get64(bytes, 8) == index &&
+         record_bytes(get32(bytes, 4)) > bytes.size();
+}
+
 std::string make_segment_header(std::uint64_t first_index) {
   std::string out(kSegmentMagic);
   put64(&out, first_index);

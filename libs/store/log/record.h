@@ -23,6 +23,8 @@ void append_record(std::string* out, std::uint64_t index, std::uint64_t durable,
                    std::string_view body);
 // Returns nullopt if `bytes` do not begin with a complete, undamaged record.
 std::optional<Record> parse_record(std::string_view bytes);
+// Whether `bytes` are the beginning of record `index`, and too short for it.
+bool is_cut_record(std::string_view bytes, std::uint64_t index);
 
 std::string make_segment_header(std::uint64_t first_index);
 std::optional<std::uint64_t> parse_segment_header(std::string_view bytes);

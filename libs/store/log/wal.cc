@@ -143,6 +143,13 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
     return damaged(segment.path,
                    "record " + std::to_string(missing) + " at offset " + std::to_string(at) + " is damaged");
   if (!is_last) return {};
+  // No crash leaves this: the size of a segment is durable before it gets a record, and the log itself
+  // shortens a segment only between two records.
+  if (is_cut_record(view.substr(std::min(at, view.size())), missing))
+    return damaged(segment.path,
+                   "this file of the log has lost its end, which may have had acknowledged writes. If it was "
+                   "copied, copy it again. An api-server alone can go on without these writes after "
+                   "`truncate -s +16M` of this file; a member of a group must not");
   if (!file_->on_disk(view.substr(0, at))) COX_RETURN_IF_ERROR(write_again(segment.path, view.substr(0, at)));
   return cut_tail(bytes, at);
 }

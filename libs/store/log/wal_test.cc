@@ -179,6 +179,30 @@ TEST_CASE("a newest segment that is missing or empty is reported") {
   CHECK(env.durable_files() == files);
 }
 
+TEST_CASE("a newest segment that ends within a record is reported") {
+  FaultEnv env(1);
+  {
+    Opened log(env);
+    for (std::uint64_t n = 1; n <= 5; ++n) write_one(log.operator->(), n);
+  }
+  FaultEnv::Files files = env.durable_files();
+  std::string& newest = files.rbegin()->second;
+  const std::size_t each = record_bytes(body(1).size());
+  newest.resize(kSegmentHeaderBytes + 3 * each + GENERATE(8, 32, 200));
+  env.replace_files(files);
+  {
+    const Opened log(env);
+    REQUIRE_FALSE(log.wal.ok());
+    CHECK(log.wal.error().code == ErrorCode::kCorruption);
+    CHECK(env.durable_files() == files);
+  }
+  newest.resize(4096, '\0');  // as the message advises
+  env.replace_files(files);
+  const Opened log(env);
+  REQUIRE(log.wal.ok());
+  CHECK(log.entries.size() == 3);
+}
+
 TEST_CASE("a full disk refuses the group and keeps the log, and appends work again when there is room") {
   const bool reserve = GENERATE(true, false);
   FaultEnv env(1);
