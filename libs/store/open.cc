@@ -287,6 +287,10 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   const auto admission = std::make_shared<Admission>(founders, roster, starts);
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
   COX_ASSIGN_OR_RETURN(const bool restored, is_of_restored_group(env, options.local.dir));
+  COX_ASSIGN_OR_RETURN(const std::string former, read_former_cluster(env, options.local.dir));
+  peer.has_left = [former](const std::string& cluster, HistoryMark history) {
+    return is_settled(history) && former == former_cluster_text(cluster, history);
+  };
   peer.admit = [admission, roster, founders, restored](raft::MemberId id, const DataLife& life,
                                                        Contact contact) -> Result<void> {
     if (restored && founders.contains(id)) COX_RETURN_IF_ERROR(check_restored_founder(*roster, id, life));

@@ -145,5 +145,28 @@ def test_a_log_file_that_was_not_copied_to_its_end(s):
     refuses_to_start(s, "has lost its end")
 
 
+@with_members(1, 2, 3)
+def test_the_old_majority_after_force_alone(one, two, three):
+    launch(one, two, three)
+    put_maps(one, "old", 5)
+    for member in (one, two, three):
+        equal(count(member, "old-"), 5, f"member {member.id} has the writes")
+    for member in (one, two, three):
+        member.stop(signal.SIGKILL)
+    coxctl(one, "store", "member", "force-alone", "--yes", "--data-dir", one.data)
+    launch(one)
+    for member in (two, three):
+        member.launch()
+    for member in (two, three):
+        says(member, "neither votes nor serves")
+        says(member, "which was given up")
+        equal(member.call("GET", MAPS).status, 503, f"a list at member {member.id}")
+    put_maps(one, "alone", 1)
+    for member in (one, two, three):  # the way back that the message names
+        member.stop(signal.SIGKILL)
+    launch(two, three)
+    equal(count(two, "old-"), 5, "the old cluster has its data")
+
+
 if __name__ == "__main__":
     main(globals())

@@ -180,6 +180,10 @@ Result<ForcedAlone> ForceAlone::finish() {
   ForcedAlone out;
   out.kept = free_name_beside(dir_);
   COX_ASSIGN_OR_RETURN(out.restored, write(out.kept));
+  OwnHistory history;
+  history.applied(state_.snapshot().index);
+  COX_RETURN_IF_ERROR(
+      note_former_cluster(posix_env(), out.kept, former_cluster_text(identity_.cluster, history.mark())));
   COX_RETURN_IF_ERROR(give_to_owner_of(out.kept, dir_));
   COX_RETURN_IF_ERROR(swap_directories(dir_, out.kept));
   return out;

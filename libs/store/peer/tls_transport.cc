@@ -441,6 +441,15 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   const bool same_id = hello.cluster == options_.cluster;
   if (is_settled(hello.history) && (!same_id || histories_differ(options_.history(), hello.history)))
     options_.on_claim(hello.from, hello.objects, same_id);
+  if (!same_id && options_.has_left(hello.cluster, hello.history)) {
+    return make_error(
+        kRemovedMember,
+        "it belongs to cluster " + hello.cluster + ", which was given up: member " +
+            std::to_string(options_.id) +
+            " went on alone (coxctl store member force-alone). Delete the data of the old members, and add "
+            "them again. If that command was a mistake: stop member " +
+            std::to_string(options_.id) + ", keep its directory, and restart the old members");
+  }
   if (!same_id) {
     // If this member has data, the other one may have begun an empty cluster because it did not know of it.
     const HistoryMark own = options_.history();

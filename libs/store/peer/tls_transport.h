@@ -30,6 +30,9 @@ struct PeerOptions {
   raft::MemberId id = raft::kNoMember;
   std::string cluster;  // its id; both sides must have the same
   DataLife life;        // of this member's data directory
+  // Whether `force-alone` has taken this member out of the cluster with this id and history. Any thread.
+  std::function<bool(const std::string& cluster, HistoryMark)> has_left = [](const std::string&,
+                                                                             HistoryMark) { return false; };
   // Called before this member sends anything to another one. If it returns an error, nothing is sent.
   std::function<Result<void>(raft::MemberId)> speaks_with = [](raft::MemberId) { return Result<void>(); };
   // Called before this member introduces itself to another one. Returns the start that it names. If empty:

@@ -181,6 +181,18 @@ Result<bool> is_of_restored_group(Env& env, const std::string& dir) {
   return !note.empty();
 }
 
+std::string former_cluster_text(const std::string& cluster, HistoryMark history) {
+  return cluster + " " + std::to_string(history_number(history));
+}
+
+Result<void> note_former_cluster(Env& env, const std::string& dir, const std::string& text) {
+  return write_note(env, dir, "FORMER", text);
+}
+
+Result<std::string> read_former_cluster(Env& env, const std::string& dir) {
+  return read_note(env, dir, "FORMER");
+}
+
 Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, std::size_t log_segment_bytes,
                          const std::shared_ptr<Engine>& engine) {
   COX_RETURN_IF_ERROR(env.make_dir(log_dir(dir)));
