@@ -4,6 +4,7 @@
 
 #include "api/types/core_v1.h"
 #include "api/types/discovery_v1.h"
+#include "libs/common/json/members.h"
 
 namespace coxswain::dns {
 namespace {
@@ -58,9 +59,10 @@ api::ApiResult<void> keep_service(client::ApiClient& api, const Place& place) {
   const std::string name = wanted.get_string_path({"metadata", "name"});
   const auto known = api.get_json(slices, kNamespace, name);
   if (!known.ok() && !client::is_not_found(known.error())) return known.error();
-  if (known.ok() && *known->find("endpoints") == *wanted.find("endpoints") &&
-      *known->find("ports") == *wanted.find("ports"))
-    return {};
+  const auto is_right = [&](const char* list) {
+    return json::list_at(*known, list) == json::list_at(wanted, list);
+  };
+  if (known.ok() && is_right("endpoints") && is_right("ports")) return {};
   const auto written = known.ok() ? api.update_json(slices, kNamespace, name, wanted)
                                   : api.create_json(slices, kNamespace, wanted);
   return written.ok() ? api::ApiResult<void>() : written.error();

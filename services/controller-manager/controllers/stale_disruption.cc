@@ -45,7 +45,7 @@ class StaleDisruptions {
                                                        {"reason", nullptr},
                                                        {"message", nullptr},
                                                        {"lastTransitionTime", format_rfc3339(now_ms)}});
-    const json::Value version = *pod->find_path({"metadata", "resourceVersion"});
+    const std::string version = pod->get_string_path({"metadata", "resourceVersion"});
     const json::Value patch = json::Value::object(
         {{"metadata", json::Value::object({{"resourceVersion", version}})},
          {"status", json::Value::object({{"conditions", json::Value::array({condition})}})}});

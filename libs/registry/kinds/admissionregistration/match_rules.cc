@@ -41,7 +41,7 @@ void validate_rule_resources(const json::Value& rule, const std::string& path, F
     if (subresource == "*") with_all_subresources.insert(resource);
     if (resource == "*") of_all_resources.insert(subresource);
   }
-  const json::Value& all = *rule.find("resources");
+  const json::Value all(list);
   if (list.size() > 1 && json::has_string(list, "*/*"))
     errors.invalid(path, all, "if '*/*' is present, must not specify other resources");
   if (last_is_named && json::has_string(list, "*"))
