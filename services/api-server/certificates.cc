@@ -11,6 +11,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/kubeconfig/kubeconfig.h"
 #include "libs/common/pki/identities.h"
+#include "libs/common/pki/joining.h"
 #include "libs/store/peer/handshake.h"
 
 namespace coxswain::apiserver {
@@ -141,7 +142,6 @@ Result<void> ensure_users(const CertificateOptions& options) {
   COX_RETURN_IF_ERROR(ensure_user(options, ca, "scheduler", "system:kube-scheduler", {}));
   COX_RETURN_IF_ERROR(ensure_user(options, ca, "controller-manager", "system:kube-controller-manager", {}));
   COX_RETURN_IF_ERROR(ensure_user(options, ca, "kube-proxy", "system:kube-proxy", {}));
-  COX_RETURN_IF_ERROR(ensure_user(options, ca, "coxswain-dns", "system:coxswain-dns", {}));
   COX_RETURN_IF_ERROR(ensure_user(options, ca, "coxswain-ingress", "system:coxswain-ingress", {}));
   COX_RETURN_IF_ERROR(
       ensure_user(options, ca, "cloud-controller-manager", "system:cloud-controller-manager", {}));
@@ -175,6 +175,8 @@ Result<void> ensure_node_certificates(const CertificateOptions& options, const s
   }
   serving.server = true;
   COX_RETURN_IF_ERROR(pki::ensure_certificate(dir, "kubelet-" + node_name, ca, serving, now));
+  COX_RETURN_IF_ERROR(ensure_user(options, ca, "coxswain-dns-" + node_name, "system:coxswain-dns",
+                                  {pki::kOnNodeGroupPrefix + node_name}));
   return ensure_user(options, ca, "kubelet-" + node_name, pki::kNodeUserPrefix + node_name,
                      {pki::kNodesGroup});
 }

@@ -51,7 +51,7 @@ Result<void> ensure_users(const CertificateOptions& options);
 // kInvalidArgument: no Node can have this name.
 Result<void> check_node_name(const std::string& name);
 
-// D/pki/kubelet-NAME.{crt,key} (serving) and D/kubeconfig/kubelet-NAME.conf.
+// D/pki/kubelet-NAME.{crt,key} (serving) and D/kubeconfig/{kubelet,coxswain-dns}-NAME.conf.
 Result<void> ensure_node_certificates(const CertificateOptions& options, const std::string& node_name,
                                       const std::vector<std::string>& ip_addresses);
 

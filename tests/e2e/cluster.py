@@ -58,7 +58,7 @@ class Cluster:
         }.get(kind, [])
         if number(name) > 1:
             flags = ["--healthz-bind-address", health_address(name)]
-        config = conf / (f"kubelet-{NODE}.conf" if kind == "kubelet" else f"{kind}.conf")
+        config = conf / (f"{kind}-{NODE}.conf" if kind in ("kubelet", "coxswain-dns") else f"{kind}.conf")
         return ["--kubeconfig", config, *flags, *self.plane.flags_of_clients(name), *self.extra.get(kind, [])]
 
     def start_daemon(self, name):

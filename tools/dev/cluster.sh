@@ -38,7 +38,7 @@ daemon_arguments() {
         --client-cidrs none --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)"
       ;;
     coxswain-dns)
-      printf '%s\n' --kubeconfig "$conf/coxswain-dns.conf" --node-name "$node" --node-ip "$(node_ip)" --cluster-dns "$CLUSTER_DNS" \
+      printf '%s\n' --kubeconfig "$conf/coxswain-dns-$node.conf" --node-name "$node" --node-ip "$(node_ip)" --cluster-dns "$CLUSTER_DNS" \
         --client-cidrs 10.244.0.0/16 --resolv-conf "$(node_resolv_conf)"
       ;;
     cloud-controller-manager) # there is only one, and an election would write to the disk all the time
@@ -227,7 +227,7 @@ cluster_up() {
     fi
     case "$name" in
       api-server-*) group_join "$name" ;;
-      kubelet) node_credentials ;;
+      kubelet | coxswain-dns) node_credentials ;;
     esac
     daemon_start "$name"
     [[ $name != api-server-* ]] || wait_for 60 group_promote "$name" ||

@@ -1,5 +1,7 @@
 // The name server of each node keeps the Service kube-dns, and an EndpointSlice that leads to itself. Its
 // certificate must not be enough to redirect the traffic of other Services, or the queries on other nodes.
+#include <algorithm>
+
 #include "libs/common/json/members.h"
 #include "libs/common/pki/joining.h"
 #include "libs/registry/admission/plugin.h"
@@ -31,12 +33,15 @@ bool concerns_only_node(const Operation& operation, const std::string& node) {
 
 std::string refuse(Surroundings&, const Operation& operation) {
   if (operation.user->name != kUser) return {};
-  // The certificate of a joined node names the node. That of the api-server's data directory names none.
   const std::string_view on_node = pki::kOnNodeGroupPrefix;
-  for (const std::string& group : operation.user->groups) {
-    if (group.starts_with(on_node) && !concerns_only_node(operation, group.substr(on_node.size())))
-      return "the name server of a node may only lead the queries of that node to itself";
-  }
+  const auto& groups = operation.user->groups;
+  const auto group =
+      std::ranges::find_if(groups, [&](const std::string& g) { return g.starts_with(on_node); });
+  if (group == groups.end())
+    return "this certificate of the name server names no node: use kubeconfig/coxswain-dns-NODE.conf, which "
+           "`api-server issue-node NODE` makes";
+  if (!concerns_only_node(operation, group->substr(on_node.size())))
+    return "the name server of a node may only lead the queries of that node to itself";
   if (operation.ns == kNamespace && is_of_name_server(operation.object, operation.resource) &&
       (operation.old == nullptr || is_of_name_server(*operation.old, operation.resource)))
     return {};

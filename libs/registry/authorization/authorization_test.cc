@@ -232,19 +232,24 @@ TEST_CASE("long texts in roles count as many") {
 
 TEST_CASE("the name servers write only what leads to them") {
   UserCluster cluster;
-  const auto make = [&](const std::string& ns, const std::string& name, const std::string& service) {
-    const std::string slice = R"({"metadata":{"name":")" + name +
-                              R"(","labels":{"kubernetes.io/service-name":")" + service +
-                              R"("}},"addressType":"IPv4","endpoints":[]})";
+  std::vector<std::string> groups;
+  const auto make = [&](const std::string& ns, const std::string& node, const std::string& service) {
+    const std::string slice =
+        R"({"metadata":{"name":"kube-dns-)" + node + R"(","labels":{"kubernetes.io/service-name":")" +
+        service + R"("}},"addressType":"IPv4","endpoints":[{"addresses":["192.0.2.1"],"nodeName":")" + node +
+        R"("}]})";
     return cluster
         .as("system:coxswain-dns", "POST", "/apis/discovery.k8s.io/v1/namespaces/" + ns + "/endpointslices",
-            slice)
+            slice, groups)
         .substr(0, 3);
   };
   REQUIRE(cluster.soon("system:coxswain-dns", "/apis/discovery.k8s.io/v1/endpointslices", "200"));
-  CHECK(make("kube-system", "kube-dns-n1", "kube-dns") == "201");
-  CHECK(make("kube-system", "kube-dns-n2", "metrics") == "403");
-  CHECK(make("default", "kube-dns-n1", "kube-dns") == "403");
+  CHECK(make("kube-system", "n0", "kube-dns") == "403");  // the certificate that all nodes had
+  groups = {"coxswain:on:n1"};
+  CHECK(make("kube-system", "n2", "kube-dns") == "403");
+  CHECK(make("kube-system", "n1", "metrics") == "403");
+  CHECK(make("default", "n1", "kube-dns") == "403");
+  CHECK(make("kube-system", "n1", "kube-dns") == "201");
 }
 
 TEST_CASE("kubelets write the objects of their own node") {
