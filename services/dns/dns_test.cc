@@ -8,7 +8,8 @@ using namespace coxswain::dns;
 
 namespace {
 
-Service service(const std::string& name, const std::string& ip, const std::string& external = "") {
+std::shared_ptr<const Service> service(const std::string& name, const std::string& ip,
+                                       const std::string& external = "") {
   Service out;
   out.metadata.namespace_ = "shop";
   out.metadata.name = name;
@@ -22,7 +23,7 @@ Service service(const std::string& name, const std::string& ip, const std::strin
   port.protocol = "TCP";
   port.port = 80;
   out.spec.ports.push_back(port);
-  return out;
+  return std::make_shared<const Service>(out);
 }
 
 std::shared_ptr<EndpointSlice> slice(const std::string& of) {

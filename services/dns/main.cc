@@ -4,6 +4,7 @@
 #include <thread>
 #include <vector>
 
+#include "libs/api/rules/routed.h"
 #include "libs/client/api_client.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/informer.h"
@@ -53,10 +54,10 @@ Result<void> run(const Options& options, Daemon& daemon) {
       dns::Server::listen(options.place.node_ip, options.place.port, names,
                           dns::name_servers(read_file(options.resolv_conf).value_or("")), clients));
   client::InformerSet informers(*api);
-  informers.get<dns::Service>().add_handler([&names](const client::Change<dns::Service>& change) {
-    names.set_service(*change.object, change.type == client::ChangeType::kDeleted);
+  informers.get<api::RoutedService>().add_handler([&names](const client::Change<api::RoutedService>& change) {
+    names.set_service(change.object, change.type == client::ChangeType::kDeleted);
   });
-  informers.get<dns::EndpointSlice>().add_handler([&names](const client::Change<dns::EndpointSlice>& change) {
+  informers.get<api::RoutedSlice>().add_handler([&names](const client::Change<api::RoutedSlice>& change) {
     names.set_slice(change.object, change.type == client::ChangeType::kDeleted);
   });
   informers.start();

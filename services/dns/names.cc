@@ -52,8 +52,8 @@ bool wants(const Question& question, std::uint16_t type) {
 
 }  // namespace
 
-void Names::set_service(const Service& service, bool is_deleted) {
-  const std::string key = key_of(service.metadata.namespace_, service.metadata.name);
+void Names::set_service(const std::shared_ptr<const Service>& service, bool is_deleted) {
+  const std::string key = key_of(service->metadata.namespace_, service->metadata.name);
   const std::lock_guard lock(mutex_);
   Known& known = known_[key];
   if (known.service) {
@@ -62,8 +62,8 @@ void Names::set_service(const Service& service, bool is_deleted) {
     const auto address = by_address_.find(known.service->spec.clusterIP);
     if (address != by_address_.end() && address->second == key) by_address_.erase(address);
   }
-  known.service = is_deleted ? nullptr : std::make_shared<const Service>(service);
-  if (!is_deleted && parse_ipv4(service.spec.clusterIP)) by_address_[service.spec.clusterIP] = key;
+  known.service = is_deleted ? nullptr : service;
+  if (!is_deleted && parse_ipv4(service->spec.clusterIP)) by_address_[service->spec.clusterIP] = key;
   if (is_deleted && known.slices.empty()) known_.erase(key);
 }
 

@@ -28,7 +28,7 @@ class Names {
  public:
   explicit Names(std::string domain) : domain_(std::move(domain)) {}
 
-  void set_service(const Service& service, bool is_deleted);
+  void set_service(const std::shared_ptr<const Service>& service, bool is_deleted);
   void set_slice(const std::shared_ptr<const EndpointSlice>& slice, bool is_deleted);
 
   struct Answer {

@@ -51,9 +51,16 @@ std::vector<DockerNetwork> docker_networks(const std::vector<OwnAddress>& addres
 }
 
 // An index of the Services that may have an address of this machine.
-std::vector<std::string> has_outside_address(const api::core::v1::Service& service) {
+std::vector<std::string> has_outside_address(const api::RoutedService& service) {
   if (service.spec.externalIPs.empty() && service.spec.type != "LoadBalancer") return {};
   return {"yes"};
+}
+
+std::vector<std::shared_ptr<const api::discovery::v1::EndpointSlice>> slices_of(
+    const client::Lister<api::RoutedSlice>& slices, const std::string& service) {
+  const auto found =
+      slices.by_index([](const api::RoutedSlice& slice) { return service_of(slice); }, service);
+  return {found.begin(), found.end()};
 }
 
 }  // namespace
@@ -94,8 +101,8 @@ std::optional<std::vector<Range>> client_networks(const std::vector<std::string>
 ClusterChanges::ClusterChanges(const ClusterOptions& options, client::InformerSet& informers)
     : options_(options),
       nodes_(informers.get<NodeView>()),
-      services_(informers.get<api::core::v1::Service>()),
-      slices_(informers.get<api::discovery::v1::EndpointSlice>()) {}
+      services_(informers.get<api::RoutedService>()),
+      slices_(informers.get<api::RoutedSlice>()) {}
 
 void ClusterChanges::watch(const std::function<void()>& notify) {
   // The pods of a new node are strangers here until the rules know it.
@@ -125,7 +132,7 @@ std::vector<ServiceInput> ClusterChanges::take() {
   }
   std::vector<ServiceInput> out;
   for (const std::string& name : names)
-    out.push_back({name, services_.lister().get(name), slices_.lister().by_index(service_of, name)});
+    out.push_back({name, services_.lister().get(name), slices_of(slices_.lister(), name)});
   return out;
 }
 
@@ -154,7 +161,7 @@ Surroundings ClusterChanges::surroundings() const {
   const auto kubernetes = services_.lister().get("default/kubernetes");
   if (!kubernetes || !out.services.contains(parse_ipv4(kubernetes->spec.clusterIP).value_or(0)))
     out.services = {};
-  add_api_servers(slices_.lister().by_index(service_of, "default/kubernetes"), out);
+  add_api_servers(slices_of(slices_.lister(), "default/kubernetes"), out);
   return out;
 }
 

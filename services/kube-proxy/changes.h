@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libs/api/rules/routed.h"
 #include "libs/client/informer.h"
 #include "services/kube-proxy/proxy.h"
 
@@ -43,8 +44,8 @@ class ClusterChanges {
 
   const ClusterOptions& options_;
   client::Informer<NodeView>& nodes_;
-  client::Informer<api::core::v1::Service>& services_;
-  client::Informer<api::discovery::v1::EndpointSlice>& slices_;
+  client::Informer<api::RoutedService>& services_;
+  client::Informer<api::RoutedSlice>& slices_;
   std::mutex mutex_;
   std::set<std::string> names_;  // guarded by mutex_
 };

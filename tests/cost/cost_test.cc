@@ -148,7 +148,7 @@ TEST_CASE("the name server looks for a port once, and not for each pod") {
       port.port = 80;
     }
     Names names("cluster.local");
-    names.set_service(service, false);
+    names.set_service(std::make_shared<const Service>(service), false);
     names.set_slice(slice, false);
     const Question question{"_" + number(7) + "._tcp.db.shop.svc.cluster.local", kSrv};
     return measure([&] { CHECK(names.look_up(question).records.size() == pods); }).operations;

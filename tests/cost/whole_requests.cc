@@ -1,5 +1,6 @@
 // Requests from their headers to their answers, over a store in memory: what updates do with the stored
 // object.
+#include "libs/registry/documents/stored_object.h"
 #include "libs/registry/test_cluster.h"
 #include "tests/cost/counters.h"
 #include "tests/cost/requests.h"
@@ -18,13 +19,29 @@ struct Sent {
 struct Scene {
   std::vector<Sent> before;
   Sent request;
+  // The metadata of the ConfigMap x besides its name, as an earlier release has stored it: with more entries
+  // than a request can give it now. Empty: there is none.
+  std::string stored{};
 };
+
+void store_config_map(registry::Cluster& cluster, const std::string& metadata) {
+  const auto object = json::parse(
+      R"({"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"x","namespace":"default","uid":"u",)" +
+      metadata + "}}");
+  REQUIRE(object.ok());
+  const registry::Encoded encoded = registry::encode(*object);
+  store::Txn txn;
+  txn.ops.push_back(
+      {store::Op::Type::kPut, "/registry/core/configmaps/default/x", encoded.bytes, encoded.splice_at});
+  REQUIRE(cluster.store->txn_wait(std::move(txn)).ok());
+}
 
 Row request_row(std::string_view name, std::function<Scene(std::size_t bytes)> scene_of) {
   return {name, [=](std::size_t bytes) {
             const Scene scene = scene_of(bytes);
             auto cluster = std::make_shared<registry::Cluster>();
-            std::size_t sent = scene.request.body.size();
+            std::size_t sent = scene.request.body.size() + scene.stored.size();
+            if (!scene.stored.empty()) store_config_map(*cluster, scene.stored);
             for (const Sent& each : scene.before) {
               const auto answer = cluster->send(each.method, each.target, each.body, each.type);
               INFO(name << ": " << answer->status() << " " << answer->body().substr(0, 1000));
@@ -81,21 +98,20 @@ void add_deletions(std::vector<Row>& rows) {
   const auto object = [](const std::string& names) {
     return R"({"metadata":{"name":"x","finalizers":[)" + names + "]}}";
   };
-  const auto terminating = [=](std::size_t bytes) {
-    return std::vector<Sent>{{"POST", kCore + "configmaps", object(finalizers(bytes, "a"))},
-                             {"DELETE", target, ""}};
+  const auto terminating = [=](std::size_t bytes, const Sent& request) {
+    return Scene{{{"DELETE", target, ""}}, request, R"("finalizers":[)" + finalizers(bytes, "a") + "]"};
   };
   rows.push_back(request_row("PUT: other finalizers for a terminating object", [=](std::size_t bytes) {
-    return Scene{terminating(bytes), {"PUT", target, object(finalizers(bytes, "b"))}};
+    return terminating(bytes, {"PUT", target, object(finalizers(bytes, "b"))});
   }));
   rows.push_back(request_row("PUT: half of the finalizers of a terminating object", [=](std::size_t bytes) {
-    return Scene{terminating(bytes), {"PUT", target, object(finalizers(bytes / 2, "a"))}};
+    return terminating(bytes, {"PUT", target, object(finalizers(bytes / 2, "a"))});
   }));
   rows.push_back(request_row("PATCH: finalizers taken off a terminating object", [=](std::size_t bytes) {
-    return Scene{terminating(bytes),
-                 {"PATCH", target,
-                  R"({"metadata":{"$deleteFromPrimitiveList/finalizers":[)" + finalizers(bytes, "a") + "]}}",
-                  "application/strategic-merge-patch+json"}};
+    return terminating(
+        bytes, {"PATCH", target,
+                R"({"metadata":{"$deleteFromPrimitiveList/finalizers":[)" + finalizers(bytes, "a") + "]}}",
+                "application/strategic-merge-patch+json"});
   }));
   rows.push_back(request_row("DELETE: options", [=](std::size_t bytes) {
     return Scene{{{"POST", kCore + "configmaps", object("")}},
@@ -145,7 +161,13 @@ void add_changes(std::vector<Row>& rows) {
   const auto add = [&](Change change) { rows.push_back(change_row(std::move(change))); };
   const Element text = numbered("\"k", R"(":"v")");
   const Element other = reversed("\"k", R"(":"w")");
-  add({"PUT: labels", kCore + "configmaps", "", R"(,"labels":{)", text, other, "}}}"});
+  rows.push_back(request_row("PUT: labels", [=](std::size_t bytes) {
+    const std::size_t half = std::min(bytes / 2, kMostStored);
+    return Scene{
+        {},
+        {"PUT", kCore + "configmaps/x", fill(half, R"({"metadata":{"name":"x","labels":{)", other, "}}}")},
+        fill(half, R"("labels":{)", text, "}")};
+  }));
   add({"PUT: data of an immutable Secret", kCore + "secrets", "", R"(},"immutable":true,"data":{)",
        numbered("\"k", R"(":"YQ==")"), reversed("\"k", R"(":"Yg==")"), "}}"});
   add({"PUT: ports of a Service", kCore + "services", "", R"(},"spec":{"ports":[)",
@@ -210,13 +232,18 @@ void add_applies(std::vector<Row>& rows) {
   };
   const std::string labels = R"("labels":{)";
   const Element label = numbered("\"k", R"(":"v")");
-  add("apply: other labels", labels, label, reversed("\"k", R"(":"v")"), "}}}", "first");
-  add("apply: conflicts", labels, label, numbered("\"k", R"(":"w")"), "}}}", "second");
-  add("apply: other finalizers", R"("finalizers":[)", numbered("\"a/f", "\""), reversed("\"a/f", "\""), "]}}",
-      "first");
+  const std::string data = R"("namespace":"default"},"data":{)";
+  add("apply: other keys", data, label, reversed("\"k", R"(":"v")"), "}}", "first");
+  add("apply: conflicts", data, label, numbered("\"k", R"(":"w")"), "}}", "second");
   add(
-      "apply: a key again and again", labels, label, [](std::size_t) { return R"("k":"v")"; }, "}}}",
-      "first");
+      "apply: a key again and again", data, label, [](std::size_t) { return R"("k":"v")"; }, "}}", "first");
+  rows.push_back(request_row("apply: other finalizers", [=](std::size_t bytes) {
+    const std::size_t half = std::min(bytes / 2, kMostOwned);
+    const std::string start = R"("finalizers":[)";
+    return Scene{{},
+                 apply_of("first", fill(half, head + start, reversed("\"a/f", "\""), "]}}")),
+                 fill(half, start, numbered("\"a/f", "\""), "]")};
+  }));
   rows.push_back(request_row("apply: many changes beside many managers", [=](std::size_t bytes) {
     const std::size_t half = std::min(bytes / 2, kMostOwned);
     const Element manager =

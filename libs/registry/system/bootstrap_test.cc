@@ -247,10 +247,14 @@ TEST_CASE("the Service kubernetes is restored, also when its labels leave no roo
     if (code == 200) labels += count;
     return code;
   };
-  CHECK(add(18'000, 60) == 200);
-  for (int count = 4'096; count > 0; count /= 2) add(count, 60);
+  // An object cannot have enough labels to fill all of it.
+  cluster.json("PATCH", target, 200,
+               R"({"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"K","uid":"u","name":")" +
+                   std::string(1'500'000, 'x') + R"("}]}})",
+               "application/merge-patch+json");
+  for (int count = 1'024; count > 0; count /= 2) add(count, 60);
   for (int length = 60; length >= 0; length -= 5) add(1, length);
-  CHECK(add(1, 30) != 200);
+  CHECK(add(1, 30) == 413);
   cluster.restart(advertising("192.0.2.7", 7443));
   CHECK(*cluster.json("GET", target, 200).find("spec") == *good.find("spec"));
 }

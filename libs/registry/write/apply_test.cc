@@ -168,11 +168,11 @@ TEST_CASE("managers: updates are tracked, and a client can replace or reset the 
 
 TEST_CASE("managers: an object that has no room for them loses them, unless it is applied") {
   Cluster cluster;
-  std::string labels = "\"a\":\"\"";
+  std::string keys = "\"a\":\"\"";
   for (int i = 0; i < 12'000; ++i)
-    labels += ",\"" + std::string(55, 'k') + std::to_string(10'000 + i) + "\":\"\"";
+    keys += ",\"" + std::string(55, 'k') + std::to_string(10'000 + i) + "\":\"\"";
   const std::string body =
-      R"({"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"m","labels":{)" + labels + "}}}";
+      R"({"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"m"},"data":{)" + keys + "}}";
   cluster.json("PATCH", kMaps + "/m?fieldManager=me", 413, body, kApply);
   CHECK(managers_of(cluster.json("POST", kMaps, 201, body)).empty());
 }

@@ -6,6 +6,7 @@
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/custom/definition.h"
+#include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/write/admission.h"
@@ -84,6 +85,7 @@ api::ApiResult<void> check_object(Attempt& attempt) {
   Causes& causes = attempt.causes;
   const json::Value& object = attempt.operation.object;
   check_metadata(attempt.resource(), attempt.strategy(), object, causes);
+  check_entry_limit(*attempt.resource().type, attempt.operation.old, object, causes);
   check_schema(*attempt.resource().type, object, causes);
   if (attempt.operation.old != nullptr) check_finalizers(attempt.old, object, causes);
   if (causes.empty() && attempt.rules == Rules::kObject) COX_RETURN_IF_ERROR(allocate(attempt));

@@ -105,7 +105,10 @@ ObjectSource PodApiClient::objects() {
   out.is_unread = [this](const std::string& kind, const std::string& ns, const std::string& name) {
     return kind == "secret" ? secrets_.is_unread(ns, name) : config_maps_.is_unread(ns, name);
   };
-  out.services = [this] { return services_.lister().list(); };
+  out.services = [this] {
+    const auto all = services_.lister().list();
+    return std::vector<std::shared_ptr<const v1::Service>>(all.begin(), all.end());
+  };
   out.claim = [this](const std::string& ns, const std::string& claim) {
     return find_claimed_volume(client_, node_name_, ns, claim);
   };

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "api/types/node_v1.h"
+#include "libs/api/rules/routed.h"
 #include "libs/client/api_client.h"
 #include "libs/client/event_recorder.h"
 #include "libs/client/informer.h"
@@ -37,7 +38,7 @@ class PodApiClient : public PodApi {
   client::ApiClient& client_;
   const std::string node_name_;
   client::EventRecorder events_;
-  client::Informer<v1::Service> services_;
+  client::Informer<api::RoutedService> services_;
   ReferencedObjects<v1::ConfigMap> config_maps_;
   ReferencedObjects<v1::Secret> secrets_;
   ReferencedObjects<api::node::v1::RuntimeClass> runtime_classes_;

@@ -2,6 +2,7 @@
 #include "libs/api/meta/names.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/documents/conditions.h"
+#include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/documents/metadata_rules.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
@@ -79,6 +80,7 @@ api::ApiResult<void> decode(Attempt& attempt) {
   pod["spec"].set("nodeName", binding.get_string_path({"target", "name"}));
   merge_annotations(binding, pod);
   check_metadata(attempt.resource(), attempt.strategy(), pod, attempt.causes);
+  check_entry_limit(*attempt.resource().type, &attempt.old, pod, attempt.causes);
   if (!attempt.causes.empty()) return invalid_object(attempt, std::move(attempt.causes));
   set_scheduled(pod, attempt.call.now_unix_ms);
   return {};

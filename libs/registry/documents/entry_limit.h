@@ -1,0 +1,21 @@
+// An object has a limited number of labels and the like. Daemons keep copies of objects, in which each such
+// entry takes about 100 bytes, however short it is. Pure.
+#pragma once
+
+#include <cstddef>
+
+#include "libs/api/meta/status.h"
+#include "libs/api/schema/schema.h"
+#include "libs/common/json/json.h"
+
+namespace coxswain::registry {
+
+inline constexpr std::size_t kMostEntries = 2000;
+
+// Counts the finalizers, the owner references, and the members of all maps of texts (labels, annotations,
+// selectors, ...), also in templates. Data at the top of the object, as in a ConfigMap, does not count.
+// Appends a cause when there are more than kMostEntries together, and more than `old` has. `old` may be null.
+void check_entry_limit(const api::schema::Type& type, const json::Value* old, const json::Value& object,
+                       api::StatusCauses& out);
+
+}  // namespace coxswain::registry
