@@ -28,8 +28,8 @@ struct ContainerUse : Use {  // on the disk: its own files and its logs
 // What was not measured is 0.
 struct PodUse {
   std::vector<ContainerUse> containers;  // also those that have ended
-  // The folder of the pod with its volumes. Their memory also counts for the containers that have written it,
-  // for as long as those run.
+  // The folder of the pod with its volumes, and its shared memory. This memory also counts for the containers
+  // that have written it, for as long as those run.
   Use folder;
   std::map<std::string, std::int64_t> volume_bytes;  // of those with a sizeLimit, by name
 };

@@ -16,6 +16,7 @@
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
+#include "services/kubelet/pods/ipc_memory.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -72,6 +73,8 @@ Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, boo
   for (const ObservedContainer& c : observed.containers)
     out.containers.push_back(
         {c.name, c.state == RunState::kRunning, c.process, c.folders, c.id, c.started_ms});
+  for (const ObservedContainer& sandbox : observed.sandboxes)
+    if (sandbox.state == RunState::kRunning) out.sandbox_processes.push_back(sandbox.process);
   out.over = finished || memory.files_go;
   const bool refused = memory.ended && !memory.admitted;
   out.cleared = (memory.folder_removed || refused) && observed.containers.empty();
@@ -148,6 +151,9 @@ PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const Volu
     if (is_mount_point(folder) && ::statvfs(folder.c_str(), &tmpfs) == 0)
       out.folder.memory_bytes += static_cast<std::int64_t>((tmpfs.f_blocks - tmpfs.f_bfree) * tmpfs.f_frsize);
   }
+  if (pod.spec.hostIPC) return out;
+  for (const std::int64_t sandbox : footprint.sandbox_processes)
+    out.folder.memory_bytes += ipc_memory_bytes(sandbox);
   return out;
 }
 

@@ -30,6 +30,7 @@ struct Footprint {
     std::int64_t started_ms = 0;
   };
   std::vector<Container> containers;
+  std::vector<std::int64_t> sandbox_processes;
   bool over = false;     // the pod has finished, or has been evicted
   bool cleared = false;  // its containers and its folder are gone, or it was refused and never had any
 };
@@ -44,7 +45,7 @@ PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const Volume
 void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
                        const std::stop_token& stop);
 
-// Reads a few small files for each container.
+// Reads a few small files for each container, and asks the kernel what the sandbox holds.
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes);
 
 // The deleted files that processes have open. Each counts once.

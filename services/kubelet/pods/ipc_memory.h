@@ -1,0 +1,13 @@
+// The memory that belongs to the IPC namespace of a pod. It stays when the container that has filled it ends,
+// and then counts for no control group.
+#pragma once
+
+#include <cstdint>
+
+namespace coxswain::kubelet {
+
+// System V segments, messages and semaphores, and the files in /dev/shm, as the process of a sandbox sees
+// them. 0: the process has ended, or shares them with the kubelet. It takes a few system calls.
+std::int64_t ipc_memory_bytes(std::int64_t sandbox_process);
+
+}  // namespace coxswain::kubelet
