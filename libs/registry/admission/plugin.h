@@ -50,6 +50,14 @@ class Surroundings {
   // as LimitRange: when there are more than 1,000 of them, or more than 1 MiB, the write is refused. Valid
   // until the plugin returns.
   virtual const ObjectList& list(std::string_view group, std::string_view resource, std::string_view ns) = 0;
+  // Shows `look` the first objects of a kind in a namespace, by their names, and returns how many there are
+  // in all. Each is parsed for this call, so call it on a worker.
+  struct Most {
+    std::size_t objects = 0;
+    std::size_t bytes = 0;
+  };
+  virtual std::size_t visit(std::string_view group, std::string_view resource, std::string_view ns, Most most,
+                            const std::function<void(const json::Value&)>& look) = 0;
   // The object of this kind that has a claim (Strategy::claims); null: none has it. It costs the same however
   // many objects there are. Valid until the plugin returns.
   virtual const json::Value* find_holder(std::string_view group, std::string_view resource,

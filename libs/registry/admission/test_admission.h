@@ -44,6 +44,12 @@ class FoundObjects : public Surroundings {
       list.push_back(std::make_shared<const json::Value>(object));
     return list;
   }
+  std::size_t visit(std::string_view group, std::string_view resource, std::string_view ns, Most,
+                    const std::function<void(const json::Value&)>& look) override {
+    const ObjectList& all = list(group, resource, ns);
+    for (const auto& object : all) look(*object);
+    return all.size();
+  }
   const Catalogue& catalogue() const override { return *Catalogue::built_in(); }
   bool user_may(const Access&) override { return false; }
   bool other_user_may(const UserInfo&, const Access&) override { return false; }

@@ -73,6 +73,26 @@ class View : public Surroundings {
     return list.objects;
   }
 
+  std::size_t visit(std::string_view group, std::string_view plural, std::string_view ns, Most most,
+                    const std::function<void(const json::Value&)>& look) override {
+    const CatalogueEntry* kind = attempt_.call.catalogue->find(group, plural);
+    if (kind == nullptr) return 0;
+    const std::string prefix = key_prefix(*kind->resource, ns);
+    const store::Store& store = attempt_.call.core.store;
+    const Result<store::RangeResult> range = store.range({.prefix = prefix, .limit = most.objects});
+    if (!range.ok()) {
+      failed_ = status_of_store_error(range.error());
+      return 0;
+    }
+    std::size_t bytes = 0;
+    for (const store::EntryPtr& entry : range->entries) {
+      bytes += entry->value.size();
+      if (bytes > most.bytes) break;
+      if (const api::ApiResult<json::Value> object = decode_stored(*entry); object.ok()) look(*object);
+    }
+    return range->more ? static_cast<std::size_t>(store.count(prefix)) : range->entries.size();
+  }
+
   const json::Value* find_holder(std::string_view group, std::string_view plural,
                                  const std::string& claim) override {
     const Result<store::EntryPtr> entry = attempt_.call.core.store.get(claim_key(claim));

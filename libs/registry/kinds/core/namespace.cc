@@ -1,6 +1,7 @@
 // Namespaces: phase, and the finalizer that the namespace controller takes off when all is gone.
 #include "libs/registry/kinds/core/namespace_finalizers.h"
 #include "libs/registry/kinds/kind.h"
+#include "libs/registry/pod_standards/levels.h"
 
 namespace coxswain::registry {
 namespace {
@@ -57,14 +58,18 @@ bool may_be_removed(const json::Value& object) {
   return list_at_path(object, {"spec", "finalizers"}).empty();
 }
 
-void rules(const json::Value& object, FieldErrors& errors) {
+void validate_create(const Context&, const json::Value& object, Causes& out) {
+  FieldErrors errors(out);
   validate_namespace_finalizers(object, false, errors);
+  pod_standards::check_labels(nullptr, object, out);
 }
 
-void validate_update(const Context&, const json::Value&, const json::Value&, Causes&) {
-}  // nothing may change
+void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
+  pod_standards::check_labels(&old, object, out);
+}
 
-void validate_status(const Context&, const json::Value&, const json::Value& object, Causes& out) {
+void validate_status(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
+  pod_standards::check_labels(&old, object, out);
   FieldErrors errors(out);
   const std::string phase = object.get_string_path({"status", "phase"});
   if (object.find_path({"metadata", "deletionTimestamp"}) == nullptr) {
@@ -83,7 +88,7 @@ Kind core_namespace() {
           {.name_rule = NameRule::kDnsLabel,
            .default_object = default_object,
            .prepare_create = prepare_create,
-           .validate_create = validate<rules>,
+           .validate_create = validate_create,
            .companions = companions,
            .system_objects = system_objects,
            .prepare_update = prepare_update,
