@@ -177,8 +177,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
     return 5 * kLookSoonMs;
   }
   if (!serving_since_ms_) serving_since_ms_ = system_clock().now_ms();
-  const Result<void> reported = report(masters.value_or({}), stop);
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
+  const Result<void> reported = report(masters.value_or({}), *keys, stop);
   if (keys->row == nullptr) return begin(masters, stop);
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
   const std::string problem = problem_of(*keys, masters);
@@ -215,12 +215,14 @@ Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& 
 }
 
 // Corrects the report of this server, and deletes those of servers that are gone.
-Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const std::stop_token& stop) {
+Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const DataKeys& keys,
+                               const std::stop_token& stop) {
   if (options_.server.empty()) return {};
   const Result<store::EntryPtr> lease = store_.get(std::string(kServerLeasePrefix) + options_.server);
   if (!lease.ok()) return {};  // the next look follows when it is there
-  const store::Op own{store::Op::Type::kPut, std::string(kReportPrefix) + options_.server,
-                      encode_report((*lease)->create_revision, masters)};
+  const store::Op own{
+      store::Op::Type::kPut, std::string(kReportPrefix) + options_.server,
+      encode_report((*lease)->create_revision, masters, keys.problem ? "" : keys.ring.master)};
   COX_ASSIGN_OR_RETURN(const store::RangeResult reports,
                        store_.range({.prefix = std::string(kReportPrefix), .limit = kBatchValues}));
   store::Txn txn;
@@ -389,6 +391,12 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
     if (!has_master(*masters, keys->ring.master) && server.has(keys->ring.master))
       return not_now("the master key is not lost: copy the key file of the api-server " + server.address +
                      " to " + wrapper_.place());
+    // Behind a load balancer, the operator does not choose the api-server that is asked.
+    if (keys->problem && !server.in_use.empty() && server.in_use == keys->ring.master)
+      return not_now(
+          "the api-server " + server.address +
+          " still has the master key in memory, so no Secret has to be deleted: do not restart it, "
+          "and run this command with its address in the kubeconfig");
   }
   if (const Result<void> ready = check_readers(masters->front()); !ready.ok())
     return not_now(ready.error().message);

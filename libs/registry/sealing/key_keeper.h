@@ -78,7 +78,8 @@ class KeyKeeper {
 
   Result<PrefixFollower::Next> look(const std::stop_token& stop);
   Result<std::int64_t> care(const std::stop_token& stop);  // returns the time until the next look
-  Result<void> report(const std::vector<std::string>& masters, const std::stop_token& stop);
+  Result<void> report(const std::vector<std::string>& masters, const DataKeys& keys,
+                      const std::stop_token& stop);
   Result<std::int64_t> begin(const Result<std::vector<std::string>>& masters, const std::stop_token& stop);
   Result<void> rewrite(const DataKeysPtr& keys, const std::stop_token& stop);  // for about a second
   Result<void> rewrite_some(const DataKeys& keys, const std::stop_token& stop);

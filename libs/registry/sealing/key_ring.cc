@@ -53,9 +53,10 @@ KeyRing after_rewriting(KeyRing ring, store::Revision revision) {
   return ring;
 }
 
-std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters) {
-  return json::write(
-      json::Value::object({{"lease", lease_created}, {"masters", json::list_of_strings(masters)}}));
+std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters,
+                          const std::string& in_use) {
+  return json::write(json::Value::object(
+      {{"lease", lease_created}, {"masters", json::list_of_strings(masters)}, {"inUse", in_use}}));
 }
 
 bool LiveServer::has(const std::string& master) const {
@@ -71,8 +72,9 @@ std::vector<LiveServer> live_servers(const std::vector<store::EntryPtr>& leases,
     for (const store::EntryPtr& row : reports) {
       if (row->key.substr(kReportPrefix.size()) != server.address) continue;
       const Result<json::Value> report = json::parse(row->value);
-      if (report.ok() && report->get_int("lease") == lease->create_revision)
-        server.masters = json::strings_in(json::list_at(*report, "masters"));
+      if (!report.ok() || report->get_int("lease") != lease->create_revision) continue;
+      server.masters = json::strings_in(json::list_at(*report, "masters"));
+      server.in_use = report->get_string("inUse");
     }
   }
   return servers;

@@ -41,12 +41,16 @@ KeyRing after_rewriting(KeyRing ring, store::Revision revision);
 
 // A report belongs to one lease of its server (system/server_endpoints_plan.h). So it does not count for an
 // earlier release that is started at the same address later.
-std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters);
+// `in_use` is as in LiveServer.
+std::string encode_report(store::Revision lease_created, const std::vector<std::string>& masters,
+                          const std::string& in_use = "");
 
 struct LiveServer {
   std::string address;
   // None: it runs a release that cannot read sealed values, or has only just started.
   std::optional<std::vector<std::string>> masters;
+  // The master key of the ring, if the server has it in memory, where it outlasts the file. Otherwise empty.
+  std::string in_use;
   bool has(const std::string& master) const;
 };
 // One for each lease, in the order of the leases.

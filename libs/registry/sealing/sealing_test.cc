@@ -350,6 +350,26 @@ TEST_CASE_METHOD(Sealing, "a wrong master key changes nothing until the operator
     add_server("10.0.0.2:6443", {{before.master}});
     CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, "is not lost"));
   }
+  SECTION("another api-server has lost the file, too, but has not been restarted") {
+    SealedStore other(std::make_unique<Borrowed>(*raw), open_key_file(dir + "/other", dir + "/ca.key"),
+                      {.server = "10.0.0.2:6443"});
+    const auto is_refused = [this](const std::string& why) {
+      const Result<std::int64_t> count = sealed->keeper().reset(true, {});
+      return !count.ok() && count.error().message.find(why) != std::string::npos;
+    };
+    add_server("10.0.0.2:6443", std::nullopt);
+    write("other", right);
+    REQUIRE(soon([&] { return is_refused("is not lost"); }));
+    write("other", key_line('n'));
+    write("keys", key_line('n'));
+    REQUIRE(soon([&] {
+      add_server("10.0.0.2:6443", std::nullopt);  // a renewal of its lease makes it read the file
+      return is_refused("10.0.0.2:6443 still has the master key in memory");
+    }));
+    CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, "in memory"));
+    CHECK(other.keeper().reset(false, {}).value() == 0);
+    CHECK(soon([this] { return reads("ns/a", "one"); }));
+  }
   SECTION("it is lost") {
     const auto watcher = sealed->watch(kSecrets, 0).value();
     CHECK(sealed->keeper().reset(false, {}).value() == 1);
