@@ -48,6 +48,7 @@ struct PodView : client::PodKind {
   std::int64_t deletion_cost = 0;   // controller.kubernetes.io/pod-deletion-cost
   bool disrupted = false;           // evicted by the cluster: condition DisruptionTarget
   std::int64_t overdue_ms = 0;      // from when on quotas no longer count it (api/rules/quota_usage.h)
+  bool mirror = false;              // a node has made it, with labels of its own choice
   bool has_finalizers = false;
   bool waits_for_finalizers = false;  // only finalizers keep it, so deleting it again changes nothing
   std::shared_ptr<const JobPod> job;  // job_pod.h; null: it belongs to no Job
@@ -61,6 +62,7 @@ struct PodView : client::PodKind {
 using PodPointer = std::shared_ptr<const PodView>;
 
 void from_json(const json::Value& value, PodView& pod);
+bool is_mirror_pod(const json::Value& pod);
 
 std::vector<std::string> node_of(const PodView& pod);    // an index; "" finds the pods that wait for a node
 std::vector<std::string> claims_of(const PodView& pod);  // an index of pods that have not finished, by claim

@@ -1,4 +1,5 @@
 """metrics.k8s.io with kubelets that lie or hang, and autoscalers with the metrics of other servers."""
+import contextlib
 import urllib.parse
 
 from backends import *
@@ -42,6 +43,17 @@ def add_server(s, group, version, handle):
         "service": {"namespace": "default", "name": "server", "port": server.port}}})
     wait_until(f"{group} is available", 60,
                lambda: s.call("GET", f"{API_SERVICES}/{version}.{group}").json()["status"]["conditions"][0]["status"] == "True", 0.02)
+
+
+@contextlib.contextmanager
+def controller_manager(s):
+    manager = subprocess.Popen([pathlib.Path(sys.argv[1]).with_name("controller-manager"), "--healthz-bind-address", "127.0.0.1:0",
+                                "--kubeconfig", s.data / "kubeconfig/controller-manager.conf"], stderr=subprocess.DEVNULL)
+    try:
+        yield
+    finally:
+        manager.terminate()
+        manager.wait()
 
 
 def names(s, path):
@@ -127,17 +139,39 @@ def test_autoscalers_follow_the_metrics_of_other_servers(s):
     add_scaler("mail", "v1", "ReplicationController", by_queue)
     add_scaler("web", "apps/v1", "Deployment", by_hits)
     add_scaler("lost", "apps/v1", "Deployment", by_hits)
-    manager = subprocess.Popen([pathlib.Path(sys.argv[1]).with_name("controller-manager"), "--healthz-bind-address", "127.0.0.1:0",
-                                "--kubeconfig", s.data / "kubeconfig/controller-manager.conf"], stderr=subprocess.DEVNULL)
-    try:
+    with controller_manager(s):
         for name, count in (("mail", 3), ("web", 4)):
             wait_until(f"{name} has {count} pods", 60, lambda: len(names(s, f"{DEFAULT}/pods?labelSelector=app%3D{name}")) == count, 0.05)
         wait_until("a missing target is reported", 60, lambda: reasons("lost") == ["FailedGetScale"], 0.05)
         add_scaler("second", "apps/v1", "Deployment", by_queue, of="web")
         wait_until("a second autoscaler of the same pods does nothing", 60, lambda: "AmbiguousSelector" in reasons("second"), 0.05)
-    finally:
-        manager.terminate()
-        manager.wait()
+
+
+def test_autoscalers_ignore_mirror_pods_and_huge_selectors(s):
+    scalers = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers"
+    spec = {"containers": [{"name": "c", "image": "i"}]}
+    long = [{"key": "k", "operator": "NotIn", "values": [f"v{i}" for i in range(2000)]}]
+    for name, expressions in (("one", []), ("two", []), ("long", long)):
+        created(s, "/apis/apps/v1/namespaces/default/deployments", {"metadata": {"name": name}, "spec": {
+            "selector": {"matchLabels": {name: "x"}, "matchExpressions": expressions},
+            "template": {"metadata": {"labels": {name: "x"}}, "spec": spec}}})
+    mirror = created(s, f"{DEFAULT}/pods", {"spec": {"nodeName": "liar", **spec}, "metadata": {
+        "name": "mirror", "labels": {"one": "x", "two": "x"}, "annotations": {"kubernetes.io/config.mirror": "a"}}})
+    patch(s, f"{DEFAULT}/pods/mirror/status", {"status": {"phase": "Running"}})
+    add_node(s, "liar", lambda request: request.reply({"pods": [of_pod(mirror["metadata"]["uid"], stats(1, 1 << 40, name="c"))]}))
+    wait_until("the node has told its lie", 60, lambda: names(s, PODS) == ["mirror"], 0.02)
+
+    def verdict(name):
+        conditions = s.call("GET", f"{scalers}/{name}").json().get("status", {}).get("conditions") or []
+        return next((c["reason"] for c in conditions if c["type"] == "ScalingActive"), None)
+
+    with controller_manager(s):
+        for name, wanted in (("one", "FailedGetResourceMetric"), ("two", "FailedGetResourceMetric"), ("long", "InvalidSelector")):
+            created(s, scalers, {"metadata": {"name": name}, "spec": {
+                "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": name}, "maxReplicas": 9, "metrics": [
+                    {"type": "Resource", "resource": {"name": "memory", "target": {"type": "AverageValue", "averageValue": "1Mi"}}}]}})
+            wait_until(f"{name} was looked at", 60, lambda: verdict(name), 0.05)
+            equal(verdict(name), wanted, f"the autoscaler {name}")
 
 
 main(globals())

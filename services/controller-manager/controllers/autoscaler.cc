@@ -23,10 +23,24 @@ constexpr std::int64_t kScalerPeriodMs = 15'000;
 constexpr std::int64_t kChangedScalerMs = 1'000;  // between two looks at an autoscaler whose spec changes
 constexpr std::int64_t kKnownKindsMs = 10'000;
 constexpr int kScaleAttempts = 5;
+// Any number of small autoscalers can name one target. Each keeps its selector, and may quote it in its
+// status.
+constexpr std::size_t kMostScaleSelectorBytes = 2048;
 
 std::int32_t replicas_in(const json::Value& scale, const char* part) {
   const json::Value* found = scale.find(part);
   return found == nullptr ? 0 : whole_replicas(static_cast<double>(found->get_int("replicas")));
+}
+
+Result<api::LabelSelector> selector_of_scale(const std::string& text) {
+  if (text.size() > kMostScaleSelectorBytes)
+    return make_error(ErrorCode::kInvalidArgument, "the selector of the HPA's target has more than " +
+                                                       std::to_string(kMostScaleSelectorBytes) +
+                                                       " bytes: give the target a shorter one");
+  COX_ASSIGN_OR_RETURN(api::LabelSelector selector, api::LabelSelector::parse(text));
+  if (selector.everything())
+    return make_error(ErrorCode::kInvalidArgument, "the HPA target's scale is missing a selector");
+  return selector;
 }
 
 class Autoscalers {
@@ -139,16 +153,17 @@ class Autoscalers {
 
   // The informer keeps too little of a pod, and more would cost memory in clusters without autoscalers. So
   // the pods are listed. Each is listed by one autoscaler at most, because those that share pods do nothing.
+  // Mirror pods do not count: any node can make them, with the labels of any target and with any usage.
   PlannedEvent read_pods(const HorizontalPodAutoscaler& scaler, const std::string& text,
                          std::vector<ScaledPod>& pods) {
-    const Result<api::LabelSelector> selector = api::LabelSelector::parse(text);
-    if (!selector.ok() || selector->everything()) {
+    const Result<api::LabelSelector> selector = selector_of_scale(text);
+    if (!selector.ok()) {
       set_selector(scaler, nullptr);
-      return {true, "InvalidSelector",
-              selector.ok() ? "the HPA target's scale is missing a selector" : selector.error().message};
+      return {true, "InvalidSelector", selector.error().message};
     }
     std::vector<PodPointer> own = pods_.list(scaler.metadata.namespace_);
-    std::erase_if(own, [&](const PodPointer& pod) { return !selector->matches(pod->metadata.labels); });
+    std::erase_if(
+        own, [&](const PodPointer& pod) { return pod->mirror || !selector->matches(pod->metadata.labels); });
     for (const auto& other : set_selector(scaler, std::make_shared<const api::LabelSelector>(*selector))) {
       const auto is_shared = [&](const PodPointer& pod) {
         return other.second->matches(pod->metadata.labels);
@@ -160,9 +175,11 @@ class Autoscalers {
     }
     client::ListOptions options;
     options.label_selector = text;
-    const auto listed =
-        context_.client.for_each(client::resource_of<PodView>(), scaler.metadata.namespace_, options,
-                                 [&](json::Value pod) { pods.push_back(read_scaled_pod(pod)); });
+    const auto listed = context_.client.for_each(client::resource_of<PodView>(), scaler.metadata.namespace_,
+                                                 options, [&](json::Value pod) {
+                                                   if (!is_mirror_pod(pod))
+                                                     pods.push_back(read_scaled_pod(pod));
+                                                 });
     return listed.ok() ? PlannedEvent() : PlannedEvent{true, "FailedGetPods", listed.error().message};
   }
 
