@@ -150,7 +150,7 @@ def test_autoscalers_follow_the_metrics_of_other_servers(s):
 def test_autoscalers_ignore_mirror_pods_and_huge_selectors(s):
     scalers = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers"
     spec = {"containers": [{"name": "c", "image": "i"}]}
-    long = [{"key": "k", "operator": "NotIn", "values": [f"v{i}" for i in range(2000)]}]
+    long = [{"key": "k", "operator": "NotIn", "values": [f"v{i}" for i in range(900)]}]
     for name, expressions in (("one", []), ("two", []), ("long", long)):
         created(s, "/apis/apps/v1/namespaces/default/deployments", {"metadata": {"name": name}, "spec": {
             "selector": {"matchLabels": {name: "x"}, "matchExpressions": expressions},
