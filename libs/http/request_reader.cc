@@ -196,6 +196,8 @@ RequestReader::State RequestReader::read_head() {
                     request_.query)) {
     return fail(400, "malformed request target");
   }
+  request_.headers.reserve(
+      std::min(static_cast<std::size_t>(std::distance(message.begin(), message.end())), kMaxHeaders));
   for (const auto& field : message) {
     if (request_.headers.size() == kMaxHeaders) return fail(431, "too many request header fields");
     request_.headers.emplace_back(std::string(field.name_string()), std::string(field.value()));

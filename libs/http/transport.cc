@@ -43,6 +43,12 @@ class PlainTransport final : public Transport {
   std::uint64_t moved_bytes_ = 0;
 };
 
+// OpenSSL would take an earlier error of this thread for one of the next call. There nearly never is one, and
+// to look for it costs less than to clear all places for errors.
+void clear_old_tls_errors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 class TlsTransport final : public Transport {
  public:
   TlsTransport(SSL_CTX* context, int fd) : ssl_(SSL_new(context)) {
@@ -63,13 +69,13 @@ class TlsTransport final : public Transport {
   }
 
   Status read(char* buffer, std::size_t size, std::size_t& taken) override {
-    ERR_clear_error();
+    clear_old_tls_errors();
     taken = 0;
     return status_of(SSL_read_ex(ssl_, buffer, size, &taken));
   }
 
   Status write(std::string_view bytes, std::size_t& taken) override {
-    ERR_clear_error();
+    clear_old_tls_errors();
     taken = 0;
     return status_of(SSL_write_ex(ssl_, bytes.data(), bytes.size(), &taken));
   }

@@ -107,7 +107,10 @@ Value* Object::find(std::string_view key) {
     return slot == nullptr ? nullptr : &members_[*slot].second;
   }
   for (Member& member : members_) {
-    if (member.first == key) return &member.second;
+    // Most keys of the same size differ in their first letter, and to compare it needs no call.
+    const std::string& name = member.first;
+    if (name.size() == key.size() && (key.empty() || name.front() == key.front()) && name == key)
+      return &member.second;
   }
   return nullptr;
 }

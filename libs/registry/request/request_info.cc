@@ -8,10 +8,14 @@
 namespace coxswain::registry {
 namespace {
 
+using std::string_view_literals::operator""sv;  // a comparison with a char* measures it each time
+
 // False: a part is no UTF-8. It can become the name of an object, which is stored as JSON.
 bool split_path(std::string_view path, std::vector<std::string>& out) {
   while (!path.empty() && path.front() == '/') path.remove_prefix(1);
   while (!path.empty() && path.back() == '/') path.remove_suffix(1);
+  constexpr std::size_t kUsualParts = 8;
+  out.reserve(kUsualParts);
   while (!path.empty()) {
     const std::size_t slash = path.find('/');
     const std::string_view part = path.substr(0, slash);
@@ -38,13 +42,13 @@ std::string_view path_behind(std::string_view path, std::size_t count) {
 
 std::string verb_of(const http::Request& request, const RequestInfo& info, bool watch_path) {
   const std::string& method = request.method;
-  if (method == "POST") return "create";
-  if (method == "PUT") return "update";
-  if (method == "PATCH") return "patch";
-  if (method == "DELETE") return info.name.empty() ? "deletecollection" : "delete";
-  if (method == "HEAD" && info.subresource == "proxy") return "get";
+  if (method == "POST"sv) return "create";
+  if (method == "PUT"sv) return "update";
+  if (method == "PATCH"sv) return "patch";
+  if (method == "DELETE"sv) return info.name.empty() ? "deletecollection" : "delete";
+  if (method == "HEAD"sv && info.subresource == "proxy"sv) return "get";
   // HEAD is none of Kubernetes' verbs, and a list or watch without an answer would cost its client nothing.
-  if (method != "GET") return to_lower(method);
+  if (method != "GET"sv) return to_lower(method);
   if (watch_path) return "watch";
   if (!info.name.empty()) return "get";
   return query_bool(request, "watch") ? "watch" : "list";
@@ -63,7 +67,7 @@ bool is_subresource_of_namespaces(const Catalogue& catalogue, std::string_view n
 bool query_bool(const http::Request& request, std::string_view key) {
   if (!request.has_query(key)) return false;
   const std::string_view value = request.query_value(key);
-  return value != "false" && value != "0";
+  return value != "false"sv && value != "0"sv;
 }
 
 RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& request) {
@@ -71,10 +75,10 @@ RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& 
   std::vector<std::string> parts;
   if (!split_path(request.path, parts) || parts.size() < 2) return info;
   std::size_t at = 0;
-  if (parts[0] == "api") {
+  if (parts[0] == "api"sv) {
     info.version = parts[1];
     at = 2;
-  } else if (parts[0] == "apis" && parts.size() >= 3) {
+  } else if (parts[0] == "apis"sv && parts.size() >= 3) {
     info.group = parts[1];
     info.version = parts[2];
     at = 3;
@@ -82,21 +86,21 @@ RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& 
     return info;
   }
   bool watch_path = false;
-  if (at < parts.size() && parts[at] == "watch") {
+  if (at < parts.size() && parts[at] == "watch"sv) {
     watch_path = true;
     ++at;
   }
   const std::size_t left = parts.size() - at;
   if (left == 0) return info;
   const bool namespace_itself =
-      left >= 3 && parts[at] == "namespaces" && is_subresource_of_namespaces(catalogue, parts[at + 2]);
-  if (parts[at] == "namespaces" && left >= 3 && !namespace_itself) {
-    info.ns = parts[at + 1];
+      left >= 3 && parts[at] == "namespaces"sv && is_subresource_of_namespaces(catalogue, parts[at + 2]);
+  if (parts[at] == "namespaces"sv && left >= 3 && !namespace_itself) {
+    info.ns = std::move(parts[at + 1]);
     at += 2;
   }
-  info.resource = parts[at++];
-  if (at < parts.size()) info.name = parts[at++];
-  if (at < parts.size() && parts[at] == "proxy") {
+  info.resource = std::move(parts[at++]);
+  if (at < parts.size()) info.name = std::move(parts[at++]);
+  if (at < parts.size() && parts[at] == "proxy"sv) {
     info.proxy_path = path_behind(request.path, at + 1);
     parts.resize(at + 1);
   }
@@ -108,7 +112,7 @@ RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& 
   info.is_resource = true;
   info.verb = verb_of(request, info, watch_path);
   // POST .../bindings is how old schedulers bind.
-  if (info.group.empty() && info.resource == "bindings" && info.verb == "create" && !info.ns.empty()) {
+  if (info.group.empty() && info.resource == "bindings"sv && info.verb == "create"sv && !info.ns.empty()) {
     info.resource = "pods";
     info.subresource = "binding";
   }
