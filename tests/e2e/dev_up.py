@@ -344,7 +344,7 @@ def test_one_api_server_becomes_three(dev):
     dev.run("kubectl", "create", "configmap", "before", "--from-literal=a=b")
     out = dev.run("up", "--api-servers", "3").stdout
     for name in servers:
-        check(re.search(rf"^\[\d+/12\] {name} [ .]*ready", out, re.M), f"a stage {name}: {out}")
+        check(re.search(rf"^\[\d+/14\] {name} [ .]*ready", out, re.M), f"a stage {name}: {out}")
     check("before" in dev.run("kubectl", "get", "configmaps", "-o", "name").stdout, "the old data is there")
     for name in servers:
         os.kill(int((dev.home / f"run/{name}.pid").read_text()), 9)
