@@ -55,6 +55,16 @@ spec:
       resources:
         requests: {storage: 100Mi}
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: web
+  namespace: shop
+spec:
+  selector: {app: web}
+  ports:
+  - {name: http, port: 80, targetPort: http}
+---
 # Browsers and curl take every name that ends in .localhost for this machine.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -70,16 +80,6 @@ spec:
         pathType: Prefix
         backend:
           service: {name: web, port: {name: http}}
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: web
-  namespace: shop
-spec:
-  selector: {app: web}
-  ports:
-  - {name: http, port: 80, targetPort: http}
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -289,7 +289,7 @@ Try:
   $kubectl get pods -A -o wide
 $(example_commands "$kubectl" | sed 's/^/  /')
 TEXT
-  [ "$kubectl" = kubectl ] || say "(kubectl is not installed. coxctl has get, describe, apply, delete, logs and scale.)"
+  [ "$kubectl" = kubectl ] || say "(kubectl is not installed. coxctl has get, describe, apply, delete, logs, scale and top.)"
 }
 
 cluster_down() {

@@ -42,7 +42,7 @@ fail() {
 # stage TEXT: prints the number and the name of the next stage of a long command.
 stage() {
   STEP=$((STEP + 1))
-  printf '[%d/%d] %-42s ' "$STEP" "$STEPS" "$1"
+  printf '%-49s ' "[$STEP/$STEPS] $1"
 }
 stage_done() { printf '%s\n' "${1:-ok}"; }
 
