@@ -23,6 +23,7 @@ struct Options {
   std::string provider = "nodes";
   std::vector<std::uint16_t> reserved_ports{api::kDaemonPorts.begin(), api::kDaemonPorts.end()};
   std::string node_ports = "30000-32767";
+  std::string service_range = "10.96.0.0/16";
   DaemonOptions daemon{.name = kName, .healthz_bind_address = "127.0.0.1:10258"};
 };
 
@@ -34,9 +35,14 @@ Result<std::unique_ptr<cloud::Provider>> make_provider(const Options& options) {
   if (ends.size() != 2 || !parse_int64(ends[0]) || !parse_int64(ends[1]))
     return make_error(ErrorCode::kInvalidArgument,
                       "--service-node-port-range takes a range like 30000-32767");
+  const Ipv4Range cluster_ips = Ipv4Range::parse(options.service_range);
+  if (cluster_ips.length == 0)
+    return make_error(ErrorCode::kInvalidArgument,
+                      "--service-cluster-ip-range takes an IPv4 network like 10.96.0.0/16");
   return cloud::make_node_provider({{options.reserved_ports.begin(), options.reserved_ports.end()},
                                     *parse_int64(ends[0]),
-                                    *parse_int64(ends[1])});
+                                    *parse_int64(ends[1]),
+                                    cluster_ips});
 }
 
 Result<void> run(const Options& options, Daemon& daemon) {
@@ -76,6 +82,9 @@ int main(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--service-node-port-range", options.node_ports,
                   "The value of the api-server's flag with this name. No load balancer gets these ports")
+      .capture_default_str();
+  line.add_option("--service-cluster-ip-range", options.service_range,
+                  "The value of the api-server's flag with this name. No load balancer gets these addresses")
       .capture_default_str();
   client::add_leader_election_flags(line, options.election);
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;

@@ -33,11 +33,13 @@ std::set<Port> held_ports(const Service& service) {
 
 // The nodes that clients should use. When none is fit, worse ones are named: a Service without an address
 // would lose its ports.
-std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& nodes) {
+std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& nodes,
+                                    const PortRules& rules) {
   const std::string& chosen = wish.service->spec.loadBalancerIP;
   const std::optional<Ipv4Address> chosen_address = parse_ipv4(chosen);
   std::set<Ipv4Address> serving, ready, all;
   for (const Node& node : nodes) {
+    if (rules.cluster_ips.contains(node.address)) continue;
     if (!chosen.empty() && chosen_address != node.address) continue;
     all.insert(node.address);
     if (node.balances) ready.insert(node.address);
@@ -74,7 +76,7 @@ class PortSharing {
   // A new Service gets all of its ports or none. One that has ports keeps those that it can.
   Grant grant(const Wish& wish) {
     const Service& service = *wish.service;
-    const std::set<Ipv4Address> addresses = addresses_for(wish, cluster_.nodes);
+    const std::set<Ipv4Address> addresses = addresses_for(wish, cluster_.nodes, rules_);
     if (addresses.empty() && service.spec.loadBalancerIP.empty())
       return {{}, "no node has an IPv4 address yet: see kubectl get nodes -o wide"};
     if (addresses.empty())

@@ -111,3 +111,9 @@ TEST_CASE("the addresses are those of the best nodes") {
   service->spec.loadBalancerIP = "8.8.8.8";
   CHECK_THAT(outcome(cluster)[0], Catch::StartsWith("|spec.loadBalancerIP is not"));
 }
+
+TEST_CASE("a node that claims a cluster IP is left out") {
+  Cluster cluster = cluster_of({balanced("a", {80})});
+  cluster.nodes.push_back({"liar", *parse_ipv4("10.96.0.77"), true});
+  CHECK(addresses(cluster) == "192.0.2.1 192.0.2.2");
+}

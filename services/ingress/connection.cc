@@ -157,6 +157,10 @@ bool Connection::follow_link(std::int64_t now_ms) {
   connected_ = false;
   backend_ = Descriptor(link_ == 0 ? -1 : ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (link_ == 0) return true;
+  // A closed connection would keep its port for a minute, and 500 requests a second would take all ports
+  // towards an endpoint. With this, the port is free as soon as the backend has got all bytes and the end.
+  const int never = -1;
+  ::setsockopt(backend_.get(), IPPROTO_TCP, TCP_LINGER2, &never, sizeof never);
   sockaddr_in place{};
   place.sin_family = AF_INET;
   place.sin_addr.s_addr = htonl(session_.endpoint().address);

@@ -12,6 +12,10 @@ namespace coxswain::ingress {
 namespace {
 
 constexpr std::size_t kMostFields = 200;
+// An endpoint can lead back to the proxy in many ways, for example by another Service. So each pass leaves
+// this field (RFC 8586). A few passes are allowed, because a backend may pass a request on to another host.
+constexpr const char* kPassMark = "CDN-Loop: coxswain-ingress\r\n";
+constexpr std::size_t kMostPasses = 5;
 constexpr const char* kBadRequest = "400 Bad Request";
 constexpr std::size_t kNowhere = std::string_view::npos;
 
@@ -117,6 +121,16 @@ std::optional<std::string> host_of(std::string_view authority) {
   return host;
 }
 
+// Other proxies may have joined the fields into one list.
+std::size_t passes_of(const Head& head) {
+  std::size_t count = 0;
+  for (const auto& [name, value] : head.fields) {
+    if (!iequals(name, "cdn-loop")) continue;
+    for (const std::string& proxy : split(value, ',')) count += trim(proxy) == "coxswain-ingress" ? 1 : 0;
+  }
+  return count;
+}
+
 // "http://host/path" has its own authority, which counts instead of the field Host.
 void split_absolute_target(RequestHead& request) {
   if (!request.target.starts_with("http://") && !request.target.starts_with("https://")) return;
@@ -178,6 +192,8 @@ Result<RequestHead, Refusal> parse_request(std::string_view head) {
   if (const char* why = read_fields(head, true, out.http_1_0, out, hop)) return Refusal{kBadRequest, why};
   if (hop.hosts.size() > 1 || (hop.hosts.empty() && !out.http_1_0))
     return Refusal{kBadRequest, "a request needs exactly one Host header"};
+  if (passes_of(out) >= kMostPasses)
+    return Refusal{"508 Loop Detected", "the endpoints of the Service lead back to an Ingress: correct them"};
   if (!hop.hosts.empty()) out.authority = hop.hosts[0];
   split_absolute_target(out);
   std::optional<std::string> host = host_of(out.authority);
@@ -222,7 +238,7 @@ std::string write_request(const RequestHead& request, const Client& client) {
   out += "X-Forwarded-For: " + client.address + "\r\nX-Real-IP: " + client.address +
          "\r\nX-Forwarded-Host: " + request.authority +
          "\r\nX-Forwarded-Port: " + std::to_string(client.port) +
-         "\r\nX-Forwarded-Proto: " + (client.tls ? "https" : "http") + "\r\n\r\n";
+         "\r\nX-Forwarded-Proto: " + (client.tls ? "https" : "http") + "\r\n" + kPassMark + "\r\n";
   return out;
 }
 

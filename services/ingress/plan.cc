@@ -15,6 +15,8 @@ using api::networking::v1::IngressServiceBackend;
 
 constexpr std::size_t kMostProblems = 5;
 constexpr std::size_t kMostHostsOfNamespace = 500;
+// Each costs a search through the ports and slices of its Service, in every plan.
+constexpr std::size_t kMostBackendsOfNamespace = 1'000;
 constexpr std::size_t kMostOwnerBytes = 900'000;  // a ConfigMap holds 1 MiB
 constexpr std::uint16_t kSshPort = 22;
 
@@ -168,8 +170,10 @@ class TableMaker {
   // All rules that lead to the same port of a Service share its endpoints.
   Backend backend(const IngressBackend& wanted, Report& report) {
     const IngressServiceBackend service = wanted.service.value_or({});
-    const std::string key = report.ingress->metadata.namespace_ + "/" + service.name;
+    const std::string& ns = report.ingress->metadata.namespace_;
+    const std::string key = ns + "/" + service.name;
     std::shared_ptr<const Resolved>& found = backends_[{key, service.port.name, service.port.number}];
+    if (!found && ++backends_of_[ns] > kMostBackendsOfNamespace) found = too_many_;
     if (!found) found = std::make_shared<const Resolved>(resolve(key, service));
     if (!found->problem.empty()) complain(report, found->problem);
     return {found, &found->endpoints};
@@ -216,15 +220,21 @@ class TableMaker {
   }
 
   bool may_reach(const Endpoint& place) const {
-    if (api::is_special(place.address) || place.port == 0 || guard_.proxies.contains(place)) return false;
-    return guard_.pods.contains(place.address) ||
-           (place.port != kSshPort && !guard_.reserved_ports.contains(place.port));
+    if (api::is_special(place.address) || place.port == 0) return false;
+    // A node may claim the address of a pod as its own, and must not cut that pod off.
+    if (guard_.pods.contains(place.address)) return true;
+    return !guard_.proxies.contains(place) && place.port != kSshPort &&
+           !guard_.reserved_ports.contains(place.port);
   }
 
   const Objects& objects_;
   const Guard& guard_;
   Plan out_;
-  std::map<std::string, std::size_t> hosts_of_;  // by namespace
+  std::map<std::string, std::size_t> hosts_of_, backends_of_;  // by namespace
+  const std::shared_ptr<const Resolved> too_many_ = std::make_shared<const Resolved>(
+      Resolved{{},
+               "the Ingresses of a namespace can lead to " + std::to_string(kMostBackendsOfNamespace) +
+                   " ports of Services: remove some rules"});
   std::size_t owner_bytes_ = 0;
   std::map<std::tuple<std::string, std::string, int>, std::shared_ptr<const Resolved>> backends_;
 };

@@ -60,7 +60,8 @@ struct World : Objects {
   }
 
   Plan plan() const {
-    return make_plan(*this, {.pods = Ipv4Range::parse("10.244.0.0/16"), .proxies = {{0xc0000201, 80}}});
+    return make_plan(
+        *this, {.pods = Ipv4Range::parse("10.244.0.0/16"), .proxies = {{0xc0000201, 80}, {0x0af40007, 80}}});
   }
 
   // The last byte of the endpoint's address, or the status of the answer.
@@ -134,13 +135,28 @@ TEST_CASE("a recorded host stays with its namespace against older Ingresses, whi
 
 TEST_CASE("endpoints do not lead into the node") {
   const std::vector<std::tuple<std::string, int, unsigned>> rows{
-      {"127.0.0.1", 8080, 503},  {"0.0.0.0", 8080, 503}, {"169.254.169.254", 80, 503},
-      {"192.0.2.1", 10250, 503}, {"192.0.2.1", 22, 503}, {"192.0.2.1", 80, 503},
-      {"192.0.2.1", 8080, 1},    {"10.244.0.7", 6443, 7}};
+      {"127.0.0.1", 8080, 503},  {"0.0.0.0", 8080, 503},  {"169.254.169.254", 80, 503},
+      {"192.0.2.1", 10250, 503}, {"192.0.2.1", 22, 503},  {"192.0.2.1", 80, 503},
+      {"192.0.2.1", 8080, 1},    {"10.244.0.7", 6443, 7}, {"10.244.0.7", 80, 7}};
   for (const auto& [address, port, expected] : rows) {
     World world;
     world.target_port = port;
     INFO(address << ":" << port);
     CHECK(world.add("a", {rule("", "Prefix", "/", address)}).route("", "/") == expected);
   }
+}
+
+TEST_CASE("a namespace has a limited number of backends, and costs no other one its own") {
+  std::vector<std::string> rules;
+  for (int i = 0; i < 1'500; ++i)
+    rules.push_back(rule("a.test", "Exact", "/" + std::to_string(i), "s" + std::to_string(i)));
+  World world;
+  world.add("a", rules).add("b", {rule("b.test", "Prefix", "/", "1")});
+  int searches = 0;
+  world.service = [&searches, find = world.service](const std::string& key) {
+    ++searches;
+    return find(key);
+  };
+  CHECK(world.route("b.test", "/") == 1);
+  CHECK(searches == 1'001);
 }

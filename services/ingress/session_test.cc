@@ -77,7 +77,16 @@ TEST_CASE("the proxy writes the fields about the client and the framing itself")
         "POST /x?y=%20 HTTP/1.1\r\nHost: A.:80\r\nAccept: */*\r\nTransfer-Encoding: "
         "chunked\r\nX-Forwarded-For: 198.51.100.7\r\n"
         "X-Real-IP: 198.51.100.7\r\nX-Forwarded-Host: A.:80\r\nX-Forwarded-Port: 80\r\nX-Forwarded-Proto: "
-        "http\r\n\r\n2\r\nab\r\n0\r\n\r\n");
+        "http\r\nCDN-Loop: coxswain-ingress\r\n\r\n2\r\nab\r\n0\r\n\r\n");
+}
+
+TEST_CASE("a request that comes back to the proxy again and again is refused") {
+  std::string request = kGet + "Connection: cdn-loop\r\n\r\n";
+  for (int pass = 0; pass < 5; ++pass) request = Talk().client(request);
+  REQUIRE(!request.empty());
+  Talk talk;
+  CHECK(talk.client(request).empty());
+  CHECK(talk.to_client.starts_with("HTTP/1.1 508"));
 }
 
 TEST_CASE("a connection to a backend is used again, and a request that meets its end is repeated once") {
