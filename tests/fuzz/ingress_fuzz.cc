@@ -15,8 +15,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto request = parse_request(bytes.substr(0, head_size(bytes, 0)));
       request.ok() && request->fields.size() < 150) {
     const std::string written = write_request(*request, client);
-    const auto again = parse_request(written);
+    auto again = parse_request(written);
+    if (!again.ok() && std::string_view(again.error().status).starts_with("508")) return 0;  // its last pass
     COX_CHECK(head_size(written, 0) == written.size() && again.ok());
+    COX_CHECK(!again->fields.empty() && again->fields.back().first == "CDN-Loop");
+    again->fields.pop_back();
     COX_CHECK(again->host == request->host && again->path == request->path &&
               again->fields == request->fields);
     COX_CHECK(again->framing.kind == request->framing.kind &&
