@@ -461,11 +461,16 @@ TEST_CASE("runAsNonRoot: the user of the image must be a number above 0") {
                                       {":5", false},
                                       {"root", false},
                                       {"toor", false},
+                                      {"2147483647", true},
+                                      {"2147483648", false},
+                                      {"4294967296:5", false},
                                       {"0x0", false}}) {
     INFO(user);
     ContainerRequest request{pod, pod.spec.containers[0]};
     request.image_user = user;
-    CHECK(container_spec(request).ok() == allowed);
+    const auto spec = container_spec(request);
+    CHECK(spec.ok() == allowed);
+    if (spec.ok()) CHECK(spec->user == user);  // whichever image has the name by now
   }
 }
 

@@ -43,10 +43,15 @@ std::vector<PortBinding> host_ports(const v1::Pod& pod) {
   return out;
 }
 
-// Only a numeric user can be checked, because the image decides what its user names mean.
+// Only a numeric user can be checked, because the image decides what its user names mean. containerd cuts a
+// larger number than a user can have to 32 bits, or takes it for a name.
 Result<void> check_image_user(const std::string& image_user) {
   const std::string user = split(image_user, ':').front();
   const std::optional<std::int64_t> number = user.empty() ? 0 : parse_int64(user);
+  if (number && *number > INT32_MAX) {
+    return make_error(ErrorCode::kInvalidArgument, "container has runAsNonRoot and the user of the image (" +
+                                                       user + ") is above 2147483647: set runAsUser");
+  }
   if (number && *number > 0) return {};
   return make_error(ErrorCode::kInvalidArgument,
                     number ? "container has runAsNonRoot and image will run as root"
@@ -75,6 +80,8 @@ Result<void> set_user(const ContainerRequest& in, ContainerSpec& out) {
     if (!user) COX_RETURN_IF_ERROR(check_image_user(in.image_user));
   }
   if (user) out.user = std::to_string(*user);
+  // Another pod can pull another image under the same name before this container is created.
+  if (non_root.value_or(false) && !user && !group) out.user = in.image_user;
   if (group) {
     if (out.user.empty()) out.user = in.image_user.empty() ? "0" : split(in.image_user, ':').front();
     out.user += ":" + std::to_string(*group);

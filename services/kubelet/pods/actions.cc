@@ -1,5 +1,7 @@
 #include "services/kubelet/pods/actions.h"
 
+#include <sys/utsname.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -37,6 +39,13 @@ std::shared_ptr<const v1::Container> container_named(const std::shared_ptr<const
   if (const v1::Container* found = find_container(*pod, name)) return {pod, found};
   const v1::EphemeralContainer* ephemeral = find_ephemeral(*pod, name);
   return ephemeral ? std::make_shared<const v1::Container>(as_container(*ephemeral)) : nullptr;
+}
+
+Result<std::string> hostname_inside(const v1::Pod& pod, const std::string& cluster_domain) {
+  if (!pod.spec.hostNetwork) return kernel_hostname(pod, cluster_domain);
+  utsname node{};
+  ::uname(&node);
+  return std::string(node.nodename);
 }
 
 // The container whose processes an ephemeral one is to see; "": it has no target.
@@ -281,11 +290,12 @@ Result<ContainerSpec> PodActions::make_spec(PodEntry& entry, const v1::Container
   request.node = options_.node;
   COX_ASSIGN_OR_RETURN(request.target_id, target_of(*entry.pod, entry.observed, c.name));
   request.image_digest = entry.memory.notes[c.name].image_digest;
+  COX_ASSIGN_OR_RETURN(const std::string hostname, hostname_inside(*entry.pod, options_.dns.cluster_domain));
   COX_RETURN_IF_ERROR(
       volumes_.write_etc_files(entry.pod->metadata.uid,
                                hosts_file(*entry.pod, facts(entry).pod_ip, options_.dns.cluster_domain,
                                           read_file("/etc/hosts").value_or("")),
-                               resolv_conf(*entry.pod, options_.dns)));
+                               resolv_conf(*entry.pod, options_.dns), hostname + "\n"));
   COX_ASSIGN_OR_RETURN(request.environment,
                        make_environment(*entry.pod, c, facts(entry), pod_api_.objects()));
   COX_RETURN_IF_ERROR(mount_images(entry, c.name));

@@ -301,6 +301,10 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
   };
   if (!has("/etc/hosts")) out.push_back({pod_dir(uid) + "/etc-hosts", "/etc/hosts", false, ""});
   if (!has("/etc/resolv.conf")) out.push_back({pod_dir(uid) + "/resolv.conf", "/etc/resolv.conf", false, ""});
+  // The runtime's own file is in a folder of the sandbox, where evictions would not see it grow.
+  const bool read_only =
+      container.securityContext && container.securityContext->readOnlyRootFilesystem.value_or(false);
+  if (!has("/etc/hostname")) out.push_back({pod_dir(uid) + "/hostname", "/etc/hostname", read_only, ""});
   return out;
 }
 
@@ -358,11 +362,12 @@ Result<std::string> VolumeManager::termination_file(const std::string& uid, cons
 }
 
 Result<void> VolumeManager::write_etc_files(const std::string& uid, const std::string& hosts,
-                                            const std::string& resolv) {
+                                            const std::string& resolv, const std::string& hostname) {
   COX_RETURN_IF_ERROR(check_name(uid));
   COX_RETURN_IF_ERROR(make_pod_dirs(uid, ""));
-  for (const auto& [name, text] :
-       {std::pair<const char*, const std::string&>("/etc-hosts", hosts), {"/resolv.conf", resolv}}) {
+  for (const auto& [name, text] : {std::pair<const char*, const std::string&>("/etc-hosts", hosts),
+                                   {"/resolv.conf", resolv},
+                                   {"/hostname", hostname}}) {
     const std::string path = pod_dir(uid) + name;
     // To write in place would wait for a program of the pod that has a lease of the file. Containers that run
     // keep the file that they have.

@@ -1,7 +1,7 @@
 // The volumes of pods on this node: makes them, keeps their contents fresh, takes them away.
 // Layout: <root>/pods/<uid>/{volumes/<name>, subpaths/<container>/<n>, containers/<name>/<attempt>.msg,
-// etc-hosts, resolv.conf}, and an empty file <root>/pod-records/<uid> as long as there is such a folder of
-// ours. Thread-safe as long as one pod is used by one thread at a time.
+// etc-hosts, hostname, resolv.conf}, and an empty file <root>/pod-records/<uid> as long as there is such a
+// folder of ours. Thread-safe as long as one pod is used by one thread at a time.
 #pragma once
 
 #include <map>
@@ -49,7 +49,8 @@ class VolumeManager {
   std::string pod_dir(const std::string& uid) const { return root_dir_ + "/pods/" + uid; }
   std::string volume_dir(const std::string& uid, const std::string& name) const;
   Result<std::string> termination_file(const std::string& uid, const std::string& container, int attempt);
-  Result<void> write_etc_files(const std::string& uid, const std::string& hosts, const std::string& resolv);
+  Result<void> write_etc_files(const std::string& uid, const std::string& hosts, const std::string& resolv,
+                               const std::string& hostname);
 
  private:
   std::string record(const std::string& uid) const { return root_dir_ + "/" + kPodRecords + "/" + uid; }

@@ -290,7 +290,7 @@ TEST_CASE("volumes: a folder that this kubelet did not make is not taken for tha
   VolumeManager volumes(disk.root());
   CHECK(volumes.pods_on_disk().empty());
   REQUIRE(volumes.prepare(pod_with(empty_dir()), {}, {}).ok());
-  REQUIRE(volumes.write_etc_files("uid-2", "", "").ok());
+  REQUIRE(volumes.write_etc_files("uid-2", "", "", "").ok());
   CHECK(volumes.pods_on_disk().size() == 2);
   CHECK(volumes.others_on_disk() == std::vector<std::string>{"4f0c"});
   fs::remove_all(pods + "/uid-2");  // as if the kubelet had been killed before it made the folder
@@ -468,7 +468,7 @@ TEST_CASE("volumes: a name that leads elsewhere is refused") {
     CHECK_FALSE(volumes.prepare(pod, {}, {}).ok());
     CHECK_FALSE(volumes.tear_down(name).ok());
     CHECK_FALSE(volumes.termination_file("uid-1", name, 0).ok());
-    CHECK_FALSE(volumes.write_etc_files(name, "", "").ok());
+    CHECK_FALSE(volumes.write_etc_files(name, "", "", "").ok());
   }
   CHECK(fs::exists(disk.host() + "/precious"));
 }

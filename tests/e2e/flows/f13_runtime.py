@@ -109,6 +109,7 @@ def test_names_and_addresses(c):
             + "---" + one("hostport", "    ports: [{containerPort: 8080, hostPort: 18081}]", "", "[/app/web]"))
     c.wait_ready(NS, "app=named", 1)
     check(sh(c, "named", "hostname; hostname -f") == f"alpha\nalpha.team.{NS}.svc.cluster.local", "host name")
+    check(sh(c, "named", "cat /etc/hostname") == "alpha", "/etc/hostname")
     hosts = sh(c, "named", "cat /etc/hosts")
     check(hosts.startswith("# Kubernetes-managed hosts file.\n"), f"the first line of /etc/hosts: {hosts}")
     check("192.0.2.77\tprinter\tprinter.local" in hosts, "host aliases")
@@ -116,6 +117,7 @@ def test_names_and_addresses(c):
     check(sorted(resolv) == ["nameserver 192.0.2.53", "options ndots:2", "search example.org"], f"resolv.conf: {resolv}")
     p = c.wait_ready(NS, "app=hostnet", 1)[0]
     check(p["status"]["podIP"] == NODE_IP and sh(c, "hostnet", "hostname") == NODE, "the node's network and name")
+    check(sh(c, "hostnet", "cat /etc/hostname") == NODE, "its /etc/hostname")
     check(sh(c, "hostnet", "cat /etc/hosts").startswith("# Kubernetes-managed hosts file (host network).\n"), "its hosts")
     c.wait_ready(NS, "app=hostport", 1)
     wait_until("the host port answers", 10, lambda: "name=" in c.curl(f"http://{NODE_IP}:18081/cgi-bin/who"))

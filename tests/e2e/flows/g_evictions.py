@@ -63,6 +63,18 @@ def test_limits_of_ephemeral_storage(c):
     check("the pod was evicted" in c.kubectl("logs", "logs", "-c", "c", *N, ok=False).stderr, "kubectl logs says why there are none")
 
 
+def test_the_file_with_the_host_name_counts(c):
+    c.apply(pod("hostname", NS, f"""  terminationGracePeriodSeconds: 1
+  restartPolicy: Never
+  containers:
+  - name: c
+    image: {IMAGE}
+    command: [/bin/sh, -ec, "{fill('/etc/hostname', 5)}; exec sleep 1000"]
+    resources: {{limits: {{ephemeral-storage: 4Mi}}}}
+"""))
+    check_evicted(c, "hostname", "Pod ephemeral local storage usage exceeds the total limit of containers 4Mi. ", False)
+
+
 def test_a_shortage_costs_only_the_large_pods(c):
     """No eviction ends this shortage, as when other programs have filled the machine. By its rank, `small` would go before
     `disk`, which stays within its request. `deleted` is large only with both of the deleted files that it has open."""

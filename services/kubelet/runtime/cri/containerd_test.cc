@@ -44,6 +44,8 @@ struct CriNode {
     std::string layer = tar_entry("bin/", "", 0755, '5') + tar_entry("tmp/", "", 01777, '5');
     for (const char* name : {"bin/sh", "bin/sleep", "bin/true"})
       layer += tar_entry(name, must(read_file("/bin/busybox")), 0755);
+    layer += tar_entry("etc/passwd", "root:x:0:0::/:/bin/sh\n", 0644) +
+             tar_entry("etc/group", "disk:x:6:root\nstaff:x:50:\n", 0644);
     const std::string tar = home + "/busybox.tar";
     must(write_file_atomic(tar, image_tar(kBusybox, layer + tar_end(), "/bin/sh"), 0600));
     REQUIRE(run_program({"ctr", "-a", socket.c_str(), "-n", "k8s.io", "images", "import", tar.c_str()}) == 0);
@@ -115,6 +117,10 @@ TEST_CASE("the kernel has the security settings of a container") {
   const std::string group = "/coxswain/" + spec.sandbox_id + "/pids.max";
   CHECK(read_file("/sys/fs/cgroup/pids" + group).value_or(read_file("/sys/fs/cgroup" + group).value_or("")) ==
         "64\n");
+
+  spec = node.container("named-group");
+  spec.user = "7:staff";
+  CHECK(node.shell(node.run(spec), "id -u; id -G") == "7\n50\n");  // without the groups of root
 
   spec = node.container("profile");
   spec.seccomp =

@@ -113,13 +113,15 @@ Result<std::vector<std::string>> capability_names(const std::vector<std::string>
 }
 
 // Without a user in the message, containerd 1.6 adds the groups of root to those of the image's user.
-Result<void> write_user(const ContainerSpec& spec, const std::string& image_user, Writer& out) {
-  const std::vector<std::string> parts = split(spec.user.empty() ? image_user : spec.user, ':');
-  if (parts.empty() || parts[0].empty()) return {};
+void write_user(const std::string& user_and_group, Writer& out) {
+  const std::vector<std::string> parts = split(user_and_group, ':');
+  if (parts.empty() || parts[0].empty()) return;
   if (parts.size() > 1) {
     const auto group = parse_int64(parts[1]);
-    if (!group && spec.user.empty()) return {};  // the runtime looks up the group that the image names
-    if (!group) return cannot_apply("the group \"" + parts[1] + "\" is no number");
+    if (!group) {  // the CRI has no field for the name of a group, but containerd looks up both parts
+      out.text(6, user_and_group);
+      return;
+    }
     out.child(12, Writer().number(1, *group));
   }
   if (const auto user = parse_int64(parts[0])) {
@@ -127,7 +129,6 @@ Result<void> write_user(const ContainerSpec& spec, const std::string& image_user
   } else {
     out.text(6, parts[0]);
   }
-  return {};
 }
 
 Result<Writer> selinux_message(const std::vector<std::string>& parts) {
@@ -195,7 +196,7 @@ Result<Writer> security_message(const ContainerSpec& spec, const Placement& plac
       .numbers(8, groups)
       .number(11, spec.no_new_privileges);
   if (!spec.privileged) out.texts(13, split(kMaskedPaths, ' ')).texts(14, split(kReadOnlyPaths, ' '));
-  COX_RETURN_IF_ERROR(write_user(spec, placement.image_user, out));
+  write_user(spec.user.empty() ? placement.image_user : spec.user, out);
   COX_RETURN_IF_ERROR(write_profiles(spec, placement, out));
   return out;
 }

@@ -72,7 +72,8 @@ TEST_CASE("the user of a container is that of its pod, or else that of its image
                         {"5:0", "7", "5 0 "},
                         {"", "7:8", "7 8 "},
                         {"web:3", "web", "- 3 web"},
-                        {"", "web:staff", "- - "}}) {
+                        {"7:staff", "0", "- - 7:staff"},
+                        {"", "web:staff", "- - web:staff"}}) {
     ContainerSpec spec;
     spec.user = c.user;
     const std::string config = linux_config_of(spec, {.image_user = c.image_user});
