@@ -25,7 +25,7 @@ TEST_CASE("objects with thousands of owners do not hold up the collection of oth
       cluster.api.json("POST", kMaps, 201, map_of("owner", "")).get_string_path({"metadata", "uid"});
   cluster.api.json("POST", kMaps, 201, map_of("dependent", owner("ConfigMap", "owner", uid)));
   std::string many;
-  for (int i = 0; i < 3'000; ++i) {
+  for (int i = 0; i < 2'000; ++i) {                    // the api-server accepts no more
     const std::string name = "x" + std::to_string(i);  // each owner costs a request
     many += (i == 0 ? "" : ",") + owner("Pod", name, name);
   }
@@ -43,7 +43,8 @@ TEST_CASE("the garbage collector reads an owner once, and only its metadata") {
   TestCluster cluster;
   constexpr std::size_t kData = 1'000'000;
   std::string labels;
-  for (int i = 0; i < 10'000; ++i) labels += (i == 0 ? "\"l" : ",\"l") + std::to_string(i) + R"(":"v")";
+  for (int i = 0; i < 2'000; ++i)
+    labels += (i == 0 ? "\"l" : ",\"l") + std::to_string(i) + R"(":")" + std::string(60, 'v') + "\"";
   cluster.api.json("POST", kMaps, 201,
                    R"({"metadata":{"name":"large","labels":{)" + labels + R"(}},"data":{"a":")" +
                        std::string(kData, 'x') + "\"}}");
