@@ -133,6 +133,8 @@ def test_the_supervisor_may_die(f):
     f.want("one", *sleeper(f, "one"))
     f.want("two", *sleeper(f, "two"))
     one, two = f.new_pid("one"), f.new_pid("two")
+    # The pid is written down before the process runs its program, and until then it ends with the supervisor.
+    wait_until("both run their programs", 30, lambda: all("sleep" in command_line(pid) for pid in (one, two)), 0.01)
     for how in (signal.SIGKILL, signal.SIGTERM):
         f.supervisor.send_signal(how)
         f.supervisor.wait(30)
