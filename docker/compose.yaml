@@ -1,5 +1,5 @@
-# A whole cluster for trying things: a control plane and two nodes, each a container. They are privileged, so whoever may create pods
-# there is root on this machine. How to use it: docs/operations.md, "How do I run a whole cluster in containers?"
+# A whole cluster for trying things: a control plane and two nodes, each a container. They are privileged, so a user who may create
+# pods there is root on this machine. How to use it: docs/operations.md, "How do I run a whole cluster in containers?"
 #
 #   cd docker && docker-compose up -d
 #   (umask 077; docker-compose exec -T control-plane kubeconfig > ../admin.conf)

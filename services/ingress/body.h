@@ -1,4 +1,4 @@
-// Passes the body of one message on as it arrives. Chunks are decoded and written anew, without extensions
+// Passes the body of one message on as it arrives. Chunks are decoded and encoded again, without extensions
 // and trailers. Pure.
 #pragma once
 

@@ -1,8 +1,8 @@
 // The heads of HTTP/1.1 messages, as a proxy reads and writes them. Pure.
 //
-// The reader of libs/http keeps whole bodies and reads no answers, so the proxy cannot use it. Nothing that
-// says where a message ends is passed on: the proxy decides it once, and writes it anew. What two programs
-// could read in different ways is refused (RFC 9112, section 6.3).
+// The reader of libs/http keeps whole bodies and reads no answers, so the proxy cannot use it. The proxy
+// decides where a message ends, and writes its own Content-Length or Transfer-Encoding. It refuses a message
+// that two programs could read in different ways (RFC 9112, section 6.3).
 #pragma once
 
 #include <cstdint>

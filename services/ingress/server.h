@@ -14,7 +14,7 @@
 
 namespace coxswain::ingress {
 
-// A port of all addresses of this machine. It is free again when the last holder lets go of it.
+// A listening port on all addresses of this machine. It closes when the last pointer to it is destroyed.
 struct Door {
   Descriptor socket;
   std::uint16_t port = 0;

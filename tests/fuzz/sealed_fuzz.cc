@@ -8,7 +8,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view input(reinterpret_cast<const char*>(data), size);
   static const pki::CipherKey key = pki::random_cipher_key().value();
 
-  COX_CHECK(!open_value(key, "/a", input).ok());  // nobody else has this key
+  COX_CHECK(!open_value(key, "/a", input).ok());  // the fuzzer does not have this key
   const std::size_t choice = size == 0 ? 0 : data[0] * std::size_t{257} + data[size - 1];
   const std::size_t splice_at = choice % 3 == 0 ? store::kNoSplice : choice % (size + 1);
   std::string sealed = seal_value(choice, key, "/a", input, splice_at).value();

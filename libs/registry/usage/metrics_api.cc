@@ -160,8 +160,8 @@ void continue_on_worker(const CallPtr& call, Call::Handler step) {
     respond_status(call, too_many_waiting());
 }
 
-// The request goes on when the last kubelet lets go of this, or when its patience is over. Its place is
-// taken for as long as a kubelet is waited for, also when it has been answered or its client has gone.
+// The request goes on when all kubelets have answered, or when its time limit is over. It keeps its place
+// while a call to a kubelet is open, also when the request has been answered or its client has gone.
 struct MetricsWaiter {
   MetricsWaiter(CallPtr waiting, UserPlaces::Place taken)
       : call(std::move(waiting)), place(std::move(taken)) {}

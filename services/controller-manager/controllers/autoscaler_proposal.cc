@@ -113,7 +113,7 @@ Result<PodGroups, std::string> group_pods(const PodsGoal& goal, const MetricRead
   if (groups.measured.pods == 0)
     return std::string("did not receive metrics for targeted pods (pods might be unready)");
   if (goal.in_percent && groups.measured.requests <= 0)
-    return "the requests for " + goal.resource + " are zero, so there is no percentage of them";
+    return "the pods request no " + goal.resource + ": set a request above zero, or use averageValue";
   return groups;
 }
 

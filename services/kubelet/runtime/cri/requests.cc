@@ -137,7 +137,7 @@ Result<Writer> selinux_message(const std::vector<std::string>& parts) {
   for (const std::string& part : parts) {
     const std::size_t colon = part.find(':');
     const auto field = std::find(fields.begin(), fields.end(), part.substr(0, colon));
-    if (field == fields.end()) return cannot_apply("\"" + part + "\" is no part of an SELinux label");
+    if (field == fields.end()) return cannot_apply("unknown SELinux option \"" + part + "\"");
     out.text(static_cast<std::uint32_t>(field - fields.begin() + 1), part.substr(colon + 1));
   }
   return out;
