@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdio>
 #include <functional>
+#include <latch>
 #include <thread>
 #include <vector>
 
@@ -90,18 +91,21 @@ std::string pod(const std::string& name) {
 
 // Pods a second.
 double fill_pods(const Target& target, const Options& options, const std::string& path) {
-  const auto start = Clock::now();
   std::atomic<int> next{0};
+  std::latch connected(options.connections + 1);  // as in rate(), handshakes do not count
   std::vector<std::thread> threads;
   for (int i = 0; i < options.connections; ++i) {
     threads.emplace_back([&] {
       Connection connection(target);
+      connected.arrive_and_wait();
       for (int n = next.fetch_add(1); n < options.pods; n = next.fetch_add(1)) {
         const int status = connection.request(prepare("POST", path, pod("bench-" + std::to_string(n))));
         if (status != 201 && status != 409) std::exit(1);
       }
     });
   }
+  connected.arrive_and_wait();
+  const auto start = Clock::now();
   for (std::thread& thread : threads) thread.join();
   return options.pods / since_s(start);
 }
