@@ -26,12 +26,19 @@ int fail(const DaemonOptions& options, const Error& error) {
   return 1;
 }
 
+// Memory that the start or a burst of work has needed goes back to the system, once a minute.
+void return_free_memory(std::int64_t ticks) {
+  constexpr std::int64_t kEveryTicks = 300, kFirstTick = 50;
+  if (ticks % kEveryTicks == kFirstTick) malloc_trim(0);
+}
+
 // Waits for SIGTERM or SIGINT; a timer ends a body that does not come back.
 void watch_signals(Daemon& daemon, const DaemonOptions& options, const sigset_t& signals,
                    std::stop_token done) {
   const timespec tick{0, 200'000'000};
   std::int64_t waited_ms = 0;
-  while (!done.stop_requested()) {
+  for (std::int64_t ticks = 0; !done.stop_requested(); ++ticks) {
+    return_free_memory(ticks);
     if (sigtimedwait(&signals, nullptr, &tick) > 0) {
       log_info("stopping", {{"daemon", options.name}});
       daemon.request_stop();

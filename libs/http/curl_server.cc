@@ -11,6 +11,10 @@
 #include "libs/common/tls/peer_limits.h"
 #include "libs/http/token.h"
 
+// Debian's libcurl brings GnuTLS along for LDAP and RTMP, which no client here may use. With this function,
+// GnuTLS does not initialise itself when it is loaded (GNUTLS_SKIP_GLOBAL_INIT), which saves 0.8 MiB.
+extern "C" int _gnutls_global_init_skip() { return 1; }
+
 namespace coxswain::http {
 namespace {
 
@@ -65,6 +69,7 @@ CURLcode on_tls_context(CURL*, void* context, void* user) {
   auto* const tls_context = static_cast<SSL_CTX*>(context);
   if (!tls::limit_peers(tls_context)) return CURLE_OUT_OF_MEMORY;      // the server may be a pod of any user
   SSL_CTX_set_mode(tls_context, SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);  // tunnels join what is left with more
+  SSL_CTX_set_mode(tls_context, SSL_MODE_RELEASE_BUFFERS);  // most connections are watches that wait
   if (static_cast<const ClientOptions*>(user)->server_common_name.empty()) return CURLE_OK;
   SSL_CTX_set_cert_verify_callback(tls_context, verify_server, user);
   // A kept connection may outlive its client, and so `user`: the server may not ask for a new handshake.
