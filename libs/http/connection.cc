@@ -224,7 +224,7 @@ void Connection::drive() {
   while (!closed_ && !will_drive_) {
     if (!flush()) break;
     if (closed_ || phase_ != Phase::kReading) break;
-    if (!has_turn_ && (has_request_ || reader_.buffered() > 0 || transport_->pending())) {
+    if (!has_turn_ && (has_request_ || reader_.buffered() > 0)) {
       drive_later();
       break;
     }
@@ -240,12 +240,8 @@ void Connection::drive() {
         continue;
       }
     }
-    if (peer_ended_) {  // all it asked for is answered
-      close();
-      break;
-    }
-    if (!transport_->pending()) break;
-    read_some();
+    if (peer_ended_) close();  // all it asked for is answered
+    break;
   }
   driving_ = false;
   // The wait is level-triggered. It would spin if it were armed while the connection reads nothing.
@@ -322,7 +318,7 @@ void Connection::update_read_deadline() {
 }
 
 void Connection::read_some() {
-  thread_local char buffer[kReadBytes];
+  char buffer[kReadBytes];
   for (int round = 0; round < 16 && !closed_ && !peer_ended_ && !holds_enough(); ++round) {
     std::size_t taken = 0;
     const auto status = transport_->read(buffer, sizeof(buffer), taken);
@@ -382,7 +378,6 @@ void Connection::pass_on(std::string_view bytes) {
 
 void Connection::read_on(const ExchangeImpl& exchange) {
   if (closed_ || exchange_.get() != &exchange || !std::exchange(is_full_, false)) return;
-  read_some();
   drive();
 }
 
@@ -751,9 +746,11 @@ void Connection::count_wake_up() {
   rests_ = idle_wake_ups_ > kMostIdleWakeUps;
 }
 
+// Only the end of this wait leads to read_some(). So TLS never gets new pending bytes during the wait.
 void Connection::wait_read() {
   if (closed_ || waiting_read_ || rests_) return;
   waiting_read_ = true;
+  if (phase_ != Phase::kLinger && transport_->pending()) return wait_for_turn(&Connection::on_readable);
   socket_.async_wait(boost::asio::ip::tcp::socket::wait_read,
                      [self = shared_from_this()](const boost::system::error_code& error) {
                        if (error)

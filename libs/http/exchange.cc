@@ -85,8 +85,8 @@ void ExchangeImpl::on_io(F task) {
 }
 
 void ExchangeImpl::dropped() noexcept {
-  // Always posted, so that it runs after everything that other threads wrote before they dropped the
-  // exchange.
+  if (io_.get_executor().running_in_this_thread() && done_) return;
+  // Posted, so that it runs after everything that other threads wrote before they dropped the exchange.
   post_to_io([this] { fail(500, "the server gave no answer to this request"); });
 }
 

@@ -1,6 +1,7 @@
 // Which connections are accepted: certificates that are right, missing, foreign, expired, or for another
 // purpose.
 #include <arpa/inet.h>
+#include <netinet/tcp.h>
 #include <openssl/ssl.h>
 #include <unistd.h>
 
@@ -18,6 +19,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/pki/pki.h"
+#include "libs/common/tls/context.h"
 #include "libs/http/client.h"
 #include "libs/http/server.h"
 #include "libs/http/test_peer.h"
@@ -101,6 +103,7 @@ struct Hello {
   int version = TLS1_2_VERSION;
   const char* ciphers = "ECDHE+AESGCM";  // of TLS 1.2
   const char* groups = "X25519:P-256";
+  const pki::KeyPair* certificate = nullptr;
 };
 struct Greeting {
   bool done = false;  // the client was let in
@@ -108,8 +111,8 @@ struct Greeting {
   int key_bits = 0;  // of the server's key for this connection
 };
 
-// `then` gets the socket if the client was let in.
-Greeting shake_hands(std::uint16_t port, const Hello& hello, const std::function<void(int fd)>& then = {}) {
+// `then` gets the connection if the client was let in.
+Greeting shake_hands(std::uint16_t port, const Hello& hello, const std::function<void(SSL*)>& then = {}) {
   const int fd = socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -121,6 +124,8 @@ Greeting shake_hands(std::uint16_t port, const Hello& hello, const std::function
   SSL_CTX_set_max_proto_version(context, hello.version);
   REQUIRE(SSL_CTX_set_cipher_list(context, hello.ciphers) == 1);
   REQUIRE(SSL_CTX_set1_groups_list(context, hello.groups) == 1);
+  if (const pki::KeyPair* pair = hello.certificate)
+    REQUIRE(tls::use_certificate(context, pair->certificate_path, pair->key_path).ok());
   SSL* ssl = SSL_new(context);
   SSL_set_fd(ssl, fd);
   Greeting out;
@@ -130,7 +135,7 @@ Greeting shake_hands(std::uint16_t port, const Hello& hello, const std::function
     out.key_bits = EVP_PKEY_get_bits(key);
     EVP_PKEY_free(key);
   }
-  if (out.done && then) then(fd);
+  if (out.done && then) then(ssl);
   SSL_free(ssl);
   SSL_CTX_free(context);
   ::close(fd);
@@ -340,7 +345,7 @@ TEST_CASE("large bodies both ways over TLS") {
   CHECK(too_large->status == 413);
 }
 
-TEST_CASE("peers that never shake hands, or speak plain HTTP, are let go") {
+TEST_CASE("peers that never shake hands, or speak plain HTTP, are disconnected") {
   Authority cluster;
   const auto pair = cluster.issue("server", true, false, cluster.now_ms);
   ServerOptions options;
@@ -364,13 +369,44 @@ TEST_CASE("the beginning of a TLS record holds up no other client") {
       INFO(version << ", " << size << " bytes");
       Fixture f(false, ServerOptions().header_timeout_ms, 1);
       const auto pair = f.cluster.issue("alice", false, true, f.cluster.now_ms);
-      const Greeting greeting = shake_hands(f.server->port(), {.version = version}, [&](int fd) {
-        CHECK(send(fd, record.data(), size, MSG_NOSIGNAL) == static_cast<ssize_t>(size));
+      const auto send_beginning = [&](SSL* ssl) {
+        CHECK(send(SSL_get_fd(ssl), record.data(), size, MSG_NOSIGNAL) == static_cast<ssize_t>(size));
         CHECK(f.ask(f.cluster.ca.certificate_path, pair).ok());
-      });
-      CHECK(greeting.done);
+      };
+      CHECK(shake_hands(f.server->port(), {.version = version}, send_beginning).done);
+      CHECK(shake_hands(f.server->port(), {.version = version, .certificate = &pair}, send_beginning).done);
     }
   }
+}
+
+// The server reads ahead, so the socket announces only the first of these records.
+TEST_CASE("all TLS records of one packet are read") {
+  const int version = GENERATE(TLS1_2_VERSION, TLS1_3_VERSION);
+  const std::size_t record_bytes = GENERATE(1, 7, 27, 100);
+  INFO(version << ", records of " << record_bytes << " bytes");
+  Fixture f;
+  const auto pair = f.cluster.issue("alice", false, true, f.cluster.now_ms);
+  std::string requests;
+  for (int i = 0; i < 19; ++i) requests += "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
+  requests += "GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n";
+  std::string answers;
+  shake_hands(f.server->port(), {.version = version, .certificate = &pair}, [&](SSL* ssl) {
+    const timeval patience{20, 0};
+    setsockopt(SSL_get_fd(ssl), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+    const auto cork = [&](int on) { setsockopt(SSL_get_fd(ssl), IPPROTO_TCP, TCP_CORK, &on, sizeof(on)); };
+    cork(1);
+    for (std::size_t at = 0; at < requests.size(); at += record_bytes) {
+      const std::string record = requests.substr(at, record_bytes);
+      REQUIRE(SSL_write(ssl, record.data(), static_cast<int>(record.size())) > 0);
+    }
+    cork(0);
+    char bytes[4096];
+    for (std::size_t size = 0; SSL_read_ex(ssl, bytes, sizeof(bytes), &size) == 1;)
+      answers.append(bytes, size);
+  });
+  int count = 0;
+  for (std::size_t at = 0; (at = answers.find("alice:", at)) != std::string::npos; ++at) ++count;
+  CHECK(count == 20);
 }
 
 TEST_CASE("the threads that serve clients do no handshakes") {

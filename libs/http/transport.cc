@@ -65,13 +65,19 @@ class TlsTransport final : public Transport {
     ERR_clear_error();
     const int done = SSL_do_handshake(ssl_);
     if (done != 1 && ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST) explain_tls();
+    // Then a request takes one system call instead of two. This is not for strangers: the limit on records
+    // without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
+    if (done == 1 && verified_certificate() != nullptr) SSL_set_read_ahead(ssl_, 1);
     return status_of(done);
   }
 
   Status read(char* buffer, std::size_t size, std::size_t& taken) override {
     clear_old_tls_errors();
     taken = 0;
-    return status_of(SSL_read_ex(ssl_, buffer, size, &taken));
+    const Status status = status_of(SSL_read_ex(ssl_, buffer, size, &taken));
+    given_bytes_ += taken;
+    needs_socket_ = status == Status::kWantRead;
+    return status;
   }
 
   Status write(std::string_view bytes, std::size_t& taken) override {
@@ -80,8 +86,9 @@ class TlsTransport final : public Transport {
     return status_of(SSL_write_ex(ssl_, bytes.data(), bytes.size(), &taken));
   }
 
-  // Not SSL_has_pending(), which also counts the beginning of a record. The socket announces the rest of it.
-  bool pending() const override { return SSL_pending(ssl_) > 0; }
+  // SSL_has_pending() also counts the beginning of a record. Then the next read gives nothing, and the socket
+  // announces the rest.
+  bool pending() const override { return !needs_socket_ && SSL_has_pending(ssl_) == 1; }
 
   void close_notify() override {
     ERR_clear_error();
@@ -91,8 +98,8 @@ class TlsTransport final : public Transport {
 
   PeerIdentity peer() const override {
     PeerIdentity identity;
-    X509* certificate = SSL_get0_peer_certificate(ssl_);
-    if (certificate == nullptr || SSL_get_verify_result(ssl_) != X509_V_OK) return identity;
+    const X509* const certificate = verified_certificate();
+    if (certificate == nullptr) return identity;
     const std::vector<std::string> common_names = tls::subject_names(certificate, NID_commonName);
     if (!common_names.empty()) identity.common_name = common_names.back();
     identity.organizations = tls::subject_names(certificate, NID_organizationName);
@@ -106,10 +113,14 @@ class TlsTransport final : public Transport {
 
   std::uint64_t moved_bytes() const override {
     BIO* const socket = SSL_get_rbio(ssl_);  // OpenSSL also writes to it, sometimes through a buffer
-    return BIO_number_read(socket) + BIO_number_written(socket);
+    return BIO_number_read(socket) + BIO_number_written(socket) + given_bytes_;
   }
 
  private:
+  const X509* verified_certificate() const {
+    return SSL_get_verify_result(ssl_) == X509_V_OK ? SSL_get0_peer_certificate(ssl_) : nullptr;
+  }
+
   Status status_of(int result) const {
     if (result == 1) return Status::kOk;
     switch (SSL_get_error(ssl_, result)) {
@@ -138,6 +149,8 @@ class TlsTransport final : public Transport {
   }
 
   SSL* ssl_;
+  std::uint64_t given_bytes_ = 0;  // by read(), which often takes them from what OpenSSL has read ahead
+  bool needs_socket_ = false;      // the last read() has found no whole record
 };
 
 class TlsContextImpl final : public TlsContext {

@@ -24,7 +24,7 @@ class Transport {
   virtual void close_notify() = 0;        // best effort
   virtual PeerIdentity peer() const = 0;  // after the handshake
   virtual bool has_answered() const = 0;  // the server has answered the peer's whole first message
-  // How many bytes the socket has taken and given so far, with what TLS adds to them.
+  // A number that grows whenever bytes move, to or from the socket or out of read().
   virtual std::uint64_t moved_bytes() const = 0;
 };
 

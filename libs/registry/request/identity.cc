@@ -19,7 +19,8 @@ UserInfo user_of(const http::PeerIdentity& peer) {
   UserInfo user;
   if (peer.common_name.empty()) return user;
   user.name = peer.common_name;
-  user.groups = peer.organizations;
+  user.groups.reserve(peer.organizations.size() + 1);
+  user.groups.assign(peer.organizations.begin(), peer.organizations.end());
   user.groups.emplace_back("system:authenticated");
   return user;
 }
