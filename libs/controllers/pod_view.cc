@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/api/rules/quota_usage.h"
 #include "libs/client/informer.h"
 #include "libs/common/base/clock.h"
@@ -44,10 +45,6 @@ PodView::PodView(PodView&&) noexcept = default;
 PodView& PodView::operator=(const PodView&) = default;
 PodView& PodView::operator=(PodView&&) noexcept = default;
 
-bool is_mirror_pod(const json::Value& pod) {
-  return pod.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) != nullptr;
-}
-
 void from_json(const json::Value& value, PodView& pod) {
   read_metadata(value, pod.metadata);
   pod.bound_ms = pod.metadata.created_ms;
@@ -55,7 +52,7 @@ void from_json(const json::Value& value, PodView& pod) {
   const auto cost =
       value.get_string_path({"metadata", "annotations", "controller.kubernetes.io/pod-deletion-cost"});
   pod.deletion_cost = parse_int64(cost).value_or(0);
-  pod.mirror = is_mirror_pod(value);
+  pod.mirror = api::is_mirror_pod(value);
   pod.has_finalizers = !list_at_path(value, {"metadata", "finalizers"}).empty();
   if (const auto* metadata = value.find("metadata"); metadata != nullptr)
     pod.waits_for_finalizers =

@@ -62,7 +62,6 @@ struct PodView : client::PodKind {
 using PodPointer = std::shared_ptr<const PodView>;
 
 void from_json(const json::Value& value, PodView& pod);
-bool is_mirror_pod(const json::Value& pod);
 
 std::vector<std::string> node_of(const PodView& pod);    // an index; "" finds the pods that wait for a node
 std::vector<std::string> claims_of(const PodView& pod);  // an index of pods that have not finished, by claim

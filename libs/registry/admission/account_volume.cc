@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/validation/field_errors.h"
@@ -58,8 +59,7 @@ json::Value volume_named(const std::string& name) {
 
 std::string mutate(Surroundings& surroundings, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
-  if (operation.object.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) != nullptr)
-    return {};
+  if (api::is_mirror_pod(operation.object)) return {};
   json::Value& spec = operation.object["spec"];
   if (!wants_token(surroundings, operation, spec)) return {};
   const std::string name = volume_name(surroundings.context.now_unix_ms);

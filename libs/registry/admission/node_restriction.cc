@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/pki/signer.h"
@@ -111,7 +112,7 @@ std::string refuse_for_pod(Surroundings& surroundings, const Operation& operatio
                            const std::string& self) {
   const json::Value& pod = operation.old != nullptr ? *operation.old : operation.object;
   const bool is_new = operation.subresource.empty() && operation.action == Action::kCreate;
-  if (is_new && pod.find_path({"metadata", "annotations", kMirrorAnnotation}) == nullptr)
+  if (is_new && !api::is_mirror_pod(pod))
     return "pod does not have \"kubernetes.io/config.mirror\" annotation, " + self +
            "can only create mirror pods";
   if (pod.get_string_path({"spec", "nodeName"}) != node)

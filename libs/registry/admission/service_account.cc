@@ -1,5 +1,6 @@
 // A new pod has a ServiceAccount that exists, "default" when it names none, and the account's
 // imagePullSecrets.
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/validation/field_errors.h"
 
@@ -7,7 +8,6 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostSecrets = 100;
-constexpr const char* kMirror = "kubernetes.io/config.mirror";
 
 std::string mutate(Surroundings& surroundings, Operation& operation) {
   if (!operation.writes("", "pods") || operation.old != nullptr) return {};
@@ -15,8 +15,7 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
   const std::string ns = pod.get_string_path({"metadata", "namespace"});
   json::Value& spec = pod["spec"];
   std::string name = spec.get_string("serviceAccountName");
-  if (pod.find_path({"metadata", "annotations", kMirror}) != nullptr)
-    return name.empty() ? "" : "a mirror pod may not reference service accounts";
+  if (api::is_mirror_pod(pod)) return name.empty() ? "" : "a mirror pod may not reference service accounts";
   if (name.empty()) name = "default";
   const json::Value* account = surroundings.find("", "serviceaccounts", ns, name);
   if (account == nullptr) {

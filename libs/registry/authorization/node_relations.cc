@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "libs/api/rules/local_volume.h"
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/registry/authorization/pod_references.h"
 #include "libs/registry/documents/selectable.h"
 #include "libs/registry/documents/stored_object.h"
@@ -89,8 +90,7 @@ bool NodeRelations::names(const store::Entry& pod, std::string_view node, const 
   const api::ApiResult<json::Value> object = decode_stored(pod);
   std::vector<PodReference> references;
   // A node makes its mirror pods itself, so they give it nothing.
-  if (object.ok() && object->find_path({"metadata", "annotations", kMirrorAnnotation}) == nullptr)
-    references = references_of(*object);
+  if (object.ok() && !api::is_mirror_pod(*object)) references = references_of(*object);
   const bool named = std::any_of(references.begin(), references.end(), [&](const PodReference& one) {
     return one.resource == access.resource && one.name == access.name;
   });

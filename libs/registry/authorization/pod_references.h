@@ -12,8 +12,6 @@
 
 namespace coxswain::registry {
 
-inline constexpr const char* kMirrorAnnotation = "kubernetes.io/config.mirror";
-
 struct PodReference {
   std::string_view resource;  // such as "secrets"
   std::string name;

@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/api/rules/selector.h"
 #include "libs/client/event_recorder.h"
 #include "libs/common/base/strings.h"
@@ -177,7 +178,7 @@ class Autoscalers {
     options.label_selector = text;
     const auto listed = context_.client.for_each(client::resource_of<PodView>(), scaler.metadata.namespace_,
                                                  options, [&](json::Value pod) {
-                                                   if (!is_mirror_pod(pod))
+                                                   if (!api::is_mirror_pod(pod))
                                                      pods.push_back(read_scaled_pod(pod));
                                                  });
     return listed.ok() ? PlannedEvent() : PlannedEvent{true, "FailedGetPods", listed.error().message};

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/core/admission.h"
@@ -57,9 +58,7 @@ Result<std::string> reported_run(Runtime& runtime, const v1::Pod& pod, const std
 // A mirror pod only shows a static pod, which a kubelet runs from a file on its machine. It must never run
 // itself, because a copy of the node's certificate is enough to create it. This kubelet has no static pods,
 // so it deletes every mirror pod, as Kubernetes does with those whose static pod is gone.
-bool is_mirror(const v1::Pod& pod) {
-  return pod.metadata.annotations.contains("kubernetes.io/config.mirror");
-}
+bool is_mirror(const v1::Pod& pod) { return pod.metadata.annotations.contains(api::kMirrorAnnotation); }
 
 // Copies only what the deletion needs, because the informer keeps the whole pod.
 std::shared_ptr<const v1::Pod> as_deleted(const v1::Pod& whole, std::int64_t unix_ms) {

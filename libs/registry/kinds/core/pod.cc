@@ -4,6 +4,7 @@
 #include <set>
 
 #include "libs/api/meta/human_duration.h"
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/api/rules/qos.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/table.h"
@@ -77,28 +78,23 @@ void prepare_create(const Context& context, json::Value& object) {
   }
 }
 
-constexpr const char* kMirrorPath = "metadata.annotations[kubernetes.io/config.mirror]";
-
-// Null: it is no mirror pod. Kubelets do not run those, so a pod is one for its whole life, or never.
-const json::Value* mirror_annotation(const json::Value& pod) {
-  return pod.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"});
-}
-
 void validate_create(const Context& context, const json::Value& object, Causes& out) {
   warn_of_pod_spec(context, object.find("spec"), "spec");
   FieldErrors errors(out);
   validate_new_pod(object, errors);
-  const json::Value* mirror = mirror_annotation(object);
+  const json::Value* mirror = api::mirror_annotation(object);
   if (mirror != nullptr && object.get_string_path({"spec", "nodeName"}).empty())
-    errors.invalid(kMirrorPath, *mirror, "must set spec.nodeName if mirror pod annotation is set");
+    errors.invalid(api::kMirrorAnnotationField, *mirror,
+                   "must set spec.nodeName if mirror pod annotation is set");
 }
 
+// Kubelets do not run mirror pods, so a pod is one for its whole life, or never.
 void validate_mirror_update(const json::Value& old, const json::Value& object, FieldErrors& errors) {
-  const json::Value *was_mirror = mirror_annotation(old), *mirror = mirror_annotation(object);
+  const json::Value *was_mirror = api::mirror_annotation(old), *mirror = api::mirror_annotation(object);
   if (was_mirror == nullptr && mirror != nullptr)
-    errors.forbidden(kMirrorPath, "may not add mirror pod annotation");
+    errors.forbidden(api::kMirrorAnnotationField, "may not add mirror pod annotation");
   if (was_mirror != nullptr && (mirror == nullptr || *mirror != *was_mirror))
-    errors.forbidden(kMirrorPath, "may not remove or update mirror pod annotation");
+    errors.forbidden(api::kMirrorAnnotationField, "may not remove or update mirror pod annotation");
 }
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {

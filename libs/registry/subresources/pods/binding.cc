@@ -1,5 +1,6 @@
 // pods/binding (and POST .../bindings): gives a pod its node, once.
 #include "libs/api/meta/names.h"
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/common/json/members.h"
 #include "libs/registry/documents/conditions.h"
 #include "libs/registry/documents/entry_limit.h"
@@ -46,9 +47,8 @@ api::ApiResult<json::Value> read_binding(Attempt& attempt) {
   else  // The pod could not be changed any more, and no controller could ask for its node.
     errors.invalid_each("target.name", node, api::check_dns1123_subdomain(node));
   // The pod would get it, and its kubelet would delete it.
-  if (binding.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) != nullptr)
-    errors.forbidden("metadata.annotations[kubernetes.io/config.mirror]",
-                     "may not add mirror pod annotation");
+  if (api::mirror_annotation(binding) != nullptr)
+    errors.forbidden(api::kMirrorAnnotationField, "may not add mirror pod annotation");
   if (!causes.empty()) return api::invalid({"", "Binding"}, pod, std::move(causes));
   return binding;
 }

@@ -1,5 +1,6 @@
 // pods/ephemeralcontainers: adds containers to a pod that runs, as `kubectl debug` does. It is the pod
 // itself, with other rules for what may change.
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/subresources/own_rules.h"
@@ -22,8 +23,7 @@ void keep_all_others(const Context&, const json::Value& old, json::Value& object
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
-  if (old.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) != nullptr)
-    return errors.forbidden("", "static pods do not support ephemeral containers");
+  if (api::is_mirror_pod(old)) return errors.forbidden("", "static pods do not support ephemeral containers");
   validate_pod(object, errors);
   validate_ephemeral_containers_update(*old.find("spec"), *object.find("spec"), errors);
 }

@@ -1,5 +1,6 @@
 // pods/resize: changes the CPU and the memory of a pod that runs. It is the pod itself, with other rules for
 // what may change.
+#include "libs/api/rules/mirror_pod.h"
 #include "libs/registry/kinds/core/pod_resize_rules.h"
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/subresources/own_rules.h"
@@ -15,8 +16,7 @@ void keep_all_others(const Context&, const json::Value& old, json::Value& object
 
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
-  if (old.find_path({"metadata", "annotations", "kubernetes.io/config.mirror"}) != nullptr)
-    return errors.forbidden("", "static pods cannot be resized");
+  if (api::is_mirror_pod(old)) return errors.forbidden("", "static pods cannot be resized");
   if (old.get_string_path({"spec", "os", "name"}) == "windows")
     return errors.forbidden("", "windows pods cannot be resized");
   validate_pod(object, errors);
