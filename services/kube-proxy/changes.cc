@@ -1,14 +1,12 @@
 #include "services/kube-proxy/changes.h"
 
-#include <ifaddrs.h>
-#include <netinet/in.h>
-
 #include <algorithm>
 #include <bit>
 #include <string_view>
 
 #include "libs/api/rules/service_of.h"
 #include "libs/client/core_kinds.h"
+#include "libs/common/base/own_addresses.h"
 #include "libs/common/json/json.h"
 #include "libs/common/json/members.h"
 
@@ -18,33 +16,19 @@ using api::service_of;
 
 namespace {
 
-// An IPv4 address of this machine, and its interface.
-struct OwnAddress {
-  std::string interface;
-  Address address = 0, mask = 0;
-};
-
-std::vector<OwnAddress> own_addresses() {
-  std::vector<OwnAddress> out;
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return out;
-  const auto number = [](const sockaddr* address) {
-    return address == nullptr ? Address{0}
-                              : ntohl(reinterpret_cast<const sockaddr_in*>(address)->sin_addr.s_addr);
-  };
-  for (const ifaddrs* i = first; i != nullptr; i = i->ifa_next) {
-    if (i->ifa_addr == nullptr || i->ifa_addr->sa_family != AF_INET) continue;
-    out.push_back({i->ifa_name, number(i->ifa_addr), number(i->ifa_netmask)});
-  }
-  ::freeifaddrs(first);
-  return out;
+// None when they cannot be read.
+std::vector<InterfaceAddress> own_ipv4_addresses() {
+  Result<std::vector<InterfaceAddress>> all = own_addresses();
+  if (!all.ok()) return {};
+  std::erase_if(*all, [](const InterfaceAddress& each) { return !each.ipv6.empty(); });
+  return std::move(*all);
 }
 
-std::vector<DockerNetwork> docker_networks(const std::vector<OwnAddress>& addresses) {
+std::vector<DockerNetwork> docker_networks(const std::vector<InterfaceAddress>& addresses) {
   std::vector<DockerNetwork> out;
-  for (const OwnAddress& own : addresses)
-    if (is_docker_bridge(own.interface) && own.mask != 0)
-      out.push_back({{own.address & own.mask, std::popcount(own.mask)}, own.interface});
+  for (const InterfaceAddress& own : addresses)
+    if (is_docker_bridge(own.interface) && own.ipv4_mask != 0)
+      out.push_back({{own.ipv4 & own.ipv4_mask, std::popcount(own.ipv4_mask)}, own.interface});
   std::sort(out.begin(), out.end(),
             [](const auto& a, const auto& b) { return a.addresses.network < b.addresses.network; });
   return out;
@@ -144,9 +128,9 @@ Surroundings ClusterChanges::surroundings() const {
                    {options_.reserved_ports.begin(), options_.reserved_ports.end()},
                    {}};
   out.clients = *client_networks(options_.client_cidrs);
-  const std::vector<OwnAddress> own = own_addresses();
+  const std::vector<InterfaceAddress> own = own_ipv4_addresses();
   out.containers = docker_networks(own);
-  for (const OwnAddress& each : own) out.own.insert(each.address);
+  for (const InterfaceAddress& each : own) out.own.insert(each.ipv4);
   out.nodes = out.own;
   if (!services_.lister().by_index(has_outside_address, "yes").empty())
     out.listeners = netfilter::read_listeners();

@@ -1,15 +1,12 @@
 #include "libs/registry/subresources/proxy_target.h"
 
-#include <arpa/inet.h>
-#include <ifaddrs.h>
-#include <netinet/in.h>
-
 #include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "libs/api/rules/addresses.h"
 #include "libs/common/base/host_port.h"
+#include "libs/common/base/own_addresses.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/backends/service_address.h"
 #include "libs/registry/request/respond.h"
@@ -34,19 +31,10 @@ std::string why_not_called(const std::string& address, const OwnAddresses& own) 
 }
 
 api::ApiResult<std::vector<std::string>> addresses_of_machine() {
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return api::service_unavailable("cannot read the addresses of this machine");
-  const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> all(first, ::freeifaddrs);
+  const Result<std::vector<InterfaceAddress>> all = own_addresses();
+  if (!all.ok()) return api::service_unavailable(all.error().message);
   std::vector<std::string> out;
-  for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next) {
-    const int family = one->ifa_addr == nullptr ? AF_UNSPEC : one->ifa_addr->sa_family;
-    const void* bytes = nullptr;
-    if (family == AF_INET) bytes = &reinterpret_cast<const sockaddr_in*>(one->ifa_addr)->sin_addr;
-    if (family == AF_INET6) bytes = &reinterpret_cast<const sockaddr_in6*>(one->ifa_addr)->sin6_addr;
-    char text[INET6_ADDRSTRLEN];
-    if (bytes != nullptr && ::inet_ntop(family, bytes, text, sizeof text) != nullptr)
-      out.push_back(api::canonical_ip(text));
-  }
+  for (const InterfaceAddress& address : *all) out.push_back(api::canonical_ip(address.text));
   return out;
 }
 

@@ -1,6 +1,5 @@
 #include "services/kubelet/network/outside_flows.h"
 
-#include <ifaddrs.h>
 #include <netinet/in.h>
 
 #include <algorithm>
@@ -12,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "libs/common/base/own_addresses.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/log/contain.h"
@@ -78,21 +78,10 @@ std::uint64_t sender_of(const Flow& flow) {
 }
 
 Result<std::set<std::uint64_t>> own_senders() {
-  ifaddrs* all = nullptr;
-  if (::getifaddrs(&all) != 0)
-    return make_error(ErrorCode::kIo,
-                      std::string("cannot list the node's addresses: ") + std::strerror(errno));
+  COX_ASSIGN_OR_RETURN(const std::vector<InterfaceAddress> all, own_addresses());
   std::set<std::uint64_t> out;
-  for (const ifaddrs* each = all; each != nullptr; each = each->ifa_next) {
-    const int family = each->ifa_addr == nullptr ? AF_UNSPEC : each->ifa_addr->sa_family;
-    if (family == AF_INET) {
-      out.insert(ntohl(reinterpret_cast<const sockaddr_in*>(each->ifa_addr)->sin_addr.s_addr));
-    } else if (family == AF_INET6) {
-      const in6_addr& address = reinterpret_cast<const sockaddr_in6*>(each->ifa_addr)->sin6_addr;
-      out.insert(number_of_ipv6({reinterpret_cast<const char*>(&address), sizeof address}));
-    }
-  }
-  ::freeifaddrs(all);
+  for (const InterfaceAddress& each : all)
+    out.insert(each.ipv6.empty() ? each.ipv4 : number_of_ipv6(each.ipv6));
   return out;
 }
 

@@ -1,0 +1,21 @@
+// The IP addresses of this machine, as its network namespace has them now.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libs/common/base/result.h"
+
+namespace coxswain {
+
+struct InterfaceAddress {
+  std::string interface;
+  std::string text;                       // "10.0.0.1", "fe80::1"
+  std::string ipv6;                       // its 16 bytes; empty for IPv4
+  std::uint32_t ipv4 = 0, ipv4_mask = 0;  // in the byte order of this machine
+};
+
+Result<std::vector<InterfaceAddress>> own_addresses();
+
+}  // namespace coxswain
