@@ -12,6 +12,7 @@
 #include "libs/api/rules/taints.h"
 #include "libs/common/base/strings.h"
 #include "services/kubelet/core/container_spec.h"
+#include "services/kubelet/core/disk_exemption.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -33,7 +34,9 @@ std::optional<Rejection> under_pressure(const v1::Pod& pod, const v1::Node& node
         (type == "MemoryPressure" || type == "DiskPressure" || type == "PIDPressure"))
       conditions.push_back(type);
   }
-  if (conditions.empty() || is_critical(pod)) return std::nullopt;
+  const bool disk = std::find(conditions.begin(), conditions.end(), "DiskPressure") != conditions.end();
+  if (conditions.empty() || (disk ? is_exempt_from_disk_pressure(pod) : is_critical(pod)))
+    return std::nullopt;
   if (conditions == std::vector<std::string>{"MemoryPressure"}) {
     v1::Taint taint;
     taint.key = "node.kubernetes.io/memory-pressure";

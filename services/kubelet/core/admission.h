@@ -17,7 +17,7 @@
 
 namespace coxswain::kubelet {
 
-// Whether the pod has one of the system-critical priority classes. Such pods are never evicted.
+// Whether the pod has one of the system-critical priority classes.
 bool is_critical(const v1::Pod& pod);
 
 struct Rejection {

@@ -199,6 +199,7 @@ TEST_CASE("a node under pressure takes no new pods") {
     const char* conditions;
     const char* spec;
     const char* message;
+    const char* ns = "shop";
   };
   const std::string both =
       R"([{"type":"DiskPressure","status":"True"},{"type":"MemoryPressure","status":"True"}])";
@@ -210,7 +211,9 @@ TEST_CASE("a node under pressure takes no new pods") {
        {Row{R"([{"type":"DiskPressure","status":"False"},{"type":"Ready","status":"True"}])", "{}", ""},
         Row{disk.c_str(), "{}", "The node had condition: [DiskPressure]. "},
         Row{disk.c_str(), burstable.c_str(), "The node had condition: [DiskPressure]. "},
-        Row{disk.c_str(), R"({"priority":2000000000})", ""},
+        Row{disk.c_str(), R"({"priority":2000000000})", "", "kube-system"},
+        Row{disk.c_str(), R"({"priority":2000000000})", "The node had condition: [DiskPressure]. "},
+        Row{memory.c_str(), R"({"priority":2000000000})", ""},
         Row{both.c_str(), burstable.c_str(), "The node had condition: [DiskPressure MemoryPressure]. "},
         Row{memory.c_str(), "{}", "The node had condition: [MemoryPressure]. "},
         Row{memory.c_str(), burstable.c_str(), ""},
@@ -220,7 +223,9 @@ TEST_CASE("a node under pressure takes no new pods") {
     full.status.conditions =
         parsed<v1::Node>(std::string(R"({"status":{"conditions":)") + row.conditions + "}}")
             .status.conditions;
-    const auto why = why_rejected(pod_with(row.spec), full, {});
+    v1::Pod pod = pod_with(row.spec);
+    pod.metadata.namespace_ = row.ns;
+    const auto why = why_rejected(pod, full, {});
     CHECK((why ? why->message : "") == row.message);
     if (why) CHECK(why->reason == "Evicted");
   }

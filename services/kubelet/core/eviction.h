@@ -74,7 +74,8 @@ struct Eviction {
 // The next step against a shortage. It is one of these, and the first that is possible:
 // - All pods that are over give up what they hold.
 // - One other pod is evicted. Pods that use more than they request come first, then those with the lowest
-//   priority, then those that are furthest above their requests. Critical pods are never evicted.
+//   priority, then those that are furthest above their requests. Critical pods are spared: see
+//   disk_exemption.h for the disk.
 // - Nothing, because pods are not the cause: the smallest ones are always spared, as long as they use little
 //   together (decision 0030).
 std::vector<Eviction> relieve(const Shortage& shortage, const std::vector<Candidate>& pods);

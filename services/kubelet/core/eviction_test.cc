@@ -28,6 +28,7 @@ struct Tenant {
   int request_mib = 0;
   int priority = 0;
   bool over = false;
+  std::string ns = "kube-system";
 };
 
 std::vector<Eviction> relieve_among(const Shortage& shortage, const std::vector<Tenant>& tenants) {
@@ -36,6 +37,7 @@ std::vector<Eviction> relieve_among(const Shortage& shortage, const std::vector<
   for (const Tenant& t : tenants) {
     v1::Pod& pod = pods.emplace_back(pod_with_spec(R"({"containers":[{"name":"c"}]})"));
     pod.metadata.uid = t.name;
+    pod.metadata.namespace_ = t.ns;
     pod.spec.priority = t.priority;
     const std::string request = std::to_string(t.request_mib) + "Mi";
     if (t.request_mib > 0)
@@ -122,6 +124,13 @@ TEST_CASE("which pod is evicted when the node is short of disk or memory") {
       CHECK(chosen == row.chosen);
     }
   }
+}
+
+TEST_CASE("outside of kube-system, a critical pod may keep memory, but not the disk") {
+  const std::vector<Tenant> pods = {{"a", 900, 0, 2'000'001'000, false, "shop"}};
+  CHECK(relieve_among({Shortage::Of::kMemory, 1024 * kMebi, 0}, pods).empty());
+  CHECK(relieve_among({Shortage::Of::kBytes, 1024 * kMebi, 0}, pods).size() == 1);
+  CHECK(relieve_among({Shortage::Of::kFiles, 1024, 0}, pods).size() == 1);
 }
 
 TEST_CASE("only what a pod has on the disk that is short counts") {

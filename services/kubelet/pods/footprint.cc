@@ -1,16 +1,22 @@
 #include "services/kubelet/pods/footprint.h"
 
 #include <fcntl.h>
+#include <linux/kcmp.h>
 #include <linux/magic.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
+#include <functional>
 #include <system_error>
 
+#include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/disk_use.h"
 #include "libs/common/files/mounts.h"
@@ -62,6 +68,73 @@ std::optional<std::int64_t> group_bytes(const std::string& folder, const char* u
   return std::max<std::int64_t>(bytes, 0);
 }
 
+// Calls `visit` with the path of each entry. False: there is none, or the folder has gone with its process.
+bool for_each_entry(const std::string& folder, const std::stop_token& stop,
+                    const std::function<void(const std::string&)>& visit) {
+  bool any = false;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(folder, error), end;
+       !error && entry != end && !stop.stop_requested(); entry.increment(error)) {
+    any = true;
+    visit(entry->path().native());
+  }
+  return any;
+}
+
+// Calls `visit` with "/proc/ID" of each thread. Where the kernel cannot compare their tables of descriptors,
+// all are taken to have that of the first.
+void for_each_thread(const std::string& process, const std::stop_token& stop,
+                     const std::function<void(const std::string&, bool has_own_descriptors)>& visit) {
+  long earlier = 0;
+  for_each_entry("/proc/" + process + "/task", stop, [&](const std::string& path) {
+    const long id = parse_int64(path.substr(path.rfind('/') + 1)).value_or(0);
+    const long differs = earlier == 0 ? 1 : ::syscall(SYS_kcmp, earlier, id, KCMP_FILES, 0, 0);
+    const bool has_own = differs > 0 || (differs < 0 && errno == ESRCH);
+    if (has_own) earlier = id;
+    visit("/proc/" + std::to_string(id), has_own);
+  });
+}
+
+void add_if_deleted(const std::string& path, dev_t device, std::set<std::pair<dev_t, std::uint64_t>>& seen,
+                    Use& in_folder, Use& in_container) {
+  struct statx file {};
+  // The file may be on a server that does not answer.
+  if (::statx(AT_FDCWD, path.c_str(), AT_STATX_DONT_SYNC, STATX_BASIC_STATS, &file) != 0) return;
+  if (!S_ISREG(file.stx_mode) || file.stx_nlink != 0) return;
+  const dev_t own = makedev(file.stx_dev_major, file.stx_dev_minor);
+  if (!seen.emplace(own, file.stx_ino).second) return;
+  const std::int64_t bytes = static_cast<std::int64_t>(file.stx_blocks) * 512;
+  struct statfs system {};
+  if (own == device)
+    add(in_folder, bytes, 1);
+  else if (::statfs(path.c_str(), &system) == 0 && system.f_type == OVERLAYFS_SUPER_MAGIC)
+    add(in_container, bytes, 1);
+}
+
+// `info` is /proc/ID/fdinfo/NUMBER of a socket.
+bool has_unread_descriptors(const std::string& info) {
+  const std::string text = read_file_at_once(info, 256).value_or("");
+  return text.find("\nscm_fds: ") != std::string::npos && text.find("\nscm_fds: 0") == std::string::npos;
+}
+
+// A descriptor that was sent into a socket keeps its file until it is received. Ordinary programs receive it
+// at once, so only a socket counts that still has one a second later.
+bool keeps_files_in_sockets(const std::vector<std::string>& processes, const std::stop_token& stop) {
+  std::vector<std::string> sockets;
+  for (const std::string& process : processes) {
+    for_each_thread(process, stop, [&](const std::string& thread, bool has_own_descriptors) {
+      if (!has_own_descriptors) return;
+      for_each_entry(thread + "/fd", stop, [&](const std::string& path) {
+        std::error_code error;
+        if (!std::filesystem::read_symlink(path, error).native().starts_with("socket:")) return;
+        const std::string info = thread + "/fdinfo" + path.substr(path.rfind('/'));
+        if (has_unread_descriptors(info)) sockets.push_back(info);
+      });
+    });
+  }
+  return !sockets.empty() && sleep_for_ms(1000, stop) && std::ranges::any_of(sockets, has_unread_descriptors);
+}
+
 }  // namespace
 
 std::string groups_of(const Footprint::Container& container) {
@@ -103,23 +176,15 @@ PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const Volume
 
 void DeletedFiles::add_process(const std::string& process, dev_t device, Use& in_folder, Use& in_container,
                                const std::stop_token& stop) {
-  std::error_code error;  // the process may end meanwhile
-  for (std::filesystem::directory_iterator fd("/proc/" + process + "/fd", error), end;
-       !error && fd != end && descriptors_left > 0 && !stop.stop_requested(); fd.increment(error)) {
-    --descriptors_left;
-    struct statx file {};
-    // The file may be on a server that does not answer.
-    if (::statx(AT_FDCWD, fd->path().c_str(), AT_STATX_DONT_SYNC, STATX_BASIC_STATS, &file) != 0) continue;
-    if (!S_ISREG(file.stx_mode) || file.stx_nlink != 0) continue;
-    const dev_t own = makedev(file.stx_dev_major, file.stx_dev_minor);
-    if (!seen.emplace(own, file.stx_ino).second) continue;
-    const std::int64_t bytes = static_cast<std::int64_t>(file.stx_blocks) * 512;
-    struct statfs system {};
-    if (own == device)
-      add(in_folder, bytes, 1);
-    else if (::statfs(fd->path().c_str(), &system) == 0 && system.f_type == OVERLAYFS_SUPER_MAGIC)
-      add(in_container, bytes, 1);
-  }
+  const auto count = [&](const std::string& path) {
+    add_if_deleted(path, device, seen, in_folder, in_container);
+  };
+  bool has_seen_mappings = false;  // the first thread has none when it has ended
+  for_each_thread(process, stop, [&](const std::string& thread, bool has_own_descriptors) {
+    if (has_own_descriptors) for_each_entry(thread + "/fd", stop, count);
+    if (!has_seen_mappings) has_seen_mappings = for_each_entry(thread + "/map_files", stop, count);
+    if (has_own_descriptors) count(thread + "/exe");
+  });
 }
 
 void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
@@ -127,15 +192,28 @@ void add_deleted_files(PodUse& use, const Footprint& footprint, const std::strin
   struct stat folder {};
   if (::stat(pod_dir.c_str(), &folder) != 0) return;
   DeletedFiles files;
+  for_each_entry(pod_dir + "/subpaths", stop, [&](const std::string& container) {
+    for_each_entry(container, stop, [&](const std::string& mount) {
+      add_if_deleted(mount, folder.st_dev, files.seen, use.folder, use.folder);
+    });
+  });
+  std::vector<std::string> processes;
   for (const Footprint::Container& c : footprint.containers) {
     const auto used = std::find_if(use.containers.begin(), use.containers.end(),
                                    [&](const ContainerUse& u) { return u.running && u.name == c.name; });
     if (!c.running || used == use.containers.end()) continue;
     const Group group = memory_group(groups_of(c), kGroupsMount);
     if (group.folder.empty()) continue;
-    for (const std::string& process : split(read_file(group.folder + "/cgroup.procs").value_or(""), '\n'))
-      if (!process.empty()) files.add_process(process, folder.st_dev, use.folder, *used, stop);
+    for (const std::string& process : split(read_file(group.folder + "/cgroup.procs").value_or(""), '\n')) {
+      if (process.empty()) continue;
+      files.add_process(process, folder.st_dev, use.folder, *used, stop);
+      processes.push_back(process);
+    }
   }
+  if (!keeps_files_in_sockets(processes, stop)) return;
+  // The kernel does not tell their size or their disk, so the pod counts as the largest one on both disks.
+  add(use.folder, kEndless, kEndless);
+  add(use.containers.emplace_back(), kEndless, kEndless);
 }
 
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes) {

@@ -40,22 +40,21 @@ Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, boo
 PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes, bool all,
                     const std::stop_token& stop);
 
-// Adds the files that are deleted but take room, because a process of the pod has them open. `use` is what
-// measure_disk() has found with `all`. It looks at 100,000 descriptors at most.
+// Adds the files that are deleted but take room, because the pod has them open, mapped or mounted. `use` is
+// what measure_disk() has found with `all`. Takes as long as the pod has descriptors and mappings.
 void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
                        const std::stop_token& stop);
 
 // Reads a few small files for each container, and asks the kernel what the sandbox holds.
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes);
 
-// The deleted files that processes have open. Each counts once.
+// The deleted files that processes have open or mapped. Each counts once.
 struct DeletedFiles {
   // `device`: of the folder of the pod. Files that are neither there nor in the container are ignored.
   void add_process(const std::string& process, dev_t device, Use& in_folder, Use& in_container,
                    const std::stop_token& stop);
 
   std::set<std::pair<dev_t, std::uint64_t>> seen;
-  int descriptors_left = 100'000;
 };
 
 // The memory that the container of a process uses, without cached files that it has not used lately.

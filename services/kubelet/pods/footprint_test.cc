@@ -2,13 +2,43 @@
 
 #include <catch2/catch.hpp>
 
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
+#include <thread>
+
+#include "libs/common/files/descriptor.h"
 
 using namespace coxswain::kubelet;
+using coxswain::Descriptor;
+
+namespace {
+
+std::filesystem::path path_to_delete() {
+  return std::filesystem::temp_directory_path() / ("coxswain-open-" + std::to_string(::getpid()));
+}
+
+std::int64_t own_deleted_files() {
+  struct stat folder {};
+  ::stat(path_to_delete().parent_path().c_str(), &folder);
+  Use use;  // the temporary folder may be in a container
+  DeletedFiles().add_process(std::to_string(::getpid()), folder.st_dev, use, use, {});
+  return use.files;
+}
+
+Descriptor open_and_delete() {
+  Descriptor file(::open(path_to_delete().c_str(), O_RDWR | O_CREAT, 0600));
+  std::filesystem::remove(path_to_delete());
+  return file;
+}
+
+}  // namespace
 
 TEST_CASE("the memory of a container is read in both versions of control groups") {
   const auto mount =
@@ -29,20 +59,60 @@ TEST_CASE("the memory of a container is read in both versions of control groups"
 }
 
 TEST_CASE("a deleted file counts once for as long as a process has it open") {
-  const auto path = std::filesystem::temp_directory_path() / ("coxswain-open-" + std::to_string(::getpid()));
-  struct stat folder {};
-  REQUIRE(::stat(path.parent_path().c_str(), &folder) == 0);
-  const auto deleted_files = [&] {
-    Use use;  // the temporary folder may be in a container
-    DeletedFiles().add_process(std::to_string(::getpid()), folder.st_dev, use, use, {});
-    return use.files;
-  };
-  const std::int64_t others = deleted_files();
-  std::ofstream first(path), second(path);
-  CHECK(deleted_files() == others);
-  std::filesystem::remove(path);
-  CHECK(deleted_files() == others + 1);
+  const std::int64_t others = own_deleted_files();
+  std::ofstream first(path_to_delete()), second(path_to_delete());
+  CHECK(own_deleted_files() == others);
+  std::filesystem::remove(path_to_delete());
+  CHECK(own_deleted_files() == others + 1);
   first.close();
   second.close();
-  CHECK(deleted_files() == others);
+  CHECK(own_deleted_files() == others);
+}
+
+TEST_CASE("a deleted file counts for as long as it is mapped into memory") {
+  if (::geteuid() != 0) {
+    WARN("skipped: only root can look at mapped files");
+    return;
+  }
+  const std::int64_t others = own_deleted_files();
+  void* mapped = ::mmap(nullptr, 1, PROT_NONE, MAP_SHARED, open_and_delete().get(), 0);
+  REQUIRE(mapped != MAP_FAILED);
+  CHECK(own_deleted_files() == others + 1);
+  ::munmap(mapped, 1);
+  CHECK(own_deleted_files() == others);
+}
+
+TEST_CASE("a deleted file counts when a thread with descriptors of its own has it open") {
+  const std::int64_t others = own_deleted_files();
+  std::int64_t counted = 0;
+  std::thread([&] {
+    if (::unshare(CLONE_FILES) != 0) return void(counted = -1);
+    const Descriptor file = open_and_delete();
+    counted = own_deleted_files();
+  }).join();
+  if (counted < 0) {
+    WARN("skipped: this container forbids unshare()");
+    return;
+  }
+  CHECK(counted == others + 1);
+}
+
+TEST_CASE("a deleted file counts for as long as it is mounted as a subPath") {
+  const std::string pod = path_to_delete().string() + "-pod", file = pod + "/file",
+                    point = pod + "/subpaths/c/0";
+  std::filesystem::create_directories(pod + "/subpaths/c");
+  std::ofstream(file) << "data";
+  std::ofstream(point) << "";
+  if (::mount(file.c_str(), point.c_str(), nullptr, MS_BIND, nullptr) == 0) {
+    PodUse kept, deleted;
+    add_deleted_files(kept, {}, pod, {});
+    std::filesystem::remove(file);
+    add_deleted_files(deleted, {}, pod, {});
+    CHECK(kept.folder.files == 0);
+    CHECK(deleted.folder.files == 1);
+    ::umount(point.c_str());
+  } else {
+    WARN("skipped: this process cannot mount");
+  }
+  std::filesystem::remove_all(pod);
 }

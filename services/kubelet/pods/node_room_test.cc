@@ -174,6 +174,16 @@ TEST_CASE("a pod whose emptyDir outgrows its sizeLimit is evicted, and the disk 
   CHECK(std::filesystem::exists(node.volumes->volume_dir("modest", "cache") + "/file"));
 }
 
+TEST_CASE("a critical pod cannot outgrow its sizeLimit") {
+  SmallNode node("9");
+  node.make("greedy", 1, R"([{"name":"cache","emptyDir":{"sizeLimit":"1Mi"}}])");
+  node.pods[0]->spec.priority = 2'000'001'000;
+  node.boot();
+  REQUIRE(node.becomes("greedy", "Running"));
+  std::ofstream(node.volumes->volume_dir("greedy", "cache") + "/file") << std::string(2 << 20, 'x');
+  CHECK(node.becomes("greedy", "Evicted"));
+}
+
 TEST_CASE("a pod that is being deleted cannot outgrow its sizeLimit either") {
   SmallNode node("9");
   node.make("greedy", 1, R"([{"name":"cache","emptyDir":{"sizeLimit":"1Mi"}}])");

@@ -451,7 +451,7 @@ void PodManager::eviction_loop(std::stop_token stop) {
 void PodManager::evict(const Eviction& eviction) {
   const auto pod = entries_.pod(eviction.pod_uid);
   const PodEntries::EntryPtr entry = entries_.find(eviction.pod_uid);
-  if (pod && entry && !is_critical(*pod)) {
+  if (pod && entry) {
     const std::lock_guard lock(entry->inbox_mutex);
     if (entry->evicted_ms) return;
     entry->evicted_ms = options_.clock->now_ms();
@@ -459,7 +459,6 @@ void PodManager::evict(const Eviction& eviction) {
   entries_.post(eviction.pod_uid, "eviction", [this, why = eviction.why](PodEntry& e) {
     if (!e.pod || e.memory.files_go || e.memory.removed) return;
     const bool over = is_over(statuses_.latest(e.pod->metadata.uid)) && !e.observed.any_running();
-    if (!over && is_critical(*e.pod)) return;
     log_info(over ? "removing the containers and files of a finished pod" : "evicting a pod",
              {{"pod", e.pod->metadata.namespace_ + "/" + e.pod->metadata.name}, {"reason", why.message}});
     e.memory.files_go = true;

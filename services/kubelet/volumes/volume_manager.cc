@@ -134,6 +134,21 @@ std::int64_t fs_group(const v1::Pod& pod) {
   return pod.spec.securityContext ? pod.spec.securityContext->fsGroup.value_or(-1) : -1;
 }
 
+// Writes in place. Containers that run would keep a file that was replaced, and evictions would not see what
+// they write into it. A file that a program of the pod runs, or has a lease of, stays as it is: to wait for
+// that program would hold up the kubelet.
+Result<void> rewrite_mounted_file(const std::string& path, const std::string& text) {
+  const auto now = read_file_at_once(path, text.size() + 1);
+  if (now.ok() && *now == text) return {};
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_NONBLOCK | O_CLOEXEC, 0644));
+  if (!file && (errno == EWOULDBLOCK || errno == ETXTBSY)) return {};
+  const auto size = static_cast<ssize_t>(text.size());
+  if (!file || ::fchmod(file.get(), 0644) != 0 || ::write(file.get(), text.data(), text.size()) != size ||
+      ::ftruncate(file.get(), size) != 0)
+    return io_error("cannot write " + path);
+  return {};
+}
+
 }  // namespace
 
 std::string VolumeManager::volume_dir(const std::string& uid, const std::string& name) const {
@@ -365,16 +380,15 @@ Result<void> VolumeManager::write_etc_files(const std::string& uid, const std::s
                                             const std::string& resolv, const std::string& hostname) {
   COX_RETURN_IF_ERROR(check_name(uid));
   COX_RETURN_IF_ERROR(make_pod_dirs(uid, ""));
-  for (const auto& [name, text] : {std::pair<const char*, const std::string&>("/etc-hosts", hosts),
-                                   {"/resolv.conf", resolv},
-                                   {"/hostname", hostname}}) {
-    const std::string path = pod_dir(uid) + name;
-    // To write in place would wait for a program of the pod that has a lease of the file. Containers that run
-    // keep the file that they have.
-    if (const auto now = read_file_at_once(path, text.size() + 1); now.ok() && *now == text) continue;
-    COX_RETURN_IF_ERROR(write_file_atomic(path, text, 0644, Durability::kRemade));
-  }
-  return {};
+  COX_RETURN_IF_ERROR(rewrite_mounted_file(pod_dir(uid) + "/etc-hosts", hosts));
+  COX_RETURN_IF_ERROR(rewrite_mounted_file(pod_dir(uid) + "/hostname", hostname));
+  // As in Kubernetes, a container can set the name servers for its pod. They stay until the kubelet has
+  // others than it has given last time, or a power loss has emptied the file.
+  const std::string path = pod_dir(uid) + "/resolv.conf", given = path + ".given";
+  std::error_code error;
+  if (fs::file_size(path, error) > 0 && !error && read_file(given).value_or("") == resolv) return {};
+  COX_RETURN_IF_ERROR(rewrite_mounted_file(path, resolv));
+  return write_file_atomic(given, resolv, 0600, Durability::kRemade);
 }
 
 }  // namespace coxswain::kubelet

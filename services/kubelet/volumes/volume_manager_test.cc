@@ -4,12 +4,14 @@
 
 #include <catch2/catch.hpp>
 
+#include <fcntl.h>
 #include <sys/inotify.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <vector>
@@ -18,6 +20,7 @@
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/own_mounts.h"
 #include "libs/common/files/remove_tree.h"
+#include "libs/common/files/whole_file.h"
 #include "services/kubelet/volumes/root_folder.h"
 #include "services/kubelet/volumes/volume_files.h"
 
@@ -298,6 +301,37 @@ TEST_CASE("volumes: a folder that this kubelet did not make is not taken for tha
   CHECK(volumes.pods_on_disk().empty());
   CHECK(fs::exists(others));
   CHECK_FALSE(fs::exists(pods + "/uid-1"));
+}
+
+// A container that runs would keep the old file, and could fill the disk with it unseen.
+TEST_CASE("volumes: the files for /etc are never replaced") {
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  const std::string name = GENERATE("/etc-hosts", "/resolv.conf", "/hostname");
+  const std::string path = volumes.pod_dir("uid-1") + name;
+  REQUIRE(volumes.write_etc_files("uid-1", "old", "old", "old").ok());
+  fs::create_hard_link(path, disk.path + "/mounted");
+  std::ofstream(path) << "what a container has written";
+  REQUIRE(volumes.write_etc_files("uid-1", "new", "new", "new").ok());
+  CHECK(read_file(disk.path + "/mounted").value_or("") == "new");
+
+  ::signal(SIGIO, SIG_IGN);
+  const Descriptor leased(::open(path.c_str(), O_RDONLY));
+  REQUIRE(::fcntl(leased.get(), F_SETLEASE, F_RDLCK) == 0);
+  CHECK(volumes.write_etc_files("uid-1", "", "", "").ok());
+  CHECK(fs::equivalent(path, disk.path + "/mounted"));
+}
+
+TEST_CASE("volumes: the name servers that a container has set stay when the next one starts") {
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  const std::string path = volumes.pod_dir("uid-1") + "/resolv.conf";
+  REQUIRE(volumes.write_etc_files("uid-1", "", "given", "").ok());
+  for (const std::string own : {"own", ""}) {
+    std::ofstream(path) << own;
+    REQUIRE(volumes.write_etc_files("uid-1", "", "given", "").ok());
+    CHECK(read_file(path).value_or("") == (own.empty() ? "given" : own));
+  }
 }
 
 TEST_CASE("volumes: a root folder belongs to one node and one kubelet") {

@@ -7,8 +7,9 @@ N = ["-n", NS]
 PRESSURE = {"MemoryPressure", "DiskPressure"}
 
 
-def writer(name, script, resources="{}", then="touch /tmp/done; exec sleep 1000"):
+def writer(name, script, resources="{}", then="touch /tmp/done; exec sleep 1000", priority=""):
     return pod(name, NS, f"""  restartPolicy: Never
+  priorityClassName: "{priority}"
   terminationGracePeriodSeconds: 1
   containers:
   - name: c
@@ -77,20 +78,23 @@ def test_the_file_with_the_host_name_counts(c):
 
 def test_a_shortage_costs_only_the_large_pods(c):
     """No eviction ends this shortage, as when other programs have filled the machine. By its rank, `small` would go before
-    `disk`, which stays within its request. `deleted` is large only with both of the deleted files that it has open."""
+    `disk`, which stays within its request. `deleted` is large only with all its deleted files: two are open, and one is a program that
+    runs. The size of the file of `socket` cannot be known. The priority of `disk` does not save it."""
     c.apply("---\n".join([namespace(NS), writer("small", fill("/file", 1)), writer("memory", fill("/memory/file", 260)),
                           writer("finished", fill("/file", 260), then="true"),
-                          writer("deleted", "exec 3>/file 4>/data/file; rm /file /data/file; head -c 136000000 /dev/zero >&3; "
-                                            "head -c 136000000 /dev/zero >&4"),
-                          writer("disk", fill("/file", 260), "{requests: {ephemeral-storage: 300Mi}}")]))
+                          writer("deleted", "exec 3>/file 4>/data/file; rm /file /data/file; head -c 92000000 /dev/zero >&3; "
+                                            "head -c 92000000 /dev/zero >&4; cp /bin/busybox /sleep; head -c 92000000 /dev/zero >>/sleep; "
+                                            "/sleep 1000 & until grep -q /sleep /proc/$!/maps; do sleep 0.1; done; rm /sleep"),
+                          writer("socket", "touch /file; exec </file; rm /file", then="touch /tmp/done; exec /app/hide"),
+                          writer("disk", fill("/file", 260), "{requests: {ephemeral-storage: 300Mi}}", priority="system-node-critical")]))
     wait_until("the pods have written their files", 120, lambda: status(c, "finished")["phase"] == "Succeeded" and all(
-        any(x["ready"] for x in status(c, name).get("containerStatuses", [])) for name in ("small", "memory", "disk", "deleted")))
+        any(x["ready"] for x in status(c, name).get("containerStatuses", [])) for name in ("small", "memory", "disk", "deleted", "socket")))
     try:
         c.eviction_hard = "memory.available<100%,nodefs.available<100%"
         c.restart("kubelet")
         message = check_evicted(c, "memory", "The node was low on resource: memory. Threshold quantity: ", True)
         check("Container c was using " in message, message)
-        for name in ("deleted", "disk"):
+        for name in ("socket", "deleted", "disk"):
             check_evicted(c, name, "The node was low on resource: ephemeral-storage. Threshold quantity: ", True)
         wait_cleared(c, "finished")
         check(status(c, "finished")["phase"] == "Succeeded", "a finished pod keeps its status")
