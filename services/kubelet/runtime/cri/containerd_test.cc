@@ -46,10 +46,13 @@ struct CriNode {
       layer += tar_entry(name, must(read_file("/bin/busybox")), 0755);
     layer += tar_entry("etc/passwd", "root:x:0:0::/:/bin/sh\n", 0644) +
              tar_entry("etc/group", "disk:x:6:root\nstaff:x:50:\n", 0644);
-    const std::string tar = home + "/busybox.tar";
-    must(write_file_atomic(tar, image_tar(kBusybox, layer + tar_end(), "/bin/sh"), 0600));
+    import_image(kBusybox, layer);
+  }
+  void import_image(const std::string& name, const std::string& layer) {
+    const std::string tar = home + "/image.tar";
+    must(write_file_atomic(tar, image_tar(name, layer + tar_end(), "/bin/sh"), 0600));
     REQUIRE(run_program({"ctr", "-a", socket.c_str(), "-n", "k8s.io", "images", "import", tar.c_str()}) == 0);
-    REQUIRE(soon([&] { return must(runtime->find_image(kBusybox)).has_value(); }));
+    REQUIRE(soon([&] { return must(runtime->find_image(name)).has_value(); }));
   }
   ~CriNode() {
     for (const auto& one : runtime->list().value_or({})) (void)remove(*runtime, one);
@@ -89,6 +92,16 @@ TEST_CASE("containerd keeps the contract") {
   CHECK(std::filesystem::is_empty(node.home + "/kubelet/logs"));
   const std::string none = "test -z \"$(ctr -a " + node.socket + " -n k8s.io containers list -q)\"";
   CHECK(run_program({"sh", "-c", none.c_str()}) == 0);  // also no sandbox that was only hidden
+}
+
+TEST_CASE("no container is made of an image whose users would harm containerd") {
+  CriNode node;
+  ContainerSpec spec = node.container("hostile");
+  spec.image = "coxswain.invalid/hostile:1";
+  node.import_image(spec.image, tar_entry("etc/group", std::string(5 << 20, '\n'), 0644));
+  const auto made = node.runtime->create(spec);
+  REQUIRE_FALSE(made.ok());
+  CHECK_THAT(made.error().message, Contains("must be an ordinary file"));
 }
 
 TEST_CASE("the kernel has the security settings of a container") {

@@ -25,6 +25,7 @@
 #include "services/kubelet/runtime/host/end_process.h"
 #include "services/kubelet/runtime/host/own_memory.h"
 #include "services/kubelet/runtime/host/shared_memory.h"
+#include "services/kubelet/runtime/host/user_files.h"
 
 namespace coxswain::kubelet {
 namespace cri {
@@ -166,6 +167,7 @@ class CriRuntime : public Runtime {
     for (const Described& one : existing)
       if (one.name == spec.name && one.attempt == spec.attempt) return one.id;
     COX_ASSIGN_OR_RETURN(const Placement placement, prepare_container(spec));
+    COX_RETURN_IF_ERROR(user_files_.check(*this, spec.image));
     COX_ASSIGN_OR_RETURN(const Writer request, create_container_request(spec, placement));
     // The runtime reads the profile only while it creates the container.
     if (has_seccomp_profile(spec))
@@ -479,6 +481,7 @@ class CriRuntime : public Runtime {
   const std::string owner_, folder_;
   Images images_;
   Running running_;
+  UserFiles user_files_;
   std::mutex mutex_;
   std::string name_;               // RuntimeInfo::name; guarded by mutex_
   std::set<std::string> retired_;  // see remove_sandbox(); guarded by mutex_

@@ -77,6 +77,7 @@ TEST_CASE("a request with a very long path or header is not sent to the Engine")
 TEST_CASE("a container counts with all that the Engine was given, also if its list does not show it") {
   std::string labels;
   const FakeEngine engine([&](const std::string& line, const std::string& body) -> FakeEngine::Answer {
+    if (line.find("/images/") != std::string::npos) return {200, "{}"};
     if (line.starts_with("GET"))
       return {200, R"([{"Id":"a","Names":["/k8s_c_u_0"],"Labels":)" + labels + "}]"};
     labels = json::write(json::parse(body).value()["Labels"]);

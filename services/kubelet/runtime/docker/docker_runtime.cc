@@ -27,6 +27,7 @@
 #include "services/kubelet/runtime/host/own_memory.h"
 #include "services/kubelet/runtime/host/pause_image.h"
 #include "services/kubelet/runtime/host/shared_memory.h"
+#include "services/kubelet/runtime/host/user_files.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -149,6 +150,7 @@ class DockerRuntime : public Runtime {
   Result<void> remove_sandbox(const std::string& id) override { return remove(id); }
 
   Result<std::string> create(const ContainerSpec& spec) override {
+    COX_RETURN_IF_ERROR(user_files_.check(*this, spec.image));
     return create_named(docker_name(spec), docker_create_body(spec));
   }
 
@@ -659,6 +661,7 @@ class DockerRuntime : public Runtime {
   const std::string owner_;
   std::atomic<bool> slices_ = false;  // systemd manages control groups
   EngineReads reads_;
+  UserFiles user_files_;
   std::atomic<bool> said_unlimited_ = false;
   std::mutex mutex_;
   std::string pause_image_;  // its id, because its name may come to mean another image; guarded by mutex_

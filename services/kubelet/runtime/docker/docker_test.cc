@@ -551,6 +551,27 @@ TEST_CASE("a command starts at once, however large the files are that name users
   CHECK(ran->output == "hello\n");
 }
 
+TEST_CASE("no container is made of an image whose users would harm the Engine", "[docker]") {
+  const char* socket = socket_path();
+  if (!socket) return;
+  Node node(socket);
+  const std::string entry = GENERATE(as<std::string>(), tar_entry("etc/passwd", "", 0644, '6'),  // a FIFO
+                                     tar_entry("etc/group", std::string(5 << 20, '#'), 0644));
+  const auto client = DockerClient::make(socket);
+  REQUIRE(client.ok());
+  http::ClientRequest load;
+  load.method = "POST";
+  load.target = "/images/load";
+  load.headers = {{"Content-Type", "application/x-tar"}};
+  load.body = image_tar("coxswain-test/hostile:1", entry + tar_end(), "/bin/true");
+  REQUIRE(client->stream(load, [](std::string_view) { return true; }).ok());
+  ContainerSpec spec = container(node, {"true"});
+  spec.image = "coxswain-test/hostile:1";
+  const auto made = node.runtime->create(spec);
+  REQUIRE_FALSE(made.ok());
+  CHECK_THAT(made.error().message, Catch::Contains("must be an ordinary file"));
+}
+
 TEST_CASE("the Docker runtime keeps the contract", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;

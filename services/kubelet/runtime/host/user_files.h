@@ -1,0 +1,32 @@
+// A container runtime reads /etc/passwd and /etc/group of an image with the rights and the memory of the
+// node. A device in their place can restart the machine (a watchdog), a FIFO holds the runtime up for ever,
+// and a huge file fills the memory.
+#pragma once
+
+#include <atomic>
+#include <mutex>
+#include <set>
+#include <string>
+
+#include "services/kubelet/runtime/runtime.h"
+
+namespace coxswain::kubelet {
+
+// `root` has the files of an image, and does not change. Opens none of them. kInvalidArgument: one of the two
+// would do harm.
+Result<void> check_user_files(const std::string& root);
+
+// Thread-safe.
+class UserFiles {
+ public:
+  // Mounts the image for a moment; one that is named by its id only once. Where the kubelet cannot mount
+  // images, they pass, and the log says so.
+  Result<void> check(Runtime& runtime, const std::string& image);
+
+ private:
+  std::mutex mutex_;
+  std::set<std::string> harmless_;  // ids of images; guarded by mutex_
+  std::atomic<bool> can_mount_ = false, said_unchecked_ = false;
+};
+
+}  // namespace coxswain::kubelet
