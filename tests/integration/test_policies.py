@@ -94,6 +94,39 @@ def test_policies_ask_for_rights_and_give_none(s):
     equal(s.put_map("m", {}).status, 201, "an administrator")
 
 
+def test_only_users_with_a_cluster_wide_right_choose_the_addresses_of_services(s):
+    """CVE-2020-8554. The user may do everything in her namespace."""
+    services, rbac = "/api/v1/namespaces/default/services", "/apis/rbac.authorization.k8s.io/v1"
+    owner = {"Impersonate-User": "owner"}
+
+    def bind(path, role):
+        binding = {"metadata": {"name": f"owner-{role}"}, "roleRef": {"kind": "ClusterRole", "name": role}, "subjects": [{"kind": "User", "name": "owner"}]}
+        equal(s.call("POST", f"{rbac}/{path}", binding).status, 201, role)
+
+    def patch(change, user=owner, part=""):
+        return s.call("PATCH", f"{services}/web{part}", json.dumps(change), {"Content-Type": "application/merge-patch+json", **user}).status
+
+    bind("namespaces/default/rolebindings", "cluster-admin")
+    wait_until("the binding", 30, lambda: s.call("GET", services, headers=owner).status == 200)
+    web = {"metadata": {"name": "web"}, "spec": {"type": "LoadBalancer", "ports": [{"port": 80}], "externalIPs": ["192.0.2.1"]}}
+    refused = s.call("POST", services, web, owner)
+    check(refused.status == 403 and "services/externalips" in refused.json()["message"], refused.json())
+    equal(s.call("POST", services, web).status, 201, "an administrator")
+    equal(patch({"spec": {"selector": {"a": "b"}, "ports": [{"port": 80, "targetPort": 81}]}}), 200, "what is there may stay")
+    for spec in ({"externalIPs": ["192.0.2.1", "192.0.2.2"]}, {"ports": [{"port": 443}]}, {"ports": [{"port": 80, "protocol": "UDP"}]}):
+        equal(patch({"spec": spec}), 403, spec)
+    balancer = {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.9"}]}}}
+    equal(patch(balancer, part="/status"), 403, "the status leads traffic to the Service, too")
+    equal(patch(balancer, {"Impersonate-User": "system:cloud-controller-manager"}, "/status"), 200, "a provider of load balancers")
+    equal(patch({"spec": {"externalIPs": None, "ports": [{"port": 443}]}}), 200, "she gives the address up")
+
+    rule = {"apiGroups": [""], "resources": ["services/externalips"], "verbs": ["create"], "resourceNames": ["192.0.2.2"]}
+    equal(s.call("POST", f"{rbac}/clusterroles", {"metadata": {"name": "address"}, "rules": [rule]}).status, 201, "the role")
+    bind("clusterrolebindings", "address")
+    wait_until("she may use this address", 30, lambda: patch({"spec": {"externalIPs": ["192.0.2.2"]}}) == 200)
+    equal(patch({"spec": {"externalIPs": ["192.0.2.2", "192.0.2.3"]}}), 403, "and no other")
+
+
 def test_expensive_expressions_run_to_their_limit(s):
     expensive = "lists.range(int(object.data.n)).all(a, lists.range(100).all(b, true))"
     created(s, POLICIES, policy("p", "configmaps", expensive, "object.metadata.name != 'bad'", failurePolicy="Ignore"))

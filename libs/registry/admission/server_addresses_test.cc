@@ -5,6 +5,16 @@
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
 
+namespace {
+
+// The user of these tests may not choose external addresses at all, which a later plugin says.
+bool leaves_servers_alone(const FindObject& find, const json::Value* old, json::Value& service) {
+  return run_admission(Context{}, find, {"", "services", "", old}, service).find("api-server") ==
+         std::string::npos;
+}
+
+}  // namespace
+
 TEST_CASE("a Service may not have the address and port of an api-server") {
   const FindObject find = [](std::string_view, std::string_view, std::string_view, const std::string&) {
     return std::optional(parsed(
@@ -22,10 +32,9 @@ TEST_CASE("a Service may not have the address and port of an api-server") {
     const json::Value old = service;
     service["spec"]["externalIPs"].push_back(c.address);
     service["spec"]["ports"].as_array()[0].set("port", c.port);
-    CHECK(run_admission(Context{}, find, {"", "services"}, service).empty() == c.admitted);
-    CHECK(run_admission(Context{}, find, {"", "services", "", &old}, service).empty() == c.admitted);
-    CHECK(run_admission(Context{}, find, {"", "services", "", &service}, service)
-              .empty());  // what is there may stay
+    CHECK(leaves_servers_alone(find, nullptr, service) == c.admitted);
+    CHECK(leaves_servers_alone(find, &old, service) == c.admitted);
+    CHECK(leaves_servers_alone(find, &service, service));  // what is there may stay
   }
 }
 
@@ -65,6 +74,6 @@ TEST_CASE("a Service's address and port are checked together, whichever of them 
     };
     const json::Value old = service(c.old);
     json::Value now = service(c.now);
-    CHECK(run_admission(Context{}, find, {"", "services", "", &old}, now).empty() == c.admitted);
+    CHECK(leaves_servers_alone(find, &old, now) == c.admitted);
   }
 }

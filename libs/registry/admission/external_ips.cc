@@ -1,0 +1,75 @@
+// A Service gets what all pods and nodes send to its external addresses, whoever owns them (CVE-2020-8554).
+// So rights in one namespace are not enough to choose such an address (decision 0037).
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "libs/common/json/members.h"
+#include "libs/registry/admission/plugin.h"
+
+namespace coxswain::registry {
+namespace {
+
+using ExternalAddresses = std::set<std::string>;
+
+ExternalAddresses external_ips_of(const json::Value& service) {
+  ExternalAddresses out;
+  for (const json::Value& ip : json::list_at_path(service, {"spec", "externalIPs"}))
+    if (ip.is_string()) out.insert(ip.as_string());
+  return out;
+}
+
+ExternalAddresses balancer_ips_of(const json::Value& service) {
+  ExternalAddresses out;
+  for (const json::Value& entry : json::list_at_path(service, {"status", "loadBalancer", "ingress"}))
+    if (std::string ip = entry.get_string("ip"); !ip.empty()) out.insert(std::move(ip));
+  return out;
+}
+
+std::set<std::pair<std::int64_t, std::string>> served_ports_of(const json::Value& service) {
+  std::set<std::pair<std::int64_t, std::string>> out;
+  for (const json::Value& port : json::list_at_path(service, {"spec", "ports"}))
+    out.emplace(port.get_int("port"), port.get_string("protocol"));
+  return out;
+}
+
+// The right can be for all addresses, or for those in the resourceNames of a role.
+std::string check_addresses(Surroundings& surroundings, const char* field, const ExternalAddresses& wanted,
+                            const ExternalAddresses& granted) {
+  Access access{.verb = "create", .resource = "services", .subresource = "externalips"};
+  if (std::ranges::includes(granted, wanted) || surroundings.user_may(access)) return {};
+  for (const std::string& ip : wanted) {
+    access.name = ip;
+    if (granted.contains(ip) || surroundings.user_may(access)) continue;
+    return std::string(field) + ": the Service would get what the whole cluster sends to its ports at " + ip +
+           ": ask an administrator for a ClusterRoleBinding that lets you create \"services/externalips\"";
+  }
+  return {};
+}
+
+std::string refuse(Surroundings& surroundings, const Operation& operation) {
+  if (operation.resource != "services" || !operation.group.empty() || operation.action == Action::kDelete)
+    return {};
+  static const json::Value none = json::Value::object();
+  const json::Value& old = operation.old == nullptr ? none : *operation.old;
+  const json::Value& service = operation.object;
+  if (operation.subresource == "status") {
+    // Providers of load balancers serve all namespaces.
+    for (const char* verb : {"patch", "update"})
+      if (surroundings.user_may({.verb = verb, .resource = "services", .subresource = "status"})) return {};
+    return check_addresses(surroundings, "status.loadBalancer.ingress", balancer_ips_of(service),
+                           balancer_ips_of(old));
+  }
+  const ExternalAddresses wanted = external_ips_of(service);
+  if (wanted.empty()) return {};
+  // An address was granted with the ports that the Service had then.
+  const bool has_new_port = !std::ranges::includes(served_ports_of(old), served_ports_of(service));
+  return check_addresses(surroundings, "spec.externalIPs", wanted,
+                         external_ips_of(has_new_port ? none : old));
+}
+
+}  // namespace
+
+AdmissionPlugin external_ips() { return {.name = "", .order = 111, .validate = refuse}; }
+
+}  // namespace coxswain::registry
