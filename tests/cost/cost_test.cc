@@ -2,8 +2,10 @@
 // (counters.h) and measure no time.
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "libs/common/regex/regex.h"
+#include "libs/registry/authentication/bootstrap_tokens.h"
 #include "libs/registry/authorization/role_bindings.h"
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
@@ -163,4 +165,21 @@ TEST_CASE("JSON gets no room for more values than it may have") {
   coxswain::json::ParseOptions options;
   options.max_values = 1000;
   CHECK(measure([&] { CHECK_FALSE(coxswain::json::parse(text, options).ok()); }).peak_bytes < 100'000);
+}
+
+TEST_CASE("the Secret of a bootstrap token is not parsed for a client that knows only its id") {
+  using coxswain::base64_encode;
+  const std::string guess = "0000000000000000", right = "0123456789abcdef";
+  const std::string stored = fill(
+      15'000,
+      R"({"type":"bootstrap.kubernetes.io/token","metadata":{"labels":{"token-secret":"x"}},"data":{)",
+      [](std::size_t i) { return '"' + number(i) + R"(":"")"; },
+      R"(,"token-id":")" + base64_encode("abcdef") + R"(","token-secret":")" + base64_encode(right) +
+          R"(","usage-bootstrap-authentication":")" + base64_encode("true") + R"("}})");
+  const auto is_valid = [&](const std::string& secret) {
+    return coxswain::registry::bootstrap_user("abcdef." + secret, stored, 0).has_value();
+  };
+  CHECK(is_valid(right));
+  CHECK_FALSE(is_valid(guess));
+  CHECK(measure([&] { is_valid(guess); }).peak_bytes < 1000);
 }

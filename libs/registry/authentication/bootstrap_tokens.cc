@@ -2,12 +2,30 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/json/json.h"
 #include "libs/common/pki/joining.h"
 
 namespace coxswain::registry {
+namespace {
 
-std::optional<UserInfo> bootstrap_user(std::string_view token, const json::Value& secret,
+// Labels and annotations can have this key, too, so true is no proof.
+bool mentions_token_secret(std::string_view stored, std::string_view secret) {
+  constexpr std::string_view kKey = R"("token-secret":")";
+  const std::size_t size = base64_encode(secret).size();
+  for (std::size_t at = stored.find(kKey); at != std::string_view::npos; at = stored.find(kKey, at + 1))
+    if (constant_time_equal(base64_decode(stored.substr(at + kKey.size(), size)).value_or(""), secret))
+      return true;
+  return false;
+}
+
+}  // namespace
+
+std::optional<UserInfo> bootstrap_user(std::string_view token, std::string_view stored,
                                        std::int64_t now_unix_ms) {
+  if (!mentions_token_secret(stored, token.substr(pki::kTokenIdSize + 1))) return std::nullopt;
+  const Result<json::Value> parsed = json::parse(stored);
+  if (!parsed.ok()) return std::nullopt;
+  const json::Value& secret = *parsed;
   const auto value = [&secret](std::string_view key) {
     return base64_decode(secret.get_string_path({"data", key})).value_or("");
   };

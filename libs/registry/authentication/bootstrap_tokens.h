@@ -6,14 +6,14 @@
 #include <optional>
 #include <string_view>
 
-#include "libs/common/json/json.h"
 #include "libs/registry/catalogue/strategy.h"
 
 namespace coxswain::registry {
 
-// `token` has the form of pki::is_bootstrap_token(), and `secret` is the one with its id. nullopt: the token
-// is not valid. Pure.
-std::optional<UserInfo> bootstrap_user(std::string_view token, const json::Value& secret,
+// `token` has the form of pki::is_bootstrap_token(), and `stored` is the text of the Secret with its id.
+// nullopt: the token is not valid. The id is public, so the text is parsed only for a client that knows the
+// rest of the token. Pure.
+std::optional<UserInfo> bootstrap_user(std::string_view token, std::string_view stored,
                                        std::int64_t now_unix_ms);
 
 }  // namespace coxswain::registry

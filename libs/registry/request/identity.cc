@@ -48,14 +48,12 @@ bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
 }
 
 std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view token) {
-  constexpr std::size_t kMostBytes = 16 * 1024;  // it is parsed for clients that are not known yet
+  constexpr std::size_t kMostBytes = 16 * 1024;  // it is searched for clients that are not known yet
   const Result<store::EntryPtr> entry =
       core.store.get(std::string("/registry/core/secrets/kube-system/") + pki::kTokenSecretPrefix +
                      std::string(token.substr(0, pki::kTokenIdSize)));
   if (!entry.ok() || (*entry)->value.size() > kMostBytes) return std::nullopt;
-  const Result<json::Value> secret = json::parse((*entry)->value);
-  std::optional<UserInfo> user;
-  if (secret.ok()) user = bootstrap_user(token, *secret, core.clock.unix_ms());
+  std::optional<UserInfo> user = bootstrap_user(token, (*entry)->value, core.clock.unix_ms());
   if (!user) return std::nullopt;
   return TokenUser{*std::move(user), {}};
 }
