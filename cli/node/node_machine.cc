@@ -101,7 +101,6 @@ Result<NodeMachine> find_node_machine() {
   if (read_file(out.resolv_conf).value_or("").find("127.0.0.53") != std::string::npos &&
       read_file(resolved).ok())
     out.resolv_conf = resolved;
-  out.has_curl = run_program({"curl", "--version"}) == 0;
   return out;
 }
 

@@ -125,11 +125,8 @@ std::vector<NodeDaemon> plan_node_daemons(const NodeOptions& options, const Node
     flags.push_back(std::string("healthz-bind-address=127.0.0.1:") + health_port + ",unix:" + socket);
     add(name, name, command_lines(flags, given));
     out.back().health_socket = socket;
-    if (!machine.has_curl) return;
-    out.back().wanted +=
-        "check=curl\ncheck=-sS\ncheck=--noproxy\ncheck=*\ncheck=--max-time\ncheck=5\n"
-        "check=--unix-socket\ncheck=" +
-        socket + "\ncheck=http://localhost/healthz\n";
+    out.back().wanted += "check=" + machine.programs +
+                         "/coxswain-supervisor\ncheck=ask\ncheck=--any-status\ncheck=" + socket + "\n";
   };
   const std::string ports = reserved_ports_flag(options.server), ip = "node-ip=" + options.ip;
   const std::string resolv_conf = "resolv-conf=" + machine.resolv_conf;

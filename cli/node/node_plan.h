@@ -23,7 +23,6 @@ Result<void> check_join_options(const NodeOptions& options);
 struct NodeMachine {
   std::string programs;  // the folder of coxctl and the daemons
   std::string resolv_conf;
-  bool has_curl = false;  // without it, a daemon that hangs is not restarted
 };
 
 struct NodeDaemon {

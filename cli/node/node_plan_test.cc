@@ -45,6 +45,11 @@ TEST_CASE("no flag for the kubelet hides its pods from leave") {
   }
 }
 
+TEST_CASE("the supervisor needs no other program to ask a daemon") {
+  CHECK_THAT(plan_node_daemons(good_join_options(), {"/bin", "/etc/resolv.conf"}).at(0).wanted,
+             Catch::Contains("check=/bin/coxswain-supervisor\ncheck=ask\ncheck=--any-status\ncheck=/"));
+}
+
 TEST_CASE("a flag for a daemon replaces its default") {
   NodeOptions options = good_join_options();
   options.proxy_flags = {"client-cidrs=10.0.0.0/8"};

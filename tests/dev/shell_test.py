@@ -637,12 +637,12 @@ def test_no_daemon_is_judged_by_a_port_that_other_users_can_fill(m):
         said = m.output("docker_socket() { echo /docker.sock; }; daemon_arguments $1; daemon_check $1; ask() { echo $@; }; node_ready() { echo True; }; "
                         "daemon_pid() { :; }; listens() { :; }; daemon_ready $1", name).splitlines()
         check(any(line.startswith("127.0.0.1:") and line.endswith(f",unix:{socket_path}") for line in said), f"where it serves health: {said}")
-        check("--unix-socket" in said and socket_path in said, f"where the supervisor asks: {said}")
+        check("--any-status" in said and socket_path in said, f"where the supervisor asks: {said}")
         check(f"--unix-socket {socket_path}" in said[-1], f"where ./dev asks: {said}")
     for name in ("api-server", "api-server-2"):
         said = m.output("daemon_arguments $1; echo; daemon_check $1", name).split("\n\n")
         check(f"--healthz-bind-address\nunix:/run/coxswain/{name}.health" in said[0], f"where it serves health: {said[0]}")
-        check(f"--unix-socket\n/run/coxswain/{name}.health\n" in said[1] and "https:" not in said[1], f"where the supervisor asks: {said[1]}")
+        check(f"/coxswain-supervisor\nask\n/run/coxswain/{name}.health" in said[1], f"where the supervisor asks: {said[1]}")
 
 
 def test_the_supervisor_keeps_the_ports_where_daemons_serve_others(m):
@@ -686,7 +686,7 @@ def test_a_daemon_is_started_again_when_what_it_reads_has_changed(m):
     conf.write_text("server: a")
     spec = ["daemon_spec scheduler \"$@\"", program, "--kubeconfig", conf]
     first = m.output(*spec)
-    check(f"command={program}\ncommand=--kubeconfig\ncommand={conf}\n" in first and "check=curl" in first, first)
+    check(f"command={program}\ncommand=--kubeconfig\ncommand={conf}\n" in first and "/coxswain-supervisor\ncheck=ask\n" in first, first)
     os.utime(conf)
     check(m.output(*spec) == first, "the same kubeconfig, written again")
     conf.write_text("server: b")

@@ -307,6 +307,26 @@ def test_what_hangs_is_started_again(f):
     check("not answered" in (f.dir / "hung.failure").read_text(), "why")
 
 
+def test_it_asks_daemons_without_another_program(f):
+    def ask(*flags):
+        return subprocess.Popen([f.program, "ask", *flags, f.dir / "health"], stderr=subprocess.DEVNULL)
+
+    check(ask().wait(30) == 1, "no daemon listens")
+    with socket.socket(socket.AF_UNIX) as server:
+        server.bind(str(f.dir / "health"))
+        server.listen()
+        server.settimeout(30)
+        for parts, flags, code in (([b"HTTP/1.1 200 OK\r\n\r\n"], [], 0), ([b"HTTP/1.1 2", b"00 OK\r\n\r\n"], [], 0), ([b"HTTP/1.1 500 No\r\n"], [], 1),
+                                   ([b"HTTP/1.1 500 No\r\n"], ["--any-status"], 0), ([], ["--any-status"], 1), ([b"x" * 99], ["--any-status"], 1)):
+            asking = ask(*flags)
+            with server.accept()[0] as connection:
+                check(connection.recv(1000).startswith(b"GET /healthz HTTP/1.1\r\n"), "the request")
+                for part in parts:
+                    connection.sendall(part)
+                    time.sleep(0.02)
+            check(asking.wait(30) == code, f"{parts} {flags}")
+
+
 def test_a_check_ends_with_its_daemon(f):
     f.want("checked", *sleeper(f, "checked"), check=f"sh\ncheck=-c\ncheck=: {f.dir} check; sleep 9; exit 1")
     old = f.new_pid("checked")

@@ -112,12 +112,13 @@ daemon_listens() {
 
 # daemon_check NAME: the command, one word a line, that fails when a restart would help.
 daemon_check() {
+  local program=$BUILD_DIR/bin/coxswain-supervisor
   case "$1" in
     dockerd | node-*) ;;
     # It fails only when a restart helps. The socket is used because other users can keep the HTTPS port busy.
-    api-server | api-server-*) printf '%s\n' curl -fsS --max-time 5 --unix-socket "$(health_socket "$1")" http://localhost/healthz ;;
+    api-server | api-server-*) printf '%s\n' "$program" ask "$(health_socket "$1")" ;;
     # Any answer is good enough: a restart does not repair the problems that these daemons report, such as a missing Docker.
-    *) printf '%s\n' curl -sS --max-time 5 --unix-socket "$(health_socket "$1")" http://localhost/healthz ;;
+    *) printf '%s\n' "$program" ask --any-status "$(health_socket "$1")" ;;
   esac
 }
 
