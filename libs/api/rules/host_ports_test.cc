@@ -20,3 +20,8 @@ TEST_CASE("host ports of containers and sidecars") {
   CHECK(ports[1].protocol == "TCP");
   CHECK(ports[1].ip == "10.0.0.1");
 }
+
+TEST_CASE("the health ports of all daemons are reserved") {
+  for (const std::uint16_t port : {10248, 10253, 10254, 10256, 10257, 10258, 10259})
+    CHECK(kDaemonPorts.contains(port));
+}
