@@ -34,6 +34,11 @@ bool has_ended(const Descriptor& process) {
   return ::poll(&end, 1, 0) == 1;
 }
 
+// A process gives up its namespaces as soon as it begins to end.
+bool is_in_a_network(pid_t process) {
+  return ::access(("/proc/" + std::to_string(process) + "/ns/net").c_str(), F_OK) == 0;
+}
+
 }  // namespace
 
 HostPorts host_ports_of(const ObservedContainer& sandbox) {
@@ -115,7 +120,10 @@ Result<void> PodNetwork::connect(const ObservedContainer& sandbox) {
   if (!ports_) return {};
   auto bound = ports_->bind(static_cast<pid_t>(sandbox.process), sandbox.hardware_address,
                             sandbox.ip + "/" + std::to_string(sandbox.ip_prefix), sandbox.own_rules);
+  if (bound.ok()) sees_sandboxes_ = true;
   if (bound.ok() || bound.error().code != ErrorCode::kNotFound) return bound;
+  // The sandbox of a deleted pod is killed at once, and the runtime may still say that it runs.
+  if (sees_sandboxes_ && !is_in_a_network(static_cast<pid_t>(sandbox.process))) return {};
   log_warning(
       "this pod can take the addresses of other pods: run the kubelet beside the container runtime, or in a "
       "container that shares the machine's network and processes (--net host --pid host)",

@@ -1,6 +1,7 @@
 // The network of this node's pods: a bridge, addresses behind it, and the packet rules around it.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -76,6 +77,7 @@ class PodNetwork {
   std::optional<Forwarding> forwarding_;        // guarded by mutex_
   std::map<std::string, Published> published_;  // by the id of the sandbox; guarded by mutex_
   std::unique_ptr<PodPorts> ports_;             // null: the kernel cannot protect pods from each other
+  std::atomic<bool> sees_sandboxes_ = false;    // the process of one has been found
   int kept_ = 0;
   std::optional<BridgeSpec> spec_;
   bool seen_bridge_ = false;

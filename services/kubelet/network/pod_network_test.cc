@@ -1,6 +1,7 @@
 #include "services/kubelet/network/pod_network.h"
 
 #include <catch2/catch.hpp>
+#include <sys/mman.h>
 
 #include "services/kubelet/node/test_pods.h"
 
@@ -20,6 +21,21 @@ class CarelessRuntime : public Bridge {
   int asked = 0;
 };
 
+// Whether connect() succeeds with a line in the log.
+bool warns_about(PodNetwork& network, pid_t process) {
+  ObservedContainer sandbox;
+  sandbox.process = process;
+  sandbox.hardware_address = "02:42:0a:f4:00:09";
+  sandbox.ip = "10.244.0.9";
+  sandbox.ip_prefix = 24;
+  const Descriptor log(::memfd_create("log", MFD_CLOEXEC)), before(::dup(STDERR_FILENO));
+  ::dup2(log.get(), STDERR_FILENO);
+  const auto connected = network.connect(sandbox);
+  ::dup2(before.get(), STDERR_FILENO);
+  if (!connected.ok()) FAIL(connected.error().message);
+  return ::lseek(log.get(), 0, SEEK_END) > 0;
+}
+
 }  // namespace
 
 TEST_CASE("the runtime is asked once for a bridge that it does not make again") {
@@ -35,4 +51,16 @@ TEST_CASE("the runtime is asked once for a bridge that it does not make again") 
     CHECK(runtime.asked == asked);
     REQUIRE(shell("ip link set away name cox0 && ip link set cox0 up"));
   }
+}
+
+TEST_CASE("a sandbox that has just ended is no reason to warn that pods are not protected") {
+  if (!own_network()) return;
+  CarelessRuntime runtime;
+  PodNetwork network(runtime, {"10.244.0.0/16", {6443}, ""});
+  const pid_t ended = Pod("veth9", "02:42:0a:f4:00:09", "10.244.0.9").process();
+  CHECK(warns_about(network, ended));  // the kubelet may not see the processes of the runtime
+  const Pod running("veth9", "02:42:0a:f4:00:09", "10.244.0.9");
+  CHECK_FALSE(warns_about(network, running.process()));
+  CHECK_FALSE(warns_about(network, ended));
+  CHECK(warns_about(network, ::getpid()));  // it runs, and is not at the bridge
 }

@@ -17,9 +17,10 @@ std::string pods_group(const std::string& groups) {
     if (first == std::string::npos || second == std::string::npos) continue;
     const std::string controller = line.substr(first + 1, second - first - 1), path = line.substr(second + 1);
     const std::string group = path.substr(0, path.find('/', 1));
-    if (group != "/" + name && group != "/" + name + ".slice") continue;
-    if (controller == "pids") return "/sys/fs/cgroup/pids" + group;
-    if (controller.empty()) unified = "/sys/fs/cgroup" + group;
+    const bool of_pods = group == "/" + name || group == "/" + name + ".slice";
+    // A machine with both versions limits processes in the first. There, one that ends is shown in the root.
+    if (controller == "pids") return of_pods ? "/sys/fs/cgroup/pids" + group : "";
+    if (controller.empty() && of_pods) unified = "/sys/fs/cgroup" + group;
   }
   return unified;
 }

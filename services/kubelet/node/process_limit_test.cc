@@ -15,7 +15,8 @@ TEST_CASE("the control group of all pods is found in each version of control gro
            {"9:pids:/coxswain/0123\n2:cpu:/coxswain/0123\n0::/coxswain/0123\n",
             "/sys/fs/cgroup/pids/coxswain"},
            {"9:pids:/coxswain/0123\n0::/system.slice/docker.service\n", "/sys/fs/cgroup/pids/coxswain"},
-           {"0::/docker/0123\n", ""},  // of an earlier release
+           {"9:pids:/\n0::/coxswain/0123\n", ""},  // it is ending
+           {"0::/docker/0123\n", ""},              // of an earlier release
            {"0::/coxswains/0123\n", ""},
            {"0::/../coxswain/0123\n", ""},
            {"", ""}}) {
