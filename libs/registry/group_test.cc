@@ -9,6 +9,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/registry/registry.h"
 #include "libs/registry/request/local_exchange.h"
+#include "libs/registry/request/test_timed_exchange.h"
 #include "libs/store/conformance/group_store.h"
 
 using namespace coxswain;            // NOLINT: a test
@@ -169,6 +170,9 @@ TEST_CASE("a server without a quorum serves nothing that may be old, and is itse
   group.json(0, "POST", kMaps, 201, map_with("m", "1"));
   const int cut = group.store->leader();
   const int other = (cut + 1) % kServers;
+  const auto watch =
+      std::make_shared<TimedExchange>(make_request("GET", kMaps + "?watch=1&resourceVersion=0"));
+  group.servers[static_cast<std::size_t>(cut)]->handle(watch);
   group.store->cut_off(cut, true);
   for (int i = 0; i < 1000 && group.ask(other, "PUT", kMaps + "/m", map_with("m", "2")).code != 200; ++i)
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
@@ -179,6 +183,10 @@ TEST_CASE("a server without a quorum serves nothing that may be old, and is itse
     CHECK(answer.code == 503);
     CHECK(json::parse(answer.body)->get_string("reason") == "ServiceUnavailable");
   }
+  // A watch ends, so that its client asks another server.
+  for (const std::int64_t ms : {60'000, 5'000}) watch->advance_ms(ms);
+  CHECK(watch->body().find(R"("code":503)") != std::string::npos);
+  watch->close();
   // Any age: from what it has.
   CHECK(group.json(cut, "GET", kMaps + "/m?resourceVersion=0", 200).get_string_path({"data", "k"}) == "1");
   group.store->cut_off(cut, false);

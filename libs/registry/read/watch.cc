@@ -28,6 +28,7 @@ constexpr std::size_t kMaxQueuedBytes = 512 * 1024;  // a slow client: stop pull
 constexpr std::int64_t kManyWatchers = 256;
 constexpr std::int64_t kCoalesceMs = 20;
 constexpr std::int64_t kLongSearchMs = 2;
+constexpr std::int64_t kElectionMs = 5'000;  // a store that does not serve for longer has lost its quorum
 constexpr std::int64_t kDefaultTimeoutMs = 30 * 60 * 1000;
 
 std::string_view event_prefix(std::string_view type) {
@@ -50,6 +51,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   InitialObjects initial;               // not raw: the same, read when they can be sent
   store::Revision revision = 0;         // everything up to here was sent
   store::Revision bookmarked = 0;
+  store::Revision repeats = 0;           // the first event of this revision is still to come, and is not sent
   ParsedInTurn turn;                     // since pump() was called
   std::int64_t pumped_ms = 0;            // when events were last sent
   std::int64_t framed = 0;               // events of the batch in hand
@@ -321,7 +323,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
         COX_ASSIGN_OR_RETURN(watcher, call->core.store.watch(prefix, last));
         return true;
       }
-      frame_event(*event, out);
+      if (event->revision != std::exchange(repeats, 0)) frame_event(*event, out);
       looked_at(*event->entry);
       last = event->revision;
     }
@@ -454,7 +456,19 @@ struct Watch : std::enable_shared_from_this<Watch> {
       bookmark(false, out);
       call->exchange->write(std::move(out));
     }
+    if (!call->core.store.stats().serving) end_without_quorum();
     schedule_tick();
+  }
+
+  // The other api-servers may go on, and the client would not notice what it misses.
+  void end_without_quorum() {
+    call->exchange->post(kElectionMs, [weak = weak_from_this()] {
+      const std::shared_ptr<Watch> self = weak.lock();
+      if (self == nullptr || self->over) return;
+      const store::Stats now = self->call->core.store.stats();
+      if (!now.serving)
+        self->fail(status_of_store_error(make_error(ErrorCode::kUnavailable, now.not_serving_reason)));
+    });
   }
 
   void schedule_tick() {
@@ -510,6 +524,18 @@ bool needs_webhook(const Watch& watch) {
   const CustomKind* kind = custom_kind(*watch.call->resource);
   return kind != nullptr && !kind->definition.webhook.is_null() &&
          (!watch.cuts || watch.selection.reads_custom_fields());
+}
+
+// One write changes all ResourceQuotas of its namespace (write/quota.cc), so their events have one revision.
+// A client that continues from it may have got only the first of them. So the others are sent again, which
+// changes nothing for a client that has them. No other kind has two objects in one transaction.
+void repeat_shared_revision(Watch& watch) {
+  if (watch.revision <= 1 || !watch.prefix.starts_with("/registry/core/resourcequotas/")) return;
+  Result<std::unique_ptr<store::Watcher>> earlier =
+      watch.call->core.store.watch(watch.prefix, watch.revision - 1);
+  if (!earlier.ok()) return;  // the history begins with this revision
+  watch.watcher = *std::move(earlier);
+  watch.repeats = watch.revision;
 }
 
 // What is there when the watch begins. A few objects whose stored bytes are sent go out as soon as the watch
@@ -591,6 +617,7 @@ void handle_watch(const CallPtr& call) {
     return watch->fail(unknown ? watch->never_given() : watch->too_old());
   }
   watch->watcher = std::move(*watcher);
+  if (!snapshot && options->revision != 0) repeat_shared_revision(*watch);
   std::int64_t timeout_ms =
       kDefaultTimeoutMs + static_cast<std::int64_t>(call->core.random.below(kDefaultTimeoutMs));
   if (const std::optional<std::int64_t> seconds = parse_int64(request.query_value("timeoutSeconds"));

@@ -162,6 +162,33 @@ TEST_CASE("a bookmark comes after the events that it covers") {
   CHECK(watch.seen().back() == "ADDED b");
 }
 
+TEST_CASE("a watch of quotas that was interrupted within a revision misses none of its events") {
+  Cluster cluster;
+  const std::string quotas = "/api/v1/namespaces/default/resourcequotas";
+  const auto events_after = [&](store::Revision revision) {
+    const auto exchange = std::make_shared<TimedExchange>(
+        make_request("GET", quotas + "?watch=1&resourceVersion=" + std::to_string(revision)));
+    cluster.registry->handle(exchange);
+    exchange->advance_ms(1'000);
+    Seen names;
+    for (const std::string& line : split(exchange->body(), '\n'))
+      if (!line.empty()) names.push_back(json::parse(line)->get_string_path({"object", "metadata", "name"}));
+    exchange->close();
+    return names;
+  };
+  for (const std::string name : {"one", "two"}) {
+    const std::string head = R"({"metadata":{"name":")" + name + R"("},"spec":{"hard":{"configmaps":"9"}})";
+    cluster.json("POST", quotas, 201, head + "}");
+    cluster.json("PUT", quotas + "/" + name + "/status", 200,
+                 head + R"(,"status":{"hard":{"configmaps":"9"},"used":{"configmaps":"0"}}})");
+  }
+  const store::Revision before = cluster.store->revision();
+  cluster.json("POST", kMaps, 201, map_named("counted"));
+  REQUIRE(cluster.store->revision() == before + 1);
+  CHECK(events_after(before) == Seen{"one", "two"});
+  CHECK(events_after(before + 1) == Seen{"two"});
+}
+
 TEST_CASE("many watches of a busy object take one turn and one write for all events of 20 ms") {
   BusyObject busy;
   busy.write(1);

@@ -12,7 +12,7 @@ namespace coxswain::registry::sealing {
 namespace {
 
 constexpr std::int64_t kLookSoonMs = 50, kLookAgainMs = 1'000, kLookIdleMs = 60'000;
-// Of one transaction. An etcd takes 128 operations, and the writes of clients wait behind it.
+// Of the transactions that are sent at once. The writes of clients wait behind them.
 constexpr std::size_t kBatchValues = 100, kBatchValueBytes = 256u << 10;
 constexpr int kRingAttempts = 5;
 
@@ -42,6 +42,32 @@ Result<bool> commit_txn(store::Store& store, store::Txn txn, const std::stop_tok
       stop, [&](store::Store::TxnDone done) { store.txn(std::move(txn), std::move(done)); });
   if (!result.ok()) return result.error();
   return result->succeeded;
+}
+
+// Each Secret needs a transaction of its own. If two had the same revision, a watch that is interrupted
+// between their events would continue behind both. All are sent at once, so that the store commits them
+// together.
+Result<std::vector<Result<bool>>> commit_each(store::Store& store, const std::vector<store::Txn>& txns,
+                                              const std::stop_token& stop) {
+  using Outcomes = std::vector<Result<bool>>;
+  if (txns.empty()) return Outcomes();
+  struct Gathered {
+    std::mutex mutex;
+    Outcomes outcomes;     // guarded by mutex
+    std::size_t left = 0;  // guarded by mutex
+  };
+  const auto all = std::make_shared<Gathered>();
+  all->outcomes.assign(txns.size(), Result<bool>(false));
+  all->left = txns.size();
+  return await_store<Outcomes>(stop, [&](const auto& done) {
+    for (std::size_t i = 0; i < txns.size(); ++i) {
+      store.txn(txns[i], [all, i, done](const Result<store::TxnResult>& result) {
+        const std::lock_guard lock(all->mutex);
+        all->outcomes[i] = result.ok() ? Result<bool>(result->succeeded) : Result<bool>(result.error());
+        if (--all->left == 0) done(std::move(all->outcomes));
+      });
+    }
+  });
 }
 
 Result<void> catch_up_with(store::Store& store, const std::stop_token& stop) {
@@ -273,7 +299,7 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
   Cursor next = rewriting_.cursor;
   COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(next));
   if (entries.empty()) return end_rewriting(keys, stop);
-  store::Txn txn{{keys.unchanged()}, {}};
+  std::vector<store::Txn> txns;
   std::int64_t failed = 0;
   for (const store::EntryPtr& entry : entries) {
     if (key_number_of(entry->value) == keys.newest()) continue;
@@ -283,20 +309,20 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
       ++failed;
       continue;
     }
-    txn.compares.push_back({std::string(entry->key), entry->mod_revision});
-    txn.ops.push_back(
-        {store::Op::Type::kPut, std::string(entry->key), std::move(plain->bytes), plain->splice_at});
-    COX_RETURN_IF_ERROR(keys.seal(txn.ops.back()));
+    txns.push_back(
+        {{keys.unchanged(), {std::string(entry->key), entry->mod_revision}},
+         {{store::Op::Type::kPut, std::string(entry->key), std::move(plain->bytes), plain->splice_at}}});
+    COX_RETURN_IF_ERROR(keys.seal(txns.back().ops.front()));
   }
-  if (!txn.ops.empty()) {
-    const Result<bool> written = commit_txn(store_, std::move(txn), stop);
-    if (written.ok() && !*written) return {};  // a client has changed one of them: they are read again
-    if (!written.ok() && written.error().code != ErrorCode::kInvalidArgument) return written.error();
-    if (!written.ok()) {
-      log_error("a Secret is too large to be encrypted: make it smaller",
-                {{"key", next.after}, {"error", written.error().message}});
-      ++failed;
-    }
+  COX_ASSIGN_OR_RETURN(const std::vector<Result<bool>> outcomes, commit_each(store_, txns, stop));
+  for (std::size_t i = 0; i < outcomes.size(); ++i) {
+    const Result<bool>& written = outcomes[i];
+    if (written.ok() && !*written) return {};  // a client has changed it: they are read again
+    if (written.ok()) continue;
+    if (written.error().code != ErrorCode::kInvalidArgument) return written.error();
+    log_error("a Secret is too large to be encrypted: make it smaller",
+              {{"key", txns[i].ops.front().key}, {"error", written.error().message}});
+    ++failed;
   }
   rewriting_.cursor = std::move(next);
   rewriting_.failed += failed;
@@ -359,7 +385,7 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry
   for (Cursor cursor;;) {
     COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));
     if (entries.empty()) return count;
-    store::Txn txn{{keys.unchanged()}, {}, true};
+    std::vector<store::Txn> txns;
     for (const store::EntryPtr& entry : entries) {
       if (!is_sealed(entry->value)) continue;
       const Result<PlainValue> plain = keys.open(*entry);
@@ -367,15 +393,21 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry
       // Other errors may pass, and say nothing about the value.
       if (plain.error().code != ErrorCode::kCorruption && plain.error().code != ErrorCode::kCompacted)
         return plain.error();
-      txn.compares.push_back({std::string(entry->key), entry->mod_revision});
-      txn.ops.push_back({store::Op::Type::kDelete, std::string(entry->key), {}});
+      txns.push_back({{keys.unchanged(), {std::string(entry->key), entry->mod_revision}},
+                      {{store::Op::Type::kDelete, std::string(entry->key), {}}},
+                      true});
     }
-    count += static_cast<std::int64_t>(txn.ops.size());
-    if (dry_run || txn.ops.empty()) continue;
-    COX_ASSIGN_OR_RETURN(const bool deleted, commit_txn(store_, txn, stop));
-    if (!deleted) return ring_keeps_changing();
-    for (const store::Op& op : txn.ops)
-      log_warning("a Secret that could not be decrypted was deleted", {{"key", op.key}});
+    count += static_cast<std::int64_t>(txns.size());
+    if (dry_run) continue;
+    COX_ASSIGN_OR_RETURN(const std::vector<Result<bool>> outcomes, commit_each(store_, txns, stop));
+    Result<void> all;
+    for (std::size_t i = 0; i < outcomes.size(); ++i) {
+      if (outcomes[i].value_or(false))
+        log_warning("a Secret that could not be decrypted was deleted", {{"key", txns[i].ops.front().key}});
+      else
+        all = outcomes[i].ok() ? ring_keeps_changing() : outcomes[i].error();
+    }
+    COX_RETURN_IF_ERROR(all);
   }
 }
 

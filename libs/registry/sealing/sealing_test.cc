@@ -272,6 +272,20 @@ TEST_CASE_METHOD(Sealing, "a rotation rewrites all values, and keeps old keys as
   CHECK(reads("ns/a", "one"));
 }
 
+// A watch continues behind the revision of its last event, and would miss other events of that revision.
+TEST_CASE_METHOD(Sealing, "a rotation and a reset give each Secret a revision of its own") {
+  start();
+  const store::Revision before = put("ns/a", "one");
+  put("ns/b", "two");
+  rotate();
+  for (const char* name : {"thief/a", "thief/b"}) put_raw(kSecrets + name, stored("ns/a"));
+  REQUIRE(sealed->keeper().reset(false, {}).value() == 2);
+  const store::WatchBatch batch = raw->watch(kSecrets, before).value()->poll(100).value();
+  REQUIRE(batch.events.size() >= 7);
+  for (std::size_t i = 1; i < batch.events.size(); ++i)
+    CHECK(batch.events[i - 1]->revision < batch.events[i]->revision);
+}
+
 TEST_CASE_METHOD(Sealing, "when the api-server that rewrites is gone, the next one continues") {
   write("keys", key_line('a'));
   add_server("10.0.0.1:6443", {{id_of('a')}});
