@@ -216,21 +216,25 @@ class Cluster:
         return next((m.slot for m in self.members if str(m.id) == latest["leader"]), None)
 
     def levels(self):
-        """What the members say about the level of the group (docs/store.md), and what their releases know."""
+        """What each member says: the level of the group (docs/store.md), and the level that each release knows, by id."""
         answers = [self.status(member.slot) for member in self.members]
         # A release from before levels reports none.
-        return [(answer["level"], [m["level"] for m in answer["members"] if m["inGroup"]])
+        return [(answer["level"], {int(m["id"]): m["level"] for m in answer["members"] if m["inGroup"]})
                 for answer in answers if answer and "level" in answer]
 
     def check_level(self):
-        """It has risen if all members have the new release, and has not if one of them has the older one."""
-        older = sum(member.binary is not None for member in self.members)
+        """It is not above that of the older release while a member has it, and rises afterwards. Returns it."""
+        older = [member.id for member in self.members if member.binary is not None]
         if older:
-            check(all(level == 1 for level, _ in self.levels()), f"{older} members do not know more than level 1: {self.levels()}")
-            return
-        wait_until("the level that all members know", 10,
-                   lambda: len(self.levels()) == len(self.members)
-                   and all(level == max(known) > 1 for level, known in self.levels()))
+            said = self.levels()
+            check(all(level <= known.get(id, level) for level, known in said for id in older),
+                  f"members {older} do not know the level of the group: {said}")
+            return max((level for level, _ in said), default=1)
+        def common():
+            said = self.levels()
+            agreed = len(said) == len(self.members) and all({level} == set(known.values()) for level, known in said)
+            return agreed and said[0][0] > 1 and said[0][0]
+        return wait_until("the level that all members know", 10, common)
 
     # --- members ---------------------------------------------------------------------------------
     def ask(self, method, path, body, slots, seconds=20):

@@ -1,4 +1,4 @@
-// What the release before this one knew. Linked into an api-server in place of libs/store/release.cc, it
+// What an earlier release knew. Linked into an api-server in place of libs/store/release.cc, it
 // makes one that behaves like that release (docs/decisions/0018).
 #include "libs/store/release.h"
 

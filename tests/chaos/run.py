@@ -33,7 +33,8 @@ def parse():
     parser.add_argument("--only", default="", choices=sorted(nemesis.FAULTS), metavar="FAULT",
                         help=f"this fault alone in every schedule: {', '.join(sorted(nemesis.FAULTS))}")
     parser.add_argument("--api-server", default=str(ROOT / "build/bin/api-server"))
-    parser.add_argument("--older", default="", help="an api-server of the release before: every cluster begins with it")
+    parser.add_argument("--older", default="", help="the api-server of any earlier build: every cluster begins with it")
+    parser.add_argument("--older-level", type=int, help="the level that it knows, which a group with it must have")
     parser.add_argument("--results", help="where a failed schedule's folder goes (default: a new one in /tmp)")
     parser.add_argument("--verbose", action="store_true", help="what went wrong for clients, after each schedule")
     parser.add_argument("--plant", choices=("stale-reads", "old-disks"),

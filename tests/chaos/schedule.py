@@ -118,6 +118,7 @@ class Numbers:
         self.after = {}  # what -> [ms]
         self.operations, self.answered, self.load_s = 0, 0, 0.0
         self.states, self.elections, self.interrupted = 0, 0, 0
+        self.levels = {True: set(), False: set()}  # of the group, with and without a member of the older build
 
     def rate(self):
         return self.answered / max(self.load_s, 0.001)
@@ -143,6 +144,8 @@ class Numbers:
         print(f"{self.operations} operations; {self.answered} answered in {self.load_s:.0f} s of load: {self.rate():.0f}/s")
         print(f"{self.elections} elections; members were given the whole state {self.states} times; "
               f"{self.interrupted} copies of a large state were interrupted")
+        if self.levels[True]:
+            print(f"level of the group: {sorted(self.levels[True])} with two builds, {sorted(self.levels[False])} with one")
         for name, gaps in sorted(self.after.items()):
             gaps.sort()
             print(f"{name}: n={len(gaps)}, p50 {statistics.median(gaps):.0f} ms, "
@@ -169,7 +172,8 @@ def one_schedule(cluster, seed, strikes, options, numbers):
         ended = time.monotonic_ns()
         recovery_s = load.recover()
         load.end()
-        cluster.check_level()
+        mixed = any(member.binary is not None for member in cluster.members)
+        numbers.levels[mixed].add(cluster.check_level())
         answered = [op for op in load.history.ops if op.began < ended and op.outcome in ("ok", "refused", "failed")]
         rate = len(answered) / ((ended - began) / 1e9)
         violations = check_history(load.history)
@@ -310,6 +314,9 @@ def was_hard_enough(numbers, options):
         return False
     if options.schedules >= ALL_KINDS and not options.only and numbers.states == 0:
         print("no member ever needed the whole state of another one")
+        return False
+    if options.older_level and numbers.levels[True] - {options.older_level}:
+        print(f"the group did not have level {options.older_level} while a member had the older build")
         return False
     if options.large >= len(nemesis.COPIES) and numbers.interrupted == 0:
         print("no copy of a large state was ever interrupted")
