@@ -9,11 +9,11 @@ target_compile_definitions(cox_raft_mutants PUBLIC COXSWAIN_MUTANTS)
 # One member: everything but threads, sockets and the operating system.
 set_source_files_properties(release.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # tests/chaos links another one in its place
 set(MEMBER_SRCS release.cc store.cc
-  backup/restored_state.cc engine/engine_memory.cc
+  backup/restored_state.cc backup/survivor.cc engine/engine_memory.cc
   log/raft_log.cc log/record.cc log/wal.cc
   mvcc/checked_image.cc mvcc/checks.cc mvcc/command.cc mvcc/descent.cc mvcc/history.cc mvcc/index.cc mvcc/scrub.cc
   mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
-  peer/handshake.cc
+  peer/greeting.cc peer/handshake.cc replica/format.cc
   watch/hub.cc watch/recent.cc
   membership/admission.cc member/apply.cc member/changes.cc membership/copy_check.cc member/damage.cc membership/group_history.cc membership/levels.cc
   member/member.cc membership/member_care.cc membership/members.cc member/old_versions.cc member/own_history.cc member/proposals.cc
@@ -32,7 +32,7 @@ coxswain_library(store
   SRCS open.cc
        env/ballast.cc env/env_posix.cc
        engine/adoption.cc engine/engine_rocksdb.cc engine/manifest.cc engine/rocksdb_files.cc
-       replica/admin.cc replica/format.cc membership/identity.cc replica/replica.cc replica/reads.cc membership/replace.cc
+       replica/admin.cc membership/identity.cc replica/replica.cc replica/reads.cc membership/replace.cc
        replica/room.cc replica/room_care.cc replica/room_keeper.cc
   DEPS cox_store_member cox_store_peer cox_base
   PRIVATE_DEPS cox_files RocksDB::rocksdb-shared)

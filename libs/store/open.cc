@@ -13,13 +13,11 @@
 #include "libs/store/engine/manifest.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
-#include "libs/store/membership/admission.h"
 #include "libs/store/membership/identity.h"
 #include "libs/store/membership/replace.h"
-#include "libs/store/membership/standing.h"
 #include "libs/store/membership/starts.h"
 #include "libs/store/peer/door.h"
-#include "libs/store/peer/handshake.h"
+#include "libs/store/peer/greeting.h"
 #include "libs/store/peer/tls_transport.h"
 #include "libs/store/replica/format.h"
 #include "libs/store/replica/replica.h"
@@ -240,19 +238,6 @@ bool may_have_data(const LocalStoreOptions& options, const OwnLife& life) {
   return life.has_log || (state.ok() && !state->empty());
 }
 
-// The members of a restored group do not wait for each other, so two of them may never have met. If one of
-// them then loses its disk, the other one must not take it for new: it may have acknowledged writes. Each of
-// them begins with the snapshot, so an empty directory is never the right one. The roster judges members
-// whose directory or removal it knows.
-Result<void> check_restored_founder(const Roster& roster, raft::MemberId id, const DataLife& life) {
-  if (life.history != kNoHistory || strangers_of({id}, roster.records()).empty()) return {};
-  return make_error(kOtherDirectory,
-                    "member " + std::to_string(id) +
-                        " has an empty data directory, but the first members of this group began with a "
-                        "snapshot, and it may have acknowledged writes since: start it with its restored "
-                        "directory, or remove the member and add it as a new one");
-}
-
 Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& options,
                                                      const Identity& identity, const MemberRecord& self,
                                                      const std::shared_ptr<Roster>& roster,
@@ -262,14 +247,10 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   peer.id = self.id;
   peer.cluster = identity.cluster;
   peer.life = {identity.data_id, {0, process}, options.release.level, starts->before()};
-  peer.speaks_with = [starts](raft::MemberId id) { return starts->speaks_with(id); };
-  peer.introduce = [starts](raft::MemberId to) { return starts->introduce(to); };
   peer.has_data = may_have_data(options.local, starts->life_then());
   peer.own_patience_ms = kOwnTimeouts * options.election_timeout_ms;
   peer.moved_patience_ms = kMovedTimeouts * options.election_timeout_ms;
-  peer.on_silence = [roster](const std::string& why) { roster->set_silence(why); };
   peer.version = options.release.peer_version;
-  peer.history = [roster] { return roster->history(); };
   // A machine may have a new address, which the state does not know yet.
   peer.elsewhere = addresses(first_records(options));
   const PeerAddress own = split_address(self.peer_address);
@@ -284,26 +265,8 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   peer.tls = {options.ca_path, options.certificate_path, options.key_path};
   std::set<raft::MemberId> founders;
   for (const GroupMember& founder : identity.voters) founders.insert(founder.id);
-  const auto admission = std::make_shared<Admission>(founders, roster, starts);
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
-  COX_ASSIGN_OR_RETURN(const bool restored, is_of_restored_group(env, options.local.dir));
-  COX_ASSIGN_OR_RETURN(const std::string former, read_former_cluster(env, options.local.dir));
-  peer.has_left = [former](const std::string& cluster, HistoryMark history) {
-    return is_settled(history) && former == former_cluster_text(cluster, history);
-  };
-  peer.admit = [admission, roster, founders, restored](raft::MemberId id, const DataLife& life,
-                                                       Contact contact) -> Result<void> {
-    if (restored && founders.contains(id)) COX_RETURN_IF_ERROR(check_restored_founder(*roster, id, life));
-    return admission->admit(id, life, contact);
-  };
-  peer.on_answer = [admission](raft::MemberId id, const Result<void>& outcome) {
-    admission->answered(id, outcome);
-  };
-  peer.objects = [roster] { return roster->objects(); };
-  peer.yields = [roster](std::uint64_t objects) { return roster->yields(objects); };
-  peer.on_claim = [roster, clock = peer.clock](raft::MemberId id, std::uint64_t objects, bool same_id) {
-    roster->claimed(id, objects, clock->now_ms(), same_id);
-  };
+  COX_RETURN_IF_ERROR(consult_membership(env, options.local.dir, founders, roster, starts, &peer));
   peer.on_refusal = [roster, tell = options.local.on_event,
                      throttle = std::make_shared<LogThrottle>(kLogPauseMs)](const std::string& why) {
     constexpr std::size_t kHead = 60;  // numbers behind it may change

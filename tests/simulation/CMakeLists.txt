@@ -1,11 +1,12 @@
 # Whole groups of members under faults, one seed per run; and the same with planted bugs, which must be found.
-set(SIMULATION_SRCS accidents.cc checker.cc clients.cc clocks.cc damage.cc handshakes.cc live_copy.cc main.cc member.cc releases.cc repair.cc restores.cc shrink.cc viewers.cc world.cc)
+set(SIMULATION_SRCS accidents.cc checker.cc clients.cc clocks.cc damage.cc handshakes.cc live_copy.cc lost_logs.cc
+  main.cc member.cc operator.cc releases.cc repair.cc restores.cc shrink.cc slow_watchers.cc stories.cc viewers.cc world.cc)
 coxswain_executable(simulation SRCS ${SIMULATION_SRCS} DEPS cox_store_member cox_store_faults cox_flags)
 coxswain_executable(simulation_mutants SRCS ${SIMULATION_SRCS} DEPS cox_store_member_mutants cox_store_faults cox_flags)
 
 add_test(NAME simulation COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:simulation>)
 add_test(NAME simulation_mutants COMMAND simulation_mutants --mutants --seeds 60000 --jobs 2
          --known ${CMAKE_CURRENT_SOURCE_DIR}/mutants.txt
-         # raft_test and store_hub_race_test cover them: docs/reliability.md.
-         --except change-forgotten-with-commit,floor-read-late)
+         # raft_test covers it: docs/reliability.md.
+         --except change-forgotten-with-commit)
 set_tests_properties(simulation simulation_mutants PROPERTIES TIMEOUT 900 LABELS simulation PROCESSORS 2)

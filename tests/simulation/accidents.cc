@@ -50,6 +50,7 @@ void World::draw_mixture() {
   if (!handshakes_) return;
   later([this] { remove_beside_slow_voter(); });
   later([this] { add_with_wrong_flags(); });
+  if (tells_story()) accidents_.push_back({1 + random_->below(20), [this] { lose_log(); }});
 }
 
 void World::accident() {
@@ -292,6 +293,8 @@ void World::pause_one() {
 
 // Its clock goes ahead, as that of a machine that slept: it never goes back.
 void World::jump_clock() {
+  if (story_ == Story::kElectionAfterCopy)
+    return;  // its promise needs terms that are not ahead of the clocks
   const raft::MemberId id = any_member();
   note("jump the clock of " + std::to_string(id));
   member(id)->jump_clock(chance(0.5) ? between(1, 1000) : between(1, 3'600'000));
@@ -326,8 +329,14 @@ void World::slow_disk() {
 
 void World::add_member(raft::MemberId id, const raft::Configuration& initial) {
   upgrade(id);  // the others would not let the older release in
+  const Flags flags{initial, handshakes_ ? leader()->cluster() : ""};
+  if (tells_story() &&
+      (destroyed_.contains(id) || strays_.contains(id))) {  // the cluster does not know this id
+    reuse(id, flags);
+    return switch_on(id);
+  }
   if (members_.count(id) > 0) return;
-  members_[id] = std::make_unique<Member>(id, initial, static_cast<Outside&>(*this), checker_, *random_);
+  members_[id] = std::make_unique<Member>(id, flags, static_cast<Outside&>(*this), *checker_, *random_);
   members_[id]->start();
   tick_us_[id] = between(8 * kMs, 12 * kMs);
   at(tick_us_[id], [this, id] { tick(id); });

@@ -76,8 +76,9 @@ void Checker::on_commit(const raft::Raft& leader, const raft::Configuration& bef
                          " committed, and only " + number(holders.size()) + " members have it on disk");
 }
 
-void Checker::on_applied(const raft::Raft& member, const raft::Entry& entry, std::uint64_t state_hash) {
-  const Applied seen{entry.term, member.term(), payload_hash(entry), state_hash};
+void Checker::on_applied(const raft::Raft& member, const raft::Entry& entry, std::uint64_t state_hash,
+                         store::Revision revision) {
+  const Applied seen{entry.term, member.term(), payload_hash(entry), state_hash, revision};
   const auto [it, first] = applied_.emplace(entry.index, seen);
   it->second.committed_in = std::min(it->second.committed_in, seen.committed_in);
   if (first) return;
@@ -109,8 +110,8 @@ void Checker::on_write(const std::vector<std::shared_ptr<const store::Event>>& e
   std::vector<Write> writes;
   for (const auto& event : events) writes.push_back(write_of(*event));
   const store::Revision revision = events.front()->revision;
-  if (revision <= restored_.revision)
-    fail("new revisions", "revision " + std::to_string(revision) + " is not above that of the snapshot");
+  if (revision <= given_before_)
+    fail("new revisions", "revision " + std::to_string(revision) + " is not above those of the old group");
   const auto [it, first] = writes_.emplace(revision, writes);
   if (!first && it->second != writes)
     fail("one history", "revision " + number(static_cast<std::uint64_t>(revision)) + " is two writes");
@@ -161,6 +162,26 @@ Snapshot Checker::snapshot_at(store::Revision revision) const {
   Snapshot snapshot{revision, {}};
   for (const auto& [key, entry] : live) snapshot.entries.push_back(entry);
   return snapshot;
+}
+
+store::Revision Checker::last_revision(const std::function<bool(raft::Index, raft::Term)>& holds) const {
+  for (auto at = applied_.rbegin(); at != applied_.rend(); ++at)
+    if (holds(at->first, at->second.term)) return at->second.revision;
+  return restored_.revision;
+}
+
+// Later entries of its log may have changed or deleted any key, and need not be committed.
+void Checker::check_survivor(const Snapshot& taken, store::Revision needed) const {
+  const auto lacks = [&](const std::string& what) {
+    fail("no lost write",
+         "the member had revision " + std::to_string(needed) + ", and force-alone gives " + what);
+  };
+  if (taken.revision < needed) lacks("only revision " + std::to_string(taken.revision));
+  for (const store::EntryPtr& entry : taken.entries)
+    if (entry->mod_revision <= needed && value_at(std::string(entry->key), needed) != entry->value)
+      lacks("another value of " + std::string(entry->key));
+  if (taken.revision == needed && taken.entries.size() != snapshot_at(needed).entries.size())
+    lacks("fewer keys");
 }
 
 std::vector<store::Revision> Checker::given_revisions() const {
@@ -217,7 +238,7 @@ void Checker::check_written(const Operation& op) const {
                               " was acknowledged for " + op.value + " and is something else");
 }
 
-void Checker::check_history(const std::vector<Operation>& operations) const {
+void Checker::check_history(std::span<const Operation> operations) const {
   std::vector<const Operation*> by_end;
   std::vector<const Operation*> by_start;
   for (const Operation& op : operations) {

@@ -2,10 +2,13 @@
 // The first violation ends the run: fail() throws Violation, which the program prints with the seed.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -54,7 +57,8 @@ class Checker {
   void on_commit(const raft::Raft& leader, const raft::Configuration& before, raft::Index index,
                  const std::vector<raft::MemberId>& holders);
   // State-machine safety: all members apply the same entries, with the same results.
-  void on_applied(const raft::Raft& member, const raft::Entry& entry, std::uint64_t state_hash);
+  void on_applied(const raft::Raft& member, const raft::Entry& entry, std::uint64_t state_hash,
+                  store::Revision revision);
   // A member starts from what it has stored, or from what another one had.
   void on_state(raft::MemberId member, raft::Index applied, std::uint64_t state_hash) const;
   void on_write(const std::vector<std::shared_ptr<const store::Event>>& events);  // of one revision
@@ -67,7 +71,7 @@ class Checker {
 
   // Linearizability of what is known, in full: every operation that was answered has a revision, so there is
   // one order to check and nothing to guess. Operations with unknown outcome may or may not be in it.
-  void check_history(const std::vector<Operation>& operations) const;
+  void check_history(std::span<const Operation> operations) const;
 
   // What a watcher of `prefix` got, which had everything up to `position`: ordered, once, nothing skipped.
   void check_watch(const std::string& prefix, store::Revision position, const store::WatchBatch& batch) const;
@@ -75,8 +79,15 @@ class Checker {
   void check_history_read(const std::string& key, store::Revision revision,
                           const store::EntryPtr& found) const;
 
-  // The history of a restored group begins with the snapshot.
-  void on_restore(const Snapshot& snapshot) { restored_ = snapshot; }
+  // The history of a restored group begins with the snapshot. `given`: the highest revision of the old group.
+  void on_restore(const Snapshot& snapshot, store::Revision given = 0) {
+    restored_ = snapshot;
+    given_before_ = std::max(given, snapshot.revision);
+  }
+  // The revision of the last committed entry for which `holds` is true.
+  store::Revision last_revision(const std::function<bool(raft::Index, raft::Term)>& holds) const;
+  // What force-alone has taken from a member that had all writes up to revision `needed`.
+  void check_survivor(const Snapshot& taken, store::Revision needed) const;
   Snapshot snapshot_at(store::Revision revision) const;
   std::vector<store::Revision> given_revisions() const;  // of the writes in this world, in their order
 
@@ -88,6 +99,7 @@ class Checker {
     raft::Term committed_in = 0;  // or earlier: the least term in which a member applied it
     std::uint64_t payload_hash = 0;
     std::uint64_t state_hash = 0;
+    store::Revision revision = 0;
   };
   struct Write;
   static Write write_of(const store::Event& event);
@@ -107,6 +119,7 @@ class Checker {
   std::set<std::string> values_;                          // every one is written by one operation
   std::set<raft::MemberId> damaged_;
   Snapshot restored_;  // its revision is 0 if the group began empty
+  store::Revision given_before_ = 0;
 };
 
 std::string describe(const raft::Configuration& configuration);  // [voters|outgoing|learners]

@@ -11,7 +11,7 @@ constexpr std::int64_t kMs = 1000;
 }  // namespace
 
 void World::client_step(std::size_t client) {
-  if (!clients_[client].waiting) start_operation(client);
+  if (!clients_[client].waiting && !clients_rest_) start_operation(client);
   // In the end there is time for all members to catch up, even where one entry is sent at a time.
   at(calm_ ? 100 * kMs : between(1 * kMs, 30 * kMs), [this, client] { client_step(client); });
 }
@@ -30,6 +30,9 @@ void World::start_operation(std::size_t client) {
   Client& self = clients_[client];
   if (self.target == 0 || chance(0.1)) self.target = any_member();
   if (calm_) self.target = next_of_group();
+  // Clients do not know which machines belong to the cluster.
+  if (!strays_.empty() && chance(0.3)) self.target = any_of({strays_.begin(), strays_.end()});
+  if (hidden_.contains(self.target)) return;
   Operation op;
   const std::uint64_t key = random_->below(4);
   op.key = "key-" + std::to_string(key);

@@ -81,7 +81,7 @@ bool Member::plant(Damage damage) {
   }
   if (!done) return false;
   planted_ = damage;
-  checker_.on_damage(id_);
+  checker_->on_damage(id_);
   if (outside_.verbose()) note("damage of kind " + std::to_string(static_cast<int>(damage)));
   if (damage == Damage::kRow) crash();  // else it is not read
   return true;
@@ -124,11 +124,11 @@ bool Member::damage_row(store::Engine& engine) {
 // Of a record that others behind it, in the log now, know to have been durable: else it looks like a torn
 // one.
 bool Member::damage_log() {
-  const auto names = env_.list("/log");
+  const auto names = env_.list(kLogDir);
   if (!names.ok()) return false;
   std::vector<std::string> paths;
   for (const std::string& name : *names)
-    if (!store::has_prefix(name, "spare-")) paths.push_back("/log/" + name);
+    if (!store::has_prefix(name, "spare-")) paths.push_back(std::string(kLogDir) + "/" + name);
   if (paths.empty()) return false;
   std::sort(paths.begin(), paths.end());
   const std::string& path = paths[random_.below(paths.size())];

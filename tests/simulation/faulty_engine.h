@@ -1,7 +1,9 @@
 // An engine in memory whose reads, writes and flushes fail when they are told to.
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <utility>
 
 #include "libs/store/engine/engine.h"
 
@@ -17,6 +19,8 @@ class FaultyEngine : public store::Engine {
   void fail_reads(std::uint64_t next) { failing_reads_ = next; }
   void break_disk() { broken_ = true; }  // every call fails from now on
   bool broken() const { return broken_; }
+  // The thread that scans next stands still behind its last row, while `others` runs.
+  void after_next_scan(std::function<void()> others) { after_scan_ = std::move(others); }
 
   Result<void> write(const store::EngineBatch& batch) override {
     if (broken_) return unreadable();
@@ -33,7 +37,12 @@ class FaultyEngine : public store::Engine {
     return engine_->get(family, key);
   }
   Result<void> scan(store::Family family, std::string_view from, const Visitor& visit) const override {
-    if (!broken_ && !fails(&failing_reads_)) return engine_->scan(family, from, visit);
+    if (!broken_ && !fails(&failing_reads_)) {
+      const std::function<void()> others = std::exchange(after_scan_, nullptr);
+      Result<void> scanned = engine_->scan(family, from, visit);
+      if (others) others();
+      return scanned;
+    }
     int readable = 2;  // rows before the one that cannot be read
     COX_RETURN_IF_ERROR(engine_->scan(family, from, [&](std::string_view key, std::string_view value) {
       return readable-- > 0 && visit(key, value);
@@ -66,6 +75,7 @@ class FaultyEngine : public store::Engine {
   std::uint64_t failing_flushes_ = 0;
   mutable std::uint64_t failing_reads_ = 0;
   bool broken_ = false;
+  mutable std::function<void()> after_scan_;
 };
 
 }  // namespace coxswain::simulation

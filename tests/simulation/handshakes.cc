@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "libs/store/membership/copy_check.h"
-#include "libs/store/peer/handshake.h"
+#include "libs/store/replica/format.h"
 #include "tests/simulation/world.h"
 
 namespace coxswain::simulation {
@@ -13,9 +13,9 @@ namespace {
 
 constexpr std::int64_t kMs = 1000;
 constexpr std::int64_t kMovedMs = 1500;  // 15 election time-outs, as in a real process
-constexpr const char* kDir = "/store";
-
-std::string address_of(raft::MemberId id) { return "machine-" + std::to_string(id) + ":1"; }
+// The only voter listens for others before it serves. They call it at least twice in this time.
+constexpr std::int64_t kListensUs = 600 * kMs;
+constexpr const char* kDir = Member::kDir;
 
 std::shared_ptr<store::MemoryDisk> copy_of(const std::shared_ptr<store::MemoryDisk>& disk) {
   auto copy = store::make_memory_disk();
@@ -44,25 +44,33 @@ bool forgets(const Error& error) {
 
 // ---- a machine ----
 
+std::string address_of(raft::MemberId id) { return "machine-" + std::to_string(id) + ":1"; }
+
 Result<void> Member::meet_company() {
   if (!outside_.handshakes()) return {};
   while (data_id_ == 0) data_id_ = random_.next();
+  if (cluster_.empty()) cluster_ = flags_.cluster.empty() ? std::to_string(data_id_) : flags_.cluster;
   const std::shared_ptr<store::Env> env(std::shared_ptr<void>(), &env_);
   Company company;
-  COX_ASSIGN_OR_RETURN(company.starts, store::Starts::begin(env, kDir, random_.next() | 1));
+  const std::uint64_t process = random_.next() | 1;
+  COX_ASSIGN_OR_RETURN(company.starts, store::Starts::begin(env, kDir, process));
   std::vector<store::MemberRecord> records;
   store::MemberCareOptions care;
-  std::set<raft::MemberId> founders;
-  for (const raft::MemberId id : initial_.voters) {
+  for (const raft::MemberId id : named_)
     records.push_back({id, store::MemberRole::kVoter, "", address_of(id), "", 0});
-    founders.insert(id);
-    if (id != id_) care.founders.insert(id);
-  }
+  const std::set<raft::MemberId> founders(flags_.initial.voters.begin(), flags_.initial.voters.end());
+  care.founders = founders;
+  care.founders.erase(id_);
   company.roster = std::make_shared<store::Roster>(std::move(records));
   const store::OwnLife& before = company.starts->life_then();
   if (before.refused_by != 0)
     company.roster->answered(before.refused_by, make_error(store::kOldCopy, before.refusal));
-  company.admission = std::make_unique<store::Admission>(std::move(founders), company.roster, company.starts);
+  company.peer.id = id_;
+  company.peer.cluster = cluster_;
+  company.peer.life = {data_id_, {0, process}, outside_.knowledge(id_).level, company.starts->before()};
+  company.peer.clock = &clock_;
+  COX_RETURN_IF_ERROR(
+      store::consult_membership(env_, kDir, founders, company.roster, company.starts, &company.peer));
   care.self = {id_,     store::MemberRole::kVoter, "member-" + std::to_string(id_), address_of(id_), "",
                data_id_};
   care.roster = company.roster;
@@ -80,7 +88,20 @@ Result<void> Member::meet_company() {
   care.before_change = [] {};
   company.care = std::make_unique<store::MemberCare>(std::move(care), *member_);
   company_ = std::move(company);
-  return {};
+  return check_log();
+}
+
+Result<void> Member::check_log() {
+  COX_RETURN_IF_ERROR(store::check_log_is_there(env_, kDir, company_->starts->life_then()));
+  return company_->starts->count_log(kLogDir);
+}
+
+// The member has started.
+void Member::begin_company() {
+  company_->care->start();
+  const bool listens = outside_.tells_story() && raft().role() == raft::Role::kLeader;
+  listens_until_us_ = listens ? outside_.now_us() + kListensUs : 0;
+  company_->starts->note_log();
 }
 
 void Member::history_changed(store::HistoryMark history) {
@@ -100,28 +121,39 @@ auto Member::at_the_door(Action action) {
   return result;
 }
 
-Result<store::DataLife> Member::introduce(raft::MemberId to) {
-  return at_the_door([this, to]() -> Result<store::DataLife> {
-    COX_ASSIGN_OR_RETURN(const store::Start start, company_->starts->introduce(to));
-    return store::DataLife{data_id_, start, outside_.knowledge(id_).level, company_->starts->before(),
-                           company_->roster->history()};
+Result<store::Hello> Member::introduce(raft::MemberId to) {
+  return at_the_door([this, to]() -> Result<store::Hello> {
+    const store::PeerOptions& peer = company_->peer;
+    COX_ASSIGN_OR_RETURN(const store::Start start, store::introduce(peer, to));
+    return store::make_hello(peer, to, store::Purpose::kMail, start, peer.version);
   });
 }
 
+Result<void> Member::greet(const store::Hello& hello) {
+  COX_RETURN_IF_ERROR(store::check_cluster(company_->peer, hello));
+  return at_the_door([&] { return store::admit_caller(company_->peer, hello); });
+}
+
 Result<void> Member::admit(raft::MemberId id, const store::DataLife& life, store::Contact contact) {
-  return at_the_door([&] { return company_->admission->admit(id, life, contact); });
+  return at_the_door([&] { return company_->peer.admit(id, life, contact); });
 }
 
 void Member::answered(raft::MemberId id, const Result<void>& outcome) {
   at_the_door([&] {
-    company_->admission->answered(id, outcome);
+    company_->peer.on_answer(id, outcome);
     return true;
   });
 }
 
 bool Member::knows_directory(raft::MemberId id) const { return company_->roster->knows_directory(id); }
 
-void Member::change_list(store::Txn txn) {
+bool Member::knows_address(raft::MemberId id) const {
+  return std::ranges::any_of(company_->roster->records(), [id](const store::MemberRecord& record) {
+    return record.id == id && record.role != store::MemberRole::kRemoved;
+  });
+}
+
+void Member::propose(store::Txn txn) {
   work([&] {
     std::vector<store::Member::Proposal> batch;
     batch.push_back({store::encode_txn(txn), [](const Result<store::TxnResult>&) {}});
@@ -129,12 +161,14 @@ void Member::change_list(store::Txn txn) {
   });
 }
 
-DiskCopy Member::copy_disk() const { return {env_.durable_files(), copy_of(disk_), data_id_}; }
+DiskCopy Member::copy_disk() const { return {env_.durable_files(), copy_of(disk_), data_id_, cluster_}; }
 
 void Member::replace_disk(const DiskCopy& copy) {
   env_.replace_files(copy.files);
   disk_ = copy.state == nullptr ? store::make_memory_disk() : copy_of(copy.state);
   data_id_ = copy.data_id;
+  cluster_ = copy.cluster;
+  lost_ = false;
   durable_.clear();
   copied_.reset();
   held_ = 0;
@@ -150,7 +184,7 @@ void Member::start_in_vain() {
 
 // Each member has a connection to each other one, or tries to get it.
 void World::call_others(raft::MemberId id) {
-  if (!handshakes_) return;
+  if (!handshakes()) return;
   for (const auto& [other, m] : members_) {
     if (other == id || !member(id)->up() || member(id)->stands_still()) continue;
     Line& line = lines_[{id, other}];
@@ -166,27 +200,18 @@ bool World::call(raft::MemberId from, raft::MemberId to, Line* line) {
   Member& caller = *member(from);
   Member& called = *member(to);
   if (!called.up() || called.stands_still() || !reachable(from, to) || !reachable(to, from)) return false;
-  const Result<store::DataLife> life = caller.introduce(to);
-  if (!life.ok() || !caller.up()) return false;
-  const store::Hello said{store::Purpose::kMail,
-                          "cluster",
-                          from,
-                          life->data_id,
-                          to,
-                          0,
-                          life->start,
-                          store::this_release().peer_version,
-                          life->level,
-                          life->before,
-                          life->history};
-  const store::Hello hello = store::decode_hello(store::encode_hello(said)).value();
-  const Result<void> welcome = called.admit(from, hello.life(), store::Contact::kCaller);
+  // Members of one cluster learn the addresses from each other's calls.
+  if (caller.cluster() != called.cluster() && !caller.knows_address(to)) return false;
+  const Result<store::Hello> said = caller.introduce(to);
+  if (!said.ok() || !caller.up()) return false;
+  const store::Hello hello = store::decode_hello(store::encode_hello(*said)).value();
+  const Result<void> welcome = called.greet(hello);
   if (!called.up()) return false;
-  Result<store::DataLife> own =
-      welcome.ok() ? called.introduce(from) : Result<store::DataLife>(welcome.error());
+  const Result<store::Hello> back =
+      welcome.ok() ? called.introduce(from) : Result<store::Hello>(welcome.error());
   if (!called.up()) return false;
-  const Result<store::DataLife> answer =
-      store::decode_welcome(store::encode_welcome(std::move(own), hello.version));
+  const Result<store::DataLife> own = back.ok() ? Result<store::DataLife>(back->life()) : back.error();
+  const Result<store::DataLife> answer = store::decode_welcome(store::encode_welcome(own, hello.version));
   const Result<void> known =
       answer.ok() ? caller.admit(to, *answer, store::Contact::kMutual) : Result<void>(answer.error());
   if (caller.up()) caller.answered(to, answer.ok() ? Result<void>() : Result<void>(answer.error()));
@@ -205,12 +230,13 @@ bool World::call(raft::MemberId from, raft::MemberId to, Line* line) {
 
 void World::check_refusal(raft::MemberId who, raft::MemberId by, const Error& error) const {
   if (!forgets(error) || who == forgetful_ || all_may_forget_) return;
+  if (strays_.contains(who) || strays_.contains(by)) return;
   fail("good data", "member " + std::to_string(who) + " has all its data, and member " + std::to_string(by) +
                         " refuses it: " + error.message);
 }
 
 bool World::lets_through(const Envelope& envelope) {
-  if (!handshakes_) return true;
+  if (!handshakes()) return true;
   const raft::Message& m = envelope.message;
   Line& line = lines_[{m.from, m.to}];
   Member& to = *member(m.to);
@@ -254,6 +280,8 @@ bool World::is_known_to_all(raft::MemberId id, std::uint64_t since_start) {
 bool World::may_forget(raft::MemberId id) {
   const Member* chief = leader();
   if (calm_ || chief == nullptr || forgetful_ != raft::kNoMember) return false;
+  // It would lead alone, and serve while it is cut off. stories.cc lets the others reach it.
+  if (member(id)->initial().voters.size() == 1) return false;
   const raft::Configuration& now = chief->raft().configuration();
   // A removal that is under way may make the group so small that it needs this member.
   for (const store::MemberRecord& record : store::read_members(chief->store().state().snapshot()).records)
@@ -353,7 +381,7 @@ void World::change_list() {
   ++summary_.changes;
   note("member " + std::to_string(change->record.id) + " is to have role " +
        std::to_string(static_cast<int>(change->record.role)));
-  chief->change_list(std::move(change->txn));
+  chief->propose(std::move(change->txn));
 }
 
 // The slow member answers, but the others commit without it.
@@ -369,7 +397,7 @@ void World::remove_beside_slow_voter() {
   note("remove " + std::to_string(leaves) + " while " + std::to_string(slow) + " is slow");
   disk_us_[slow] = 80 * kMs;
   at(600 * kMs, [this, slow] { disk_us_.erase(slow); });
-  chief->change_list(std::move(change->txn));
+  chief->propose(std::move(change->txn));
 }
 
 // The operator forgets --initial-cluster-state existing, so the new member begins as one of the first voters.
@@ -387,12 +415,13 @@ void World::add_with_wrong_flags() {
   flags.voters = now.voters;
   flags.voters.push_back(change->record.id);
   add_member(change->record.id, flags);
-  chief->change_list(std::move(change->txn));
+  chief->propose(std::move(change->txn));
 }
 
 // The operator may delete the directory of the removed member now. In runs without handshakes, changes are
 // proposed to the Raft core directly, which does not promise this.
-void World::voter_left(const raft::Entry& entry, const raft::Configuration& after) {
+void World::voter_left(raft::MemberId leader, const raft::Entry& entry, const raft::Configuration& after) {
+  if (strays_.contains(leader)) return;
   const auto holds = [&](raft::MemberId id) -> std::optional<bool> {
     return id == forgetful_ || member(id)->holds(entry.index, entry.term);
   };
@@ -414,7 +443,7 @@ void World::replace_forgetful() {
   Result<store::Replacement> plan = store::plan_replace(list, now, forgetful_);
   if (!plan.ok()) return;  // it is under way
   add_member(plan->change.record.id);
-  if (!plan->change.txn.ops.empty()) chief->change_list(std::move(plan->change.txn));
+  if (!plan->change.txn.ops.empty()) chief->propose(std::move(plan->change.txn));
 }
 
 // The last act: most members lose their disks at once. They must not begin an empty cluster beside a member

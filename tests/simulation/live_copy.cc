@@ -1,34 +1,40 @@
 // A late act of runs with handshakes: a copy of a running member is put back, and all members are restarted.
 // No member can recognise that copy. But one of them still has the writes, and it answers. The other two are
-// a majority, and must not elect each other.
+// a majority, and must not elect each other. In a story, there is an election between the copy and its
+// return, and the member with the writes may come too late.
 #include "tests/simulation/world.h"
 
 namespace coxswain::simulation {
+namespace {
+
+constexpr std::int64_t kMs = 1000;
+
+}  // namespace
 
 void World::put_live_copy_back() {
-  constexpr std::int64_t kMs = 1000;
   const raft::Configuration group = leader()->raft().configuration();
   if (group.voters.size() != 3 || !group.learners.empty()) return;
-  const raft::MemberId keeper = leader()->raft().id();
+  const raft::MemberId keeper = tells_story() ? any_of(group.voters) : leader()->raft().id();
   std::vector<raft::MemberId> others = group.voters;
   std::erase(others, keeper);
   if (others.size() != 2) return;
   const raft::MemberId copied = others[0], away = others[1];
-  const auto knows_commit = [&](raft::Index index) {
-    return member(keeper)->up() && member(keeper)->store().log().hard_state().commit >= index;
-  };
 
   note("copy the disk of " + std::to_string(copied) + ", which runs; cut off " + std::to_string(away));
   cut_ = {{away, keeper}, {keeper, away}, {away, copied}, {copied, away}};
   const DiskCopy copy = member(copied)->copy_disk();
   const std::uint64_t life = member(copied)->life();
+  if (tells_story()) elect_once_more(keeper, copied);
   const raft::Index later = member(keeper)->raft().last_index() + 5;
-  if (comes_true([&] { return knows_commit(later); }) && member(copied)->life() == life) {
+  // The end of an earlier accident may let the third member catch up.
+  if (comes_true([&] { return member(keeper)->known_commit() >= later; }, 2 * kMs) && member(away)->up() &&
+      member(away)->raft().last_index() < later && member(copied)->life() == life) {
     note("the power goes, and the copy is put back");
     witnesses_.clear();
     forget(copied, copy);
     member(keeper)->crash();
     member(away)->crash();
+    if (tells_story() && chance(0.6)) return return_to_forgetful_group(keeper, others);
     // The member with the writes loses every race of the election timers.
     no_ticks_until_[keeper] = now_ + 1500 * kMs;
     cut_ = {{away, copied}, {copied, away}};
@@ -37,6 +43,52 @@ void World::put_live_copy_back() {
   heal();
   wait_until_everything_works("the members after a copy was put back");
   forgetful_ = raft::kNoMember;
+}
+
+// Only these two reach each other.
+void World::elect_once_more(raft::MemberId one, raft::MemberId other) {
+  const raft::Term before = std::max(member(one)->raft().term(), member(other)->raft().term());
+  wait_for("another election", [&] {
+    Member* chief = leader();
+    if (chief == nullptr || chief->busy()) return false;
+    const raft::MemberId next = chief->raft().id() == one ? other : one;
+    if (chief->raft().term() > before) return true;
+    chief->control([next](raft::Raft& core) { (void)core.transfer_leadership(next); });
+    return false;
+  });
+}
+
+// The two others have elected a leader without the writes, which the store cannot prevent. The member that
+// has them must then stop, and keep them for force-alone.
+void World::return_to_forgetful_group(raft::MemberId keeper, const std::vector<raft::MemberId>& others) {
+  const raft::Index known = member(keeper)->known_commit();
+  const store::Revision needed =
+      checker_->last_revision([known](raft::Index index, raft::Term) { return index <= known; });
+  note("member " + std::to_string(keeper) + " has the writes, and stays away");
+  destroy(keeper);
+  heal();
+  for (const raft::MemberId id : others) make_stray(id);
+  hidden_ = strays_;
+  // Their log may be shorter than that of the keeper, or longer, or so long that it needs their whole state.
+  std::int64_t writes = chance(0.5) ? between(1, 20) : between(20, 200);
+  wait_for("the writes of the forgetful majority", [&] {
+    for (const raft::MemberId id : others) {
+      Member& m = *member(id);
+      if (!m.up() || m.busy() || m.raft().role() != raft::Role::kLeader) continue;
+      if (writes <= 0) return m.raft().committed() == m.raft().last_index();
+      m.propose(
+          {{}, {{store::Op::Type::kPut, "key-0", "stray-" + std::to_string(--writes), store::kNoSplice}}});
+    }
+    return false;
+  });
+  remembers_ = keeper;
+  switch_on(keeper);
+  if (!comes_true([this] { return has_objected_; }, 2 * kMs))
+    fail("forgotten data",
+         "member " + std::to_string(keeper) + " goes on beside members that lack its writes");
+  run_until(now_ + between(0, 300) * kMs);  // it is restarted, and stops again
+  force_alone(keeper, needed);
+  start_old_members(others);
 }
 
 }  // namespace coxswain::simulation

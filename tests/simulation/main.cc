@@ -19,6 +19,7 @@ namespace {
 
 std::uint64_t current_seed = 0;
 const char* planted_bug = "";
+bool only_stories = false;
 
 extern "C" void on_abort(int) {
   char line[160];
@@ -34,7 +35,7 @@ int run_seeds(std::uint64_t from, std::uint64_t count, bool verbose, bool quiet)
   Summary sum;
   for (current_seed = from; current_seed < from + count; ++current_seed) {
     try {
-      sum += run_seed(current_seed, verbose);
+      sum += only_stories ? run_story(current_seed, verbose) : run_seed(current_seed, verbose);
     } catch (const Violation& violation) {
       std::printf("%s%sseed %llu: %s\n", planted_bug, *planted_bug != 0 ? ": " : "",
                   static_cast<unsigned long long>(current_seed), violation.what());
@@ -47,11 +48,11 @@ int run_seeds(std::uint64_t from, std::uint64_t count, bool verbose, bool quiet)
         "seeds %llu to %llu: no violation in %.0f s of virtual time: %zu events, %zu writes, %zu reads, "
         "%zu unknown, %zu crashes, %zu partitions, %zu membership changes, %zu snapshots, "
         "%zu watched, %zu damages, %zu members lost by that, %zu quorums, %zu disks lost or set back, "
-        "%zu restores\n",
+        "%zu restores, %zu logs lost or cut, %zu members with other data, %zu times force-alone\n",
         static_cast<unsigned long long>(from), static_cast<unsigned long long>(from + count - 1),
         static_cast<double>(sum.virtual_ms) / 1000, sum.events, sum.writes, sum.reads, sum.unknown,
         sum.crashes, sum.partitions, sum.changes, sum.snapshots, sum.watched, sum.damages, sum.lost,
-        sum.unrepairable, sum.forgotten, sum.restores);
+        sum.unrepairable, sum.forgotten, sum.restores, sum.lost_logs, sum.strays, sum.forced);
   }
   return 0;
 }
@@ -86,6 +87,7 @@ pid_t try_mutant(raft::Mutant mutant, std::uint64_t known, std::uint64_t from, s
   std::fflush(stdout);
   const pid_t child = fork();
   if (child != 0) return child;
+  if (known != 0 && run_seeds(known, 1, false, true) != 0) _exit(0);  // it fails without the bug, too
   raft::plant(mutant);
   planted_bug = to_string(mutant);
   const bool found =
@@ -138,6 +140,7 @@ int main(int argc, char** argv) {
   line.add_option("--from", from, "the first seed").capture_default_str();
   line.add_option("--jobs", jobs, "processes").capture_default_str().range<std::uint64_t>(1, 256);
   line.add_flag("--verbose", verbose, "print what happens");
+  line.add_flag("--stories", only_stories, "run only the stories of operators, which every eighth seed has");
 #ifdef COXSWAIN_MUTANTS
   bool mutants = false;
   std::string mutant, known;

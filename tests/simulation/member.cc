@@ -42,23 +42,25 @@ bool loses_voter(const raft::Configuration& before, const raft::Configuration& a
 
 }  // namespace
 
-Member::Member(raft::MemberId id, const raft::Configuration& initial, Outside& outside, Checker& checker,
-               Random& random)
+Member::Member(raft::MemberId id, const Flags& flags, Outside& outside, Checker& checker, Random& random)
     : id_(id),
       outside_(outside),
-      checker_(checker),
+      checker_(&checker),
       random_(random),
-      initial_(initial),
+      flags_(flags),
+      named_(flags.initial.voters),
       clock_(outside),
       env_(random.next(), random.below(2) == 0 ? 64 : 512),
       disk_(store::make_memory_disk()) {}
 
 Member::~Member() = default;
 
-void Member::start(Time time) {
-  COX_CHECK(!up() && !lost_);
-  engine_ = std::make_shared<FaultyEngine>(disk_);
-  engine_->fail_reads(std::exchange(failing_reads_, 0));
+void Member::set_flags(const Flags& flags) {
+  flags_ = flags;
+  named_ = flags.initial.voters;
+}
+
+store::MemberOptions Member::draw_options(Time time) {
   store::MemberOptions options;
   options.raft.id = id_;
   options.raft.seed = random_.next();
@@ -70,13 +72,14 @@ void Member::start(Time time) {
 #ifdef COXSWAIN_MUTANTS
   options.raft.heeds_commits = outside_.handshakes();  // only these runs need it
   // No planted bug concerns closing records. Their writes would change the runs that mutants.txt names.
-  options.close_log_segments = false;
+  options.close_log_segments = outside_.tells_story();
 #else
   // Terms that begin with the time, mixed with the consecutive ones of earlier releases. Planted bugs of
   // elections need equal terms.
   options.term_step_ms = options.raft.seed % 2 == 0 ? 100 : 0;
 #endif
-  options.initial = initial_;
+  if (outside_.tells_story()) options.term_step_ms = 100;
+  options.initial = flags_.initial;
   options.level = outside_.knowledge(id_).level;
   options.first_level = outside_.knowledge(id_).first_level;
   if (outside_.knowledge(id_).histories)
@@ -100,6 +103,14 @@ void Member::start(Time time) {
   options.checks.scrub_ms = 100 + static_cast<std::int64_t>(random_.below(200));
   options.checks.scrub_step_ms = 5;
   options.checks.scrub_entries = 1 + random_.below(4);
+  return options;
+}
+
+void Member::start(Time time) {
+  COX_CHECK(!up() && !lost_);
+  engine_ = std::make_shared<FaultyEngine>(disk_);
+  engine_->fail_reads(std::exchange(failing_reads_, 0));
+  store::MemberOptions options = draw_options(time);
   const bool small_disk = options.raft.seed % 64 == 0;  // few: known seeds should stay useful
   member_ = std::make_unique<store::Member>(std::move(options), static_cast<store::MemberHost&>(*this));
   if (small_disk) member_->set_most_old_bytes(2000);
@@ -117,13 +128,13 @@ void Member::start(Time time) {
   working_ = false;
   if (!started.ok()) return refuse(started.error().message);
   check_fall_back();
-  if (company_.has_value()) company_->care->start();
+  if (company_.has_value()) begin_company();
   planted_ = Damage::kNone;  // it reads everything it has when it starts: no bit of it is wrong
   if (outside_.verbose()) note("starts at entry " + std::to_string(member_->applied().index));
 }
 
 void Member::refuse(const std::string& why) {
-  checker_.on_distrust(id_, why);
+  checker_->on_distrust(id_, why);
   if (outside_.verbose()) outside_.note("member " + std::to_string(id_) + " refuses to start: " + why);
   lost_ = true;
   planted_ = Damage::kNone;
@@ -211,9 +222,8 @@ void Member::work(const std::function<void()>& what) {
   written_us_ = 0;
   what();
   if (bad_image_->exchange(false)) member_->report_corruption("what is stored is not what was applied");
-  if (!member_->damage().empty()) checker_.on_distrust(id_, member_->damage());
-  if (member_->raft().group_forgot())
-    fail("committed entries stay", "member " + std::to_string(id_) + " has others than its leader");
+  if (!member_->damage().empty()) checker_->on_distrust(id_, member_->damage());
+  if (member_->raft().group_forgot()) outside_.found_forgetful_group(id_, "it has others than its leader");
   if (env_.crashed() || member_->health() == store::Health::kStopped) {
     return fall();  // in the middle of something
   }
@@ -326,14 +336,14 @@ void Member::flush(std::uint64_t life) {
 void Member::health_changed(store::Health health, const std::string& reason) {
   check_release(reason);
   if (reason.find("forgotten what they acknowledged") != std::string::npos)
-    fail("committed entries stay", reason);
+    outside_.found_forgetful_group(id_, reason);
   if (outside_.verbose()) note("health " + std::to_string(static_cast<int>(health)) + ": " + reason);
 }
 
 void Member::noticed(const std::string& what) {
   if (outside_.verbose()) note("notices: " + what);
   if (copy_spoiled_ && what.find("keeps its own") != std::string::npos) return;
-  checker_.on_alarm(what);
+  checker_->on_alarm(what);
 }
 
 void Member::stored(const std::vector<raft::Entry>& entries) {
@@ -342,7 +352,7 @@ void Member::stored(const std::vector<raft::Entry>& entries) {
     durable_.erase(durable_.lower_bound(entry.index), durable_.end());
     durable_[entry.index] = entry.term;
     const std::optional<raft::Term> before = member_->log().term(entry.index - 1);
-    if (before.has_value()) checker_.on_stored(entry, *before);
+    if (before.has_value()) checker_->on_stored(entry, *before);
   }
 }
 
@@ -351,7 +361,7 @@ void Member::applied(const raft::Entry& entry, const store::State::Plan& plan) {
   if (entry.kind == raft::EntryKind::kConfiguration) {
     if (outside_.verbose()) note("takes on " + describe(members));
     if (raft().role() == raft::Role::kLeader && loses_voter(raft().configuration(), members))
-      outside_.voter_left(entry, members);
+      outside_.voter_left(id_, entry, members);
   }
   const store::State::Snapshot now = member_->state().snapshot();
   hash_ ^= revisions_hash_;
@@ -361,14 +371,14 @@ void Member::applied(const raft::Entry& entry, const store::State::Plan& plan) {
     if (event->previous != nullptr) hash_ ^= hash_of(*event->previous);
     if (event->type == store::Event::Type::kPut) hash_ ^= hash_of(*event->entry);
   }
-  checker_.on_write(plan.events);
+  checker_->on_write(plan.events);
   for (const auto& [marked, check] : member_->applied().checks.marked())
-    checker_.on_distrust(marked, "member " + std::to_string(id_) + " marks it");
+    checker_->on_distrust(marked, "member " + std::to_string(id_) + " marks it");
   if (outside_.verbose())
     note("applies " + std::to_string(entry.index) + " of term " + std::to_string(entry.term));
   // What a damaged value was before is not known here.
   if (planted_ != Damage::kValueInMemory)
-    checker_.on_applied(member_->raft(), entry, hash_ ^ hash_of(members));
+    checker_->on_applied(member_->raft(), entry, hash_ ^ hash_of(members), now.revision);
 }
 
 void Member::installed(const store::Applied& applied) {
@@ -385,11 +395,13 @@ void Member::take_state() {
   const store::Applied& applied = member_->applied();
   hash_ = hash_of(member_->state(), applied.sessions);
   revisions_hash_ = hash_of(applied.revision, applied.compacted, applied.sessions);
-  checker_.on_state(id_, applied.index, hash_ ^ hash_of(applied.configuration));
+  checker_->on_state(id_, applied.index, hash_ ^ hash_of(applied.configuration));
 }
 
+bool Member::takes_requests() const { return up() && !busy() && outside_.now_us() >= listens_until_us_; }
+
 bool Member::write(std::size_t operation, const store::Txn& txn, std::string value) {
-  if (!up() || busy()) return false;
+  if (!takes_requests()) return false;
   work([&] {
     std::vector<store::Member::Proposal> batch;
     batch.push_back({store::encode_txn(txn),
@@ -415,7 +427,7 @@ bool Member::write(std::size_t operation, const store::Txn& txn, std::string val
 }
 
 bool Member::read(std::size_t operation, const std::string& key) {
-  if (!up() || busy() || member_->raft().leader() == raft::kNoMember) return false;
+  if (!takes_requests() || member_->raft().leader() == raft::kNoMember) return false;
   work([&] {
     member_->read_barrier([this, operation, key](const Result<void>& ready) {
       if (!ready.ok()) return outside_.finished(operation, false, 0, false, "");
@@ -444,13 +456,14 @@ void Member::note(const std::string& what) const {
 
 void Member::moved() {
   if (member_->raft().role() != raft::Role::kFollower)
-    checker_.on_candidate(member_->raft(), member_->log().changes());
+    checker_->on_candidate(member_->raft(), member_->log().changes());
   if (checked_life_ != life_) {
     checked_life_ = life_;
     check_disk();
   }
   if (member_->raft().role() == raft::Role::kLeader) watch_leader();
   configuration_before_ = member_->raft().configuration();
+  known_commit_ = member_->log().hard_state().commit;
 }
 
 void Member::watch_leader() {
@@ -461,7 +474,7 @@ void Member::watch_leader() {
     led_ = raft.term();
     if (outside_.verbose()) note("leads, last entry " + std::to_string(raft.last_index()));
     reported_commit_ = raft.committed();
-    checker_.on_leader(raft);
+    checker_->on_leader(raft);
     outside_.leads(id_);
   }
   if (raft.committed() > reported_commit_) {

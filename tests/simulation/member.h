@@ -13,8 +13,8 @@
 #include "libs/common/base/clock.h"
 #include "libs/store/env/fault_env.h"
 #include "libs/store/member/member.h"
-#include "libs/store/membership/admission.h"
 #include "libs/store/membership/member_care.h"
+#include "libs/store/peer/greeting.h"
 #include "tests/simulation/checker.h"
 #include "tests/simulation/faulty_engine.h"
 
@@ -33,6 +33,13 @@ struct DiskCopy {
   store::FaultEnv::Files files;
   std::shared_ptr<store::MemoryDisk> state;
   std::uint64_t data_id = 0;
+  std::string cluster;
+};
+
+// What the operator starts a member with.
+struct Flags {
+  raft::Configuration initial;  // empty: it joins
+  std::string cluster;          // empty: it begins alone, and each empty directory gets a random id
 };
 
 // What a process knows of the other members, in runs with handshakes (handshakes.cc). As in a real process
@@ -40,7 +47,7 @@ struct DiskCopy {
 struct Company {
   std::shared_ptr<store::Roster> roster;
   std::shared_ptr<store::Starts> starts;
-  std::unique_ptr<store::Admission> admission;
+  store::PeerOptions peer;
   std::unique_ptr<store::MemberCare> care;
 };
 
@@ -52,6 +59,9 @@ enum class Damage {
   kRow,            // of the engine, on disk
   kLog,            // a record that was durable before others were written
 };
+
+// What can happen to the files of a log while its member is off (lost_logs.cc).
+enum class LogLoss { kAllFiles, kNewestFile, kEndOfFile, kOldCopy };
 
 // What the release of a member knows (libs/store/release.h).
 struct Knowledge {
@@ -75,21 +85,24 @@ class Outside {  // what a machine can do to the world
   virtual void damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) = 0;  // on their way
   virtual bool spoils_copy() = 0;  // a disk damages a state that has just arrived there
   virtual Knowledge knowledge(raft::MemberId id) const = 0;
-  virtual bool handshakes() const = 0;          // members ask each other who they are
+  virtual bool handshakes() const = 0;   // members ask each other who they are
+  virtual bool tells_story() const = 0;  // stories.cc
+  // It stops because its leader lacks writes that it knows to be committed.
+  virtual void found_forgetful_group(raft::MemberId id, const std::string& said) = 0;
   virtual void removed(raft::MemberId id) = 0;  // it knows that it is a member no more, and ends
   virtual void fell(raft::MemberId id) = 0;     // it has crashed or stopped; start() it again
   virtual void leads(raft::MemberId id) = 0;
   virtual void committed(raft::MemberId id, raft::Index index) = 0;
   // The leader applies this entry, which takes a vote away and leaves the voters of `after`.
-  virtual void voter_left(const raft::Entry& entry, const raft::Configuration& after) = 0;
+  virtual void voter_left(raft::MemberId leader, const raft::Entry& entry,
+                          const raft::Configuration& after) = 0;
   virtual void finished(std::size_t operation, bool done, store::Revision revision, bool wrote,
                         std::string value) = 0;
 };
 
 class Member : private store::MemberHost {
  public:
-  Member(raft::MemberId id, const raft::Configuration& initial, Outside& outside, Checker& checker,
-         Random& random);
+  Member(raft::MemberId id, const Flags& flags, Outside& outside, Checker& checker, Random& random);
   ~Member() override;
 
   bool up() const { return member_ != nullptr; }
@@ -97,20 +110,29 @@ class Member : private store::MemberHost {
   const raft::Raft& raft() const { return member_->raft(); }
   const store::Member& store() const { return *member_; }
   std::uint64_t life() const { return life_; }
-  const raft::Configuration& initial() const { return initial_; }
+  const raft::Configuration& initial() const { return flags_.initial; }
+  void set_flags(const Flags& flags);  // for its next start
+  void set_checker(Checker& checker) { checker_ = &checker; }
   store::FaultEnv& disk() { return env_; }
   FaultyEngine& engine() { return *engine_; }
   // The state before the last step: what was counted in this step was counted by it, or by the present one.
   const raft::Configuration& configuration_before() const { return configuration_before_; }
-  bool holds(raft::Index index, raft::Term term) const;    // on disk
-  bool would_replace(const raft::Message& message) const;  // other entries than are there
+  bool holds(raft::Index index, raft::Term term) const;       // on disk
+  raft::Index known_commit() const { return known_commit_; }  // as its log says, also while it is off
+  bool would_replace(const raft::Message& message) const;     // other entries than are there
 
   // Damages it now; false: there is nothing to damage. Whatever was damaged before counts as found or gone.
   bool plant(Damage damage);
   Damage planted() const { return planted_; }
   bool lost() const { return lost_; }  // it refuses to start, for good
 
-  void restore(const Snapshot& snapshot);  // before its first start (restores.cc)
+  // Of a machine that is off: its directory is replaced (restores.cc). force_alone() returns what it has
+  // taken.
+  void restore(const Snapshot& snapshot, std::vector<store::MemberRecord> removed = {});
+  Snapshot force_alone();
+  // Of a machine that is off. `earlier` has the files of an earlier time. False: that cannot happen to this
+  // log.
+  bool lose_log(LogLoss loss, const store::FaultEnv::Files& earlier);
 
   enum class Time { kByChance, kAhead, kRight };  // what the clock of a new process shows
   void start(Time time = Time::kByChance);        // after the world knows it
@@ -132,15 +154,21 @@ class Member : private store::MemberHost {
   // end.
   bool stands_still() const { return paused_; }
   std::uint64_t data_id() const { return data_id_; }
-  Result<store::DataLife> introduce(raft::MemberId to);
+  const std::string& cluster() const { return cluster_; }
+  bool knows_address(raft::MemberId id) const;
+  Result<store::Hello> introduce(raft::MemberId to);
+  Result<void> greet(const store::Hello& hello);
   Result<void> admit(raft::MemberId id, const store::DataLife& life, store::Contact contact);
   void answered(raft::MemberId id, const Result<void>& outcome);
   bool knows_directory(raft::MemberId id) const;  // whether its connections know what data that one has
-  void change_list(store::Txn txn);               // of members: what an operator asks for
+  void propose(store::Txn txn);                   // no client waits for it
   // Of a machine that is off, the second one.
   DiskCopy copy_disk() const;
   void replace_disk(const DiskCopy& copy);
   void start_in_vain();  // the process ends before it has spoken with another member
+
+  static constexpr const char* kDir = "/store";
+  static constexpr const char* kLogDir = "/store/raft";
 
   // Something is done to the core.
   template <typename Action>
@@ -152,7 +180,6 @@ class Member : private store::MemberHost {
   }
 
  private:
-  static constexpr const char* kLogDir = "/log";
   static constexpr std::size_t kLogSegmentBytes = 2048;
 
   // MemberHost
@@ -181,7 +208,11 @@ class Member : private store::MemberHost {
 
   void work(const std::function<void()>& what);
   void tick_once();
+  store::MemberOptions draw_options(Time time);
+  bool takes_requests() const;
   Result<void> meet_company();
+  Result<void> check_log();
+  void begin_company();
   template <typename Action>
   auto at_the_door(Action action);
   void fall();
@@ -205,13 +236,16 @@ class Member : private store::MemberHost {
 
   const raft::MemberId id_;
   Outside& outside_;
-  Checker& checker_;
+  Checker* checker_;
   Random& random_;
-  const raft::Configuration initial_;
+  Flags flags_;
+  std::vector<raft::MemberId> named_;  // by its flags; force-alone changes only what the directory says
   WorldClock clock_;
   store::FaultEnv env_;
   std::shared_ptr<store::MemoryDisk> disk_;
   std::uint64_t data_id_ = 0;
+  std::string cluster_;
+  std::int64_t listens_until_us_ = 0;
   std::shared_ptr<FaultyEngine> engine_;
   std::unique_ptr<store::Member> member_;
   std::optional<Company> company_;
@@ -234,13 +268,16 @@ class Member : private store::MemberHost {
   std::uint64_t hash_ = 0;                     // of the state, whatever way led there...
   std::uint64_t revisions_hash_ = 0;           // ...and the share of its revisions
   std::map<raft::Index, raft::Term> durable_;  // behind held_
-  raft::Index held_ = 0;                       // everything up to here is in the state
+  raft::Index known_commit_ = 0;
+  raft::Index held_ = 0;  // everything up to here is in the state
   std::optional<store::RaftLog::Origin>
       copied_;  // the latest copy of a state, until check_fall_back() has tried it
   raft::Term led_ = 0;
   raft::Index reported_commit_ = 0;
   raft::Configuration configuration_before_;
 };
+
+std::string address_of(raft::MemberId id);
 
 // Flips a bit that counts in one of the rows of a state; null: there is none.
 store::EngineWrite* choose_row(std::vector<store::EngineBatch>* batches, Random& random);

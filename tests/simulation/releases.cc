@@ -17,6 +17,10 @@ void World::draw_releases() {
     mixed_ = false;
     histories_ = true;
   }
+  if (tells_story()) {
+    mixed_ = histories_ = clock_goes_back_ = false;
+    handshakes_ = true;
+  }
   for (raft::MemberId id = 1; mixed_ && id <= 8; ++id)
     if (random->unit() < 0.7) older_.insert(id);
 }
@@ -33,7 +37,7 @@ void World::begin_badly() {
 Knowledge World::knowledge(raft::MemberId id) const {
   const store::Level newest = store::this_release().level;
   return {older_.count(id) > 0 ? store::kFirstLevel : newest, mixed_ ? store::kFirstLevel : newest,
-          histories_ || handshakes_};
+          histories_ || handshakes()};
 }
 
 // The upgrade comes a step later, because the caller may still be using that member.

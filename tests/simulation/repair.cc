@@ -29,7 +29,7 @@ void World::plant_damage() {
 
 void World::damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) {
   if (calm_ || !damage_ || !chance(0.05) || choose_row(rows, *random_) == nullptr) return;
-  checker_.on_damage(from);
+  checker_->on_damage(from);
   note("damage a state of " + std::to_string(from) + " on its way");
   ++summary_.damages;
 }

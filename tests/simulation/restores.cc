@@ -6,14 +6,16 @@
 
 #include "libs/common/base/check.h"
 #include "libs/store/backup/restored_state.h"
+#include "libs/store/backup/survivor.h"
+#include "libs/store/replica/format.h"
 #include "tests/simulation/world.h"
 
 namespace coxswain::simulation {
 namespace {
 
 constexpr std::uint64_t kSeedsPerRestore = 50;
+constexpr std::uint64_t kSeedsPerStory = 8;
 constexpr std::int64_t kDayMs = 86'400'000;
-constexpr std::int64_t kIn2027Ms = 1'800'000'000'000;
 constexpr std::int64_t kIn2023Ms = 1'700'000'000'000;  // what a clock without a battery may show
 
 class Operator {
@@ -86,18 +88,48 @@ Summary run_seed(std::uint64_t seed, bool verbose) {
   World first(seed, verbose);
   Summary sum = first.run();
   if (seed % kSeedsPerRestore == 0) Operator(seed, verbose).restore_often(first.checker(), &sum);
-  return sum;
+  return sum += run_story(seed, verbose);
 }
 
-void Member::restore(const Snapshot& snapshot) {
+Summary run_story(std::uint64_t seed, bool verbose) {
+  if (seed % kSeedsPerStory != 1) return {};
+  const std::uint64_t number = seed / kSeedsPerStory, stories = static_cast<std::uint64_t>(Story::kCount) - 1;
+  return World(seeded_random(seed)->next(), verbose, nullptr, static_cast<Story>(1 + number % stories)).run();
+}
+
+void Member::restore(const Snapshot& snapshot, std::vector<store::MemberRecord> removed) {
+  replace_disk({});
   store::RestoredState state(store::open_memory_engine(disk_), snapshot.revision);
   for (const store::EntryPtr& entry : snapshot.entries) COX_CHECK(state.take(*entry).ok());
   store::RestoredGroup group;
-  group.voters = initial_.voters;
+  group.voters = flags_.initial.voters;
+  group.removed = std::move(removed);
   group.bump_revision = 1'000'000'000;
   group.random = std::to_string(random_.next());
   group.unix_ms = clock_.unix_ms();
   COX_CHECK(state.finish(group, {&env_, kLogDir, kLogSegmentBytes}).ok());
+  if (outside_.handshakes() && group.voters.size() > 1)
+    COX_CHECK(store::note_restored_group(env_, kDir).ok());
+}
+
+// As libs/store/backup/force_alone.cc does it.
+Snapshot Member::force_alone() {
+  store::State state;
+  const Result<store::Applied> applied =
+      store::read_survivor(store::open_memory_engine(disk_), {&env_, kLogDir, kLogSegmentBytes}, &state);
+  if (!applied.ok()) fail("way out", "force-alone fails: " + applied.error().message);
+  const store::State::Snapshot now = state.snapshot();
+  store::RangeResult all;
+  store::read_range(now.index, {}, {}, &all);
+  const Snapshot snapshot{applied->revision, all.entries};
+  store::OwnHistory history;
+  history.applied(now.index);
+  const std::string former = store::former_cluster_text(cluster_, history.mark());
+  flags_ = {{{id_}}, "after-" + cluster_};
+  restore(snapshot, store::removed_beside_survivor(id_, address_of(id_), {}, store::read_members(now).records,
+                                                   applied->configuration));
+  COX_CHECK(store::note_former_cluster(env_, kDir, former).ok());
+  return snapshot;
 }
 
 // A watcher that has seen revision `position` before the restore must be told to list again. It may wait

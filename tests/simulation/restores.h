@@ -12,6 +12,8 @@ namespace coxswain::simulation {
 
 struct Summary;
 
+inline constexpr std::int64_t kIn2027Ms = 1'800'000'000'000;
+
 struct Snapshot {
   store::Revision revision = 0;
   std::vector<store::EntryPtr> entries;
@@ -24,7 +26,9 @@ struct Restoration {
   std::vector<store::Revision> watched;  // watchers of earlier worlds try to continue after these revisions
 };
 
-// Runs the world of this seed. For some seeds, restored worlds follow it. Throws Violation.
+// Runs the world of this seed. For some seeds, restored worlds follow it, or one with a story (stories.cc).
+// Throws Violation.
 Summary run_seed(std::uint64_t seed, bool verbose);
+Summary run_story(std::uint64_t seed, bool verbose);  // only that world, if the seed has one
 
 }  // namespace coxswain::simulation

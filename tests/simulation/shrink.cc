@@ -9,13 +9,12 @@ namespace coxswain::simulation {
 namespace {
 
 constexpr std::int64_t kMs = 1000;
-constexpr std::int64_t kStepUs = 200;  // shorter than a write to the disk
 constexpr std::int64_t kPatienceUs = 5000 * kMs;
 
 }  // namespace
 
-bool World::comes_true(const std::function<bool()>& what) {
-  for (const std::int64_t end = now_ + kPatienceUs; now_ < end; run_until(now_ + kStepUs))
+bool World::comes_true(const std::function<bool()>& what, std::int64_t step_us) {
+  for (const std::int64_t end = now_ + kPatienceUs; now_ < end; run_until(now_ + step_us))
     if (what()) return true;
   return false;
 }
@@ -108,7 +107,7 @@ void World::shrink() {
 void World::wait_until_everything_works(const std::string& who) {
   const std::size_t first = operations_.size();
   wrote_.clear();  // each member must do a write again, so the clients must send it one
-  if (!comes_true([&] { return everything_works(first); })) fail_progress(who + " cannot go on");
+  if (!comes_true([&] { return everything_works(first); }, 10 * kMs)) fail_progress(who + " cannot go on");
 }
 
 }  // namespace coxswain::simulation

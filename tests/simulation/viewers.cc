@@ -13,7 +13,7 @@ constexpr std::int64_t kMs = 1000;
 bool World::connect(Viewer* viewer) {
   viewer->at = any_member();
   Member& m = *member(viewer->at);
-  if (!m.up() || m.store().health() == store::Health::kStopped) return false;
+  if (!m.up() || m.store().health() == store::Health::kStopped || strays_.contains(viewer->at)) return false;
   if (viewer->position == 0) viewer->position = m.store().state().snapshot().revision;
   if (viewer->position == 0) return false;
   auto watcher = m.store().hub()->watch(viewer->prefix, viewer->position);
@@ -46,7 +46,7 @@ void World::view(std::size_t index) {
   if (viewer.woken != nullptr && !*viewer.woken && !batch->events.empty())
     fail("watch", "a watcher of \"" + viewer.prefix + "\" was not woken for revision " +
                       std::to_string(batch->events.front()->revision));
-  checker_.check_watch(viewer.prefix, viewer.position, *batch);
+  checker_->check_watch(viewer.prefix, viewer.position, *batch);
   viewer.position = batch->progress;
   summary_.watched += batch->events.size();
   viewer.woken.reset();
@@ -56,8 +56,9 @@ void World::view(std::size_t index) {
 }
 
 void World::read_history() {
-  const Member& m = *member(any_member());
-  if (!m.up() || m.store().health() != store::Health::kServing) return;
+  const raft::MemberId id = any_member();
+  const Member& m = *member(id);
+  if (!m.up() || strays_.contains(id) || m.store().health() != store::Health::kServing) return;
   const store::State::Snapshot now = m.store().state().snapshot();
   const store::Revision oldest = std::max<store::Revision>(now.compacted, 1);
   if (oldest > now.revision) return;
@@ -68,7 +69,7 @@ void World::read_history() {
                                        found.error().code == ErrorCode::kIo);  // the disk cannot be read
   if (refused) return;
   if (!found.ok()) fail("history", found.error().message);
-  checker_.check_history_read(key, revision, *found);
+  checker_->check_history_read(key, revision, *found);
 }
 
 }  // namespace coxswain::simulation

@@ -29,11 +29,14 @@ Summary& Summary::operator+=(const Summary& other) {
   unrepairable += other.unrepairable;
   forgotten += other.forgotten;
   restores += other.restores;
+  lost_logs += other.lost_logs;
+  strays += other.strays;
+  forced += other.forced;
   return *this;
 }
 
-World::World(std::uint64_t seed, bool verbose, const Restoration* restoration)
-    : seed_(seed), verbose_(verbose), restoration_(restoration), random_(seeded_random(seed)) {
+World::World(std::uint64_t seed, bool verbose, const Restoration* restoration, Story story)
+    : seed_(seed), verbose_(verbose), restoration_(restoration), story_(story), random_(seeded_random(seed)) {
   draw_releases();
   const std::uint64_t sizes[] = {1, 3, 3, 3, 5, 5, 7};
   raft::Configuration configuration;
@@ -44,10 +47,13 @@ World::World(std::uint64_t seed, bool verbose, const Restoration* restoration)
   if (handshakes_)
     configuration = {seed_ % 3 == 0 ? std::vector<raft::MemberId>{1, 2, 3, 4, 5}
                                     : std::vector<raft::MemberId>{1, 2, 3}};
-  if (restoration_ != nullptr) checker_.on_restore(restoration_->snapshot);
+  const bool alone = story == Story::kLoneFounder || (story == Story::kOldSoleVoter && chance(0.5));
+  if (alone) configuration = {{1}};
+  without_group_ = story == Story::kLoneFounder && chance(0.5);
+  const Flags flags{configuration, alone ? "" : "first"};
+  if (restoration_ != nullptr) checker_->on_restore(restoration_->snapshot);
   for (const raft::MemberId id : configuration.members()) {
-    members_[id] =
-        std::make_unique<Member>(id, configuration, static_cast<Outside&>(*this), checker_, *random_);
+    members_[id] = std::make_unique<Member>(id, flags, static_cast<Outside&>(*this), *checker_, *random_);
     if (restoration_ != nullptr) members_[id]->restore(restoration_->snapshot);
     members_[id]->start();
     tick_us_[id] = between(kTickUs * 8 / 10, kTickUs * 12 / 10);
@@ -69,6 +75,11 @@ World::World(std::uint64_t seed, bool verbose, const Restoration* restoration)
 }
 
 World::~World() = default;
+
+std::int64_t World::first_unix_ms() const {
+  if (restoration_ != nullptr) return restoration_->unix_ms;
+  return tells_story() ? kIn2027Ms : 0;
+}
 
 std::int64_t World::between(std::int64_t low, std::int64_t high) {
   return low + static_cast<std::int64_t>(random_->below(static_cast<std::uint64_t>(high - low + 1)));
@@ -100,13 +111,14 @@ Summary World::run() {
   for (std::size_t viewer = 0; viewer < viewers_.size(); ++viewer)
     at(between(0, 50 * kMs), [this, viewer] { view(viewer); });
   for (std::size_t viewer = 0; viewer < old_viewers_.size(); ++viewer) view_from_before(viewer);
+  if (without_group_) begin_without_group();
   at(between(100 * kMs, 400 * kMs), [this] { accident(); });
   begin_badly();
   if (clock_goes_back_) at(between(300 * kMs, 1200 * kMs), [this] { set_clock_back(); });
-  run_until(between(2000, 5000) * kMs);
+  run_until(now_ + (tells_story() ? between(500, 2500) : between(2000, 5000)) * kMs);
   calm_ = true;
   settle();
-  checker_.check_history(operations_);
+  check_clients();
   summary_.virtual_ms = now_ / kMs;
   for (const auto& [id, m] : members_) summary_.lost += m->lost() ? 1 : 0;
   for (const Operation& op : operations_) {
@@ -115,6 +127,10 @@ Summary World::run() {
       ++(op.kind == Operation::Kind::kRead ? summary_.reads : summary_.writes);
   }
   return summary_;
+}
+
+void World::check_clients() const {
+  checker_->check_history(std::span(operations_).subspan(first_of_cluster_));
 }
 
 raft::MemberId World::any_member() {
@@ -126,7 +142,7 @@ raft::MemberId World::any_member() {
 Member* World::leader() {
   Member* best = nullptr;
   for (auto& [id, member] : members_) {
-    if (!member->up() || member->raft().role() != raft::Role::kLeader) continue;
+    if (!member->up() || member->raft().role() != raft::Role::kLeader || strays_.contains(id)) continue;
     if (best == nullptr || member->raft().term() > best->raft().term()) best = member.get();
   }
   return best;
@@ -158,7 +174,7 @@ void World::watch_leaders(raft::MemberId id) {
     return silent <= kStepDownUs;
   };
   if (raft::count_votes(m.raft().configuration(), heard_lately) == raft::Vote::kWon) return;
-  checker_.on_leader_cut_off(id, silent_us / kMs);
+  checker_->on_leader_cut_off(id, silent_us / kMs);
 }
 
 // ---- the network and the disks ----
@@ -230,6 +246,7 @@ void World::leads(raft::MemberId id) {
 }
 
 void World::committed(raft::MemberId id, raft::Index index) {
+  if (strays_.contains(id)) return;
   const raft::Raft& leader = member(id)->raft();
   const std::optional<raft::Term> term = leader.log().term(index);
   if (term != leader.term()) return;  // learnt, not counted
@@ -237,7 +254,13 @@ void World::committed(raft::MemberId id, raft::Index index) {
   // A member may lose its disk after it has confirmed an entry, and before that is counted.
   for (const auto& [other, m] : members_)
     if (m->holds(index, *term) || other == forgetful_) holders.push_back(other);
-  checker_.on_commit(leader, member(id)->configuration_before(), index, holders);
+  checker_->on_commit(leader, member(id)->configuration_before(), index, holders);
+}
+
+void World::found_forgetful_group(raft::MemberId id, const std::string& said) {
+  has_objected_ = has_objected_ || id == remembers_;
+  if (id != remembers_ && !strays_.contains(id))
+    fail("committed entries stay", "member " + std::to_string(id) + " stops: " + said);
 }
 
 // ---- the end: everything is repaired, and then everything must work ----
@@ -264,14 +287,15 @@ void World::settle() {
   const std::int64_t end = now_ + kLearnUs;
   while (now_ < end) {
     run_until(now_ + 50 * kMs);
-    replace_lost();
+    if (!handshakes_) replace_lost();
     replace_forgetful();
     if (!everything_works(before) || forgetful_ != raft::kNoMember) continue;
+    if (tells_story()) return tell_story();
     if (handshakes_) put_live_copy_back();
     if (handshakes_) return lose_most_disks();
     return damage_ ? void() : shrink();
   }
-  if (!repairable()) {
+  if (!handshakes_ && !repairable()) {
     ++summary_.unrepairable;
     return;
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -32,17 +33,33 @@ struct Summary {
   std::size_t unrepairable = 0;  // runs in which a quorum was lost by that
   std::size_t forgotten = 0;     // disks that were lost, or set back
   std::size_t restores = 0;
+  std::size_t lost_logs = 0;
+  std::size_t strays = 0;  // members that ran with other data beside the cluster
+  std::size_t forced = 0;  // times that a member went on alone
 
   Summary& operator+=(const Summary& other);
+};
+
+// What follows the accidents of a run with an operator (stories.cc).
+enum class Story {
+  kNone,
+  kOldSoleVoter,
+  kLoneFounder,
+  kElectionAfterCopy,
+  kLostMajority,
+  kRestoreBesideOldData,
+  kSlowWatcher,
+  kCount,
 };
 
 class World : private Outside {
  public:
   // `restoration` must outlive the world. Null: its members begin empty.
-  World(std::uint64_t seed, bool verbose, const Restoration* restoration = nullptr);
+  World(std::uint64_t seed, bool verbose, const Restoration* restoration = nullptr,
+        Story story = Story::kNone);
   ~World() override;
   Summary run();  // throws Violation
-  const Checker& checker() const { return checker_; }
+  const Checker& checker() const { return *checker_; }
 
  private:
   struct Happening {
@@ -62,7 +79,7 @@ class World : private Outside {
 
   // Outside
   std::int64_t now_us() const override { return now_; }
-  std::int64_t first_unix_ms() const override { return restoration_ == nullptr ? 0 : restoration_->unix_ms; }
+  std::int64_t first_unix_ms() const override;
   bool verbose() const override { return verbose_; }
   void note(const std::string& what) override;
   void send(Envelope envelope, std::int64_t later_us) override;
@@ -72,13 +89,15 @@ class World : private Outside {
   void damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) override;
   bool spoils_copy() override { return !calm_ && damage_ && chance(0.1); }
   Knowledge knowledge(raft::MemberId id) const override;
-  bool handshakes() const override { return handshakes_; }
+  bool handshakes() const override { return handshakes_ && !without_group_; }
+  bool tells_story() const override { return story_ != Story::kNone; }
+  void found_forgetful_group(raft::MemberId id, const std::string& said) override;
   void removed(raft::MemberId id) override;
   void fell(raft::MemberId id) override;
   void state_not_sent(raft::MemberId from, raft::MemberId to) override;
   void leads(raft::MemberId id) override;
   void committed(raft::MemberId id, raft::Index index) override;
-  void voter_left(const raft::Entry& entry, const raft::Configuration& after) override;
+  void voter_left(raft::MemberId leader, const raft::Entry& entry, const raft::Configuration& after) override;
   void finished(std::size_t operation, bool done, store::Revision revision, bool wrote,
                 std::string value) override;
 
@@ -92,6 +111,7 @@ class World : private Outside {
   bool reachable(raft::MemberId from, raft::MemberId to) const { return cut_.count({from, to}) == 0; }
 
   void tick(raft::MemberId id);
+  void check_clients() const;
   void transmit(Envelope envelope, std::int64_t later_us);
   void report_snapshot(raft::MemberId from, raft::MemberId to, bool sent);
   void report_unreachable(raft::MemberId by, raft::MemberId id);
@@ -204,6 +224,45 @@ class World : private Outside {
 
   // live_copy.cc
   void put_live_copy_back();
+  void elect_once_more(raft::MemberId one, raft::MemberId other);
+  void return_to_forgetful_group(raft::MemberId keeper, const std::vector<raft::MemberId>& others);
+
+  // lost_logs.cc
+  void lose_log();
+  void lose_log_of(raft::MemberId id, LogLoss loss, const store::FaultEnv::Files& earlier);
+
+  // operator.cc
+  void wait_for(const std::string& what, const std::function<bool()>& is_true);
+  bool list_is_settled();
+  void shape_group(std::size_t voters, std::size_t learners, raft::MemberId kept = raft::kNoMember);
+  bool change_shape(std::size_t voters, std::size_t learners, raft::MemberId kept);
+  void await_writes();
+  void replace(raft::MemberId id);
+  void switch_on(raft::MemberId id);
+  void reuse(raft::MemberId id, const Flags& flags);
+  void make_stray(raft::MemberId id);
+  void end_cluster();
+  void begin_cluster(const Snapshot& snapshot, bool ends_all_watches);
+  void force_alone(raft::MemberId survivor, store::Revision needed);
+  store::Revision revision_on_disk(raft::MemberId id);
+  raft::MemberId any_of(const std::vector<raft::MemberId>& ids) { return ids[random_->below(ids.size())]; }
+
+  // stories.cc
+  void begin_without_group();
+  void tell_story();
+  void put_sole_voter_back();
+  void lose_disk_of_lone_founder();
+  void lose_majority();
+  void start_old_members(const std::vector<raft::MemberId>& old);
+  void restore_beside_old_data();
+  void lose_restored_disk(const std::vector<raft::MemberId>& first, raft::MemberId late);
+
+  // slow_watchers.cc
+  raft::MemberId quiet_follower();
+  void fall_behind(raft::MemberId id, bool with_events);
+  void read_all(store::Watcher& watcher, store::Revision* position);
+  void watch_across_copy();
+  void watch_during_copy();
 
   // shrink.cc
   void shrink();
@@ -211,19 +270,22 @@ class World : private Outside {
   raft::MemberId removed_from(const raft::Configuration& group, raft::Index since, raft::MemberId led);
   raft::Configuration await_answer(const raft::Configuration& before);
   void destroy(raft::MemberId id);
-  bool comes_true(const std::function<bool()>& what);
+  bool comes_true(const std::function<bool()>& what, std::int64_t step_us = 200);  // shorter than a write
   void wait_until_everything_works(const std::string& who);
 
   const std::uint64_t seed_;
   const bool verbose_;
   const Restoration* const restoration_;
+  const Story story_;
   std::unique_ptr<Random> random_;
   // For accidents that came later: runs without them are what they were before.
   const std::unique_ptr<Random> later_random_ = seeded_random(~seed_);
   std::int64_t now_ = 0;
   std::uint64_t order_ = 0;
   std::priority_queue<Happening, std::vector<Happening>, std::greater<>> agenda_;
-  Checker checker_;
+  std::list<Checker> checkers_{1};         // one for each history in this world...
+  Checker* checker_ = &checkers_.front();  // ...and that of the cluster which clients must see
+  std::size_t first_of_cluster_ = 0;       // earlier operations went to a cluster that was given up
   Summary summary_;
   std::map<raft::MemberId, std::unique_ptr<Member>> members_;
   std::map<raft::MemberId, std::int64_t> tick_us_;                           // clocks run at different speeds
@@ -270,6 +332,13 @@ class World : private Outside {
   std::set<raft::MemberId> witnesses_;                               // ...and these must notice it
   bool all_may_forget_ = false;
   std::optional<std::pair<raft::MemberId, DiskCopy>> copy_;  // of a disk, to be put back later
+  bool without_group_ = false;                               // member 1 is still an api-server alone...
+  std::optional<DiskCopy> before_group_;  // ...and this was its disk at the end of that time
+  std::set<raft::MemberId> strays_;       // their data may have another history than the cluster's
+  std::set<raft::MemberId> hidden_;       // no client reaches these
+  bool clients_rest_ = false;
+  raft::MemberId remembers_ = raft::kNoMember;  // it has writes that the others have forgotten...
+  bool has_objected_ = false;                   // ...and has stopped because of that
 };
 
 }  // namespace coxswain::simulation

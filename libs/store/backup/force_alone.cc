@@ -2,15 +2,14 @@
 
 #include <fcntl.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <map>
 
 #include "libs/common/base/clock.h"
 #include "libs/common/files/owner.h"
+#include "libs/store/backup/survivor.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
 #include "libs/store/log/raft_log.h"
@@ -83,14 +82,7 @@ Result<void> ForceAlone::read() {
   RaftLog::Options options{&env, log_dir(dir_)};
   options.spare_segments = MemberOptions().spare_log_segments;  // else they would be removed
   COX_RETURN_IF_ERROR(prepare_log(env, dir_, format, options.segment_bytes, engine));
-  const History history(engine);
-  COX_ASSIGN_OR_RETURN(const std::string refusal, history.refusal());
-  // An old copy is not damaged, and may be all that is left.
-  if (!refusal.empty() && refusal != kOldCopyRefusal) return make_error(ErrorCode::kCorruption, refusal);
-  COX_ASSIGN_OR_RETURN(applied_, history.load(&state_));
-  COX_ASSIGN_OR_RETURN(const bool copied, history.copied());
-  COX_ASSIGN_OR_RETURN(const auto log, RaftLog::open(options, {applied_.index, applied_.term, {}, copied}));
-  COX_RETURN_IF_ERROR(Member::replay(*log, log->last_index(), &state_, &applied_));
+  COX_ASSIGN_OR_RETURN(applied_, read_survivor(engine, options, &state_));
   const State::Snapshot now = state_.snapshot();
   const Level level = group_level(now.index, kFirstLevel);
   if (level > this_release().level) return newer_level_error(level, this_release().level);
@@ -117,24 +109,6 @@ Result<std::string> ForceAlone::own_address() const {
                                                 " can be reached by other members");
 }
 
-// The highest id is kept so that no id is given twice. The members whose place this one has taken are kept
-// because its flags may name them, which `coxctl store member replace` must know when this directory is lost.
-std::vector<MemberRecord> ForceAlone::removed(const std::string& own_address) const {
-  std::uint64_t highest = identity_.member;
-  for (const MemberRecord& record : records_) highest = std::max(highest, record.id);
-  for (const raft::MemberId id : applied_.configuration.members()) highest = std::max(highest, id);
-  const auto own = std::ranges::find(records_, identity_.member, &MemberRecord::id);
-  const std::string name = own == records_.end() ? "" : own->name;
-  std::map<std::uint64_t, MemberRecord> by_id;
-  by_id[highest].id = highest;
-  for (const std::uint64_t id : identity_.instead_of)
-    by_id[id] = {id, MemberRole::kRemoved, name, own_address, "", 0};
-  std::vector<MemberRecord> out;
-  for (const auto& [id, record] : by_id)
-    if (id != identity_.member) out.push_back(record);
-  return out;
-}
-
 Result<Restored> ForceAlone::write(const std::string& to) const {
   drop_held_space(posix_env(), dir_);
   RestoreOptions options;
@@ -142,7 +116,8 @@ Result<Restored> ForceAlone::write(const std::string& to) const {
   options.member_id = identity_.member;
   options.instead_of = identity_.instead_of;  // it is started with the same flags as before
   COX_ASSIGN_OR_RETURN(std::string address, own_address());
-  options.removed = removed(address);
+  options.removed = removed_beside_survivor(identity_.member, address, identity_.instead_of, records_,
+                                            applied_.configuration);
   options.members = {{options.member_id, std::move(address)}};
   options.cluster_id = make_uuid(system_random());
   COX_ASSIGN_OR_RETURN(const auto restore, Restore::open(std::move(options)));

@@ -48,7 +48,6 @@ class ForceAlone {
   ForceAlone(std::string dir, Identity identity) : dir_(std::move(dir)), identity_(std::move(identity)) {}
   Result<void> read();
   Result<std::string> own_address() const;
-  std::vector<MemberRecord> removed(const std::string& own_address) const;  // see RestoreOptions
   Result<Restored> write(const std::string& to) const;
 
   const std::string dir_;

@@ -301,6 +301,12 @@ void FaultEnv::break_disk() {
   broken_ = true;
 }
 
+void FaultEnv::cancel_faults() {
+  const std::lock_guard lock(mutex_);
+  fail_sync_ = fail_write_ = false;
+  crash_at_ = good_reads_ = -1;
+}
+
 bool FaultEnv::flip_bit(const std::string& path, std::uint64_t offset) {
   const std::lock_guard lock(mutex_);
   const auto it = names_.find(path);

@@ -40,6 +40,7 @@ class FaultEnv : public Env {
   void fail_read_after(std::int64_t reads);  // once, after so many that succeed: EIO; -1: none
   bool read_failed() const;                  // since fail_read_after()
   void break_disk();                         // nothing is read or written any more, until power_on()
+  void cancel_faults();                      // no crash and no error that was ordered above is still to come
   void set_no_descriptors(bool on);          // nothing can be opened: EMFILE
   bool flip_bit(const std::string& path, std::uint64_t offset);  // in what is on disk
 

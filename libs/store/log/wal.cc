@@ -7,6 +7,7 @@
 #include "libs/common/base/check.h"
 #include "libs/common/base/strings.h"
 #include "libs/store/log/record.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
@@ -135,17 +136,21 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
   }
   offset_ = at;
   const std::uint64_t missing = last_ + 1;
-  if (is_last && view.substr(std::min(at, view.size())).starts_with(closing_record(missing)))
+  if (is_last && view.substr(std::min(at, view.size())).starts_with(closing_record(missing)) &&
+      !raft::planted(raft::Mutant::kMissingFileAccepted))
     return damaged(options_.dir + "/" + segment_name(missing),
                    "this file of the log is missing or empty, and may have had acknowledged writes");
-  const bool lost = is_last ? proves_damage(view, at, missing) : segments_[i + 1].first != missing;
+  const bool lost =
+      is_last ? proves_damage(view, at, missing) && !raft::planted(raft::Mutant::kMissingFileAccepted)
+              : segments_[i + 1].first != missing;
   if (lost)
     return damaged(segment.path,
                    "record " + std::to_string(missing) + " at offset " + std::to_string(at) + " is damaged");
   if (!is_last) return {};
   // No crash leaves this: the size of a segment is durable before it gets a record, and the log itself
   // shortens a segment only between two records.
-  if (is_cut_record(view.substr(std::min(at, view.size())), missing))
+  if (is_cut_record(view.substr(std::min(at, view.size())), missing) &&
+      !raft::planted(raft::Mutant::kCutLogAccepted))
     return damaged(segment.path,
                    "this file of the log has lost its end, which may have had acknowledged writes. If it was "
                    "copied, copy it again. An api-server alone can go on without these writes after "

@@ -172,13 +172,15 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   writer_.start(applied_.index, /*copied=*/true);
   check_.restart();
   restored_ = restored;
-  history_->set_whole(true);
+  if (raft::planted(raft::Mutant::kHistoryBeforeItsState)) history_->set_whole(true);
   state_.replace(std::move(state));
   level_ = group_level(state_.snapshot().index, options_.first_level);
   own_history_ = {};
   own_history_.applied(state_.snapshot().index);
   note_own_history();
-  hub_->restart(applied_.revision, applied_.compacted);
+  // Readers of the history compare their revision with what the state and the hub know to be compacted. So
+  // the new history may be read only when both are new.
+  hub_->restart(applied_.revision, applied_.compacted, [this] { history_->set_whole(true); });
   host_.installed(applied_);
   for (auto& [done, error] : proposals_.copied(applied_.sessions)) done(std::move(error));
   const Result<void> begun = log_->restart(snapshot.index, snapshot.term);

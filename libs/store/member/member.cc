@@ -9,7 +9,7 @@ namespace coxswain::store {
 namespace {
 
 raft::Term term_floor(const MemberOptions& options) {
-  if (options.term_step_ms == 0) return 0;
+  if (options.term_step_ms == 0 || raft::planted(raft::Mutant::kForgottenTermUsedAgain)) return 0;
   const std::int64_t now_ms = std::max<std::int64_t>(0, options.clock->unix_ms());
   return static_cast<raft::Term>(now_ms - now_ms % options.term_step_ms);
 }

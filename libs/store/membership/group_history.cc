@@ -49,6 +49,7 @@ static bool has_restored_history(const Index& state) {
 }
 
 bool began_with_own_data(const Index& state) {
+  if (raft::planted(raft::Mutant::kCopyBeforeGroupServes)) return false;
   return state.find(kHistoryKey) != nullptr && !began_empty(state) && !has_restored_history(state);
 }
 

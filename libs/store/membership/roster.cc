@@ -173,7 +173,8 @@ void Roster::claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_m
   if (first) first_claim_ms_ = now_ms;
   if (first || standing_.claimed_by == by || !has_less(objects, standing_.claimed_objects)) {
     standing_.claimed_by = by;
-    standing_.claimed_objects = objects;
+    // A member that has stopped for a cluster must not serve again because objects were deleted there.
+    standing_.claimed_objects = std::max(standing_.claimed_objects, objects);
     standing_.claimed_by_earlier_group =
         same_id &&
         std::none_of(records_.begin(), records_.end(), [by](const MemberRecord& r) { return r.id == by; });

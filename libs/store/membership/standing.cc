@@ -198,7 +198,7 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
   if (!standing.silence.empty() && !beginner.alone)
     return self + " neither votes nor serves: " + standing.silence;
   if (standing.claimed_by != raft::kNoMember && began_alone(beginner) &&
-      has_less(beginner.objects, standing.claimed_objects))
+      has_less(beginner.objects, standing.claimed_objects) && !raft::planted(raft::Mutant::kClaimIgnored))
     return why_claimed(self, "member " + std::to_string(standing.claimed_by), beginner,
                        standing.claimed_objects);
   if (standing.claimed_by_earlier_group && beginner.began_empty &&

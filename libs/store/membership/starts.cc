@@ -204,7 +204,7 @@ Result<void> Starts::count_log(const std::string& folder) {
             "is an old copy of the log, which may lack acknowledged writes: bring the newest "
             "one back, if you can");
   }
-  if (there.self < life_.log_starts) {
+  if (there.self < life_.log_starts && !raft::planted(raft::Mutant::kOldLogAccepted)) {
     return make_error(ErrorCode::kCorruption, folder +
                                                   " is an old copy of the log, which may lack acknowledged "
                                                   "writes: bring the newest one back, if you can");

@@ -300,6 +300,14 @@ TEST_CASE("of two clusters that count a member as theirs, the one with less data
   }
 }
 
+TEST_CASE("a member that has stopped for another cluster stays stopped when objects are deleted there") {
+  Roster roster({});
+  roster.claimed(2, 50, 0);
+  roster.claimed(2, 10, 100);
+  const Beginner beginner{.self = 1, .alone = true, .objects = 40, .began_with_own_data = true};
+  CHECK_FALSE(why_not_to_vote(roster.standing(), beginner).empty());
+}
+
 TEST_CASE("a group of one that began empty stops when it is a member of a cluster with data") {
   Standing standing;
   Beginner beginner;

@@ -19,33 +19,11 @@ bool is_refusal(const Error& error) {
          error.code == kOldCopy || error.code == kOtherHistory || error.code == kRemovedMember;
 }
 
-Result<Start> introduce(const PeerOptions& options, MemberId to) {
-  return options.introduce ? options.introduce(to) : Result<Start>(options.life.start);
-}
-
 std::string text_of(const PeerAddress& at) { return at.host + ":" + std::to_string(at.port); }
 
 bool is_of_members(const TlsStream& stream) {
   const auto& groups = stream.organizations();
   return std::find(groups.begin(), groups.end(), kMembersOrganization) != groups.end();
-}
-
-Hello make_hello(const PeerOptions& options, MemberId to, Purpose purpose, const Start& start,
-                 std::uint8_t version) {
-  return {purpose,
-          options.cluster,
-          options.id,
-          options.life.data_id,
-          to,
-          options.clock->unix_ms(),
-          start,
-          version,
-          options.life.level,
-          options.life.before,
-          options.history(),
-          options.address.host,
-          options.address.port,
-          options.objects()};
 }
 
 Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at, MemberId to,

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "libs/store/peer/greeting.h"
 #include "libs/store/peer/handshake.h"
 #include "libs/store/peer/tls_stream.h"
 #include "libs/store/peer/tls_transport.h"
@@ -52,11 +53,6 @@ class Held {
 std::string text_of(const PeerAddress& at);  // HOST:PORT
 bool is_of_members(const TlsStream& stream);
 bool is_refusal(const Error& error);
-
-// Asks PeerOptions::introduce for the start of this member, which it tells to the member `to`.
-Result<Start> introduce(const PeerOptions& options, raft::MemberId to);
-Hello make_hello(const PeerOptions& options, raft::MemberId to, Purpose purpose, const Start& start,
-                 std::uint8_t version);
 
 // A connection to a member that has accepted this one.
 struct Line {

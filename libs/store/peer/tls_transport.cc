@@ -433,57 +433,15 @@ Result<Hello> TlsTransportImpl::greet(TlsStream& stream) {
 }
 
 Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream) {
-  const auto refuse = [](const std::string& why) { return make_error(ErrorCode::kPermissionDenied, why); };
   if (stream.common_name() != member_name(hello.from) || !is_of_members(stream))
-    return refuse("its certificate is not that of member " + std::to_string(hello.from) +
-                  ": give every member its own");
-  // The caller may look for another member: one that has replaced this one has another id.
-  const bool same_id = hello.cluster == options_.cluster;
-  if (is_settled(hello.history) && (!same_id || histories_differ(options_.history(), hello.history)))
-    options_.on_claim(hello.from, hello.objects, same_id);
-  if (!same_id && options_.has_left(hello.cluster, hello.history)) {
-    return make_error(
-        kRemovedMember,
-        "it belongs to cluster " + hello.cluster + ", which was given up: member " +
-            std::to_string(options_.id) +
-            " went on alone (coxctl store member force-alone). Delete the data of the old members, and add "
-            "them again. If that command was a mistake: stop member " +
-            std::to_string(options_.id) + ", keep its directory, and restart the old members");
-  }
-  if (!same_id) {
-    // If this member has data, the other one may have begun an empty cluster because it did not know of it.
-    const HistoryMark own = options_.history();
-    if (is_settled(own) && own == hello.history) {
-      return make_error(
-          kOtherHistory,
-          "it belongs to cluster " + hello.cluster + ", and this member to cluster " + options_.cluster +
-              ", and their data was once the same. If one of these clusters serves clients, keep that "
-              "one: delete the data of the other one, then coxctl store member add. Only if none does, "
-              "because members were restored with different ids: restore all with the same --cluster-id");
-    }
-    const bool has_data = is_settled(own) && !options_.yields(hello.objects);
-    return make_error(
-        has_data ? kOtherHistory : ErrorCode::kPermissionDenied,
-        "it belongs to cluster " + hello.cluster + ", this is a member of cluster " + options_.cluster +
-            ": check the addresses. If it is to be a new member of this cluster: coxctl store member "
-            "add, then start it with all flags that this command prints, and an empty data directory");
-  }
-  if (hello.to != options_.id && histories_differ(options_.history(), hello.history))
-    return make_error(kOtherHistory, "this is member " + std::to_string(options_.id) +
-                                         ", which has the data of another cluster that began with the same "
-                                         "members");
-  if (hello.to != options_.id)
-    return refuse("it looks for member " + std::to_string(hello.to) + ", this is member " +
-                  std::to_string(options_.id) + ": check the addresses");
+    return make_error(ErrorCode::kPermissionDenied, "its certificate is not that of member " +
+                                                        std::to_string(hello.from) +
+                                                        ": give every member its own");
+  COX_RETURN_IF_ERROR(check_cluster(options_, hello));
   COX_RETURN_IF_ERROR(check_copy_again({hello.host, hello.port}));
   // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
   // keeps it from voting, so that comes first.
-  const Result<void> admitted = options_.admit(hello.from, hello.life(), Contact::kCaller);
-  // Two restores of one snapshot have the same history, and differ only in their directories.
-  if (!admitted.ok() && admitted.error().code == kOtherDirectory && is_settled(hello.history) &&
-      hello.history == options_.history())
-    options_.on_claim(hello.from, hello.objects, same_id);
-  COX_RETURN_IF_ERROR(admitted);
+  COX_RETURN_IF_ERROR(admit_caller(options_, hello));
   return check_clock(hello, options_.clock->unix_ms());
 }
 

@@ -107,6 +107,7 @@ void Raft::learn_commit(const Message& m) {
 // lost anyway. The other member repeats what it knows in every election. When it is gone, the rule soon ends.
 void Raft::note_commit(const Message& m) {
   const std::pair heard{m.commit_term, m.commit};
+  if (planted(Mutant::kHeardCommitIgnored)) return;
   if (!options_.heeds_commits || m.commit_term == 0 || heard < heard_commit_) return;
   heard_commit_ = heard;
   heard_commit_ticks_ = kHeardCommitTimeouts * options_.election_ticks;
@@ -125,7 +126,7 @@ bool Raft::leads_alone() const {
 // changes the members, nothing is committed without it. If another member knows a committed entry that it
 // lacks, it has forgotten that entry.
 bool Raft::alone_lacks_commit(const Message& m) const {
-  if (!leads_alone()) return false;
+  if (!leads_alone() || planted(Mutant::kOldSoleVoterLeads)) return false;
   // Terms begin with the time, so the voters that it has forgotten may have chosen the same one.
   if (is_from_leader(m.kind) && m.term == term_) return true;
   if (m.commit_term == 0 || pending_change_ > log_.applied()) return false;
@@ -136,7 +137,7 @@ bool Raft::alone_lacks_commit(const Message& m) const {
 // Such a leader has no majority behind it, so a member that it contradicts does not stop, and does not take
 // its term. It tells the leader what is committed, and the leader stops. True: the message is dropped.
 bool Raft::refuse_old_sole_voter(const Message& m) {
-  if (!is_from_leader(m.kind) || m.hint == 0) return false;
+  if (!is_from_leader(m.kind) || m.hint == 0 || planted(Mutant::kOldSoleVoterFollowed)) return false;
   if (!log_.contradicts(m.hint, m.term) && !(m.term >= term_ && contradicts_committed(m))) return false;
   Message reply;
   reply.kind = MessageKind::kHeartbeatReply;

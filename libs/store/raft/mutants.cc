@@ -78,6 +78,21 @@ constexpr std::array<const char*, static_cast<std::size_t>(Mutant::kCount)> kNam
     "start-counted-too-early",
     "copy-beside-original",
     "log-given-up-for-old-copy",
+    "missing-log-accepted",
+    "missing-file-accepted",
+    "cut-log-accepted",
+    "old-log-accepted",
+    "heard-commit-ignored",
+    "forgotten-term-used-again",
+    "forgetful-group-followed",
+    "old-sole-voter-leads",
+    "old-sole-voter-followed",
+    "claim-ignored",
+    "copy-before-group-serves",
+    "restored-member-comes-empty",
+    "force-alone-drops-tail",
+    "former-cluster-serves",
+    "history-before-its-state",
 };
 static_assert(kNames.back() != nullptr);
 

@@ -69,8 +69,7 @@ enum class Mutant : std::uint8_t {
   kCopiedWriteDenied,         // a write that may be in a copied state is reported as not done
   kRemovalInOneStep,          // a voter leaves although a majority of the remaining ones lacks entries
   kNewMemberReplaysLog,       // a new member gets the log from its start, which does not name the voters
-  // The simulation has no threads, so watch/hub_race_test.cc finds this bug.
-  kFloorReadLate,  // a watcher skips the events that leave the ring while it reads the history
+  kFloorReadLate,             // a watcher skips the events that leave the ring while it reads the history
   // Bugs in a restored store.
   kRestoreRepeatsRevisions,  // each restore of the same snapshot goes on at the same revision
   kRestoreKeepsWatches,      // watches from before the restore go on
@@ -82,6 +81,25 @@ enum class Mutant : std::uint8_t {
   kCopyBesideOriginal,    // the start of a copy counts although the original is connected
   // A bug in a member whose damaged state has fallen back to an earlier flush.
   kLogGivenUpForOldCopy,  // the log starts again after a copied state, although it has gone on since
+  // Bugs in the start of a member whose log has lost files, or parts of them.
+  kMissingLogAccepted,   // a directory that has had a log begins a new one
+  kMissingFileAccepted,  // the log ends with a file that names a later one
+  kCutLogAccepted,       // the newest file of the log ends within a record
+  kOldLogAccepted,       // the log is a copy from before the last start
+  // Bugs that matter only when a disk is lost or set back, and its member is not refused for that.
+  kHeardCommitIgnored,        // it helps a candidate that lacks an entry which another member calls committed
+  kForgottenTermUsedAgain,    // terms do not begin with the time
+  kForgetfulGroupFollowed,    // it follows a leader whose log contradicts its committed entries
+  kOldSoleVoterLeads,         // the only voter goes on although others know later commits
+  kOldSoleVoterFollowed,      // members take an old copy of the only voter for their leader
+  kClaimIgnored,              // it began alone, and serves although its earlier group calls it
+  kCopyBeforeGroupServes,     // the same, if it began with the data of an api-server that was alone
+  kRestoredMemberComesEmpty,  // a first member of a restored group is admitted with an empty directory
+  // Bugs in force-alone.
+  kForceAloneDropsTail,  // entries that the survivor does not know to be committed are left out
+  kFormerClusterServes,  // the old members are not told that their cluster was given up
+  // A bug that needs a watcher which runs while its member takes a copy of the state.
+  kHistoryBeforeItsState,  // the history of the copy is read before the hub knows what it has compacted
   kCount,
 };
 

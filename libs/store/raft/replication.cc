@@ -207,6 +207,7 @@ void Raft::report_snapshot(MemberId id, bool arrived) {
 
 // Every leader has what was committed before (§3.6.3), unless members have forgotten what they acknowledged.
 bool Raft::contradicts_committed(const Message& m) const {
+  if (planted(Mutant::kForgetfulGroupFollowed)) return false;
   if (m.snapshot.has_value()) return log_.contradicts(m.snapshot->index, m.snapshot->term);
   if (log_.contradicts(m.index, m.log_term)) return true;
   return std::any_of(m.entries.begin(), m.entries.end(),

@@ -6,6 +6,7 @@
 #include "libs/store/log/raft_log.h"
 #include "libs/store/log/record.h"
 #include "libs/store/mvcc/history.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
@@ -129,15 +130,17 @@ Result<std::int64_t> check_format(Env& env, const std::string& dir) {
 }
 
 Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife& life) {
-  if (!life.has_log) return {};
+  if (!life.has_log || raft::planted(raft::Mutant::kMissingLogAccepted)) return {};
   const auto names = env.list(log_dir(dir));
   if (!names.ok() && names.error().code != ErrorCode::kNotFound) return names.error();
   for (const std::string& name : names.value_or(std::vector<std::string>())) {
     if (!name.ends_with(".wal")) continue;
-    // The log would take an empty first segment for one that a crash has interrupted, and begin again.
+    // The log would take a first segment without its whole header for one that a crash has interrupted, and
+    // begin again.
     COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env.open(log_dir(dir) + "/" + name, false));
     COX_ASSIGN_OR_RETURN(const std::string header, file->read_at(0, kSegmentHeaderBytes));
-    if (header.find_first_not_of('\0') != std::string::npos) return {};
+    if (header.size() == kSegmentHeaderBytes && header.find_first_not_of('\0') != std::string::npos)
+      return {};
   }
   return make_error(ErrorCode::kCorruption,
                     log_dir(dir) +

@@ -87,12 +87,12 @@ TEST_CASE("a store whose log is not mounted does not start with an empty one") {
   CHECK(open_local_store(options).value()->get("key").value()->value == "value");
 }
 
-TEST_CASE("a store whose only file of the log is empty does not begin again") {
+TEST_CASE("a store whose only file of the log is empty, or ends in its header, does not begin again") {
   const TempDir dir;
   const auto options = options_in(dir.path());
   REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());
   std::filesystem::remove_all(options.dir + "/state");  // as after a crash before the first flush
-  std::filesystem::resize_file(options.dir + "/raft/00000000000000000001.wal", 0);
+  std::filesystem::resize_file(options.dir + "/raft/00000000000000000001.wal", GENERATE(0u, 20u));
   const auto opened = open_local_store(options);
   REQUIRE_FALSE(opened.ok());
   CHECK(opened.error().message.find("has no log, but this store had one") != std::string::npos);

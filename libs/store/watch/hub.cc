@@ -167,7 +167,7 @@ Hub::Wakes Hub::disarm_all() {
   return wakes;
 }
 
-void Hub::restart(Revision revision, Revision compacted) {
+void Hub::restart(Revision revision, Revision compacted, const std::function<void()>& before_wakes) {
   std::deque<EventPtr> gone;  // freed without the lock
   Wakes wakes;
   {
@@ -179,6 +179,7 @@ void Hub::restart(Revision revision, Revision compacted) {
     floor_ = revision_ = revision;
     compacted_ = compacted;
   }
+  if (before_wakes) before_wakes();
   for (const auto& wake : wakes) wake();
 }
 

@@ -28,8 +28,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   // that falls behind the ring gets kCompacted.
   void start(std::shared_ptr<const History> history, Revision revision, Revision compacted);
   // The state was replaced by a later one: all watchers continue from its history; without one, all get
-  // kCompacted.
-  void restart(Revision revision, Revision compacted);
+  // kCompacted. `before_wakes` runs when the hub knows the new state.
+  void restart(Revision revision, Revision compacted, const std::function<void()>& before_wakes = nullptr);
   // Watchers answer kUnavailable from here on; everyone armed is woken.
   void close();
   // Like close(), with this reason, until it is called with an empty one.

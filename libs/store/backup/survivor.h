@@ -1,0 +1,28 @@
+// What `force-alone` takes from the member that is left (force_alone.h). It opens no directory of its own, so
+// the simulation runs the same code.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "libs/store/admin.h"
+#include "libs/store/log/raft_log.h"
+#include "libs/store/mvcc/history.h"
+
+namespace coxswain::store {
+
+// Fills `state` from the engine and from the whole log. Entries that this member does not know to be
+// committed are applied, too, because the lost members may have acknowledged them. Errors: those of a start.
+Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftLog::Options& log,
+                              State* state);
+
+// The records of removed members with which the new group begins (RestoreOptions::removed). `instead_of` is
+// that of the survivor's Identity; `records` and `group` are those of its state.
+std::vector<MemberRecord> removed_beside_survivor(std::uint64_t survivor, const std::string& address,
+                                                  const std::vector<std::uint64_t>& instead_of,
+                                                  const std::vector<MemberRecord>& records,
+                                                  const raft::Configuration& group);
+
+}  // namespace coxswain::store

@@ -1,0 +1,130 @@
+#include "libs/store/peer/greeting.h"
+
+#include "libs/store/membership/admission.h"
+#include "libs/store/raft/mutants.h"
+#include "libs/store/replica/format.h"
+
+namespace coxswain::store {
+namespace {
+
+// The members of a restored group do not wait for each other, so two of them may never have met. If one of
+// them then loses its disk, the other one must not take it for new: it may have acknowledged writes. Each of
+// them begins with the snapshot, so an empty directory is never the right one. The roster judges members
+// whose directory or removal it knows.
+Result<void> check_restored_founder(const Roster& roster, raft::MemberId id, const DataLife& life) {
+  if (raft::planted(raft::Mutant::kRestoredMemberComesEmpty)) return {};
+  if (life.history != kNoHistory || strangers_of({id}, roster.records()).empty()) return {};
+  return make_error(kOtherDirectory,
+                    "member " + std::to_string(id) +
+                        " has an empty data directory, but the first members of this group began with a "
+                        "snapshot, and it may have acknowledged writes since: start it with its restored "
+                        "directory, or remove the member and add it as a new one");
+}
+
+}  // namespace
+
+Result<void> consult_membership(Env& env, const std::string& dir, const std::set<raft::MemberId>& founders,
+                                const std::shared_ptr<Roster>& roster, const std::shared_ptr<Starts>& starts,
+                                PeerOptions* peer) {
+  COX_ASSIGN_OR_RETURN(const bool restored, is_of_restored_group(env, dir));
+  COX_ASSIGN_OR_RETURN(const std::string former, read_former_cluster(env, dir));
+  const auto admission = std::make_shared<Admission>(founders, roster, starts);
+  peer->speaks_with = [starts](raft::MemberId id) { return starts->speaks_with(id); };
+  peer->introduce = [starts](raft::MemberId to) { return starts->introduce(to); };
+  peer->on_silence = [roster](const std::string& why) { roster->set_silence(why); };
+  peer->history = [roster] { return roster->history(); };
+  peer->has_left = [former](const std::string& cluster, HistoryMark history) {
+    return is_settled(history) && former == former_cluster_text(cluster, history) &&
+           !raft::planted(raft::Mutant::kFormerClusterServes);
+  };
+  peer->admit = [admission, roster, founders, restored](raft::MemberId id, const DataLife& life,
+                                                        Contact contact) -> Result<void> {
+    if (restored && founders.contains(id)) COX_RETURN_IF_ERROR(check_restored_founder(*roster, id, life));
+    return admission->admit(id, life, contact);
+  };
+  peer->on_answer = [admission](raft::MemberId id, const Result<void>& outcome) {
+    admission->answered(id, outcome);
+  };
+  peer->objects = [roster] { return roster->objects(); };
+  peer->yields = [roster](std::uint64_t objects) { return roster->yields(objects); };
+  peer->on_claim = [roster, clock = peer->clock](raft::MemberId id, std::uint64_t objects, bool same_id) {
+    roster->claimed(id, objects, clock->now_ms(), same_id);
+  };
+  return {};
+}
+
+Result<Start> introduce(const PeerOptions& options, raft::MemberId to) {
+  return options.introduce ? options.introduce(to) : Result<Start>(options.life.start);
+}
+
+Hello make_hello(const PeerOptions& options, raft::MemberId to, Purpose purpose, const Start& start,
+                 std::uint8_t version) {
+  return {purpose,
+          options.cluster,
+          options.id,
+          options.life.data_id,
+          to,
+          options.clock->unix_ms(),
+          start,
+          version,
+          options.life.level,
+          options.life.before,
+          options.history(),
+          options.address.host,
+          options.address.port,
+          options.objects()};
+}
+
+Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
+  // The caller may look for another member: one that has replaced this one has another id.
+  const bool same_id = hello.cluster == options.cluster;
+  if (is_settled(hello.history) && (!same_id || histories_differ(options.history(), hello.history)))
+    options.on_claim(hello.from, hello.objects, same_id);
+  if (!same_id && options.has_left(hello.cluster, hello.history)) {
+    return make_error(
+        kRemovedMember,
+        "it belongs to cluster " + hello.cluster + ", which was given up: member " +
+            std::to_string(options.id) +
+            " went on alone (coxctl store member force-alone). Delete the data of the old members, and add "
+            "them again. If that command was a mistake: stop member " +
+            std::to_string(options.id) + ", keep its directory, and restart the old members");
+  }
+  if (!same_id) {
+    // If this member has data, the other one may have begun an empty cluster because it did not know of it.
+    const HistoryMark own = options.history();
+    if (is_settled(own) && own == hello.history) {
+      return make_error(
+          kOtherHistory,
+          "it belongs to cluster " + hello.cluster + ", and this member to cluster " + options.cluster +
+              ", and their data was once the same. If one of these clusters serves clients, keep that "
+              "one: delete the data of the other one, then coxctl store member add. Only if none does, "
+              "because members were restored with different ids: restore all with the same --cluster-id");
+    }
+    const bool has_data = is_settled(own) && !options.yields(hello.objects);
+    return make_error(
+        has_data ? kOtherHistory : ErrorCode::kPermissionDenied,
+        "it belongs to cluster " + hello.cluster + ", this is a member of cluster " + options.cluster +
+            ": check the addresses. If it is to be a new member of this cluster: coxctl store member "
+            "add, then start it with all flags that this command prints, and an empty data directory");
+  }
+  if (hello.to != options.id && histories_differ(options.history(), hello.history))
+    return make_error(kOtherHistory, "this is member " + std::to_string(options.id) +
+                                         ", which has the data of another cluster that began with the same "
+                                         "members");
+  if (hello.to != options.id)
+    return make_error(ErrorCode::kPermissionDenied, "it looks for member " + std::to_string(hello.to) +
+                                                        ", this is member " + std::to_string(options.id) +
+                                                        ": check the addresses");
+  return {};
+}
+
+Result<void> admit_caller(const PeerOptions& options, const Hello& hello) {
+  Result<void> admitted = options.admit(hello.from, hello.life(), Contact::kCaller);
+  // Two restores of one snapshot have the same history, and differ only in their directories.
+  if (!admitted.ok() && admitted.error().code == kOtherDirectory && is_settled(hello.history) &&
+      hello.history == options.history())
+    options.on_claim(hello.from, hello.objects, /*same_id=*/true);
+  return admitted;
+}
+
+}  // namespace coxswain::store

@@ -1,0 +1,203 @@
+// Stories of operators, in which machines with different data run at the same time. Each begins with the
+// accidents of any run with handshakes, and with lost logs. When the group works again, the story follows;
+// the seed chooses its members and moments. Clients keep asking all machines, and must see one store
+// (docs/reliability.md).
+#include <algorithm>
+
+#include "tests/simulation/world.h"
+
+namespace coxswain::simulation {
+namespace {
+
+constexpr std::int64_t kMs = 1000;
+constexpr std::int64_t kMeetUs = 800 * kMs;  // in this time, machines that reach each other have met
+
+std::vector<raft::MemberId> without(std::vector<raft::MemberId> ids, raft::MemberId id) {
+  std::erase(ids, id);
+  return ids;
+}
+
+}  // namespace
+
+// Member 1 is an api-server alone at first. Its directory is saved before it becomes a member.
+void World::begin_without_group() {
+  await_writes();
+  member(1)->crash();
+  before_group_ = member(1)->copy_disk();
+  without_group_ = false;
+}
+
+void World::tell_story() {
+  for (const auto& [id, m] : members_) disk_us_[id] = between(1, 8) * kMs;
+  delay_us_ = between(1, 5) * kMs;
+  witnesses_.clear();
+  switch (story_) {
+    case Story::kOldSoleVoter:
+      return put_sole_voter_back();
+    case Story::kLoneFounder:
+      return lose_disk_of_lone_founder();
+    case Story::kElectionAfterCopy:
+      shape_group(3, 0);
+      wait_until_everything_works("three members");
+      wait_for("a leader", [this] { return list_is_settled(); });
+      return put_live_copy_back();
+    case Story::kLostMajority:
+      return lose_majority();
+    case Story::kRestoreBesideOldData:
+      return restore_beside_old_data();
+    default:
+      return chance(0.5) ? watch_across_copy() : watch_during_copy();
+  }
+}
+
+// The disk of the only voter is copied while it runs. The group grows, and the copy is put back. That member
+// needs no vote, so it leads at once.
+void World::put_sole_voter_back() {
+  shape_group(1, random_->below(3));
+  const raft::MemberId id = leader()->raft().id();
+  note("copy the disk of " + std::to_string(id) + ", the only voter");
+  const DiskCopy copy = member(id)->copy_disk();
+  shape_group(chance(0.3) ? 2 : 3, 0, id);
+  wait_until_everything_works("the members of the larger group");
+  wait_for("a leader", [this] { return list_is_settled(); });
+  const std::vector<raft::MemberId> others = without(leader()->raft().configuration().voters, id);
+  note("the copy is put back");
+  forget(id, copy);
+  make_stray(id);
+  run_until(now_ + 2 * kMeetUs);
+  if (others.size() > 1) return replace(id);
+  // One of two voters has every acknowledged write, and no majority.
+  force_alone(others.front(), revision_on_disk(others.front()));
+}
+
+// The flags of member 1 name no other member. So it begins a cluster of its own when it loses its disk, or
+// gets back the copy from before its group.
+void World::lose_disk_of_lone_founder() {
+  shape_group(3, 0, 1);
+  if (!leader()->raft().configuration().is_voter(1)) return;  // an accident has removed it
+  // The cluster with more objects goes on. The group has more at first, and may have fewer later.
+  store::Txn more;
+  for (const char* key : {"more-1", "more-2", "more-3"})
+    more.ops.push_back({store::Op::Type::kPut, key, key, store::kNoSplice});
+  more.compares = {{"more-1", 0}};
+  wait_for("more objects", [&] {
+    if (!list_is_settled()) return false;
+    if (leader()->store().state().snapshot().index.find("more-1") != nullptr) return true;
+    leader()->propose(more);
+    return false;
+  });
+  wait_until_everything_works("three members");
+  note(before_group_.has_value() ? "member 1 gets the copy from before its group"
+                                 : "member 1 loses its disk");
+  forget(1, before_group_.value_or(DiskCopy()));
+  make_stray(1);
+  run_until(now_ + kMeetUs);
+  store::Txn fewer;
+  for (const store::Op& op : more.ops)
+    fewer.ops.push_back({store::Op::Type::kDelete, op.key, "no " + op.key, store::kNoSplice});
+  if (Member* chief = leader()) chief->propose(std::move(fewer));
+  run_until(now_ + kMeetUs);
+  replace(1);
+}
+
+// All machines but one are lost at any moment. That one may have been cut off, and may have led.
+void World::lose_majority() {
+  shape_group(2 + random_->below(3), random_->below(2));
+  wait_until_everything_works("the members");
+  wait_for("a leader", [this] { return list_is_settled(); });
+  const raft::Configuration group = leader()->raft().configuration();
+  const raft::MemberId survivor = any_of(group.members());
+  if (chance(0.3))
+    for (const auto& [id, m] : members_) cut_.insert({{id, survivor}, {survivor, id}});
+  run_until(now_ + between(0, 500 * kMs));
+  const raft::Configuration first = member(1)->initial();
+  force_alone(survivor, revision_on_disk(survivor));
+  if (chance(0.7) || !first.is_voter(survivor)) return start_old_members(without(group.members(), survivor));
+  note("the other first members are started with empty directories and their old flags");
+  for (const raft::MemberId id : without(first.voters, survivor)) {
+    member(id)->replace_disk({});
+    make_stray(id);
+    if (chance(0.5)) cut_.insert({{id, survivor}, {survivor, id}});
+    switch_on(id);
+  }
+  run_until(now_ + 2 * kMeetUs);
+  heal();
+  shape_group(2, 0);
+  wait_until_everything_works("the new group");
+}
+
+// Members of a cluster that was given up boot with their data. They may serve only until they reach the
+// member that went on alone. Then new members are added to that one.
+void World::start_old_members(const std::vector<raft::MemberId>& old) {
+  wait_for("a leader", [this] { return list_is_settled(); });
+  const raft::MemberId survivor = leader()->raft().id();
+  note("the old members come back");
+  hidden_.insert(old.begin(), old.end());
+  for (const raft::MemberId id : old) switch_on(id);
+  if (chance(0.5)) {
+    for (const raft::MemberId id : old) cut_.insert({{id, survivor}, {survivor, id}});
+    run_until(now_ + kMeetUs);
+    heal();
+  }
+  run_until(now_ + kMeetUs);
+  hidden_.clear();
+  run_until(now_ + kMeetUs);
+  for (const raft::MemberId id : old) destroy(id);
+  shape_group(2 + random_->below(2), 0);
+  wait_until_everything_works("the new group");
+}
+
+// A snapshot is restored on two of three machines. The third one boots with its old data, and is restored
+// later.
+void World::restore_beside_old_data() {
+  shape_group(3, 0);
+  const Flags flags{{leader()->raft().configuration().voters},
+                    chance(0.3) ? leader()->cluster() : "restored"};
+  const bool same_id = flags.cluster == leader()->cluster();
+  const std::vector<store::Revision> given = checker_->given_revisions();
+  // The first revision has no data yet. A group that is restored from it counts as one that began empty.
+  const Snapshot snapshot = checker_->snapshot_at(given[1 + random_->below(given.size() - 1)]);
+  note("restore revision " + std::to_string(snapshot.revision));
+  end_cluster();
+  begin_cluster(snapshot, /*ends_all_watches=*/false);
+  const auto restore = [&](raft::MemberId id) {
+    reuse(id, flags);
+    member(id)->restore(snapshot);
+    switch_on(id);
+  };
+  const raft::MemberId late = any_of(flags.initial.voters);
+  const std::vector<raft::MemberId> first = without(flags.initial.voters, late);
+  for (const raft::MemberId id : first) restore(id);
+  if (same_id) await_writes();  // before that, the old member could keep them from beginning
+  ++summary_.restores;
+  ++summary_.strays;
+  switch_on(late);
+  run_until(now_ + kMeetUs);
+  await_writes();
+  restore(late);
+  if (chance(0.5)) return lose_restored_disk(first, late);
+  wait_until_everything_works("the restored members");
+}
+
+// The leader stands still, and has never met the `late` member. That one helps to acknowledge writes, and
+// loses its disk. When the leader wakes up, the two would be a majority without these writes.
+void World::lose_restored_disk(const std::vector<raft::MemberId>& first, raft::MemberId late) {
+  if (leader() == nullptr) return;
+  const raft::MemberId paused = leader()->raft().id(), keeper = without(first, paused).front();
+  note("pause " + std::to_string(paused));
+  member(paused)->pause(true);
+  cut_.insert({{keeper, paused}, {late, paused}});  // a machine that stands still takes no messages
+  wait_for("the late member", [&] { return member(keeper)->up() && member(keeper)->knows_directory(late); });
+  await_writes();
+  note("member " + std::to_string(late) + " loses its disk");
+  destroy(keeper);
+  forget(late, {});
+  run_until(now_ + kMeetUs);
+  heal();
+  member(paused)->pause(false);
+  run_until(now_ + kMeetUs);
+  switch_on(keeper);
+  replace(late);
+}
+
+}  // namespace coxswain::simulation
