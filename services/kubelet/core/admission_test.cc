@@ -453,6 +453,23 @@ TEST_CASE("a container has the security profiles that it or its pod asks for") {
   CHECK(made(R"("seLinuxOptions":{"type":"t","level":"s0:c1"})", "") == "[][][type:t,level:s0:c1]");
 }
 
+TEST_CASE("the name of a Localhost profile cannot turn AppArmor off") {
+  for (const auto& [name, allowed] : {std::pair<std::string, bool>{"unconfined", false},
+                                      {":root:unconfined", false},
+                                      {"unconfined//&unconfined", false},
+                                      {"not-unconfined-unconfined//&unconfined", false},
+                                      {"not-unconfined", true},
+                                      {"unconfined_but_logged", true}}) {
+    CAPTURE(name);
+    const v1::Pod pod =
+        pod_with(R"({"securityContext":{"appArmorProfile":{"type":"Localhost","localhostProfile":")" + name +
+                 R"("}},"containers":[{"name":"a"}]})");
+    ContainerRequest request{pod, pod.spec.containers[0]};
+    request.node.app_armor = true;
+    CHECK(container_spec(request).ok() == allowed);
+  }
+}
+
 TEST_CASE("runAsNonRoot: the user of the image must be a number above 0") {
   const v1::Pod pod = pod_with(R"({"securityContext":{"runAsNonRoot":true},"containers":[{"name":"a"}]})");
   for (const auto& [user, allowed] : {std::pair{"1000", true},

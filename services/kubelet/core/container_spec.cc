@@ -1,6 +1,7 @@
 #include "services/kubelet/core/container_spec.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/utf8.h"
@@ -113,22 +114,38 @@ const v1::SeccompProfile* seccomp_of(const v1::Pod& pod, const v1::Container& co
                  &v1::PodSecurityContext::seccompProfile);
 }
 
+// Runtimes and the kernel take this word for "no profile", also in a stack of profiles ("a//&b") or behind a
+// namespace (":a:b").
+bool names_unconfined(std::string profile) {
+  const auto separates = [](unsigned char c) { return !std::isalnum(c) && c != '-' && c != '_' && c != '.'; };
+  std::replace_if(profile.begin(), profile.end(), separates, ' ');
+  return (" " + profile + " ").find(" unconfined ") != std::string::npos;
+}
+
 // What the kernel's security modules do for the container.
-void set_profiles(const ContainerRequest& in, ContainerSpec& out) {
+Result<void> set_profiles(const ContainerRequest& in, ContainerSpec& out) {
   const v1::SeccompProfile* seccomp = seccomp_of(in.pod, in.container);
   out.seccomp = seccomp && seccomp->type == "Unconfined" ? "unconfined" : in.seccomp_profile;
   const v1::AppArmorProfile* armor = part_of(in.pod, in.container, &v1::SecurityContext::appArmorProfile,
                                              &v1::PodSecurityContext::appArmorProfile);
   if (armor && armor->type == "Unconfined") out.app_armor = "unconfined";
-  if (armor && armor->type == "Localhost") out.app_armor = armor->localhostProfile.value_or("");
+  if (armor && armor->type == "Localhost") {
+    out.app_armor = armor->localhostProfile.value_or("");
+    // Pod Security admission allows all profiles of this type.
+    if (names_unconfined(out.app_armor))
+      return make_error(
+          ErrorCode::kInvalidArgument,
+          "\"unconfined\" is no AppArmor profile: name a loaded one, or use the type Unconfined");
+  }
   const v1::SELinuxOptions* label = part_of(in.pod, in.container, &v1::SecurityContext::seLinuxOptions,
                                             &v1::PodSecurityContext::seLinuxOptions);
-  if (!label) return;
+  if (!label) return {};
   for (const auto& [name, value] : {std::pair<const char*, const std::string&>("user:", label->user),
                                     {"role:", label->role},
                                     {"type:", label->type},
                                     {"level:", label->level}})
     if (!value.empty()) out.selinux.push_back(name + value);
+  return {};
 }
 
 void set_security(const ContainerRequest& in, ContainerSpec& out) {
@@ -149,7 +166,6 @@ void set_security(const ContainerRequest& in, ContainerSpec& out) {
   // The audit log is that of the node, and a program could write forged records into it.
   for (const char* name : {"MKNOD", "AUDIT_WRITE"})
     if (!out.privileged && !adds_capability(in.container, name)) out.cap_drop.emplace_back(name);
-  set_profiles(in, out);
 }
 
 // As JSON that was written in Go, as runtimes are: it escapes more characters than JSON asks for. Runtimes
@@ -326,6 +342,7 @@ Result<ContainerSpec> container_spec(const ContainerRequest& in) {
   out.user_limit = most_of_user(in.node);
   COX_RETURN_IF_ERROR(set_user(in, out));
   set_security(in, out);
+  COX_RETURN_IF_ERROR(set_profiles(in, out));
   if (!out.app_armor.empty() && out.app_armor != "unconfined" && !in.node.app_armor) {
     return make_error(ErrorCode::kInvalidArgument, kNoAppArmor);
   }
