@@ -156,6 +156,8 @@ TEST_CASE("the HTTP server learns the payer of a request, and its rank") {
       {{"system:serviceaccount:shop:web", {}}, "system:serviceaccount:shop", Rank::kUser},
       {{"system:node:a", {"system:nodes"}}, "system:node:a", Rank::kNode},
       {{"system:kube-proxy", {}}, "system:kube-proxy", Rank::kNode},
+      {{"system:kube-proxy", {"coxswain:on:a"}}, "system:kube-proxy coxswain:on:a", Rank::kNode},
+      {{"system:coxswain-dns", {"coxswain:on:b"}}, "system:coxswain-dns coxswain:on:b", Rank::kNode},
       {{"system:kube-scheduler", {}}, "system:kube-scheduler", Rank::kControlPlane},
       {{"system:kube-controller-manager", {}}, "system:kube-controller-manager", Rank::kControlPlane},
       {{"admin", {"system:masters"}}, "admin", Rank::kControlPlane, {{"Impersonate-User", "jane"}}},

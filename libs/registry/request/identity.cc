@@ -71,8 +71,11 @@ Access impersonation_of(std::string_view user) {
           .name = colon == std::string_view::npos ? "" : user.substr(colon + 1)};
 }
 
-// Users make as many ServiceAccounts in a namespace as they like.
+// Users make as many ServiceAccounts in a namespace as they like. kube-proxy and the name server are the same
+// users on all nodes, and one node must not use up the share of the others.
 std::string payer_of(const UserInfo& user) {
+  for (const std::string& group : user.groups)
+    if (group.starts_with(pki::kOnNodeGroupPrefix)) return user.name + " " + group;
   if (!user.name.starts_with(kAccountUserPrefix)) return user.name;
   return std::string(kAccountUserPrefix) + std::string(impersonation_of(user.name).ns);
 }
