@@ -1,6 +1,8 @@
 // Writes values as compact text. RapidJSON's Writer would make the same text, but it appends one byte at a
 // time.
 #include <charconv>
+#include <cstring>
+#include <utility>
 
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/escapes.h"
@@ -9,25 +11,103 @@
 namespace coxswain::json {
 namespace {
 
-template <typename Integer>
-void write_integer(Integer number, std::string& out) {
-  char digits[20];
-  out.append(digits, std::to_chars(digits, digits + sizeof digits, number).ptr);
-}
+// Gathers the small pieces of a text, because each append to a std::string costs a call or two.
+class CompactWriter {
+ public:
+  explicit CompactWriter(std::string& out) : out_(out) {}
 
-// For a quote, a backslash or a control character.
-void write_escape(char c, std::string& out) {
-  constexpr std::string_view kWithLetter = "\"\\\b\f\n\r\t", kLetters = "\"\\bfnrt";
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  out += '\\';
-  if (const std::size_t at = kWithLetter.find(c); at != std::string_view::npos) {
-    out += kLetters[at];
-    return;
+  void flush() { out_.append(bytes_, std::exchange(used_, 0)); }
+
+  void put_value(const Value& value) {
+    switch (value.type()) {
+      case Type::kNull:
+        return put("null");
+      case Type::kBool:
+        return put(value.as_bool() ? "true" : "false");
+      case Type::kInt:
+        return put_integer(value.as_int());
+      case Type::kUint:
+        return put_integer(value.as_uint());
+      case Type::kDouble:
+        return put(write_pretty(value));  // RapidJSON finds the shortest digits
+      case Type::kString:
+        return put_string(value.as_string());
+      case Type::kArray:
+        return put_array(value.as_array());
+      case Type::kObject:
+        return put_object(value.as_object());
+    }
   }
-  out += "u00";
-  out += kHex[c / 16];
-  out += kHex[c % 16];
-}
+
+  void put_string(std::string_view text) {
+    put('"');
+    while (true) {
+      const std::size_t plain = bytes_before_escape(text);
+      put(text.substr(0, plain));
+      if (plain == text.size()) break;
+      put_escape(text[plain]);
+      text.remove_prefix(plain + 1);
+    }
+    put('"');
+  }
+
+ private:
+  void put(char c) {
+    if (used_ == sizeof bytes_) flush();
+    bytes_[used_++] = c;
+  }
+
+  void put(std::string_view text) {
+    if (text.size() > sizeof bytes_ - used_) {
+      flush();
+      out_ += text;
+    } else if (!text.empty()) {
+      std::memcpy(bytes_ + used_, text.data(), text.size());
+      used_ += text.size();
+    }
+  }
+
+  template <typename Integer>
+  void put_integer(Integer number) {
+    char digits[20];
+    put({digits, std::to_chars(digits, digits + sizeof digits, number).ptr});
+  }
+
+  // For a quote, a backslash or a control character.
+  void put_escape(char c) {
+    constexpr std::string_view kWithLetter = "\"\\\b\f\n\r\t", kLetters = "\"\\bfnrt";
+    constexpr std::string_view kHex = "0123456789ABCDEF";
+    put('\\');
+    if (const std::size_t at = kWithLetter.find(c); at != std::string_view::npos) return put(kLetters[at]);
+    put("u00");
+    put(kHex[c / 16]);
+    put(kHex[c % 16]);
+  }
+
+  void put_array(const Array& items) {
+    put('[');
+    for (const Value& item : items) {
+      if (&item != &items.front()) put(',');
+      put_value(item);
+    }
+    put(']');
+  }
+
+  void put_object(const Object& members) {
+    put('{');
+    for (const Member& member : members) {
+      if (&member != &*members.begin()) put(',');
+      put_string(member.first);
+      put(':');
+      put_value(member.second);
+    }
+    put('}');
+  }
+
+  std::string& out_;
+  std::size_t used_ = 0;
+  char bytes_[1024];
+};
 
 void append_start(const Value& value, std::size_t max_bytes, std::string& out) {
   if (value.is_string()) {
@@ -71,53 +151,15 @@ std::string write(const Value& value) {
 }
 
 void write_to(const Value& value, std::string& out) {
-  switch (value.type()) {
-    case Type::kNull:
-      out += "null";
-      return;
-    case Type::kBool:
-      out += value.as_bool() ? "true" : "false";
-      return;
-    case Type::kInt:
-      return write_integer(value.as_int(), out);
-    case Type::kUint:
-      return write_integer(value.as_uint(), out);
-    case Type::kDouble:
-      out += write_pretty(value);  // RapidJSON finds the shortest digits
-      return;
-    case Type::kString:
-      return write_string(value.as_string(), out);
-    case Type::kArray:
-      out += '[';
-      for (const Value& item : value.as_array()) {
-        if (&item != &value.as_array().front()) out += ',';
-        write_to(item, out);
-      }
-      out += ']';
-      return;
-    case Type::kObject:
-      out += '{';
-      for (const Member& member : value.as_object()) {
-        if (&member != &*value.as_object().begin()) out += ',';
-        write_string(member.first, out);
-        out += ':';
-        write_to(member.second, out);
-      }
-      out += '}';
-      return;
-  }
+  CompactWriter writer(out);
+  writer.put_value(value);
+  writer.flush();
 }
 
 void write_string(std::string_view text, std::string& out) {
-  out += '"';
-  while (true) {
-    const std::size_t plain = bytes_before_escape(text);
-    out += text.substr(0, plain);
-    if (plain == text.size()) break;
-    write_escape(text[plain], out);
-    text.remove_prefix(plain + 1);
-  }
-  out += '"';
+  CompactWriter writer(out);
+  writer.put_string(text);
+  writer.flush();
 }
 
 }  // namespace coxswain::json

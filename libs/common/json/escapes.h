@@ -8,23 +8,33 @@
 
 namespace coxswain::json {
 
-// How many bytes at the start of `text` need no escape. Most of a document is such text, so this looks at
-// eight bytes at a time.
-inline std::size_t bytes_before_escape(std::string_view text) {
+// Whether one of the eight bytes of `word` needs an escape.
+constexpr bool has_escape(std::uint64_t word) {
   constexpr std::uint64_t kEachByte = 0x0101010101010101;
   // Not zero if a byte of the word is less than `limit`, which is at most 128.
-  const auto any_below = [](std::uint64_t word, std::uint64_t limit) {
-    return (word - kEachByte * limit) & ~word & (kEachByte * 0x80);
+  const auto any_below = [](std::uint64_t bytes, std::uint64_t limit) {
+    return (bytes - kEachByte * limit) & ~bytes & (kEachByte * 0x80);
   };
+  return (any_below(word, 0x20) | any_below(word ^ (kEachByte * '"'), 1) |
+          any_below(word ^ (kEachByte * '\\'), 1)) != 0;
+}
+
+// How many bytes at the start of `text` need no escape. Most of a document is such text, so this looks at
+// eight bytes at a time. The last ones may overlap with those before.
+inline std::size_t bytes_before_escape(std::string_view text) {
+  const auto load = [&]<typename Word>(Word word, std::size_t from) {
+    std::memcpy(&word, text.data() + from, sizeof word);
+    return std::uint64_t{word};
+  };
+  const std::size_t size = text.size();
   std::size_t at = 0;
-  for (std::uint64_t word = 0; text.size() - at >= sizeof word; at += sizeof word) {
-    std::memcpy(&word, text.data() + at, sizeof word);
-    if ((any_below(word, 0x20) | any_below(word ^ (kEachByte * '"'), 1) |
-         any_below(word ^ (kEachByte * '\\'), 1)) != 0)
-      break;
+  if (size >= 8) {
+    while (size - at > 8 && !has_escape(load(std::uint64_t{}, at))) at += 8;
+    if (size - at <= 8 && !has_escape(load(std::uint64_t{}, size - 8))) return size;
+  } else if (size >= 4 && !has_escape(load(std::uint32_t{}, 0) << 32 | load(std::uint32_t{}, size - 4))) {
+    return size;
   }
-  while (at < text.size() && static_cast<unsigned char>(text[at]) >= 0x20 && text[at] != '"' &&
-         text[at] != '\\')
+  while (at < size && static_cast<unsigned char>(text[at]) >= 0x20 && text[at] != '"' && text[at] != '\\')
     ++at;
   return at;
 }

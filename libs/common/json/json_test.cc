@@ -27,11 +27,11 @@ TEST_CASE("parse and write keep order, integers and text") {
 }
 
 TEST_CASE("every byte of a string is written and read correctly, wherever it stands") {
-  constexpr std::size_t kBytes = 19;  // strings are searched in words of eight bytes, and then byte by byte
+  const std::size_t size = GENERATE(3, 4, 7, 8, 9, 16, 19);  // strings are searched in words that overlap
   for (int byte = 0; byte < 256; ++byte) {
-    for (std::size_t at = 0; at < kBytes; ++at) {
+    for (std::size_t at = 0; at < size; ++at) {
       CAPTURE(byte, at);
-      std::string text(kBytes, 'a');
+      std::string text(size, 'a');
       text[at] = static_cast<char>(byte);
       const std::string written = json::write(text);
       REQUIRE(written == json::write_pretty(text));  // which RapidJSON writes
@@ -46,6 +46,14 @@ TEST_CASE("every byte of a string is written and read correctly, wherever it sta
   }
   CHECK(json::write(Value::array({static_cast<long>(INT64_MIN), "\"\\\x1f\x1f"})) ==
         R"([-9223372036854775808,"\"\\\u001F\u001F"])");
+}
+
+TEST_CASE("a text is written correctly wherever the writer's buffer ends") {
+  for (std::size_t size = 990; size < 1060; ++size) {
+    const std::string filler(size, 'a');
+    const std::string text = R"([")" + filler + R"(",{"key":"a\nb"},-12345,null,")" + filler + R"("])";
+    REQUIRE(json::write(json::parse(text).value()) == text);
+  }
 }
 
 TEST_CASE("malformed text is refused with a position") {

@@ -135,7 +135,7 @@ std::string api_version(const api::schema::Resource& resource) {
 
 Encoded encode(const json::Value& object) {
   Encoded out;
-  out.bytes.reserve(1024);
+  out.bytes.reserve(3072);  // most pods fit, with their managers
   out.bytes += "{\"kind\":";
   json::write_string(object.get_string("kind"), out.bytes);
   out.bytes += ",\"apiVersion\":";

@@ -280,16 +280,14 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 }
 
 void selectable_fields(const json::Value& object, FieldValues& out) {
-  const auto text = [&](const char* section, const char* key) {
-    out.emplace_back(std::string(section) + "." + key, object.get_string_path({section, key}));
-  };
-  text("spec", "nodeName");
-  text("spec", "restartPolicy");
-  text("spec", "schedulerName");
-  text("spec", "serviceAccountName");
-  text("status", "phase");
-  text("status", "podIP");
-  text("status", "nominatedNodeName");
+  constexpr std::string_view kTexts[] = {
+      "spec.nodeName", "spec.restartPolicy", "spec.schedulerName",      "spec.serviceAccountName",
+      "status.phase",  "status.podIP",       "status.nominatedNodeName"};
+  out.reserve(std::size(kTexts) + 1);
+  for (const std::string_view path : kTexts) {
+    const std::size_t dot = path.find('.');
+    out.emplace_back(path, object.get_string_path({path.substr(0, dot), path.substr(dot + 1)}));
+  }
   const json::Value* spec = object.find("spec");
   out.emplace_back("spec.hostNetwork", spec != nullptr && spec->get_bool("hostNetwork") ? "true" : "false");
 }
