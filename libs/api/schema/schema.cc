@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "libs/common/base/same_bytes.h"
-
 namespace coxswain::api::schema {
 
 const Field* Type::find(std::string_view json_name) const {
@@ -14,7 +12,7 @@ const Field* Type::find(std::string_view json_name) const {
   auto at = std::partition_point(by_name.begin(), by_name.end(),
                                  [&](std::uint16_t i) { return fields[i].name.front() < letter; });
   for (; at != by_name.end() && fields[*at].name.front() == letter; ++at) {
-    if (same_bytes(fields[*at].name, json_name)) return &fields[*at];
+    if (fields[*at].name == json_name) return &fields[*at];
   }
   return nullptr;
 }

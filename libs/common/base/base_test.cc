@@ -4,7 +4,6 @@
 #include "libs/common/base/address_group.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/host_port.h"
-#include "libs/common/base/same_bytes.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 
@@ -167,17 +166,4 @@ TEST_CASE("an IPv6 client is its network") {
   CHECK(address_group("2001:db8::1") == address_group("2001:db8::ffff:2"));
   CHECK(address_group("2001:db8::1") != address_group("2001:db8:0:1::1"));
   CHECK(address_group("::ffff:10.0.0.1") != address_group("::ffff:10.0.0.2"));
-}
-
-TEST_CASE("same_bytes notices a difference at every place") {
-  for (std::size_t size = 0; size <= 40; ++size) {
-    const std::string text(size, 'a');
-    REQUIRE(coxswain::same_bytes(text, std::string(text)));
-    REQUIRE_FALSE(coxswain::same_bytes(text, text + 'a'));
-    for (std::size_t at = 0; at < size; ++at) {
-      std::string other = text;
-      other[at] = 'b';
-      REQUIRE_FALSE(coxswain::same_bytes(text, other));
-    }
-  }
 }

@@ -11,7 +11,6 @@
 #include "rapidjson/reader.h"
 #include "rapidjson/writer.h"
 
-#include "libs/common/base/same_bytes.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/escapes.h"
@@ -108,7 +107,10 @@ Value* Object::find(std::string_view key) {
     return slot == nullptr ? nullptr : &members_[*slot].second;
   }
   for (Member& member : members_) {
-    if (same_bytes(member.first, key)) return &member.second;
+    // Most keys of the same size differ in their first letter, and to compare it needs no call.
+    const std::string& name = member.first;
+    if (name.size() == key.size() && (key.empty() || name.front() == key.front()) && name == key)
+      return &member.second;
   }
   return nullptr;
 }
@@ -139,7 +141,7 @@ Value& Object::append(std::string key, Value value) {
 bool Object::erase(std::string_view key) {
   if (members_.size() <= kSmall) {
     const auto found = std::find_if(members_.begin(), members_.end(),
-                                    [key](const Member& member) { return same_bytes(member.first, key); });
+                                    [key](const Member& member) { return member.first == key; });
     if (found == members_.end()) return false;
     members_.erase(found);
     if (index_.load(std::memory_order_relaxed) != nullptr) drop_index();
