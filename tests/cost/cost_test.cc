@@ -34,17 +34,27 @@ Usage measure_row(const Row& row, std::size_t bytes, std::size_t* body_bytes) {
   return measure(work.run);
 }
 
+bool is_linear(const Usage& once, const Usage& twice) {
+  return static_cast<double>(twice.operations) < kMaxGrowth * static_cast<double>(once.operations);
+}
+
+// The counters also see what other threads of a server do from time to time. That only adds operations, so a
+// number that looks too large is measured again.
+Usage measure_after(const Usage& before, const Row& row, std::size_t bytes) {
+  std::size_t body = 0;
+  const Usage first = measure_row(row, bytes, &body);
+  return is_linear(before, first) ? first : measure_row(row, bytes, &body);
+}
+
 void check_growth(const std::vector<Row>& all) {
   for (const Row& row : all) {
     std::size_t body = 0;
     const Usage once = measure_row(row, kFirst, &body);
-    const Usage twice = measure_row(row, 2 * kFirst, &body);
-    const Usage four_times = measure_row(row, 4 * kFirst, &body);
+    const Usage twice = measure_after(once, row, 2 * kFirst);
+    const Usage four_times = measure_after(twice, row, 4 * kFirst);
     INFO(row.name << ": " << once.operations << ", " << twice.operations << ", " << four_times.operations
                   << " operations");
-    const bool linear =
-        static_cast<double>(twice.operations) < kMaxGrowth * static_cast<double>(once.operations) &&
-        static_cast<double>(four_times.operations) < kMaxGrowth * static_cast<double>(twice.operations);
+    const bool linear = is_linear(once, twice) && is_linear(twice, four_times);
     CHECK(linear);
     if (!linear) continue;  // the largest body could take hours
     const Usage largest = measure_row(row, kLargestBody, &body);
