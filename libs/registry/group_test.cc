@@ -187,6 +187,12 @@ TEST_CASE("a server without a quorum serves nothing that may be old, and is itse
   for (const std::int64_t ms : {60'000, 5'000}) watch->advance_ms(ms);
   CHECK(watch->body().find(R"("code":503)") != std::string::npos);
   watch->close();
+  const auto late =
+      std::make_shared<TimedExchange>(make_request("GET", kMaps + "?watch=1&resourceVersion=0"));
+  group.servers[static_cast<std::size_t>(cut)]->handle(late);
+  late->advance_ms(5'000);
+  CHECK(late->body().find(R"("code":503)") != std::string::npos);
+  late->close();
   // Any age: from what it has.
   CHECK(group.json(cut, "GET", kMaps + "/m?resourceVersion=0", 200).get_string_path({"data", "k"}) == "1");
   group.store->cut_off(cut, false);

@@ -504,6 +504,7 @@ void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
     if (const std::shared_ptr<Watch> self = weak.lock()) self->finish();
   });
   watch->schedule_tick();
+  if (!call->core.store.stats().serving) watch->end_without_quorum();
   if (const CustomKind* kind = custom_kind(*call->resource)) end_with_definition(watch, kind->definition);
   watch->pump();
 }
