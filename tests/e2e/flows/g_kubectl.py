@@ -3,7 +3,7 @@ import json
 import subprocess
 import time
 
-from cluster import NODE, check, wait_until
+from cluster import NODE, NODE_IP, check, wait_until
 from flows.manifests import pod
 
 NS = "verbs"
@@ -61,13 +61,15 @@ def test_more_generators(c):
     c.kubectl("create", "configmap", "file", f"--from-file={c.home / 'settings'}", *n)
     c.kubectl("create", "configmap", "envfile", f"--from-env-file={c.home / 'settings'}", *n)
     c.kubectl("create", "service", "externalname", "ext", "--external-name=example.com", *n)
-    c.kubectl("create", "service", "loadbalancer", "lb", "--tcp=80:8080", *n)
+    # The flow g_ingress may run at the same time. It needs port 80, and its provider gives this Service an address.
+    c.kubectl("create", "service", "loadbalancer", "lb", "--tcp=18099:8080", *n)
     check(c.get("secret", "tls", *n)["type"] == "kubernetes.io/tls", "tls")
     check(c.get("secret", "reg", *n)["type"] == "kubernetes.io/dockerconfigjson", "docker-registry")
     check(c.get("configmap", "file", *n)["data"] == {"settings": "a=b\n"}, "--from-file")
     check(c.get("configmap", "envfile", *n)["data"] == {"a": "b"}, "--from-env-file")
     check(c.get("service", "ext", *n)["spec"]["externalName"] == "example.com", "externalname")
-    check("<pending>" in c.kubectl("get", "service", "lb", *n), "a load balancer waits for its address")
+    balancer = c.kubectl("get", "service", "lb", *n)
+    check("<pending>" in balancer or NODE_IP in balancer, f"a load balancer has its address, or waits for it: {balancer}")
     c.kubectl("delete", "service/ext", "service/lb", "secret/tls", "secret/reg", *n)
 
 
