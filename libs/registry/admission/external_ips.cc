@@ -1,5 +1,5 @@
-// A Service gets what all pods and nodes send to its external addresses, whoever owns them (CVE-2020-8554).
-// So rights in one namespace are not enough to choose such an address (decision 0037).
+// A Service gets what all pods and nodes send to its external addresses, also when others own them
+// (CVE-2020-8554). So rights in one namespace are not enough to choose such an address (decision 0037).
 #include <algorithm>
 #include <set>
 #include <utility>
