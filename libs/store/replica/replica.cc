@@ -215,8 +215,7 @@ Result<void> Replica::compact(Revision revision) {
 void Replica::barrier(BarrierDone done) {
   const bool alone = transport_ == nullptr || alone_.load(std::memory_order_acquire);
   if (alone && !damaged_.load(std::memory_order_acquire)) return done({});  // no other member can write
-  refuse_waiting();
-  std::string why = "the store is closing";
+  std::string why;
   {
     const std::lock_guard lock(mutex_);
     if (hangs()) {
@@ -225,12 +224,15 @@ void Replica::barrier(BarrierDone done) {
       why = why_withheld_;
     } else if (mail_.barriers.size() >= kBarriers) {
       why = "too many reads wait; try again";
-    } else if (!stopping_) {
+    } else if (stopping_) {
+      why = "the store is closing";
+    } else {
       mail_.barriers.push_back(std::move(done));
       if (mail_.barriers.size() == 1) arrived_.notify_one();
       return;
     }
   }
+  refuse_waiting();
   done(make_error(ErrorCode::kUnavailable, why));
 }
 
