@@ -10,7 +10,6 @@ from checks import Failure, wait_until
 
 STATE_MIB = 64          # in ConfigMaps of a namespace of its own, which no client of the test lists
 DISK_MIB = 640          # of each member: two states, and what the engine has not removed yet
-BEHIND = 500            # entries; the log keeps 150 of those that the state has
 INTERRUPTED = "copy of a state interrupted"
 SECONDS = 60            # for anything that one waits for here
 
@@ -44,24 +43,29 @@ def arriving(member):
 
 
 def begin_copy(world):
-    """(who sends, who receives) a copy that has just begun. The receiver was down until the log was too short for it."""
-    def reached(slot):
-        return int((world.cluster.status(slot) or {"committedIndex": 0})["committedIndex"])
+    """The sender and the receiver of a copy that has just begun. The receiver was down until the log was too short for it."""
+    def index(name, slot):
+        return int((world.cluster.status(slot) or {name: 0})[name])
     for _ in range(5):
         sender = wait_until("a leader", SECONDS, world.cluster.leader)
         receiver = world.rng.choice(world.cluster.others(sender))
-        goal = reached(sender) + BEHIND
+        others = world.cluster.others(receiver)
         world.cluster.member(receiver).kill()
-        wait_until("enough writes", SECONDS, lambda: max(map(reached, world.cluster.others(receiver))) > goal)
+        missed = wait_until("the end of the leader's log", SECONDS, lambda: index("lastIndex", sender)) + 1
+        # No number of writes is certain to be enough, because a leader keeps its log for a member that has just gone silent.
+        wait_until("logs without the entry that the receiver needs next", SECONDS,
+                   lambda: all(index("logFirstIndex", slot) > missed for slot in others))
         world.cluster.start(receiver)
         deadline = time.monotonic() + SECONDS
         while time.monotonic() < deadline:
             if arriving(world.cluster.member(receiver)) > 1 << 20:
                 return world.cluster.leader() or sender, receiver
-            if reached(receiver) > goal:
-                break  # it was fast, or the log was long enough
+            if index("appliedIndex", receiver) > missed:
+                break  # the copy was too fast to be seen
             time.sleep(0.005)
-    raise Failure("no member ever needed a copy of the state, or it was never seen")
+        else:
+            raise Failure(f"member {receiver} needs a copy of the state, but got none within {SECONDS} s")
+    raise Failure("five copies of the state have ended before they were seen")
 
 
 def interrupt(world, strike, undo):
