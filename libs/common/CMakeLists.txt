@@ -7,6 +7,9 @@ coxswain_library(log SRCS log/log.cc log/contain.cc DEPS cox_base PRIVATE_DEPS s
 
 coxswain_library(threads SRCS threads/byte_queue.cc threads/stream_threads.cc DEPS cox_files PRIVATE_DEPS cox_log)
 
+coxswain_library(memory SRCS memory/block_cache.cc memory/fast_allocation.cc)
+coxswain_test(memory_test SRCS memory/memory_test.cc DEPS cox_memory)
+
 coxswain_library(files SRCS files/descriptor.cc files/disk_use.cc files/mounts.cc files/owner.cc files/remove_tree.cc files/whole_file.cc DEPS cox_base)
 coxswain_test(files_test SRCS files/files_test.cc DEPS cox_files)
 

@@ -90,7 +90,7 @@ coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore
 coxswain_executable(store_bench
   SRCS bench/clients.cc bench/endurance.cc bench/etcd_clients.cc bench/group.cc bench/local_reads.cc bench/machine.cc
        bench/one_member.cc bench/store_bench.cc bench/table.cc bench/three_members.cc
-  DEPS cox_store cox_store_testing cox_pki cox_flags)
+  DEPS cox_store cox_store_testing cox_pki cox_flags cox_memory)
 # That it runs; how fast is for ./dev bench --store.
 add_test(NAME store_bench_quick COMMAND store_bench ${PROJECT_BINARY_DIR} --quick)
 set_tests_properties(store_bench_quick PROPERTIES TIMEOUT 120 LABELS integration)

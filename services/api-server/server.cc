@@ -15,6 +15,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
+#include "libs/common/memory/fast_allocation.h"
 #include "libs/daemon/daemon.h"
 #include "libs/daemon/health.h"
 #include "libs/http/payer.h"
@@ -195,11 +196,7 @@ Result<void> issue_node(const ServerOptions& options, const std::string& name, s
 
 Result<void> run(const ServerOptions& options, const std::function<void()>& wait_for_stop) {
   raise_descriptor_limit();
-  // Use few arenas: this process has few threads, and memory matters more than lock contention.
-  mallopt(M_ARENA_MAX, 2);
-  mallopt(M_TRIM_THRESHOLD, 1 << 20);
-  // With the default of 128 KiB, memory for a group of writes would be mapped and unmapped each time.
-  mallopt(M_MMAP_THRESHOLD, 1 << 20);
+  memory::use_fast_allocation();
   COX_ASSIGN_OR_RETURN(const registry::ClusterSettings settings, cluster_settings(options));
   const std::string advertise = advertised(options);
   COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));

@@ -1,5 +1,4 @@
 // Benchmarks the store alone, with durability on, and etcd if it is installed. Prints a Markdown table.
-#include <malloc.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,6 +9,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/common/flags/command_line.h"
+#include "libs/common/memory/fast_allocation.h"
 #include "libs/store/bench/sections.h"
 #include "libs/store/bench/table.h"
 #include "libs/store/conformance/etcd_server.h"
@@ -68,9 +68,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   bool ok = true;
-  ::mallopt(M_ARENA_MAX, 2);  // as the api-server has it
-  ::mallopt(M_TRIM_THRESHOLD, 1 << 20);
-  ::mallopt(M_MMAP_THRESHOLD, 1 << 20);
+  coxswain::memory::use_fast_allocation();  // as the api-server does
   if (quick) std::fprintf(stderr, "--quick shows that it runs; the numbers mean little\n");
   bench::print_header();
   for (const Section& section : kSections) {

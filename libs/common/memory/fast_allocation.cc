@@ -1,0 +1,80 @@
+#include "libs/common/memory/fast_allocation.h"
+
+#include <malloc.h>
+#include <pthread.h>
+
+#include <atomic>
+#include <cstdlib>
+#include <new>
+
+#include "libs/common/memory/block_cache.h"
+
+namespace coxswain::memory {
+namespace {
+
+std::atomic<bool> caches_enabled{false};
+pthread_key_t end_of_thread;  // its destructor runs after those of the thread_local variables
+
+thread_local BlockCache* own_cache = nullptr;
+thread_local bool had_cache = false;  // a thread that is ending must not get a second one
+
+void free_own_cache(void* cache) {
+  own_cache = nullptr;
+  static_cast<BlockCache*>(cache)->~BlockCache();
+  std::free(cache);
+}
+
+[[maybe_unused, gnu::noinline]] void* allocate_from_malloc(std::size_t size) {
+  if (!had_cache && caches_enabled.load(std::memory_order_acquire)) {
+    had_cache = true;
+    void* const memory = std::malloc(sizeof(BlockCache));
+    if (memory != nullptr && ::pthread_setspecific(end_of_thread, memory) == 0)
+      own_cache = new (memory) BlockCache;
+    else
+      std::free(memory);
+  }
+  void* const block = std::malloc(BlockCache::rounded(size));
+  if (block == nullptr) throw std::bad_alloc();
+  return block;
+}
+
+}  // namespace
+
+void use_fast_allocation() {
+  // The programs have few threads, and memory matters more than lock contention.
+  ::mallopt(M_ARENA_MAX, 2);
+  ::mallopt(M_TRIM_THRESHOLD, 1 << 20);
+  // With the default of 128 KiB, memory for a group of writes would be mapped and unmapped each time.
+  ::mallopt(M_MMAP_THRESHOLD, 1 << 20);
+  if (::pthread_key_create(&end_of_thread, free_own_cache) == 0)
+    caches_enabled.store(true, std::memory_order_release);
+}
+
+}  // namespace coxswain::memory
+
+// Sanitizers must see each allocation, so they keep their own operators.
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+
+// The forms for arrays and without exceptions call these three. Those with an alignment do not use the cache.
+void* operator new(std::size_t size) {
+  using namespace coxswain::memory;
+  void* const block = own_cache == nullptr ? nullptr : own_cache->take(size);
+  return block != nullptr ? block : allocate_from_malloc(size);
+}
+
+void operator delete(void* block, std::size_t size) noexcept {
+  using namespace coxswain::memory;
+  if (block == nullptr || own_cache == nullptr || !own_cache->keep(block, size)) std::free(block);
+}
+
+void operator delete(void* block) noexcept {
+  using coxswain::memory::BlockCache;
+  // If malloc has given more than a rounded size, the block does not belong on any shelf.
+  const std::size_t size = ::malloc_usable_size(block);
+  if (size == BlockCache::rounded(size))
+    ::operator delete(block, size);
+  else
+    std::free(block);
+}
+
+#endif

@@ -1,0 +1,54 @@
+#include <malloc.h>
+
+#include <cstdlib>
+#include <cstring>
+#include <thread>
+#include <vector>
+#include <catch2/catch.hpp>
+
+#include "libs/common/memory/block_cache.h"
+#include "libs/common/memory/fast_allocation.h"
+
+namespace coxswain::memory {
+namespace {
+
+TEST_CASE("a kept block serves exactly the sizes that are rounded like its own") {
+  constexpr std::size_t kLast = BlockCache::kLargestBlock;
+  BlockCache cache;
+  char block = 0;
+  std::size_t wrong = 0;
+  for (std::size_t kept = 0; kept <= kLast + 40; ++kept) {
+    wrong += BlockCache::rounded(kept) < kept;
+    for (std::size_t wanted = 0; wanted <= kLast + 40; ++wanted) {
+      wrong += cache.keep(&block, kept) != (kept <= kLast);
+      const bool fits = kept <= kLast && BlockCache::rounded(kept) == BlockCache::rounded(wanted);
+      wrong += cache.take(wanted) != (fits ? &block : nullptr);
+      (void)cache.take(kept);
+    }
+  }
+  CHECK(wrong == 0);
+}
+
+TEST_CASE("a cache keeps a limited number of blocks of one size") {
+  BlockCache cache;
+  for (std::size_t i = 0; i < BlockCache::kBlocksOfOneSize; ++i) REQUIRE(cache.keep(std::malloc(40), 40));
+  char block = 0;
+  CHECK_FALSE(cache.keep(&block, 40));
+  CHECK(cache.keep(std::malloc(56), 56));
+}
+
+TEST_CASE("threads free the blocks of other threads, and return their caches when they end") {
+  use_fast_allocation();
+  const auto churn = [] {
+    std::vector<std::vector<char>> blocks;
+    for (std::size_t size = 1; size < 4000; ++size) blocks.emplace_back(size % 600, 'x');
+    std::thread([&blocks] { std::vector(blocks).swap(blocks), blocks.clear(); }).join();
+  };
+  churn();
+  const std::size_t before = ::mallinfo2().uordblks;
+  for (int i = 0; i < 50; ++i) std::thread(churn).join();
+  CHECK(::mallinfo2().uordblks < before + (256u << 10));  // a single full cache has twice as much
+}
+
+}  // namespace
+}  // namespace coxswain::memory
