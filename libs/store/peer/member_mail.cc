@@ -115,11 +115,13 @@ class MemberMail::Sender {
 
   void send(raft::Message message) {
     std::string bytes = frame(encode_message(message));
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     if (queue_.size() >= options_.queue_messages || bytes_ + bytes.size() > options_.queue_bytes) return;
     bytes_ += bytes.size();
     queue_.push_back(std::move(bytes));
-    if (queue_.size() == 1) arrived_.notify_one();
+    const bool first = queue_.size() == 1;
+    lock.unlock();  // the thread would otherwise wake up only to wait for the mutex
+    if (first) arrived_.notify_one();
   }
 
  private:

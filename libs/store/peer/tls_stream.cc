@@ -78,6 +78,7 @@ class Stream : public TlsStream {
     const std::vector<std::string> common = tls::subject_names(certificate, NID_commonName);
     if (common.size() == 1) common_name_ = common.front();
     organizations_ = tls::subject_names(certificate, NID_organizationName);
+    SSL_set_read_ahead(ssl_, 1);  // a message then takes one system call instead of two
     return {};
   }
 

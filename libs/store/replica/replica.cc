@@ -176,11 +176,17 @@ void Replica::refuse_waiting() {
   for (BarrierDone& done : refused.barriers) done(hanging);
 }
 
+// Wakes the replica's thread for the first item of a queue. With the mutex still held, that thread would wake
+// up only to wait for it.
+void Replica::announce(std::unique_lock<std::mutex>& lock, std::size_t queued) {
+  lock.unlock();
+  if (queued == 1) arrived_.notify_one();
+}
+
 void Replica::enqueue(Member::Proposal proposal) {
-  refuse_waiting();
   Error refusal;
   {
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     if (stopping_ || health_ == Health::kStopped) {
       refusal = make_error(ErrorCode::kUnavailable, stopping_ ? "the store is closing" : reason_);
     } else if (hangs()) {
@@ -191,10 +197,10 @@ void Replica::enqueue(Member::Proposal proposal) {
     } else {
       queued_bytes_ += proposal.command.size();
       mail_.proposals.push_back(std::move(proposal));
-      if (mail_.proposals.size() == 1) arrived_.notify_one();
-      return;
+      return announce(lock, mail_.proposals.size());
     }
   }
+  refuse_waiting();
   proposal.done(std::move(refusal));
 }
 
@@ -217,7 +223,7 @@ void Replica::barrier(BarrierDone done) {
   if (alone && !damaged_.load(std::memory_order_acquire)) return done({});  // no other member can write
   std::string why;
   {
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     if (hangs()) {
       why = kDiskHangs;
     } else if (!why_withheld_.empty()) {
@@ -228,8 +234,7 @@ void Replica::barrier(BarrierDone done) {
       why = "the store is closing";
     } else {
       mail_.barriers.push_back(std::move(done));
-      if (mail_.barriers.size() == 1) arrived_.notify_one();
-      return;
+      return announce(lock, mail_.barriers.size());
     }
   }
   refuse_waiting();
@@ -250,12 +255,12 @@ void Replica::hand_over(raft::MemberId to) {
 // ---- from the transport ----
 
 void Replica::receive(raft::Message message) {
-  const std::lock_guard lock(mutex_);
   const std::size_t bytes = bytes_of(message);
+  std::unique_lock lock(mutex_);
   if (mail_.messages.size() >= kMessages || message_bytes_ + bytes > kMessageBytes) return;
   message_bytes_ += bytes;
   mail_.messages.push_back(std::move(message));
-  if (mail_.messages.size() == 1) arrived_.notify_one();
+  announce(lock, mail_.messages.size());
 }
 
 Result<std::unique_ptr<EngineCopy>> Replica::start_copy() { return engine_->start_copy(); }

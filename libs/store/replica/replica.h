@@ -136,6 +136,7 @@ class Replica : public Store,
 
   // Any thread.
   void enqueue(Member::Proposal proposal);
+  void announce(std::unique_lock<std::mutex>& lock, std::size_t queued);
   void leave();
   // Whether the replica's thread has been blocked on its disk for seconds. mutex_ must be held.
   bool hangs() const;
