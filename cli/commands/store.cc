@@ -70,7 +70,8 @@ Command member_command(const Options& o) {
           asks(o, "remove", "Remove a member permanently",
                "Example:\n  coxctl store member remove 2\n\n"
                "A removed member cannot come back: disable its service, and delete its data directory.",
-               {member_of(o)}, &run_member_remove),
+               {member_of(o), {"--yes", &o->yes, "Also if the remaining voters have no working majority"}},
+               &run_member_remove),
           asks(o, "replace",
                "Replace a member whose data is lost or damaged by a new member at the same address",
                "Examples:\n"
@@ -84,7 +85,8 @@ Command member_command(const Options& o) {
                {data_dir_of(
                     o, "The data directory of its api-server; the old store in it is renamed, not deleted",
                     false),
-                member_of(o)},
+                member_of(o),
+                {"--yes", &o->yes, "Also if the member is healthy, or the others have no working majority"}},
                &run_member_replace),
           works_alone(o, "force-alone", "Continue with one member when the majority is lost permanently",
                       "Example:\n  coxctl store member force-alone --data-dir /var/lib/coxswain\n\n"

@@ -38,6 +38,22 @@ std::string member_path(std::uint64_t id, const char* action = "") {
   return "/store/v1/members/" + std::to_string(id) + action;
 }
 
+// A removal cannot be cancelled, so one that looks like a typing error needs --yes. Returns an exit code.
+int check_removal(const GlobalOptions& global, const StoreOptions& options,
+                  std::string (*doubt_about)(const StoreMembers&, std::uint64_t)) {
+  if (options.yes) return 0;
+  auto connection = connect(global, 15'000);
+  if (!connection.ok()) return fail(connection.error());
+  const auto group =
+      ask_members(*connection->api, connection->config.server, connector(connection->config, kAskTimeoutMs));
+  if (!group.ok()) return fail_store(group.error());
+  const std::string doubt = doubt_about(*group, options.member);
+  if (doubt.empty()) return 0;
+  return fail(make_error(ErrorCode::kConflict,
+                         doubt + ". Nothing was changed. Check the id with `coxctl store status`. If it is "
+                                 "right, add --yes; the removal cannot be cancelled"));
+}
+
 // Prints how to start the api-server of a new member. `answer` is the record of the member.
 void say_flags(Session& connection, const json::Value& answer) {
   const std::string id = answer.get_string("id");
@@ -194,6 +210,7 @@ int run_member_promote(const GlobalOptions& global, const StoreOptions& options)
 }
 
 int run_member_remove(const GlobalOptions& global, const StoreOptions& options) {
+  if (const int code = check_removal(global, options, doubt_about_removal); code != 0) return code;
   return change(
       global, "DELETE", member_path(options.member), nullptr, [](Session&, const json::Value& answer) {
         sayf(
@@ -209,6 +226,7 @@ int run_member_replace(const GlobalOptions& global, const StoreOptions& options)
   Result<ReplacedData> data = ReplacedData();
   if (!options.data_dir.empty()) data = prepare_replaced(*connection, options);
   if (!data.ok()) return fail(data.error());
+  if (const int code = check_removal(global, options, doubt_about_replacement); code != 0) return code;
   const auto answer = connection->api->raw("POST", member_path(options.member, "/replace"));
   if (!answer.ok()) return fail_store(answer.error());
   sayf("member %llu (%s) is removed, and member %s takes its place\n",

@@ -80,6 +80,15 @@ Health health_of(const MemberReport& report) {
   return {"ok", ""};
 }
 
+bool is_leaving(const MemberReport& report) { return report.record.get_string("role") == "removed"; }
+
+// Returns nullptr if the group has no such member, or has already accepted its removal.
+const MemberReport* find_staying(const StoreMembers& group, std::uint64_t id) {
+  for (const MemberReport& report : group.members)
+    if (report.record.get_string("id") == std::to_string(id) && !is_leaving(report)) return &report;
+  return nullptr;
+}
+
 // Shows the level of the group, and the members that keep it from rising (docs/store.md).
 std::string level_text(const json::Value& status) {
   const json::Value* members = status.find("members");
@@ -158,6 +167,11 @@ std::string status_table(const StoreMembers& group) {
                     report.endpoint.empty() ? "<unknown>" : report.endpoint});
     if (health.word != "ok")
       notes += "member " + report.record.get_string("id") + ": " + health.word + ": " + health.why + "\n";
+    if (is_leaving(report)) {
+      notes += "member " + report.record.get_string("id") +
+               " will be removed as soon as a majority of the remaining voters is running and up to date. "
+               "Keep it running until then\n";
+    }
   }
   return align(rows) + notes + level_text(group.first);
 }
@@ -173,12 +187,37 @@ json::Value status_document(const StoreMembers& group) {
                                               {"reachable", report.reachable()},
                                               {"health", health.word}});
     if (!health.why.empty()) member.set("reason", health.why);
+    if (is_leaving(report)) member.set("removalPending", true);
     if (report.reachable()) member.set("status", report.status);
     members.push_back(std::move(member));
   }
   return json::Value::object({{"clusterId", group.first.get_string("clusterId")},
                               {"level", group.first.get_int("level")},
                               {"members", std::move(members)}});
+}
+
+std::string doubt_about_removal(const StoreMembers& group, std::uint64_t id) {
+  const MemberReport* const target = find_staying(group, id);
+  if (target == nullptr || !target->record.get_bool("votes") || !group.first.get_bool("serving")) return "";
+  std::size_t remaining = 0, serving = 0;
+  std::string down;
+  for (const MemberReport& report : group.members) {
+    if (&report == target || is_leaving(report) || !report.record.get_bool("votes")) continue;
+    ++remaining;
+    if (report.reachable() && report.status.get_bool("serving"))
+      ++serving;
+    else
+      down += "; member " + report.record.get_string("id") + " is " + health_of(report).word;
+  }
+  if (remaining == 0 || 2 * serving > remaining) return "";
+  return "without member " + std::to_string(id) + ", the group would have no working majority" + down;
+}
+
+std::string doubt_about_replacement(const StoreMembers& group, std::uint64_t id) {
+  const MemberReport* const target = find_staying(group, id);
+  if (target != nullptr && health_of(*target).word == "ok")
+    return "member " + std::to_string(id) + " is running and healthy";
+  return doubt_about_removal(group, id);
 }
 
 std::string member_table(const json::Value& members) {

@@ -110,6 +110,41 @@ TEST_CASE("the problems of a member are reported as text and as JSON") {
   CHECK_FALSE(document.find("members")->as_array()[2].get_bool("reachable", true));
 }
 
+TEST_CASE("a removal or replacement that looks like a typing error is doubted") {
+  // One letter for each member: a voter that is up or down, a learner that is down, or one that is being
+  // removed.
+  const auto group_of = [](std::string_view letters) {
+    cli::StoreMembers group{parse(R"({"serving":true})"), {}};
+    for (const char letter : letters) {
+      const std::string more = letter == 'l'   ? ""
+                               : letter == 'r' ? R"(,"votes":true,"role":"removed")"
+                                               : R"(,"votes":true)";
+      const bool up = letter == 'u' || letter == 'r';
+      group.members.push_back({parse(record(static_cast<int>(group.members.size()) + 1, more)), "",
+                               up ? group.first : json::Value(), ""});
+    }
+    return group;
+  };
+  const auto [letters, id, removal, replacement] = GENERATE(table<std::string, int, bool, bool>({
+      {"uuu", 2, false, true},
+      {"uud", 2, true, true},
+      {"uud", 3, false, false},
+      {"uuudd", 1, true, true},
+      {"uuudd", 4, false, false},
+      {"uull", 2, false, true},
+      {"uudl", 4, false, false},
+      {"urd", 2, false, false},
+      {"uurd", 1, true, true},
+      {"u", 1, false, true},
+      {"uud", 7, false, false},
+  }));
+  CAPTURE(letters, id);
+  CHECK(cli::doubt_about_removal(group_of(letters), id).empty() != removal);
+  CHECK(cli::doubt_about_replacement(group_of(letters), id).empty() != replacement);
+  CHECK((cli::status_table(group_of(letters)).find("will be removed") != std::string::npos) ==
+        (letters.find('r') != std::string::npos));
+}
+
 TEST_CASE("the level of the group is shown, with the members that hold it back") {
   const auto said = [](const std::string& level, std::vector<std::string> known) {
     std::string members;

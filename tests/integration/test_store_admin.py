@@ -471,7 +471,13 @@ def test_a_damaged_member_gets_it_all_from_the_others(s, group):
     refused = coxctl(one, "store", "member", "replace", bad, "--data-dir", s.data, code=1)
     check("not the directory of a member" in refused, f"another program's directory: {refused}")
     equal(len(rows(coxctl(one, "store", "status"))), 3, "nothing was changed")
+    refused = coxctl(one, "store", "member", "replace", bad, code=1)
+    check("running and healthy" in refused and "--yes" in refused, f"a healthy member: {refused}")
     two.stop()
+    third = next(i for i in group.members if i not in (1, bad))
+    refused = coxctl(one, "store", "member", "remove", third, code=1)
+    check(f"no working majority; member {bad} is unreachable" in refused, f"the wrong id: {refused}")
+    check("removed" not in coxctl(one, "store", "member", "list"), "no removal was accepted")
     break_committed_record(two)
     before = {p.name: p.read_bytes() for p in (two.data / "store/raft").glob("*.wal")}
     two.launch()

@@ -203,7 +203,8 @@ void Replica::answer_members() {
     } else if (clock_.now_ms() >= wait.until_ms) {
       wait.done(make_error(
           ErrorCode::kDeadlineExceeded,
-          "the change was accepted, but it has to wait: a new voter must first have copied the "
+          "the change was accepted and cannot be cancelled, but it has to wait: a new voter must first have "
+          "copied the "
           "log, and a majority of the members must be reachable and up to date. Keep a member that "
           "is being removed, and its data, until this command succeeds"));
     } else {
