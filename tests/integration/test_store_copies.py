@@ -153,7 +153,8 @@ def test_the_old_majority_after_force_alone(one, two, three):
         equal(count(member, "old-"), 5, f"member {member.id} has the writes")
     for member in (one, two, three):
         member.stop(signal.SIGKILL)
-    coxctl(one, "store", "member", "force-alone", "--yes", "--data-dir", one.data)
+    for _ in range(2):  # in an emergency, people repeat commands
+        coxctl(one, "store", "member", "force-alone", "--yes", "--data-dir", one.data)
     launch(one)
     for member in (two, three):
         member.launch()

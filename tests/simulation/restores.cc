@@ -128,7 +128,7 @@ Snapshot Member::force_alone() {
   flags_ = {{{id_}}, "after-" + cluster_};
   restore(snapshot, store::removed_beside_survivor(id_, address_of(id_), {}, store::read_members(now).records,
                                                    applied->configuration));
-  COX_CHECK(store::note_former_cluster(env_, kDir, former).ok());
+  COX_CHECK(store::note_former_clusters(env_, kDir, {former}).ok());
   return snapshot;
 }
 

@@ -157,8 +157,10 @@ Result<ForcedAlone> ForceAlone::finish() {
   COX_ASSIGN_OR_RETURN(out.restored, write(out.kept));
   OwnHistory history;
   history.applied(state_.snapshot().index);
-  COX_RETURN_IF_ERROR(
-      note_former_cluster(posix_env(), out.kept, former_cluster_text(identity_.cluster, history.mark())));
+  // The members of a cluster that an earlier run has given up may still come back, too.
+  COX_ASSIGN_OR_RETURN(std::vector<std::string> former, read_former_clusters(posix_env(), dir_));
+  former.insert(former.begin(), former_cluster_text(identity_.cluster, history.mark()));
+  COX_RETURN_IF_ERROR(note_former_clusters(posix_env(), out.kept, former));
   COX_RETURN_IF_ERROR(give_to_owner_of(out.kept, dir_));
   COX_RETURN_IF_ERROR(swap_directories(dir_, out.kept));
   return out;

@@ -1,6 +1,9 @@
 #include "libs/store/peer/greeting.h"
 
+#include <algorithm>
+
 #include "libs/store/membership/admission.h"
+#include "libs/store/membership/advice.h"
 #include "libs/store/raft/mutants.h"
 #include "libs/store/replica/format.h"
 
@@ -27,14 +30,14 @@ Result<void> consult_membership(Env& env, const std::string& dir, const std::set
                                 const std::shared_ptr<Roster>& roster, const std::shared_ptr<Starts>& starts,
                                 PeerOptions* peer) {
   COX_ASSIGN_OR_RETURN(const bool restored, is_of_restored_group(env, dir));
-  COX_ASSIGN_OR_RETURN(const std::string former, read_former_cluster(env, dir));
+  COX_ASSIGN_OR_RETURN(const std::vector<std::string> former, read_former_clusters(env, dir));
   const auto admission = std::make_shared<Admission>(founders, roster, starts);
   peer->speaks_with = [starts](raft::MemberId id) { return starts->speaks_with(id); };
   peer->introduce = [starts](raft::MemberId to) { return starts->introduce(to); };
   peer->on_silence = [roster](const std::string& why) { roster->set_silence(why); };
   peer->history = [roster] { return roster->history(); };
   peer->has_left = [former](const std::string& cluster, HistoryMark history) {
-    return is_settled(history) && former == former_cluster_text(cluster, history) &&
+    return is_settled(history) && std::ranges::count(former, former_cluster_text(cluster, history)) > 0 &&
            !raft::planted(raft::Mutant::kFormerClusterServes);
   };
   peer->admit = [admission, roster, founders, restored](raft::MemberId id, const DataLife& life,
@@ -104,8 +107,8 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
     return make_error(
         has_data ? kOtherHistory : ErrorCode::kPermissionDenied,
         "it belongs to cluster " + hello.cluster + ", this is a member of cluster " + options.cluster +
-            ": check the addresses. If it is to be a new member of this cluster: coxctl store member "
-            "add, then start it with all flags that this command prints, and an empty data directory");
+            ": check the addresses. If it is to be a new member of this cluster: " + kEmptyTheStore +
+            ", run coxctl store member add, and start it with all flags that this command prints");
   }
   if (hello.to != options.id && histories_differ(options.history(), hello.history))
     return make_error(kOtherHistory, "this is member " + std::to_string(options.id) +

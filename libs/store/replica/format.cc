@@ -26,7 +26,7 @@ Result<void> write_note(Env& env, const std::string& dir, const std::string& nam
 
 // Returns an empty text if there is no such file.
 Result<std::string> read_note(Env& env, const std::string& dir, const std::string& name) {
-  constexpr std::size_t kLongest = 256;
+  constexpr std::size_t kLongest = 4096;
   auto file = env.open(dir + "/" + name, false);
   if (!file.ok() && file.error().code == ErrorCode::kNotFound) return std::string();
   if (!file.ok()) return std::move(file).error();
@@ -188,12 +188,19 @@ std::string former_cluster_text(const std::string& cluster, HistoryMark history)
   return cluster + " " + std::to_string(history_number(history));
 }
 
-Result<void> note_former_cluster(Env& env, const std::string& dir, const std::string& text) {
-  return write_note(env, dir, "FORMER", text);
+Result<void> note_former_clusters(Env& env, const std::string& dir, const std::vector<std::string>& texts) {
+  constexpr std::size_t kMost = 16;  // so that read_note() gets the whole file
+  std::string lines;
+  for (std::size_t i = 0; i < texts.size() && i < kMost; ++i) lines += (i == 0 ? "" : "\n") + texts[i];
+  return write_note(env, dir, "FORMER", lines);
 }
 
-Result<std::string> read_former_cluster(Env& env, const std::string& dir) {
-  return read_note(env, dir, "FORMER");
+Result<std::vector<std::string>> read_former_clusters(Env& env, const std::string& dir) {
+  COX_ASSIGN_OR_RETURN(const std::string lines, read_note(env, dir, "FORMER"));
+  std::vector<std::string> texts;
+  for (const std::string_view line : split(lines, '\n'))
+    if (!line.empty()) texts.emplace_back(line);
+  return texts;
 }
 
 Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, std::size_t log_segment_bytes,

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "libs/store/engine/engine.h"
 #include "libs/store/env/env.h"
@@ -46,10 +47,10 @@ Result<void> tie_log_to_store(Env& env, const std::string& dir);
 Result<void> note_restored_group(Env& env, const std::string& dir);
 Result<bool> is_of_restored_group(Env& env, const std::string& dir);
 
-// The file FORMER names the cluster that `force-alone` has given up. Without it, the text is empty.
+// The file FORMER names the clusters that `force-alone` has given up, one in each line, the latest first.
 std::string former_cluster_text(const std::string& cluster, HistoryMark history);
-Result<void> note_former_cluster(Env& env, const std::string& dir, const std::string& text);
-Result<std::string> read_former_cluster(Env& env, const std::string& dir);
+Result<void> note_former_clusters(Env& env, const std::string& dir, const std::vector<std::string>& texts);
+Result<std::vector<std::string>> read_former_clusters(Env& env, const std::string& dir);
 
 // Creates the log's directory or converts it to the current format. It can be repeated after a crash.
 Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, std::size_t log_segment_bytes,
