@@ -42,7 +42,8 @@ void say_done(const store::ForcedAlone& done, const StoreOptions& options) {
       "Start its api-server with the same flags as before, but without --cluster-id and "
       "--initial-cluster-state:\n\n"
       "  api-server --data-dir %s --member-id ... --initial-cluster ...\n\n"
-      "Then add new members, with empty data directories: coxctl store member add.\n",
+      "Then add new members: coxctl store member add. Each needs the folder pki, and must have neither a "
+      "folder store nor a file STORE.\n",
       options.data_dir.c_str());
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "libs/common/files/mounts.h"
+#include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "libs/registry/sealing/key_file.h"
 #include "libs/registry/sealing/sealed_store.h"
@@ -72,16 +73,17 @@ Result<void> check_store_is_there(const ServerOptions& options) {
                         " to begin with an empty store, for example as a new member");
 }
 
+// A failure is only logged, because an api-server must also start on a full disk.
 void note_store(const ServerOptions& options) {
   std::error_code ignored;
-  if (!std::filesystem::exists(store_note(options), ignored)) {
-    std::ofstream(store_note(options))
-        << "This api-server keeps its data in the folder store, beside this file. When that folder is "
-           "empty,\n"
-           "the api-server does not start. To begin with an empty cluster, delete this file, too.\n";
-  }
-  if (is_mount_point(options.data_dir + "/store") && !had_volume(options))
-    std::ofstream(store_note(options), std::ios::app) << kVolumeLine << "\n";
+  const bool new_volume = is_mount_point(options.data_dir + "/store") && !had_volume(options);
+  if (std::filesystem::exists(store_note(options), ignored) && !new_volume) return;
+  std::string text =
+      "This api-server keeps its data in the folder store, beside this file. When that folder is empty,\n"
+      "the api-server does not start. To begin with an empty cluster, delete this file, too.\n";
+  if (new_volume) text.append(kVolumeLine).append("\n");
+  if (const Result<void> written = write_file_atomic(store_note(options), text, 0644); !written.ok())
+    log_warning("the next start may not notice a missing store", {{"error", written.error().message}});
 }
 
 Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,

@@ -8,6 +8,19 @@
 namespace coxswain::store {
 namespace {
 
+// The error for a refusal that is stored in the state.
+Error refusal_error(std::string refusal) {
+  if (refusal == kOldCopyRefusal) {
+    refusal +=
+        ". Keep the old folder store: if this member has served clients since the copy was put back, only "
+        "that folder has their writes";
+  }
+  return make_error(ErrorCode::kCorruption, std::move(refusal));
+}
+
+}  // namespace
+namespace {
+
 raft::Term term_floor(const MemberOptions& options) {
   if (options.term_step_ms == 0 || raft::planted(raft::Mutant::kForgottenTermUsedAgain)) return 0;
   const std::int64_t now_ms = std::max<std::int64_t>(0, options.clock->unix_ms());
@@ -33,7 +46,7 @@ Member::~Member() = default;
 
 Result<void> Member::start() {
   COX_ASSIGN_OR_RETURN(const std::string refusal, history_->refusal());
-  if (!refusal.empty()) return make_error(ErrorCode::kCorruption, refusal);
+  if (!refusal.empty()) return refusal_error(refusal);
   COX_ASSIGN_OR_RETURN(applied_, history_->load(&state_));
   if (raft::planted(raft::Mutant::kSessionsForgotten)) applied_.sessions = {};
   level_ = group_level(state_.snapshot().index, options_.first_level);
@@ -288,7 +301,7 @@ Result<void> Member::try_process_ready() {
     // Only this leader can notice it. After a restart, the member would otherwise vote with its old log.
     const std::string reason(kOldCopyRefusal);
     refuse_next_start(reason);
-    return make_error(ErrorCode::kDeadlineExceeded, stop(make_error(ErrorCode::kCorruption, reason)));
+    return make_error(ErrorCode::kDeadlineExceeded, stop(refusal_error(reason)));
   }
   if (raft_->group_forgot()) return make_error(ErrorCode::kDeadlineExceeded, stop(forgetful_group_error()));
   while (raft_->has_ready()) {

@@ -38,6 +38,7 @@ namespace coxswain::store {
 enum class Health { kServing, kReadOnly, kStopped };
 
 // Why a member stops, and does not start again, when the leader knows more of its log than it does itself.
+// This text is stored in the state, and force-alone compares it (backup/survivor.cc). Do not change it.
 inline constexpr std::string_view kOldCopyRefusal =
     "this data directory lacks entries that it once had (an old copy?); replace this member (coxctl store "
     "member replace)";

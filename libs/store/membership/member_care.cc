@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "libs/store/membership/advice.h"
+
 namespace coxswain::store {
 namespace {
 
@@ -123,10 +125,9 @@ void MemberCare::notice_removal() {
   const Standing standing = roster_.standing();
   const bool left = has_left(options_.self.id, raft.configuration());
   if (!left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
-  const std::string why =
-      "member " + std::to_string(options_.self.id) +
-      " was removed from this cluster; it can come back as a new member only (coxctl store "
-      "member add), with an empty data directory";
+  const std::string why = "member " + std::to_string(options_.self.id) +
+                          " was removed from this cluster. To use its machine again, " + kEmptyTheStore +
+                          ", and add it as a new member (coxctl store member add)";
   roster_.set_refusal(why);
   const std::int64_t now_ms = options_.clock->now_ms();
   if (!leave_at_ms_.has_value()) leave_at_ms_ = now_ms + kLeaveMs;

@@ -4,6 +4,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/wire.h"
+#include "libs/store/membership/advice.h"
 #include "libs/store/mvcc/command.h"
 #include "libs/store/raft/mutants.h"
 
@@ -180,8 +181,9 @@ Result<MemberChange> plan_promote(const MemberList& list, const raft::Configurat
   COX_ASSIGN_OR_RETURN(const MemberRecord record, find_known(list, now, id));
   if (const auto same = no_change(record, MemberRole::kVoter)) return *same;
   if (record.role == MemberRole::kRemoved) {
-    return make_error(ErrorCode::kConflict,
-                      "member " + std::to_string(id) + " was removed; add it again, with an empty directory");
+    return make_error(ErrorCode::kConflict, "member " + std::to_string(id) +
+                                                " was removed. To use its machine again, " + kEmptyTheStore +
+                                                ", and add it as a new member");
   }
   MemberChange change{record, {}};
   change.record.role = MemberRole::kVoter;

@@ -52,9 +52,9 @@ Result<void> check_replaced(const std::optional<Identity>& found, const Replaced
   };
   if (!found.has_value()) return refuse("is not the directory of a member; is --data-dir right?");
   if (found->cluster != member.cluster) {
-    return refuse(
-        "belongs to cluster " + found->cluster + ", and the server to " + member.cluster +
-        "; is --data-dir right? If its api-server began an empty cluster there, move it away first");
+    return refuse("belongs to cluster " + found->cluster + ", and the server to " + member.cluster +
+                  "; is --data-dir right? If its api-server was started there with an empty store, move this "
+                  "folder away, and run the command again");
   }
   const std::string whose = std::to_string(found->member);
   if (found->member == member.old || is_before(member, found->member)) return {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libs/store/membership/advice.h"
 #include "libs/store/membership/starts.h"
 #include "libs/store/raft/mutants.h"
 
@@ -112,7 +113,8 @@ Result<void> Roster::admit(std::uint64_t id, const DataLife& life) const {
     });
     const std::string way_back =
         heir == records_.end()
-            ? ": add it as a new member (coxctl store member add), with an empty data directory"
+            ? std::string(". To use its machine again, ") + kEmptyTheStore +
+                  ", and add it as a new member (coxctl store member add)"
             : ", and member " + std::to_string(heir->id) +
                   " has its address. If the data of that one is lost: coxctl store member replace " +
                   std::to_string(heir->id);

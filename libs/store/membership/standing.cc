@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "libs/store/membership/advice.h"
 #include "libs/store/membership/starts.h"
 #include "libs/store/raft/mutants.h"
 
@@ -24,6 +25,15 @@ const Standing::Refusal* objection(const Standing& standing, const Beginner& beg
   return found;
 }
 
+std::string advice_to_give_up(const std::string& other) {
+  return "If that data is not needed: stop " + other + ", " + kEmptyTheStore + ", and start it again";
+}
+
+// With --data-dir, the api-server can keep its flags.
+std::string replace_command(const Beginner& beginner) {
+  return "coxctl store member replace " + std::to_string(beginner.self) + " --data-dir DIR";
+}
+
 // A member cannot tell which of two restores is the later one.
 std::string advice_after_restore(const std::string& other) {
   return "If a snapshot was restored here, and " + other + " still has its data from before that, stop " +
@@ -35,7 +45,7 @@ std::string why_other_data(const std::string& self, const std::string& keeper, c
     return self + " neither votes nor serves: " + keeper +
            " has data of this group, and knows another data directory of " + self + ". " +
            advice_after_restore(keeper) + ". If the data of " + keeper +
-           " is the right one: coxctl store member replace " + std::to_string(beginner.self) +
+           " is the right one: " + replace_command(beginner) +
            ", or if a majority is lost, coxctl store member force-alone on the machine of " + keeper;
   }
   return self +
@@ -44,10 +54,10 @@ std::string why_other_data(const std::string& self, const std::string& keeper, c
          keeper +
          " has data of this group: it neither votes nor serves, so that no new, empty cluster begins beside "
          "that data. Start it with the data directory that it had (is its volume mounted?). If that is lost "
-         "and a majority of the others runs: coxctl store member replace " +
-         std::to_string(beginner.self) +
-         ". If a majority is lost: coxctl store member force-alone, on the machine of " + keeper +
-         ". If that data is not needed: stop " + keeper + " and start it with an empty data directory, too";
+         "and a majority of the others runs: " +
+         replace_command(beginner) +
+         ". If a majority is lost: coxctl store member force-alone, on the machine of " + keeper + ". " +
+         advice_to_give_up(keeper);
 }
 
 std::string why_refused(const std::string& self, const std::string& by, const std::string& reason) {
@@ -56,19 +66,19 @@ std::string why_refused(const std::string& self, const std::string& by, const st
          " may have. If a majority of the cluster of " + by +
          " runs, this member can only join it: coxctl store member add, or replace. If a majority is lost: "
          "coxctl store member force-alone, on the machine of " +
-         by + ". If that data is not needed: stop " + by + " and start it with an empty data directory, too";
+         by + ". " + advice_to_give_up(by);
 }
 
 std::string why_other_history(const std::string& self, const std::string& by) {
   return self + " and " + by +
          " have the data of two clusters that began with the same members, each without the other one's "
          "data. They cannot be in one group. If the data of " +
-         by +
-         " is not needed: stop it, delete the folder store and the file STORE in its data directory, and "
-         "start it again. To go on with the data of " +
-         self + ": coxctl store member force-alone, on its machine; with the data of " + by +
-         ": the same command, on the machine of that member. Then add the other members to it, with empty "
-         "data directories";
+         by + " is not needed: stop it, " + kEmptyTheStore +
+         ", and start it again. To go on with the data of " + self +
+         ": coxctl store member force-alone, on its machine; with the data of " + by +
+         ": the same command, on the machine of that member. Then add the other members to it (coxctl store "
+         "member add). Before you start each of them, " +
+         kEmptyTheStore;
 }
 
 // A member that began alone and added the others later may have flags that do not name them. So when it has
@@ -85,8 +95,8 @@ std::string why_claimed(const std::string& self, const std::string& by, const Be
   return self + began + by + " has data of another cluster" + sizes + ", of which " + self +
          " is a member: it neither votes nor serves, so that no second cluster begins beside that data. "
          "If a majority of that cluster runs: stop this api-server, move the folder store of its data "
-         "directory away, then coxctl store member replace " +
-         std::to_string(beginner.self) + ". If that data is not needed: stop " + by +
+         "directory away, then " +
+         replace_command(beginner) + ". If that data is not needed: stop " + by +
          ", then restart this member";
 }
 
@@ -102,8 +112,8 @@ std::string why_undecided(const Standing& standing, const Beginner& beginner) {
   return self + " has an empty data directory, and members " + std::to_string(data.at) + " and " +
          std::to_string(other->first) +
          " have the data of two clusters: it neither votes nor serves, because its vote could choose the "
-         "wrong one. Start the member whose data is not needed with an empty data directory, too, then "
-         "restart this one";
+         "wrong one. Stop the member whose data is not needed, " +
+         kEmptyTheStore + ", and start it again. Then restart this member";
 }
 
 // Returns an empty text when all have answered.
@@ -216,8 +226,8 @@ DataElsewhere data_elsewhere(const Standing& standing, const Beginner& beginner)
     const std::string self = "member " + std::to_string(beginner.self), at = "member " + std::to_string(id);
     return {id, history,
             self + " has an empty data directory, and waits for " + at +
-                " or another member with the same data to lead. If that data is not needed: start " + at +
-                " with an empty data directory, too, then restart this member"};
+                " or another member with the same data to lead. " + advice_to_give_up(at) +
+                ". Then restart this member"};
   }
   return {};
 }
