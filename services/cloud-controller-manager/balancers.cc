@@ -9,8 +9,8 @@
 #include "libs/client/event_recorder.h"
 #include "libs/client/finalizers.h"
 #include "libs/common/log/log.h"
-#include "libs/controllers/builder.h"
 #include "libs/controllers/node_address.h"
+#include "libs/controllers/round_writes.h"
 #include "libs/controllers/status_writer.h"
 
 namespace coxswain::cloud {
@@ -22,12 +22,18 @@ using controllers::NodeAddress;
 using Keys = std::vector<std::string>;
 
 constexpr const char* kFinalizer = "service.kubernetes.io/load-balancer-cleanup";
-constexpr const char* kAll = "all";  // the only key
+constexpr const char* kAll = "all";  // the key of a round; the others are those of failed writes
 // A provider sees things that no object tells of, such as the programs of a machine.
 constexpr std::int64_t kLookAgainMs = 10'000;
-constexpr std::int64_t kRetryMs = 1'000;
 constexpr std::int64_t kRemindMs = 30 * 60'000;  // events expire after an hour
 constexpr client::ResourceInfo kServices = client::resource_of<Service>();
+
+struct Step {
+  const char* name;
+  const char* failure;  // the reason of its event
+};
+constexpr Step kGuard{"finalizer", "SyncLoadBalancerFailed"}, kPublish{"status", "SyncLoadBalancerFailed"},
+    kRelease{"release", "DeleteLoadBalancerFailed"};
 
 bool has_finalizer(const Service& service) {
   return std::ranges::count(service.metadata.finalizers, kFinalizer) > 0;
@@ -72,8 +78,9 @@ class Balancers {
   }
 
   // A Service that cannot be written does not keep the others waiting.
-  ReconcileResult reconcile(const std::string&) {
-    failed_ = false;
+  ReconcileResult reconcile(const std::string& key) {
+    if (key != kAll) return writes.retry(key);
+    writes.begin_round();
     std::vector<ServicePtr> services = services_.by_index(concerns_balancers, kAll);
     std::ranges::sort(services, {}, [](const ServicePtr& service) {
       return std::tie(service->metadata.creationTimestamp.unix_ms, service->metadata.uid);
@@ -84,7 +91,7 @@ class Balancers {
       if (name && *name != context_.provider.class_name()) continue;
       if (service->spec.type != "LoadBalancer" || service->metadata.deletionTimestamp) {
         if (has_finalizer(*service) || !service->status.loadBalancer.ingress.empty())
-          note(*service, release(*service));
+          write(service, kRelease, [this, service] { return release(*service); });
       } else if (const ServicePtr guarded = with_finalizer(service)) {
         cluster.wishes.push_back({guarded, nodes_with_endpoints(*service)});
       }
@@ -93,11 +100,15 @@ class Balancers {
     if (!cluster.wishes.empty()) {
       add_nodes(cluster);
       const std::vector<Grant> grants = context_.provider.ensure(cluster);
-      for (std::size_t i = 0; i < grants.size(); ++i) publish(*cluster.wishes[i].service, grants[i], told);
+      for (std::size_t i = 0; i < grants.size(); ++i) {
+        write_addresses(cluster.wishes[i].service, grants[i].addresses);
+        tell(*cluster.wishes[i].service, grants[i], told);
+      }
     }
-    if (failed_) return Requeue::after(kRetryMs);
     return cluster.wishes.empty() ? Requeue::none() : Requeue::after(kLookAgainMs);
   }
+
+  controllers::RoundWrites writes;
 
  private:
   struct Told {
@@ -105,35 +116,42 @@ class Balancers {
     std::int64_t at_ms = 0;
   };
 
-  void note(const Service& service, const api::ApiResult<void>& done) {
-    if (done.ok() || client::is_not_found(done.error())) return;
-    failed_ = true;
-    if (!client::is_conflict(done.error()))
-      context_.events.warning(service, "SyncLoadBalancerFailed", done.error().message);
+  // Each step has its own back-off, because a round can take two steps for one Service.
+  void write(const ServicePtr& service, Step step, controllers::RoundWrites::Write request) {
+    writes.write(
+        client::key_of(*service) + "/" + step.name, service->metadata.resourceVersion,
+        [this, service, step, request = std::move(request)] {
+          const api::ApiResult<void> done = request();
+          if (!done.ok() && !client::is_not_found(done.error()) && !client::is_conflict(done.error()))
+            context_.events.warning(*service, step.failure, done.error().message);
+          return done;
+        });
   }
 
   // The finalizer comes before the load balancer, so that none is forgotten. Null: no load balancer yet.
   ServicePtr with_finalizer(const ServicePtr& service) {
     if (has_finalizer(*service)) return service;
-    const auto& meta = service->metadata;
-    const json::Value metadata = json::Value::object(
-        {{"resourceVersion", meta.resourceVersion}, {"finalizers", json::Value::array({kFinalizer})}});
-    auto patched =
-        context_.client.patch<Service>(meta.namespace_, meta.name, client::PatchType::kStrategicMerge,
-                                       json::Value::object({{"metadata", metadata}}));
-    if (patched.ok()) return std::make_shared<const Service>(std::move(*patched));
-    note(*service, patched.error());
-    // A user has removed the finalizer of a load balancer that exists, and so must still be counted.
-    return service->status.loadBalancer.ingress.empty() ? nullptr : service;
+    // If a user has removed the finalizer of a load balancer that exists, it must be counted in any case.
+    const auto out =
+        std::make_shared<ServicePtr>(service->status.loadBalancer.ingress.empty() ? nullptr : service);
+    write(service, kGuard, [this, service, out]() -> api::ApiResult<void> {
+      const auto& meta = service->metadata;
+      const json::Value metadata = json::Value::object(
+          {{"resourceVersion", meta.resourceVersion}, {"finalizers", json::Value::array({kFinalizer})}});
+      auto patched =
+          context_.client.patch<Service>(meta.namespace_, meta.name, client::PatchType::kStrategicMerge,
+                                         json::Value::object({{"metadata", metadata}}));
+      if (!patched.ok()) return patched.error();
+      *out = std::make_shared<const Service>(std::move(*patched));
+      return {};
+    });
+    return *out;
   }
 
   // The status goes first, because other finalizers may keep the Service for long.
   api::ApiResult<void> release(const Service& service) {
-    if (const Result<void> removed = context_.provider.remove(service); !removed.ok()) {
-      failed_ = true;
-      context_.events.warning(service, "DeleteLoadBalancerFailed", removed.error().message);
-      return {};
-    }
+    if (const Result<void> removed = context_.provider.remove(service); !removed.ok())
+      return api::internal_error(removed.error().message);
     const auto& meta = service.metadata;
     COX_RETURN_IF_ERROR(controllers::write_status(
         context_.client, kServices, meta, status_with(service.status.loadBalancer.ingress), status_with({})));
@@ -178,15 +196,20 @@ class Balancers {
     }
   }
 
-  void publish(const Service& service, const Grant& grant, const std::map<std::string, Told>& told) {
-    const json::Value before = status_with(service.status.loadBalancer.ingress),
-                      status = status_with(grant.addresses);
-    const auto written =
-        controllers::write_status(context_.client, kServices, service.metadata, before, status);
-    note(service, written);
-    if (written.ok() && !(status == before) && !grant.addresses.empty())
-      context_.events.record(service, client::EventType::kNormal, "EnsuredLoadBalancer",
-                             "Ensured load balancer");
+  void write_addresses(const ServicePtr& service, const std::vector<LoadBalancerIngress>& addresses) {
+    if (status_with(addresses) == status_with(service->status.loadBalancer.ingress)) return;
+    write(service, kPublish, [this, service, addresses]() -> api::ApiResult<void> {
+      COX_RETURN_IF_ERROR(controllers::write_status(context_.client, kServices, service->metadata,
+                                                    status_with(service->status.loadBalancer.ingress),
+                                                    status_with(addresses)));
+      if (!addresses.empty())
+        context_.events.record(*service, client::EventType::kNormal, "EnsuredLoadBalancer",
+                               "Ensured load balancer");
+      return {};
+    });
+  }
+
+  void tell(const Service& service, const Grant& grant, const std::map<std::string, Told>& told) {
     if (grant.problem.empty()) return;
     const std::int64_t now_ms = context_.clock.now_ms();
     const auto last = told.find(service.metadata.uid);
@@ -202,13 +225,12 @@ class Balancers {
   const client::Lister<NodeAddress>& nodes_;
   const client::Lister<Ingress>& ingresses_;
   std::map<std::string, Told> told_;  // by the uid of the Service
-  bool failed_ = false;               // in this round
 };
 
 }  // namespace
 
 std::unique_ptr<controllers::Loop> make_balancers(Context& context) {
-  return controllers::build_controller<Balancers>(context, {.name = "service-lb"})
+  return controllers::build_round_controller<Balancers>(context, "service-lb")
       .watches<Service>(concerns_balancers)
       .watches<EndpointSlice>(&Balancers::concerns_slice)
       .watches<NodeAddress>(concerns_nodes)

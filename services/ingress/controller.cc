@@ -9,8 +9,8 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/common/log/throttle.h"
-#include "libs/controllers/builder.h"
 #include "libs/controllers/node_address.h"
+#include "libs/controllers/round_writes.h"
 #include "libs/controllers/status_writer.h"
 #include "services/ingress/certificate.h"
 
@@ -25,7 +25,7 @@ using Address = api::networking::v1::IngressLoadBalancerIngress;
 using controllers::NodeAddress;
 using Keys = std::vector<std::string>;
 
-constexpr const char* kAll = "all";  // the only key
+constexpr const char* kAll = "all";  // the key of a round; the others are those of failed writes
 constexpr const char* kController = "coxswain.io/ingress";
 constexpr const char* kClass = "coxswain";
 constexpr const char* kIsDefault = "ingressclass.kubernetes.io/is-default-class";
@@ -107,9 +107,11 @@ class Ingresses {
     return ingresses_.list(object.metadata.namespace_).empty() ? Keys{} : Keys{kAll};
   }
 
-  ReconcileResult reconcile(const std::string&) {
+  ReconcileResult reconcile(const std::string& work) {
+    if (work != kAll) return writes.retry(work);
+    writes.begin_round();
     retry_ = false;
-    writes_ = 0;
+    requests_ = 0;
     keep_class();
     look_at_nodes();
     const auto recorded = owners_.get(kOwnersNamespace, kOwnersName);
@@ -132,18 +134,20 @@ class Ingresses {
         else
           report.problems.push_back(closed[door]);
       }
-      if (is_recorded || own.ports.empty()) publish(*report.ingress, own);
+      if (is_recorded || own.ports.empty()) publish(report.ingress, own);
       tell(report, before[client::key_of(*report.ingress)]);
     }
     // These have another class now. Their new controller may write the same address, so this happens once.
     for (auto& [key, told] : before) {
       const IngressPtr left = told_.contains(key) ? nullptr : ingresses_.get(key);
-      if (left && !publish(*left, {own_address_, "", {}})) told_[key] = told;
+      if (left && !publish(left, {own_address_, "", {}})) told_[key] = told;
     }
-    if (writes_ == kMostWrites) return Requeue::after(0);
+    if (requests_ == kMostWrites) return Requeue::after(0);
     if (retry_) return Requeue::after(kRetryMs);
     return plan.reports.empty() ? Requeue::none() : Requeue::after(kRemindMs);
   }
+
+  controllers::RoundWrites writes;
 
  private:
   struct Told {
@@ -260,8 +264,8 @@ class Ingresses {
   }
 
   // Each node writes its own entry, and removes those of nodes that are gone. Without ports it has none.
-  bool publish(const Ingress& ingress, const Address& own) {
-    const std::vector<Address>& before = ingress.status.loadBalancer.ingress;
+  bool publish(const IngressPtr& ingress, const Address& own) {
+    const std::vector<Address>& before = ingress->status.loadBalancer.ingress;
     std::vector<Address> addresses = before;
     const bool serves = !own.ports.empty() && !own.ip.empty();
     std::erase_if(addresses, [&](const Address& address) {
@@ -272,15 +276,17 @@ class Ingresses {
       addresses.push_back(own);
       std::ranges::sort(addresses, {}, &Address::ip);
     }
-    const json::Value old_status = status_with(before), status = status_with(addresses);
-    if (status == old_status) return true;
-    if (writes_ == kMostWrites ||
-        !succeeded(controllers::write_status(context_.client, client::resource_of<Ingress>(),
-                                             ingress.metadata, old_status, status),
-                   "the status of an Ingress"))
-      return false;
-    ++writes_;
-    return true;
+    if (status_with(addresses) == status_with(before)) return true;
+    const std::string key = client::key_of(*ingress), &version = ingress->metadata.resourceVersion;
+    if (!writes.waits(key, version)) {
+      if (requests_ == kMostWrites) return false;
+      ++requests_;
+    }
+    return writes.write(key, version, [this, ingress, addresses] {
+      return controllers::write_status(context_.client, client::resource_of<Ingress>(), ingress->metadata,
+                                       status_with(ingress->status.loadBalancer.ingress),
+                                       status_with(addresses));
+    });
   }
 
   void tell(const Report& report, Told told) {
@@ -308,7 +314,7 @@ class Ingresses {
   std::string own_address_;
   std::set<Ipv4Address> node_addresses_;
   bool retry_ = false;
-  int writes_ = 0;
+  int requests_ = 0;  // for statuses
 };
 
 template <typename T>
@@ -323,7 +329,7 @@ Keys new_address(const client::Change<NodeAddress>& change) {
 }  // namespace
 
 std::unique_ptr<controllers::Loop> make_controller(Context& context) {
-  return controllers::build_controller<Ingresses>(context, {.name = "ingress"})
+  return controllers::build_round_controller<Ingresses>(context, "ingress")
       .watches<Ingress>(everything<Ingress>)
       .watches<IngressClass>(everything<IngressClass>)
       .watches<ConfigMap>(everything<ConfigMap>, kOwnersView)

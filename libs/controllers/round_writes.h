@@ -1,0 +1,57 @@
+// For a controller that reconciles all objects in one round, under one key. A write that fails there gets a
+// key of its own in the controller's queue, and is tried again with the back-off of that key. Later rounds
+// leave it out until its object changes, so objects that cannot be written do not hold up the others.
+//
+//   ReconcileResult reconcile(const std::string& key) {
+//     if (key != kAll) return writes.retry(key);
+//     writes.begin_round();
+//     for (...) writes.write(client::key_of(*object), object->metadata.resourceVersion, [=] { ... });
+//   }
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "libs/controllers/builder.h"
+
+namespace coxswain::controllers {
+
+// Only the one worker of the controller may use it.
+class RoundWrites {
+ public:
+  // It may be called after its round, so it must own what it writes.
+  using Write = std::function<api::ApiResult<void>()>;
+
+  void use(WorkQueue& queue) { queue_ = &queue; }
+
+  // A write is tried again only if the latest round has asked for it, and as that round has asked for it.
+  void begin_round();
+  // True: it was written now. `key` begins with "namespace/", and `version` is that of the object.
+  bool write(const std::string& key, const std::string& version, Write write);
+  // True: write() would send no request.
+  bool waits(const std::string& key, const std::string& version) const;
+  ReconcileResult retry(const std::string& key);
+
+ private:
+  struct Failed {
+    std::string version;
+    Write write;  // empty: the latest round has not asked for it
+  };
+  WorkQueue* queue_ = nullptr;
+  std::map<std::string, Failed> failed_;  // each of these keys is in the queue
+};
+
+// Like build_controller(), for a reconciler with the member `RoundWrites writes`.
+template <typename Reconciler, typename Context>
+ControllerBuilder<Reconciler> build_round_controller(Context& context, std::string name) {
+  // The longest back-off is that of the service controller of Kubernetes.
+  ControllerOptions options{std::move(name), 1, {.backoff_min_ms = 1'000, .backoff_max_ms = 300'000}};
+  auto loop =
+      std::make_unique<ControllerLoop<Reconciler>>(std::move(options), std::make_shared<Reconciler>(context));
+  loop->reconciler().writes.use(loop->controller().queue());
+  return {std::move(loop), context.informers};
+}
+
+}  // namespace coxswain::controllers

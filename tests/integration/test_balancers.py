@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""cloud-controller-manager and coxswain-ingress at a real api-server, with objects that are made to harm others."""
+import contextlib
+import itertools
+import math
+import re
+
+from server import *
+
+SERVICES = "/api/v1/namespaces/default/services"
+INGRESSES = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
+ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+MERGE = {"Content-Type": "application/merge-patch+json"}
+BAD = [f"bad-{number}" for number in range(5)]
+PORTS = itertools.count(21000)  # nothing listens at them
+
+
+@contextlib.contextmanager
+def daemon(s, name, *flags):
+    process = subprocess.Popen([str(word) for word in (
+        pathlib.Path(s.binary).parent / name, "--kubeconfig", s.data / f"kubeconfig/{name}.conf", "--healthz-bind-address", "", *flags)],
+        stderr=subprocess.DEVNULL)
+    try:
+        yield
+    finally:
+        process.kill()
+        process.wait()
+
+
+def create(s, path, body):
+    answer = s.call("POST", path, body)
+    equal(answer.status, 201, answer.body)
+    return answer.json()
+
+
+def add_node(s, name, address):
+    return create(s, "/api/v1/nodes", {"metadata": {"name": name}, "status": {
+        "addresses": [{"type": "InternalIP", "address": address}], "conditions": [{"type": "Ready", "status": "True"}]}})
+
+
+def add_service(s, name, **metadata):
+    create(s, SERVICES, {"metadata": {"name": name, **metadata}, "spec": {"type": "LoadBalancer", "ports": [{"port": next(PORTS)}]}})
+
+
+def add_ingress(s, name):
+    create(s, INGRESSES, {"metadata": {"name": name}, "spec": {"ingressClassName": "coxswain", "rules": [{"host": f"{name}.example"}]}})
+
+
+def addresses(s, path):
+    return [each["ip"] for each in s.call("GET", path).json()["status"]["loadBalancer"].get("ingress", [])]
+
+
+def refuse_status_of_bad_objects(s, path):
+    rule = {"apiGroups": ["*"], "apiVersions": ["v1"], "resources": ["services/status", "ingresses/status"], "operations": ["UPDATE"]}
+    create(s, f"{ADMISSION}/validatingadmissionpolicies", {"metadata": {"name": "p"}, "spec": {
+        "matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "!request.name.startsWith('bad')"}]}})
+    create(s, f"{ADMISSION}/validatingadmissionpolicybindings", {"metadata": {"name": "p"}, "spec": {"policyName": "p", "validationActions": ["Deny"]}})
+    wait_until("the policy", 30, lambda: s.call("PATCH", f"{path}/{BAD[0]}/status", "{}", MERGE).status == 422)
+
+
+def refusals(s):
+    counts = re.findall(r'^apiserver_request_total\{.*code="(?:403|422)"\} (\d+)', s.call("GET", "/metrics").body.decode(), re.M)
+    return sum(map(int, counts))
+
+
+def check_back_off(s, path, add, began, refused_before):
+    """Each new object makes the controller go through all of them."""
+    for number in range(12):
+        add(s, f"good-{number}")
+        wait_until("another object gets its address", 60, lambda: addresses(s, f"{path}/good-{number}"), 0.02)
+    tries = (refusals(s) - refused_before) / len(BAD)
+    most = 2 + math.log2(1 + time.monotonic() - began)  # at once, after 1 s, after 3 s, ...; one more for the finalizer's new version
+    check(1 <= tries <= most, f"each bad object was tried {tries} times, and not 1 to {most:.1f} times")
+
+
+def check_recovery(s, path):
+    equal(s.call("DELETE", f"{ADMISSION}/validatingadmissionpolicybindings/p").status, 200, "the binding")
+    wait_until("the objects are written although they have not changed", 120, lambda: all(addresses(s, f"{path}/{name}") for name in BAD))
+
+
+def test_services_without_room_for_the_finalizer_back_off(s):
+    add_node(s, "n", "192.0.2.10")
+    for name in BAD:
+        add_service(s, name, labels={f"l{number}": "" for number in range(2000)})
+    start = time.monotonic(), refusals(s)
+    with daemon(s, "cloud-controller-manager", "--no-leader-elect"):
+        check_back_off(s, SERVICES, add_service, *start)
+        equal(s.call("PATCH", f"{SERVICES}/{BAD[0]}", json.dumps({"metadata": {"labels": None}}), MERGE).status, 200, "the repair")
+        wait_until("the repaired Service gets its address", 60, lambda: addresses(s, f"{SERVICES}/{BAD[0]}"))
+
+
+def test_services_whose_status_is_refused_back_off(s):
+    add_node(s, "n", "192.0.2.10")
+    for name in BAD:
+        add_service(s, name)
+    refuse_status_of_bad_objects(s, SERVICES)
+    start = time.monotonic(), refusals(s)
+    with daemon(s, "cloud-controller-manager", "--no-leader-elect"):
+        check_back_off(s, SERVICES, add_service, *start)
+        check_recovery(s, SERVICES)
+        equal(s.call("DELETE", f"{SERVICES}/{BAD[0]}").status, 200, "the deletion")
+        wait_until("the finalizer is removed", 60, lambda: s.call("GET", f"{SERVICES}/{BAD[0]}").status == 404)
+
+
+def test_ingresses_whose_status_is_refused_back_off(s):
+    add_node(s, "n", "192.0.2.10")
+    for name in BAD:
+        add_ingress(s, name)
+    refuse_status_of_bad_objects(s, INGRESSES)
+    start = time.monotonic(), refusals(s)
+    with daemon(s, "coxswain-ingress", "--node-name", "n", "--http-port", free_port(), "--https-port", free_port()):
+        check_back_off(s, INGRESSES, add_ingress, *start)
+        check_recovery(s, INGRESSES)
+
+
+main(globals())
