@@ -116,7 +116,9 @@ Described read_sandbox_status(const Reader& answer) {
   Described out = read_sandbox(status, 7);
   if (out.state != RunState::kRunning) return out;
   out.ip = status.child(5).text(1);
-  out.process = verbose_part(answer, "info").get_int("pid");
+  const json::Value info = verbose_part(answer, "info");
+  out.process = info.get_int("pid");
+  out.hardware_address = info.get_string_path({"cniResult", "Interfaces", "eth0", "Mac"});
   return out;
 }
 

@@ -27,7 +27,7 @@ struct Described : ObservedContainer {
 std::vector<Described> read_sandbox_list(const Reader& answer);
 std::vector<Described> read_container_list(const Reader& answer);
 // Only the answer to a verbose request has the process, and the folders of the volumes that an image
-// declares.
+// declares. That of containerd also has the hardware address that a sandbox was given.
 Described read_sandbox_status(const Reader& answer);
 Described read_container_status(const Reader& answer);
 

@@ -144,6 +144,29 @@ TEST_CASE("the kernel has the security settings of a container") {
   CHECK_FALSE(node.runtime->create(spec).ok());
 }
 
+TEST_CASE("a pod cannot change or hide the addresses that the kubelet sees of its sandbox") {
+  CriNode node;
+  ContainerSpec spec = node.container("admin");
+  spec.cap_add = {"CAP_NET_ADMIN"};
+  const std::string id = node.run(spec);
+  const auto addresses = [&] {
+    const auto restarted = must(make_cri_runtime(node.socket, "test", node.home + "/kubelet"));
+    const auto seen = restarted->inspect(spec.sandbox_id);
+    if (!seen.ok()) return seen.error().message;
+    return seen->ip + "/" + std::to_string(seen->ip_prefix) + " " + seen->hardware_address + "\n";
+  };
+  const std::string given = must(node.runtime->inspect(spec.sandbox_id)).ip + "/24 " +
+                            node.shell(id, "cat /sys/class/net/eth0/address");
+  CHECK(addresses() == given);
+  for (const std::string attack : {"ifconfig eth0 netmask 255.0.0.0", "ip addr flush dev eth0",
+                                   "ip link set eth0 down && ip link set eth0 address 02:00:00:00:00:07",
+                                   "ip link set eth0 name other", "ip link delete other"}) {
+    INFO(attack);
+    REQUIRE(node.shell(id, attack + " && echo done") == "done\n");
+    CHECK(addresses() == given);
+  }
+}
+
 TEST_CASE("a log that is full is rotated, and its reader misses no line") {
   CriNode node;
   ContainerSpec spec = node.container("talker");

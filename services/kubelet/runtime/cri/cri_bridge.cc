@@ -183,19 +183,24 @@ Result<std::unique_ptr<Bridge>> make_cri_bridge(const std::string& endpoint, con
   return std::unique_ptr<Bridge>(std::make_unique<CriBridge>(std::move(client), cni_folder));
 }
 
+// A pod with NET_ADMIN can change or remove its card, so the prefix is that of the bridge.
 Result<void> cri::read_network_card(ObservedContainer& sandbox) {
-  const auto read = run_inside(static_cast<pid_t>(sandbox.process), [&]() -> Result<void> {
+  if (sandbox.process == 0)
+    return make_error(ErrorCode::kIo, "the kubelet does not see the process of the sandbox " + sandbox.id);
+  sandbox.ip_prefix = std::popcount(Card(kBridge).get(SIOCGIFNETMASK));
+  if (sandbox.ip_prefix == 0)
+    return make_error(ErrorCode::kIo, std::string("the bridge ") + kBridge + " has no address yet");
+  if (!sandbox.hardware_address.empty()) return {};
+  // Without a hardware address, only this pod is refused when it is connected.
+  (void)run_inside(static_cast<pid_t>(sandbox.process), [&]() -> Result<void> {
     Card card("eth0");
-    sandbox.ip_prefix = std::popcount(card.get(SIOCGIFNETMASK));
-    if (!card.call(SIOCGIFHWADDR)) return make_error(ErrorCode::kIo, std::strerror(errno));
+    if (!card.call(SIOCGIFHWADDR)) return {};
     std::vector<std::string> bytes;
     for (int i = 0; i < 6; ++i) bytes.push_back(hex_encode({card.request.ifr_hwaddr.sa_data + i, 1}));
     sandbox.hardware_address = join(bytes, ":");
     return {};
   });
-  if (read.ok()) return {};
-  return make_error(ErrorCode::kIo,
-                    "cannot read the addresses of eth0 in a sandbox: " + read.error().message);
+  return {};
 }
 
 }  // namespace coxswain::kubelet
