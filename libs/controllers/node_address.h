@@ -5,6 +5,7 @@
 
 #include "libs/api/rules/routable.h"
 #include "libs/client/core_kinds.h"
+#include "libs/common/base/clock.h"
 #include "libs/common/json/members.h"
 
 namespace coxswain::controllers {
@@ -15,11 +16,13 @@ struct NodeAddress : client::NodeKind {
   } metadata;
   Ipv4Address address = 0;  // its first InternalIP that can be routed; 0: it has none
   bool balances = false;    // it is ready, and no label keeps load balancers away from it
+  std::int64_t created_ms = 0;
 };
 
 inline void from_json(const json::Value& value, NodeAddress& node) {
   node.metadata.name = value.get_string_path({"metadata", "name"});
   node.metadata.resourceVersion = value.get_string_path({"metadata", "resourceVersion"});
+  (void)parse_rfc3339(value.get_string_path({"metadata", "creationTimestamp"}), &node.created_ms);
   for (const json::Value& entry : json::list_at_path(value, {"status", "addresses"})) {
     const Ipv4Address address = parse_ipv4(entry.get_string("address")).value_or(0);
     if (node.address == 0 && entry.get_string("type") == "InternalIP" && !api::is_special(address))

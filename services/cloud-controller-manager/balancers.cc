@@ -48,8 +48,9 @@ Keys concerns_balancers(const Service& service) {
 
 Keys concerns_nodes(const client::Change<NodeAddress>& change) {
   const NodeAddress* before = change.old_object.get();
-  const bool same =
-      before && before->address == change.object->address && before->balances == change.object->balances;
+  const bool same = before && before->address == change.object->address &&
+                    before->balances == change.object->balances &&
+                    before->created_ms == change.object->created_ms;
   return same ? Keys{} : Keys{kAll};
 }
 
@@ -176,7 +177,7 @@ class Balancers {
     std::set<std::string> addresses;
     for (const auto& node : nodes_.list()) {
       if (node->address == 0) continue;
-      cluster.nodes.push_back({node->metadata.name, node->address, node->balances});
+      cluster.nodes.push_back({node->metadata.name, node->address, node->balances, node->created_ms});
       addresses.insert(ipv4_text(node->address));
     }
     // The status of an Ingress keeps these ports also while its controller restarts. Other controllers copy

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 
 namespace coxswain::cloud {
@@ -32,7 +33,8 @@ std::set<Port> held_ports(const Service& service) {
 }
 
 // The nodes that clients should use. When none is fit, worse ones are named: a Service without an address
-// would lose its ports.
+// would lose its ports. When there are too many, the oldest are named, so that new nodes cannot displace them
+// by the addresses that they claim. `nodes` has the oldest first.
 std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& nodes,
                                     const PortRules& rules) {
   const std::string& chosen = wish.service->spec.loadBalancerIP;
@@ -41,20 +43,23 @@ std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& n
   for (const Node& node : nodes) {
     if (rules.cluster_ips.contains(node.address)) continue;
     if (!chosen.empty() && chosen_address != node.address) continue;
-    all.insert(node.address);
-    if (node.balances) ready.insert(node.address);
-    if (node.balances && wish.nodes_with_endpoints.contains(node.name)) serving.insert(node.address);
+    const auto add_to = [&](std::set<Ipv4Address>& addresses) {
+      if (addresses.size() < kMostAddresses) addresses.insert(node.address);
+    };
+    add_to(all);
+    if (node.balances) add_to(ready);
+    if (node.balances && wish.nodes_with_endpoints.contains(node.name)) add_to(serving);
   }
-  std::set<Ipv4Address> out = !serving.empty() ? serving : !ready.empty() ? ready : all;
-  while (out.size() > kMostAddresses) out.erase(std::prev(out.end()));
-  return out;
+  return !serving.empty() ? serving : !ready.empty() ? ready : all;
 }
 
 class PortSharing {
  public:
   PortSharing(const Cluster& cluster, const PortRules& rules, const std::set<netfilter::Listener>& listeners,
               const std::set<Ipv4Address>& own)
-      : cluster_(cluster), rules_(rules), listeners_(listeners), own_(own) {
+      : cluster_(cluster), rules_(rules), listeners_(listeners), own_(own), oldest_first_(cluster.nodes) {
+    std::ranges::sort(oldest_first_, {},
+                      [](const Node& node) { return std::tie(node.created_ms, node.address); });
     std::set<std::string> nodes;
     for (const Node& node : cluster.nodes) nodes.insert(ipv4_text(node.address));
     const auto is_node = [&](const std::string& ip) { return nodes.contains(ip); };
@@ -76,7 +81,7 @@ class PortSharing {
   // A new Service gets all of its ports or none. One that has ports keeps those that it can.
   Grant grant(const Wish& wish) {
     const Service& service = *wish.service;
-    const std::set<Ipv4Address> addresses = addresses_for(wish, cluster_.nodes, rules_);
+    const std::set<Ipv4Address> addresses = addresses_for(wish, oldest_first_, rules_);
     if (addresses.empty() && service.spec.loadBalancerIP.empty())
       return {{}, "no node has an IPv4 address yet: see kubectl get nodes -o wide"};
     if (addresses.empty())
@@ -129,6 +134,7 @@ class PortSharing {
   const PortRules& rules_;
   const std::set<netfilter::Listener>& listeners_;
   const std::set<Ipv4Address>& own_;
+  std::vector<Node> oldest_first_;
   std::map<Port, const Service*> holders_;
 };
 

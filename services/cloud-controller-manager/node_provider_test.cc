@@ -112,6 +112,17 @@ TEST_CASE("the addresses are those of the best nodes") {
   CHECK_THAT(outcome(cluster)[0], Catch::StartsWith("|spec.loadBalancerIP is not"));
 }
 
+TEST_CASE("new nodes do not displace old ones, whatever they claim") {
+  Cluster cluster = cluster_of({balanced("a", {80})});
+  for (Ipv4Address i = 1; i <= 40; ++i)
+    cluster.nodes.insert(cluster.nodes.begin(), {"liar", *parse_ipv4("11.0.0.0") + i, true, 1000});
+  CHECK_THAT(addresses(cluster), Catch::EndsWith(" 11.0.0.30 192.0.2.1 192.0.2.2"));
+  cluster.wishes[0].nodes_with_endpoints = {"liar", "n2"};
+  CHECK_THAT(addresses(cluster), Catch::EndsWith(" 11.0.0.31 192.0.2.2"));
+  for (Node& node : cluster.nodes) node.balances = false;
+  CHECK_THAT(addresses(cluster), Catch::EndsWith(" 11.0.0.29 192.0.2.1 192.0.2.2 192.0.2.3"));
+}
+
 TEST_CASE("a node that claims a cluster IP is left out") {
   Cluster cluster = cluster_of({balanced("a", {80})});
   cluster.nodes.push_back({"liar", *parse_ipv4("10.96.0.77"), true});

@@ -27,7 +27,8 @@ struct Wish {
 struct Node {
   std::string name;
   Ipv4Address address = 0;
-  bool balances = false;  // load balancers may send traffic to it
+  bool balances = false;        // load balancers may send traffic to it
+  std::int64_t created_ms = 0;  // unlike the rest, a node cannot choose this
 };
 
 struct Cluster {

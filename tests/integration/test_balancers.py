@@ -113,4 +113,15 @@ def test_ingresses_whose_status_is_refused_back_off(s):
         check_recovery(s, INGRESSES)
 
 
+def test_new_nodes_do_not_displace_old_ones(s):
+    created = add_node(s, "real", "192.0.2.200")["metadata"]["creationTimestamp"]
+    wait_until("the next second", 30, lambda: time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()) > created)
+    for number in range(1, 41):
+        add_node(s, f"false-{number}", f"192.0.2.{number}")
+    add_service(s, "web")
+    with daemon(s, "cloud-controller-manager", "--no-leader-elect"):
+        found = wait_until("the addresses", 60, lambda: addresses(s, f"{SERVICES}/web"))
+    equal(found, [f"192.0.2.{number}" for number in (*range(1, 32), 200)], "the addresses")
+
+
 main(globals())
