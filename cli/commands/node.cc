@@ -36,8 +36,9 @@ Command node_token_command(const SharedNodeOptions& o) {
   return {
       .name = "token",
       .summary = "Make a token, and print the line with which other machines join",
-      .examples = "Example:\n  coxctl node token --ttl 10m",
+      .examples = "Example:\n  coxctl node token --ttl 10m --nodes 3",
       .arguments = {{"--ttl", &o->ttl, "How long machines can join with it", {.show_default = true}},
+                    {"--nodes", &o->nodes, "How many machines can join with it", {.show_default = true}},
                     {"--server", &o->server,
                      "https://HOST:PORT at which they reach the api-server; its certificate must have HOST"},
                     {"-o,--output",

@@ -13,6 +13,7 @@ struct NodeOptions {
   std::string data_dir = "/var/lib/coxswain-node";
   std::string server;  // "https://HOST:PORT"
   std::string ttl = "1h";
+  std::int64_t nodes = 1;
   std::string output;
   std::string ca_hash;
   std::string token_file = "-";

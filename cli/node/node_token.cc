@@ -1,5 +1,6 @@
 // coxctl node token: makes a bootstrap token, and prints the line with which a machine joins.
 #include "cli/node/node_plan.h"
+#include "libs/api/rules/join_token.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 #include "libs/common/pki/joining.h"
@@ -34,6 +35,7 @@ Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& opt
   const std::int64_t ttl_ms = parse_duration_ms(options.ttl).value_or(0);
   if (ttl_ms < 1000)
     return make_error(ErrorCode::kInvalidArgument, "--ttl must be a duration like 10m or 24h");
+  if (options.nodes < 1) return make_error(ErrorCode::kInvalidArgument, "--nodes must be 1 or more");
   COX_ASSIGN_OR_RETURN(const Session session, connect(global));
   const Result<pki::PinnedCa> ca = pki::pin_ca(session.config.ca_pem);
   if (!ca.ok())
@@ -53,10 +55,12 @@ Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& opt
                                     {"expiration", expiration},
                                     {"usage-bootstrap-authentication", "true"},
                                     {"auth-extra-groups", pki::kJoiningGroup}});
-  const auto made = session.api->create_json({"", "v1", "Secret", "secrets", true}, "kube-system",
-                                             Value::object({{"metadata", Value::object({{"name", name}})},
-                                                            {"type", pki::kTokenSecretType},
-                                                            {"stringData", data}}));
+  const Value metadata = Value::object(
+      {{"name", name},
+       {"annotations", Value::object({{api::kNodesLeftAnnotation, std::to_string(options.nodes)}})}});
+  const auto made = session.api->create_json(
+      {"", "v1", "Secret", "secrets", true}, "kube-system",
+      Value::object({{"metadata", metadata}, {"type", pki::kTokenSecretType}, {"stringData", data}}));
   if (!made.ok()) return make_error(ErrorCode::kUnavailable, "no token was made: " + made.error().message);
   const std::string token = id + "." + secret;
   if (options.output == "words") {
@@ -65,7 +69,9 @@ Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& opt
   }
   // The shell has `echo` built in, so other users do not see the token in the list of processes.
   put("echo " + token + " | sudo coxctl node join " + server + " --ca-cert-hash " + ca->hash + "\n");
-  complain("Run this on each new machine before " + expiration +
+  const std::string where = options.nodes == 1 ? "one new machine (--nodes allows more)"
+                                               : "up to " + std::to_string(options.nodes) + " new machines";
+  complain("Run this on " + where + " before " + expiration +
            ". To end the token earlier: kubectl -n kube-system delete secret " + name + "\n");
   return {};
 }

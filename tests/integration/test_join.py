@@ -15,7 +15,7 @@ MERGE = {"Content-Type": "application/merge-patch+json"}
 def controllers(s):
     process = subprocess.Popen([str(word) for word in (
         pathlib.Path(s.binary).parent / "controller-manager", "--kubeconfig", s.data / "kubeconfig/controller-manager.conf",
-        "--healthz-bind-address", "", "--cluster-signing-cert-file", s.data / "pki/ca.crt",
+        "--no-leader-elect", "--healthz-bind-address", "", "--cluster-signing-cert-file", s.data / "pki/ca.crt",
         "--cluster-signing-key-file", s.data / "pki/ca.key")], stderr=subprocess.DEVNULL)
     try:
         yield
@@ -29,9 +29,9 @@ def node(s, *words, stdin=""):
                           capture_output=True, timeout=150, env={"KUBECONFIG": str(s.data / "kubeconfig/admin.conf")})
 
 
-def new_token(s):
+def new_token(s, *flags):
     """(token, server, hash of the CA)"""
-    done = node(s, "token", "-o", "words")
+    done = node(s, "token", "-o", "words", *flags)
     equal(done.returncode, 0, done.stderr)
     return done.stdout.split()
 
@@ -154,6 +154,28 @@ def test_a_name_is_given_once(s):
         check(not (s.home / "b/pki/kubelet.crt").exists(), "no certificate")
         equal(s.call("DELETE", "/api/v1/nodes/new").status, 200, "the administrator frees the name")
         succeeds(join(s, "b", "new", *line))
+
+
+def test_a_token_makes_one_node(s):
+    line = new_token(s)
+    with controllers(s):
+        succeeds(join(s, "a", "first", *line))
+        refused(join(s, "b", "second", *line), "coxctl node token")
+        equal(s.call("GET", "/api/v1/nodes/second").status, 404, "the Node that was refused")
+        equal(s.call("DELETE", "/api/v1/nodes/first").status, 200, "the first Node")
+        refused(join(s, "b", "second", *line), "coxctl node token")  # the certificate of the first one is still good
+
+
+def test_a_token_for_several_nodes_counts_them_across_restarts(s):
+    refused(node(s, "token", "--nodes", "0"), "--nodes must be")
+    line = new_token(s, "--nodes", "2")
+    with controllers(s):
+        succeeds(join(s, "a", "first", *line))
+        refused(join(s, "b", "first", *line), 'has a node "first" already')  # this does not count
+    with controllers(s):
+        succeeds(join(s, "b", "second", *line))
+        refused(join(s, "c", "third", *line), "coxctl node token")
+        succeeds(join(s, "c", "third", *new_token(s)))
 
 
 def test_a_token_and_a_node_get_no_other_power(s):

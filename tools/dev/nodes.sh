@@ -52,7 +52,7 @@ nodes_up() {
   fi
   [ "$(node_ip)" != 127.0.0.1 ] || fail "extra nodes need an address of this machine: connect it to a network, or run ./dev up --nodes 1"
   nodes_network_up
-  words=$(coxctl node token --ttl 10m --server "https://$(node_ip):$COXSWAIN_PORT" -o words)
+  words=$(coxctl node token --ttl 10m --nodes $((wanted - 1)) --server "https://$(node_ip):$COXSWAIN_PORT" -o words)
   for ((i = 2; i <= wanted; i++)); do
     folder=$COXSWAIN_HOME/node-$i
     [ -d "$folder" ] || mkdir -m 700 "$folder"

@@ -1,5 +1,6 @@
 // Approves the CertificateSigningRequests with which machines join, and nodes renew their certificates.
 #include "api/types/certificates_v1.h"
+#include "libs/api/rules/join_token.h"
 #include "libs/client/core_kinds.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
@@ -15,6 +16,7 @@ using api::certificates::v1::CertificateSigningRequest;
 
 // Of a Node: the hash of the public key that it has joined with.
 constexpr const char* kJoinKeyAnnotation = "coxswain.io/join-key";
+constexpr client::ResourceInfo kTokenSecrets{"", "v1", "Secret", "secrets", true};
 
 class CertificateApprover {
  public:
@@ -34,18 +36,59 @@ class CertificateApprover {
     const api::ApiResult<bool> allowed = has_right(*known, approval->right);
     if (!allowed.ok()) return allowed.error();
     if (!*allowed) return Requeue::none();
-    if (!approval->new_node.empty()) {
-      const api::ApiResult<bool> reserved = reserve(approval->new_node, asked->hash);
-      if (!reserved.ok()) return reserved.error();
-      if (!*reserved)
-        return decide(*known, "Denied", "NodeExists",
-                      "the cluster has a node \"" + approval->new_node +
-                          "\" already: choose another name, or delete that Node if its machine is gone");
-    }
-    return decide(*known, "Approved", "AutoApproved", "the user may create " + approval->right);
+    if (!approval->new_node.empty()) return decide_join(*known, *approval, asked->hash);
+    return approve(*known, *approval);
   }
 
  private:
+  // The Node is created first, so that only one key gets its name, also before its kubelet has started.
+  ReconcileResult decide_join(const CertificateSigningRequest& request, const Approval& approval,
+                              const std::string& key_hash) const {
+    using json::Value;
+    const std::string &name = approval.new_node, token = token_secret_of(request.spec.username);
+    if (token.empty()) return Requeue::none();
+    const client::ResourceInfo nodes = client::resource_of<client::NodeKind>();
+    auto node = context_.client.get_json(nodes, "", name);
+    if (!node.ok() && client::is_not_found(node.error())) {
+      const api::ApiResult<bool> counted = count_node(token, name);
+      if (!counted.ok()) return ignore_not_found(counted.error());
+      if (!*counted)
+        return decide(
+            request, "Denied", "TokenUsedUp",
+            "the token has made all the nodes that it may: make a new one with `coxctl node token`, "
+            "and add --nodes for several machines");
+      const Value metadata =
+          Value::object({{"name", name}, {"annotations", Value::object({{kJoinKeyAnnotation, key_hash}})}});
+      node = context_.client.create_json(nodes, "", Value::object({{"metadata", metadata}}));
+    }
+    if (!node.ok()) return node.error();
+    if (node->get_string_path({"metadata", "annotations", kJoinKeyAnnotation}) == key_hash)
+      return approve(request, approval);
+    return decide(request, "Denied", "NodeExists",
+                  "the cluster has a node \"" + name +
+                      "\" already: choose another name, or delete that Node if its machine is gone");
+  }
+
+  // False: the token has no node left. The count is in its Secret, which neither it nor a node can write.
+  api::ApiResult<bool> count_node(const std::string& token, const std::string& node) const {
+    using json::Value;
+    const auto secret = context_.client.get_json(kTokenSecrets, "kube-system", token);
+    if (!secret.ok()) return secret.error();
+    const std::optional<std::int64_t> left = nodes_left_after(
+        node, secret->get_string_path({"metadata", "annotations", api::kNodesLeftAnnotation}),
+        secret->get_string_path({"metadata", "annotations", api::kLastNodeAnnotation}));
+    if (!left) return false;
+    const Value metadata =
+        Value::object({{"resourceVersion", secret->get_string_path({"metadata", "resourceVersion"})},
+                       {"annotations", Value::object({{api::kNodesLeftAnnotation, std::to_string(*left)},
+                                                      {api::kLastNodeAnnotation, node}})}});
+    const auto written =
+        context_.client.patch_json(kTokenSecrets, "kube-system", token, client::PatchType::kMerge,
+                                   Value::object({{"metadata", metadata}}));
+    if (!written.ok()) return written.error();
+    return true;
+  }
+
   api::ApiResult<bool> has_right(const CertificateSigningRequest& request, const std::string& right) const {
     using json::Value;
     const Value attributes = Value::object({{"verb", "create"},
@@ -63,18 +106,8 @@ class CertificateApprover {
     return status != nullptr && status->get_bool("allowed");
   }
 
-  // Creates the Node, so that only one key gets its name, also before its kubelet has started. False: the
-  // name belongs to another key.
-  api::ApiResult<bool> reserve(const std::string& name, const std::string& key_hash) const {
-    using json::Value;
-    const client::ResourceInfo nodes = client::resource_of<client::NodeKind>();
-    const Value metadata =
-        Value::object({{"name", name}, {"annotations", Value::object({{kJoinKeyAnnotation, key_hash}})}});
-    auto node = context_.client.create_json(nodes, "", Value::object({{"metadata", metadata}}));
-    if (!node.ok() && client::is_already_exists(node.error()))
-      node = context_.client.get_json(nodes, "", name);
-    if (!node.ok()) return node.error();
-    return node->get_string_path({"metadata", "annotations", kJoinKeyAnnotation}) == key_hash;
+  ReconcileResult approve(const CertificateSigningRequest& request, const Approval& approval) const {
+    return decide(request, "Approved", "AutoApproved", "the user may create " + approval.right);
   }
 
   ReconcileResult decide(CertificateSigningRequest request, const char* type, const char* reason,

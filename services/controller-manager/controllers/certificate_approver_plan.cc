@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libs/api/meta/names.h"
+#include "libs/common/base/strings.h"
 #include "libs/common/pki/identities.h"
 #include "libs/common/pki/joining.h"
 #include "services/controller-manager/controllers/certificate_signer_plan.h"
@@ -48,6 +49,21 @@ std::optional<Approval> plan_approval(const AskedCertificate& asked) {
   if (!has_token || node.empty() || asked.signer != "kubernetes.io/kube-apiserver-client-kubelet")
     return std::nullopt;
   return Approval{"nodeclient", node};
+}
+
+std::string token_secret_of(const std::string& user) {
+  constexpr std::string_view kTokenUserPrefix = "system:bootstrap:";
+  if (!user.starts_with(kTokenUserPrefix)) return {};
+  const std::string name = pki::kTokenSecretPrefix + user.substr(kTokenUserPrefix.size());
+  return api::check_dns1123_subdomain(name).empty() ? name : "";
+}
+
+std::optional<std::int64_t> nodes_left_after(const std::string& node, const std::string& left,
+                                             const std::string& last_node) {
+  const std::int64_t before = left.empty() ? 1 : parse_int64(left).value_or(0);
+  if (node == last_node) return before;
+  if (before <= 0) return std::nullopt;
+  return before - 1;
 }
 
 }  // namespace coxswain::controllers

@@ -52,5 +52,21 @@ TEST_CASE("only what a node needs for itself is approved without an administrato
   }
 }
 
+TEST_CASE("a token pays once for each name, and only while it has nodes left") {
+  struct Row {
+    std::string left, last_node;
+    std::optional<std::int64_t> after;
+  };
+  const std::vector<Row> rows = {{"", "", 0},    {"3", "b", 2},  {"3", "a", 3},   {"0", "a", 0},
+                                 {"0", "b", {}}, {"-1", "", {}}, {"many", "", {}}};
+  for (const Row& row : rows) {
+    INFO(row.left << " after " << row.last_node);
+    CHECK(nodes_left_after("a", row.left, row.last_node) == row.after);
+  }
+  CHECK(token_secret_of("system:bootstrap:abcdef") == "bootstrap-token-abcdef");
+  for (const char* user : {"alice", "system:bootstrap:", "system:bootstrap:a/../b"})
+    CHECK(token_secret_of(user).empty());
+}
+
 }  // namespace
 }  // namespace coxswain::controllers
