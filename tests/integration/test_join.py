@@ -166,6 +166,15 @@ def test_a_token_makes_one_node(s):
         refused(join(s, "b", "second", *line), "coxctl node token")  # the certificate of the first one is still good
 
 
+def test_a_token_without_a_count_makes_any_number_of_nodes(s):
+    line = new_token(s)
+    path = "/api/v1/namespaces/kube-system/secrets/bootstrap-token-" + line[0].split(".")[0]
+    equal(s.call("PATCH", path, {"metadata": {"annotations": None}}, headers=MERGE).status, 200, "the count is removed")
+    with controllers(s):
+        succeeds(join(s, "a", "first", *line))
+        succeeds(join(s, "b", "second", *line))
+
+
 def test_a_token_for_several_nodes_counts_them_across_restarts(s):
     refused(node(s, "token", "--nodes", "0"), "--nodes must be")
     line = new_token(s, "--nodes", "2")

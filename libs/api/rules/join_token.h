@@ -3,7 +3,7 @@
 
 namespace coxswain::api {
 
-// The approver counts it down. A token without it makes one node.
+// The approver counts it down. A token without it makes any number of nodes, as in Kubernetes.
 inline constexpr const char* kNodesLeftAnnotation = "coxswain.io/nodes-left";
 // The name that was counted last. Asking for it again costs nothing, so the approver can repeat its steps.
 inline constexpr const char* kLastNodeAnnotation = "coxswain.io/last-node";

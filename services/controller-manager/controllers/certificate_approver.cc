@@ -74,9 +74,10 @@ class CertificateApprover {
     using json::Value;
     const auto secret = context_.client.get_json(kTokenSecrets, "kube-system", token);
     if (!secret.ok()) return secret.error();
+    const std::string limit = secret->get_string_path({"metadata", "annotations", api::kNodesLeftAnnotation});
+    if (limit.empty()) return true;
     const std::optional<std::int64_t> left = nodes_left_after(
-        node, secret->get_string_path({"metadata", "annotations", api::kNodesLeftAnnotation}),
-        secret->get_string_path({"metadata", "annotations", api::kLastNodeAnnotation}));
+        node, limit, secret->get_string_path({"metadata", "annotations", api::kLastNodeAnnotation}));
     if (!left) return false;
     const Value metadata =
         Value::object({{"resourceVersion", secret->get_string_path({"metadata", "resourceVersion"})},

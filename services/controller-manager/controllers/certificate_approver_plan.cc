@@ -60,7 +60,7 @@ std::string token_secret_of(const std::string& user) {
 
 std::optional<std::int64_t> nodes_left_after(const std::string& node, const std::string& left,
                                              const std::string& last_node) {
-  const std::int64_t before = left.empty() ? 1 : parse_int64(left).value_or(0);
+  const std::int64_t before = parse_int64(left).value_or(0);
   if (node == last_node) return before;
   if (before <= 0) return std::nullopt;
   return before - 1;

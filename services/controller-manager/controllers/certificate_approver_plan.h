@@ -33,8 +33,8 @@ std::optional<Approval> plan_approval(const AskedCertificate& asked);
 // The name of the Secret of the bootstrap token with this user. Empty: it is not the user of a token.
 std::string token_secret_of(const std::string& user);
 
-// How many nodes a token has left when it has made `node`. `left` and `last_node` are its annotations, or
-// empty. nullopt: it may not make this node.
+// How many nodes a token has left when it has made `node`. `left` and `last_node` are its annotations.
+// nullopt: it may not make this node.
 std::optional<std::int64_t> nodes_left_after(const std::string& node, const std::string& left,
                                              const std::string& last_node);
 

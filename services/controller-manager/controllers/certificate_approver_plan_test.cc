@@ -57,7 +57,7 @@ TEST_CASE("a token pays once for each name, and only while it has nodes left") {
     std::string left, last_node;
     std::optional<std::int64_t> after;
   };
-  const std::vector<Row> rows = {{"", "", 0},    {"3", "b", 2},  {"3", "a", 3},   {"0", "a", 0},
+  const std::vector<Row> rows = {{"1", "", 0},   {"3", "b", 2},  {"3", "a", 3},   {"0", "a", 0},
                                  {"0", "b", {}}, {"-1", "", {}}, {"many", "", {}}};
   for (const Row& row : rows) {
     INFO(row.left << " after " << row.last_node);
