@@ -67,27 +67,31 @@ Command member_command(const Options& o) {
                &run_member_add),
           asks(o, "promote", "Give a vote to a learner that has caught up",
                "Example:\n  coxctl store member promote 4", {member_of(o)}, &run_member_promote),
-          asks(o, "remove", "Remove a member permanently",
-               "Example:\n  coxctl store member remove 2\n\n"
-               "A removed member cannot come back: disable its service, and delete its data directory.",
-               {member_of(o), {"--yes", &o->yes, "Also if the remaining voters have no working majority"}},
-               &run_member_remove),
-          asks(o, "replace",
-               "Replace a member whose data is lost or damaged by a new member at the same address",
-               "Examples:\n"
-               "  coxctl store member replace 2 --data-dir /var/lib/coxswain\n"
-               "  coxctl store member replace 2\n\n"
-               "Run this on the machine of the damaged member, with --data-dir, while its api-server is "
-               "stopped. Use\n"
-               "--kubeconfig to reach the api-server of another member. Then start the api-server with "
-               "the same flags\n"
-               "as before.",
-               {data_dir_of(
-                    o, "The data directory of its api-server; the old store in it is renamed, not deleted",
-                    false),
-                member_of(o),
-                {"--yes", &o->yes, "Also if the member is healthy, or the others have no working majority"}},
-               &run_member_replace),
+          asks(
+              o, "remove", "Remove a member permanently",
+              "Example:\n  coxctl store member remove 2\n\n"
+              "A removed member cannot come back: disable its service, and delete its data directory.",
+              {member_of(o),
+               {"--yes", &o->yes, "Remove the member even if the remaining voters have no working majority"}},
+              &run_member_remove),
+          asks(
+              o, "replace",
+              "Replace a member whose data is lost or damaged by a new member at the same address",
+              "Examples:\n"
+              "  coxctl store member replace 2 --data-dir /var/lib/coxswain\n"
+              "  coxctl store member replace 2\n\n"
+              "Run this on the machine of the damaged member, with --data-dir, while its api-server is "
+              "stopped. Use\n"
+              "--kubeconfig to reach the api-server of another member. Then start the api-server with "
+              "the same flags\n"
+              "as before.",
+              {data_dir_of(
+                   o, "The data directory of its api-server; the old store in it is renamed, not deleted",
+                   false),
+               member_of(o),
+               {"--yes", &o->yes,
+                "Replace the member even if it is healthy, or if the other voters have no working majority"}},
+              &run_member_replace),
           works_alone(o, "force-alone", "Continue with one member when the majority is lost permanently",
                       "Example:\n  coxctl store member force-alone --data-dir /var/lib/coxswain\n\n"
                       "Run this on the machine of the member that is left, while its api-server is stopped. "

@@ -166,7 +166,8 @@ int fail_store(const api::Status& status) {
         "See which members are running with `coxctl store status`, then try again. If a majority of them is "
         "lost for good: coxctl store member force-alone";
   else if (status.code == 504)
-    hint = "The change may still happen: check with `coxctl store status` before you try again";
+    hint =
+        "See with `coxctl store status` whether the change has happened or is waiting, before you try again";
   else if (status.code == 410)
     hint = "Choose a newer revision: `coxctl store status -o json` shows the oldest one";
   if (hint != nullptr) complain(std::string(hint) + "\n");

@@ -20,7 +20,9 @@ void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
       "It can continue alone, as a new cluster. The price:\n"
       "  - Every acknowledged write that this member has not received is lost. There is no list of these "
       "writes.\n"
-      "  - Writes that failed or got no answer may have been stored.\n"
+      "  - Writes that failed or got no answer may have been stored.\n");
+  if (alone.others().empty()) return;
+  sayf(
       "  - The other members must never start again: together they would continue the old cluster.\n"
       "    First move their folders store and their files STORE away. Delete them when the new cluster "
       "works:\n");

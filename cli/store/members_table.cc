@@ -187,7 +187,6 @@ json::Value status_document(const StoreMembers& group) {
                                               {"reachable", report.reachable()},
                                               {"health", health.word}});
     if (!health.why.empty()) member.set("reason", health.why);
-    if (is_leaving(report)) member.set("removalPending", true);
     if (report.reachable()) member.set("status", report.status);
     members.push_back(std::move(member));
   }
@@ -214,10 +213,10 @@ std::string doubt_about_removal(const StoreMembers& group, std::uint64_t id) {
 }
 
 std::string doubt_about_replacement(const StoreMembers& group, std::uint64_t id) {
+  if (std::string doubt = doubt_about_removal(group, id); !doubt.empty()) return doubt;
   const MemberReport* const target = find_staying(group, id);
-  if (target != nullptr && health_of(*target).word == "ok")
-    return "member " + std::to_string(id) + " is running and healthy";
-  return doubt_about_removal(group, id);
+  const bool healthy = target != nullptr && health_of(*target).word == "ok";
+  return healthy ? "member " + std::to_string(id) + " is running and healthy" : "";
 }
 
 std::string member_table(const json::Value& members) {

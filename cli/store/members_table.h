@@ -38,8 +38,8 @@ inline constexpr std::int64_t kAskTimeoutMs = 5'000;
 // A table of the members, and a line for each member that is not healthy.
 std::string status_table(const StoreMembers& group);
 json::Value status_document(const StoreMembers& group);  // the same for -o json and -o yaml
-// Why the operator has probably named the wrong member. Empty: the change looks right, or the server refuses
-// it.
+// Return why the operator has probably named the wrong member. The text is empty if the change looks right,
+// or if the server will refuse it anyway.
 std::string doubt_about_removal(const StoreMembers& group, std::uint64_t id);
 std::string doubt_about_replacement(const StoreMembers& group, std::uint64_t id);
 // The table of `coxctl store member list`.

@@ -18,9 +18,6 @@ Error refusal_error(std::string refusal) {
   return make_error(ErrorCode::kCorruption, std::move(refusal));
 }
 
-}  // namespace
-namespace {
-
 raft::Term term_floor(const MemberOptions& options) {
   if (options.term_step_ms == 0 || raft::planted(raft::Mutant::kForgottenTermUsedAgain)) return 0;
   const std::int64_t now_ms = std::max<std::int64_t>(0, options.clock->unix_ms());

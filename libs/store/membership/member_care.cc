@@ -126,7 +126,7 @@ void MemberCare::notice_removal() {
   const bool left = has_left(options_.self.id, raft.configuration());
   if (!left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
   const std::string why = "member " + std::to_string(options_.self.id) +
-                          " was removed from this cluster. To use its machine again, " + kEmptyTheStore +
+                          " was removed from this cluster. To use its machine again, " + kMoveStoreAway +
                           ", and add it as a new member (coxctl store member add)";
   roster_.set_refusal(why);
   const std::int64_t now_ms = options_.clock->now_ms();

@@ -63,6 +63,13 @@ bool others_vote(const MemberList& list, const raft::Configuration& now, std::ui
   });
 }
 
+Error still_votes_error(std::uint64_t id) {
+  return make_error(ErrorCode::kConflict,
+                    "member " + std::to_string(id) +
+                        " is being removed, and this cannot be cancelled. It still votes: keep it running, "
+                        "and keep its data, until `coxctl store status` no longer lists it");
+}
+
 }  // namespace
 
 std::string encode_member(const MemberRecord& record) {
@@ -181,8 +188,9 @@ Result<MemberChange> plan_promote(const MemberList& list, const raft::Configurat
   COX_ASSIGN_OR_RETURN(const MemberRecord record, find_known(list, now, id));
   if (const auto same = no_change(record, MemberRole::kVoter)) return *same;
   if (record.role == MemberRole::kRemoved) {
+    if (now.is_voter(id)) return still_votes_error(id);
     return make_error(ErrorCode::kConflict, "member " + std::to_string(id) +
-                                                " was removed. To use its machine again, " + kEmptyTheStore +
+                                                " was removed. To use its machine again, " + kMoveStoreAway +
                                                 ", and add it as a new member");
   }
   MemberChange change{record, {}};
@@ -220,6 +228,7 @@ Result<Replacement> plan_replace(const MemberList& list, const raft::Configurati
                                                     std::to_string(other.id) + "; replace that one");
       }
     }
+    if (now.is_voter(id)) return still_votes_error(id);
     return make_error(ErrorCode::kConflict,
                       "member " + std::to_string(id) + " was removed; add a new one instead");
   }

@@ -134,6 +134,15 @@ TEST_CASE("the last member that votes stays until another one votes") {
   CHECK(plan_remove(list, now, 1).ok());
 }
 
+TEST_CASE("the operator is not told to move the store of a member that still votes") {
+  raft::Configuration now;
+  now.voters = {1, 2};
+  const MemberList list =
+      list_of({record(1, kVoter, "a"), record(2, kRemoved, "b"), record(3, kRemoved, "c")});
+  CHECK_THAT(plan_promote(list, now, 2).error().message, Catch::Contains("keep its data"));
+  CHECK_THAT(plan_promote(list, now, 3).error().message, Catch::Contains("move the folder store"));
+}
+
 TEST_CASE("an impossible replacement is refused") {
   struct Row {
     MemberList list;
@@ -146,7 +155,8 @@ TEST_CASE("an impossible replacement is refused") {
   const Row rows[] = {
       {list_of({record(1, kVoter, "a"), record(2, kVoter, "b")}), 5, ErrorCode::kNotFound, "no member 5"},
       {list_of({record(1, kVoter, "a")}), 2, ErrorCode::kConflict, "not reported its address"},
-      {list_of({record(1, kVoter, "a"), record(2, kRemoved, "b")}), 2, ErrorCode::kConflict, "was removed"},
+      {list_of({record(1, kVoter, "a"), record(3, kRemoved, "c")}), 3, ErrorCode::kConflict, "was removed"},
+      {list_of({record(1, kVoter, "a"), record(2, kRemoved, "b")}), 2, ErrorCode::kConflict, "still votes"},
       {list_of({record(1, kVoter, "a"), record(2, kLearner, "b")}), 1, ErrorCode::kConflict, "only one"},
   };
   for (const Row& row : rows) {

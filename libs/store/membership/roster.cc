@@ -113,11 +113,10 @@ Result<void> Roster::admit(std::uint64_t id, const DataLife& life) const {
     });
     const std::string way_back =
         heir == records_.end()
-            ? std::string(". To use its machine again, ") + kEmptyTheStore +
+            ? std::string(". To use its machine again, ") + kMoveStoreAway +
                   ", and add it as a new member (coxctl store member add)"
             : ", and member " + std::to_string(heir->id) +
-                  " has its address. If the data of that one is lost: coxctl store member replace " +
-                  std::to_string(heir->id);
+                  " has its address. If the data of that one is lost: " + replace_command(heir->id);
     return make_error(kRemovedMember, name + " was removed from this cluster" + way_back);
   }
   if (life.level < level_) {

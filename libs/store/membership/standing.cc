@@ -26,12 +26,7 @@ const Standing::Refusal* objection(const Standing& standing, const Beginner& beg
 }
 
 std::string advice_to_give_up(const std::string& other) {
-  return "If that data is not needed: stop " + other + ", " + kEmptyTheStore + ", and start it again";
-}
-
-// With --data-dir, the api-server can keep its flags.
-std::string replace_command(const Beginner& beginner) {
-  return "coxctl store member replace " + std::to_string(beginner.self) + " --data-dir DIR";
+  return "If that data is not needed: stop " + other + ", " + kMoveStoreAway + ", and start it again";
 }
 
 // A member cannot tell which of two restores is the later one.
@@ -45,7 +40,7 @@ std::string why_other_data(const std::string& self, const std::string& keeper, c
     return self + " neither votes nor serves: " + keeper +
            " has data of this group, and knows another data directory of " + self + ". " +
            advice_after_restore(keeper) + ". If the data of " + keeper +
-           " is the right one: " + replace_command(beginner) +
+           " is the right one: " + replace_command(beginner.self) +
            ", or if a majority is lost, coxctl store member force-alone on the machine of " + keeper;
   }
   return self +
@@ -55,7 +50,7 @@ std::string why_other_data(const std::string& self, const std::string& keeper, c
          " has data of this group: it neither votes nor serves, so that no new, empty cluster begins beside "
          "that data. Start it with the data directory that it had (is its volume mounted?). If that is lost "
          "and a majority of the others runs: " +
-         replace_command(beginner) +
+         replace_command(beginner.self) +
          ". If a majority is lost: coxctl store member force-alone, on the machine of " + keeper + ". " +
          advice_to_give_up(keeper);
 }
@@ -73,12 +68,12 @@ std::string why_other_history(const std::string& self, const std::string& by) {
   return self + " and " + by +
          " have the data of two clusters that began with the same members, each without the other one's "
          "data. They cannot be in one group. If the data of " +
-         by + " is not needed: stop it, " + kEmptyTheStore +
+         by + " is not needed: stop it, " + kMoveStoreAway +
          ", and start it again. To go on with the data of " + self +
          ": coxctl store member force-alone, on its machine; with the data of " + by +
          ": the same command, on the machine of that member. Then add the other members to it (coxctl store "
          "member add). Before you start each of them, " +
-         kEmptyTheStore;
+         kMoveStoreAway;
 }
 
 // A member that began alone and added the others later may have flags that do not name them. So when it has
@@ -96,7 +91,7 @@ std::string why_claimed(const std::string& self, const std::string& by, const Be
          " is a member: it neither votes nor serves, so that no second cluster begins beside that data. "
          "If a majority of that cluster runs: stop this api-server, move the folder store of its data "
          "directory away, then " +
-         replace_command(beginner) + ". If that data is not needed: stop " + by +
+         replace_command(beginner.self) + ". If that data is not needed: stop " + by +
          ", then restart this member";
 }
 
@@ -113,7 +108,7 @@ std::string why_undecided(const Standing& standing, const Beginner& beginner) {
          std::to_string(other->first) +
          " have the data of two clusters: it neither votes nor serves, because its vote could choose the "
          "wrong one. Stop the member whose data is not needed, " +
-         kEmptyTheStore + ", and start it again. Then restart this member";
+         kMoveStoreAway + ", and start it again. Then restart this member";
 }
 
 // Returns an empty text when all have answered.

@@ -281,7 +281,7 @@ Result<void> Starts::meet(const DataLife& life) {
                    : ", but start " + number +
                          " (the last one that this member saw) is missing from its list of earlier starts") +
               ". It lacks the writes that the member has acknowledged since then. While a majority "
-              "of the others runs, replace the member: coxctl store member replace");
+              "of the others runs, replace the member: coxctl store member replace ID --data-dir DIR");
     }
   }
   if (counts_.others.size() >= kMostOthers && known == counts_.others.end()) return {};

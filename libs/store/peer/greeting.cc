@@ -84,13 +84,12 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
   if (is_settled(hello.history) && (!same_id || histories_differ(options.history(), hello.history)))
     options.on_claim(hello.from, hello.objects, same_id);
   if (!same_id && options.has_left(hello.cluster, hello.history)) {
-    return make_error(
-        kRemovedMember,
-        "it belongs to cluster " + hello.cluster + ", which was given up: member " +
-            std::to_string(options.id) +
-            " went on alone (coxctl store member force-alone). Delete the data of the old members, and add "
-            "them again. If that command was a mistake: stop member " +
-            std::to_string(options.id) + ", keep its directory, and restart the old members");
+    return make_error(kRemovedMember,
+                      "it belongs to cluster " + hello.cluster + ", which was given up: member " +
+                          std::to_string(options.id) +
+                          " went on alone (coxctl store member force-alone). For each old member, " +
+                          kMoveStoreAway + ", and add it again. If that command was a mistake: stop member " +
+                          std::to_string(options.id) + ", keep its directory, and restart the old members");
   }
   if (!same_id) {
     // If this member has data, the other one may have begun an empty cluster because it did not know of it.
@@ -107,7 +106,8 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
     return make_error(
         has_data ? kOtherHistory : ErrorCode::kPermissionDenied,
         "it belongs to cluster " + hello.cluster + ", this is a member of cluster " + options.cluster +
-            ": check the addresses. If it is to be a new member of this cluster: " + kEmptyTheStore +
+            ": check the addresses. Only if its data is not needed, and it is to join this cluster: " +
+            kMoveStoreAway +
             ", run coxctl store member add, and start it with all flags that this command prints");
   }
   if (hello.to != options.id && histories_differ(options.history(), hello.history))

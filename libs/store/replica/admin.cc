@@ -201,12 +201,11 @@ void Replica::answer_members() {
     if (known) {
       wait.done(std::move(wait.record));
     } else if (clock_.now_ms() >= wait.until_ms) {
-      wait.done(make_error(
-          ErrorCode::kDeadlineExceeded,
-          "the change was accepted and cannot be cancelled, but it has to wait: a new voter must first have "
-          "copied the "
-          "log, and a majority of the members must be reachable and up to date. Keep a member that "
-          "is being removed, and its data, until this command succeeds"));
+      wait.done(
+          make_error(ErrorCode::kDeadlineExceeded,
+                     "the change was accepted and cannot be cancelled, but it has to wait: a new voter must "
+                     "first have copied the log, and a majority of the members must be reachable and up to "
+                     "date. Keep a member that is being removed, and its data, until this command succeeds"));
     } else {
       later.push_back(std::move(wait));
     }

@@ -13,6 +13,8 @@ namespace {
 
 constexpr std::size_t kUpgradeBytes = 4u << 20;  // of one group
 constexpr std::string_view kFormatPrefix = "coxswain store ";
+constexpr std::size_t kMostFormerClusters = 16;
+constexpr std::size_t kLongestNote = kMostFormerClusters * 256;  // the file FORMER has a line for each
 
 Result<void> write_note(Env& env, const std::string& dir, const std::string& name, const std::string& line) {
   const std::string path = dir + "/" + name, temporary = path + ".new";
@@ -26,11 +28,10 @@ Result<void> write_note(Env& env, const std::string& dir, const std::string& nam
 
 // Returns an empty text if there is no such file.
 Result<std::string> read_note(Env& env, const std::string& dir, const std::string& name) {
-  constexpr std::size_t kLongest = 4096;
   auto file = env.open(dir + "/" + name, false);
   if (!file.ok() && file.error().code == ErrorCode::kNotFound) return std::string();
   if (!file.ok()) return std::move(file).error();
-  COX_ASSIGN_OR_RETURN(const std::string text, (*file)->read_at(0, kLongest));
+  COX_ASSIGN_OR_RETURN(const std::string text, (*file)->read_at(0, kLongestNote));
   return std::string(trim(text));
 }
 
@@ -189,9 +190,9 @@ std::string former_cluster_text(const std::string& cluster, HistoryMark history)
 }
 
 Result<void> note_former_clusters(Env& env, const std::string& dir, const std::vector<std::string>& texts) {
-  constexpr std::size_t kMost = 16;  // so that read_note() gets the whole file
   std::string lines;
-  for (std::size_t i = 0; i < texts.size() && i < kMost; ++i) lines += (i == 0 ? "" : "\n") + texts[i];
+  for (std::size_t i = 0; i < texts.size() && i < kMostFormerClusters; ++i)
+    lines += (i == 0 ? "" : "\n") + texts[i];
   return write_note(env, dir, "FORMER", lines);
 }
 
