@@ -94,7 +94,7 @@ std::unique_ptr<MemberCare> Replica::care_of_members(ReplicaOptions options) {
   care.on_members = std::move(options.on_members);
   care.on_removed = std::move(options.on_removed);
   care.on_event = on_event_;
-  care.write = [this](Txn change, TxnDone done) { txn(std::move(change), std::move(done)); };
+  care.write = [this](Txn change, TxnDone done) { submit(std::move(change), std::move(done)); };
   care.before_change = [this] { alone_.store(false, std::memory_order_release); };
   return std::make_unique<MemberCare>(std::move(care), member_);
 }
@@ -147,6 +147,12 @@ Result<void> Replica::start() {
 // ---- writes: any thread ----
 
 void Replica::txn(Txn txn, TxnDone done) {
+  // A member that refuses reads must not pass on writes, because its leader may not know the reason yet.
+  if (Result<void> readable = check_readable(); !readable.ok()) return done(std::move(readable).error());
+  submit(std::move(txn), std::move(done));
+}
+
+void Replica::submit(Txn txn, TxnDone done) {
   if (Result<void> valid = check_txn(txn, limits_.max_value_bytes, limits_.max_txn_bytes); !valid.ok()) {
     done(std::move(valid).error());
     return;

@@ -135,6 +135,7 @@ class Replica : public Store,
   void state_sent(raft::MemberId id, bool arrived) override;
 
   // Any thread.
+  void submit(Txn txn, TxnDone done);  // also for the records that a member writes about itself
   void enqueue(Member::Proposal proposal);
   void announce(std::unique_lock<std::mutex>& lock, std::size_t queued);
   void leave();

@@ -82,7 +82,7 @@ void Replica::forget_room_of_lost(raft::MemberId id) {
       at->second.silent_rounds() < kSilentRounds || now_ms < forget_room_at_ms_)
     return;
   forget_room_at_ms_ = now_ms + kTellMs;
-  txn({{}, {{Op::Type::kDelete, room_key(id), {}, kNoSplice}}}, [](const Result<TxnResult>&) {});
+  submit({{}, {{Op::Type::kDelete, room_key(id), {}, kNoSplice}}}, [](const Result<TxnResult>&) {});
 }
 
 // Reports the room to the operator and to the other members.
@@ -109,7 +109,7 @@ void Replica::tell_room(const std::string& reason) {
   if ((row == nullptr ? std::string_view() : row->value) == wanted) return;
   tell_room_at_ms_ = now_ms + kTellMs;
   Op op{wanted.empty() ? Op::Type::kDelete : Op::Type::kPut, room_key(self_.id), wanted, kNoSplice};
-  txn({{}, {std::move(op)}}, [](const Result<TxnResult>&) {});
+  submit({{}, {std::move(op)}}, [](const Result<TxnResult>&) {});
 }
 
 // Refuses the proposals for which there is no room. They have had no effect yet.
