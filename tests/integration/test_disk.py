@@ -42,6 +42,46 @@ def delete(s, path):
 
 
 @starts_itself
+def test_a_failed_fsync_a_restart_and_a_reboot(s):
+    """The disk is a thin volume: ext4 in a sparse file, whose pool can run out of room."""
+    def shell(commands):
+        return subprocess.run(["bash", "-ec", commands], cwd=s.home, capture_output=True, text=True)
+
+    def must(commands):
+        done = shell(commands)
+        equal(done.returncode, 0, f"{commands}: {done.stderr}")
+
+    def write(prefix):
+        for n in range(20):
+            equal(s.put_map(f"{prefix}-{n}", {"v": "x"}).status, 201, "a write")
+
+    own_mounts()
+    try:
+        made = shell("""mkdir -p pool data; mount -t tmpfs -o size=900m tmpfs pool; truncate -s 600M pool/disk
+                        mkfs.ext4 -q -b 4096 -E lazy_itable_init=0,lazy_journal_init=0 pool/disk
+                        fallocate -l 600M pool/disk; mount -o loop pool/disk data; fstrim data""")
+        if made.returncode != 0:
+            raise Skipped(f"no ext4 on a loop device here: {made.stderr.strip()}")
+        s.start()
+        write("before")
+        must("sync -f data; mount -o remount,size=$(($(df -k --output=used pool | tail -1)))k pool")
+        if s.put_map("large", {"v": "x" * 60000}).status == 201:
+            raise Skipped("a full pool does not make an fsync fail here")
+        must("mount -o remount,size=900m pool")
+        s.stop(signal.SIGKILL)
+        s.start()
+        write("after")
+        s.stop(signal.SIGKILL)
+        must("umount data; mount -o loop pool/disk data")  # this empties the page cache, as a reboot does
+        s.start()
+        names = [item["metadata"]["name"] for item in s.call("GET", MAPS).json()["items"]]
+        equal(sum(name.startswith(("before-", "after-")) for name in names), 40, "the acknowledged writes")
+    finally:
+        s.stop(signal.SIGKILL)
+        shell("umount -l data || true; umount -l pool")
+
+
+@starts_itself
 def test_disk_full_and_room_again(s):
     small_disk(s)
     s.start()

@@ -95,11 +95,14 @@ class PosixFile : public File {
     const Descriptor direct(::open(path_.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
     const std::unique_ptr<void, decltype(&std::free)> room(std::aligned_alloc(kAlign, kStep), &std::free);
     if (direct.get() < 0 || room == nullptr) return true;
-    for (std::size_t at = 0; at < bytes.size(); at += kStep) {
-      const std::string_view part = bytes.substr(at, kStep);
+    for (std::size_t at = 0; at < bytes.size();) {
       const ssize_t n = ::pread(direct.get(), room.get(), kStep, static_cast<off_t>(at));
-      if (n < 0 || static_cast<std::size_t>(n) < part.size()) return true;
+      if (n < 0 && errno == EINTR) continue;
+      // EINVAL: this file system has no direct reads. ext4 answers EIO for blocks whose write has failed.
+      if (n <= 0) return n < 0 && errno == EINVAL;
+      const std::string_view part = bytes.substr(at, static_cast<std::size_t>(n));
       if (std::memcmp(room.get(), part.data(), part.size()) != 0) return false;
+      at += part.size();
     }
     return true;
   }
