@@ -120,18 +120,21 @@ bool has_unread_descriptors(const std::string& info) {
 // A descriptor that was sent into a socket keeps its file until it is received. Ordinary programs receive it
 // at once, so only a socket counts that still has one a second later.
 bool keeps_files_in_sockets(const std::vector<std::string>& processes, const std::stop_token& stop) {
+  constexpr std::size_t kMostSockets = 1000;  // a pod with more counts at once
   std::vector<std::string> sockets;
   for (const std::string& process : processes) {
     for_each_thread(process, stop, [&](const std::string& thread, bool has_own_descriptors) {
       if (!has_own_descriptors) return;
       for_each_entry(thread + "/fd", stop, [&](const std::string& path) {
         std::error_code error;
+        if (sockets.size() == kMostSockets) return;
         if (!std::filesystem::read_symlink(path, error).native().starts_with("socket:")) return;
         const std::string info = thread + "/fdinfo" + path.substr(path.rfind('/'));
         if (has_unread_descriptors(info)) sockets.push_back(info);
       });
     });
   }
+  if (sockets.size() == kMostSockets) return true;
   return !sockets.empty() && sleep_for_ms(1000, stop) && std::ranges::any_of(sockets, has_unread_descriptors);
 }
 

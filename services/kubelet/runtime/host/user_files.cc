@@ -29,14 +29,17 @@ bool is_replaced_by_runtime(const std::string& path) {
 }
 
 // Follows links as the runtimes do. Unlike the kernel, they go on behind a folder that is missing, so
-// "missing/../device" leads to the device.
+// "missing/../device" leads to the device. They disagree about ".." behind a link to a folder: containerd
+// shortens the text first, and Docker follows the link first. So a path with both is refused.
 bool is_harmless_user_file(const std::string& root, const std::string& name) {
   std::vector<std::string> left = {name, "etc"};  // the next part is the last one
   std::string path;                               // has no links
+  bool went_up = false, passed_link = false;
   for (int steps = 0; !left.empty(); ++steps) {
     const std::string part = std::move(left.back());
     left.pop_back();
     if (steps == kMostPathSteps) return false;
+    went_up = went_up || part == "..";
     if (part == ".." && !path.empty()) path.erase(path.rfind('/'));
     if (part.empty() || part == "." || part == "..") continue;
     const std::string next = path + "/" + part;
@@ -48,10 +51,12 @@ bool is_harmless_user_file(const std::string& root, const std::string& name) {
       path = next;
       continue;
     }
+    passed_link = passed_link || !left.empty();
     if (target.starts_with('/')) path.clear();
     const std::vector<std::string> parts = split(target, '/');
     left.insert(left.end(), parts.rbegin(), parts.rend());
   }
+  if (went_up && passed_link) return false;
   struct stat file {};
   if (::lstat((root + path).c_str(), &file) != 0) return errno == ENOENT || errno == ENOTDIR;
   return S_ISDIR(file.st_mode) || (S_ISREG(file.st_mode) && file.st_size <= kMostUserFileBytes);
@@ -80,7 +85,7 @@ Result<void> check_user_files(const std::string& root) {
         ErrorCode::kInvalidArgument,
         "/etc/" + name + " of the image must be an ordinary file of at most " +
             std::to_string(kMostUserFileBytes >> 20) +
-            " MiB, or a link to one, because the container runtime reads it: use another image");
+            " MiB, or a simple link to one, because the container runtime reads it: use another image");
   }
   return {};
 }

@@ -25,6 +25,11 @@ TEST_CASE("/etc/passwd and /etc/group of an image are judged by where their link
            Row{"mkfifo ../fifo; ln -s ../../../fifo $F", false},
            Row{"mkfifo ../fifo; ln -s /missing/../fifo $F", false},
            Row{"cd ..; mv etc other; ln -s other etc; mkfifo other/$F", false},
+           Row{"touch ../users; ln -s ../users $F", true},
+           Row{"mkdir -p ../a/b; ln -s /a/b d; mkfifo evil; ln -s d/../evil $F", false},
+           Row{"cd ..; rmdir etc; mkdir -p a/b; ln -s l etc; ln -s a/b l; mkfifo evil; "
+               "ln -s ../evil a/b/$F",
+               false},
            Row{"touch mtab; ln -s mtab $F", false},
            Row{"ln -s /dev/zero $F", false},
            Row{"ln -s $F $F", false},
