@@ -29,12 +29,14 @@ bool is_replaced_by_runtime(const std::string& path) {
 }
 
 // Follows links as the runtimes do. Unlike the kernel, they go on behind a folder that is missing, so
-// "missing/../device" leads to the device. They disagree about ".." behind a link to a folder: containerd
-// shortens the text first, and Docker follows the link first. So a path with both is refused.
+// "missing/../device" leads to the device. They disagree about links to folders: containerd applies ".."
+// before it follows such a link, and lets the kernel follow a second one, which then leads out of the image.
+// So a path may have only one of these links, and then no "..".
 bool is_harmless_user_file(const std::string& root, const std::string& name) {
   std::vector<std::string> left = {name, "etc"};  // the next part is the last one
   std::string path;                               // has no links
-  bool went_up = false, passed_link = false;
+  bool went_up = false;
+  int links_to_folders = 0;
   for (int steps = 0; !left.empty(); ++steps) {
     const std::string part = std::move(left.back());
     left.pop_back();
@@ -51,12 +53,12 @@ bool is_harmless_user_file(const std::string& root, const std::string& name) {
       path = next;
       continue;
     }
-    passed_link = passed_link || !left.empty();
+    if (!left.empty()) ++links_to_folders;
     if (target.starts_with('/')) path.clear();
     const std::vector<std::string> parts = split(target, '/');
     left.insert(left.end(), parts.rbegin(), parts.rend());
   }
-  if (went_up && passed_link) return false;
+  if (links_to_folders > (went_up ? 0 : 1)) return false;
   struct stat file {};
   if (::lstat((root + path).c_str(), &file) != 0) return errno == ENOENT || errno == ENOTDIR;
   return S_ISDIR(file.st_mode) || (S_ISREG(file.st_mode) && file.st_size <= kMostUserFileBytes);

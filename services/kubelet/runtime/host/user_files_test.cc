@@ -30,6 +30,8 @@ TEST_CASE("/etc/passwd and /etc/group of an image are judged by where their link
            Row{"cd ..; rmdir etc; mkdir -p a/b; ln -s l etc; ln -s a/b l; mkfifo evil; "
                "ln -s ../evil a/b/$F",
                false},
+           Row{"cd ..; mv etc other; ln -s /other etc; touch other/$F", true},
+           Row{"cd ..; mkdir usr; touch usr/f; ln -s /usr l; ln -s l m; ln -s /m/f etc/$F", false},
            Row{"touch mtab; ln -s mtab $F", false},
            Row{"ln -s /dev/zero $F", false},
            Row{"ln -s $F $F", false},
