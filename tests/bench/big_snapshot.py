@@ -159,6 +159,7 @@ def main():
     if quick:
         PERIOD_S = 1
         FLAGS.extend(QUICK_FLAGS)
+    FLAGS.extend(["--store-memory-quota-bytes", str(int((gib * 1.5 + 1) * 1024 * MIB))])  # the default is a third of the machine
     home = Server(str(build / "bin/api-server"))
     first, objects = None, int(gib * 1024 * MIB / VALUE_BYTES) + 1
     try:
