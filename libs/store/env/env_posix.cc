@@ -27,7 +27,11 @@ Error posix_error(const char* verb, const std::string& path, int number) {
   const bool opening = std::strcmp(verb, "open") == 0 || std::strcmp(verb, "list") == 0;
   if (opening && (number == EMFILE || number == ENFILE || number == ENOMEM))
     code = ErrorCode::kResourceExhausted;
-  return make_error(code, std::string("cannot ") + verb + " " + path + ": " + std::strerror(number));
+  std::string message = std::string("cannot ") + verb + " " + path + ": " + std::strerror(number);
+  // ext4 refuses to read the blocks of a failed write until it is mounted again.
+  if (number == EIO && std::strcmp(verb, "read") == 0)
+    message += ". If a write to this disk has failed, mount it again or reboot before you give up this store";
+  return make_error(code, std::move(message));
 }
 
 class Descriptor {
