@@ -70,7 +70,7 @@ coxswain_test(raft_test SRCS raft/follower_test.cc raft/raft_test.cc raft/script
 coxswain_test(store_conformance_test SRCS conformance/conformance_test.cc conformance/model_test.cc
   DEPS cox_store_testing TIMEOUT 300)
 coxswain_test(store_crash_test SRCS log/wal_test.cc log/raft_log_test.cc replica/crash_test.cc replica/format_test.cc member/introductions_test.cc
-  replica/full_disk_test.cc
+  member/maintenance_test.cc replica/full_disk_test.cc
   DEPS cox_store_testing TIMEOUT 300)
 coxswain_test(store_group_test SRCS replica/group_test.cc member/replica_check_test.cc replica/transfer_test.cc peer/peer_test.cc
   DEPS cox_files cox_store_restore cox_store_testing TIMEOUT 600)

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <chrono>
 #include <functional>
+#include <future>
 #include <map>
 #include <random>
 #include <thread>
@@ -173,6 +174,47 @@ TEST_CASE("RocksDB: a merge frees the space of deleted rows, also while RocksDB 
     CHECK(engine->disk_bytes() < static_cast<std::int64_t>(2 * kBytes));
     CHECK(engine->get(family, key_of(0)).value() == bench::value_of(kBytes, 0));
   }
+}
+
+// A merge of gigabytes takes minutes. RocksDB stops all writes when too many new files wait for a merge, so
+// other merges must run meanwhile.
+TEST_CASE("RocksDB: writes go on while a merge takes long") {
+  const TempDir dir;
+  std::atomic<bool> holds_next = false;
+  std::promise<void> held, release;
+  const auto files = std::make_shared<WatchedTables>([&] {
+    if (!holds_next.exchange(false)) return;
+    held.set_value();
+    release.get_future().wait();
+  });
+  const auto engine = open_rocksdb_engine(
+                          dir.path() + "/state", [](std::uint64_t) { return false; }, files)
+                          .value();
+  const auto write_files = [&engine](std::uint64_t from, std::uint64_t to) {
+    for (std::uint64_t n = from; n < to; ++n) {
+      const EngineBatch rows = {{Family::kMeta, "applied", key_of(n)},
+                                {Family::kVersions, key_of(n), "version"},
+                                {Family::kEvents, key_of(n), "event"}};
+      if (!engine->write(rows).ok() || !engine->flush().ok()) return false;
+    }
+    return true;
+  };
+  for (const char* value : {"old", "new"}) {
+    REQUIRE(engine->write({{Family::kVersions, "key", value}}).ok());
+    REQUIRE(engine->flush().ok());
+  }
+  holds_next = true;
+  auto merge = std::async(std::launch::async, [&engine] { return engine->reclaim().ok(); });
+  held.get_future().wait();
+  auto writes = std::async(std::launch::async, write_files, 0, 200);  // more files than RocksDB lets wait
+  CHECK(writes.wait_for(std::chrono::seconds(60)) == std::future_status::ready);
+  release.set_value();
+  CHECK(writes.get());
+  CHECK(merge.get());
+  REQUIRE(engine->reopen().ok());
+  CHECK(versions_of(*engine).size() == 201);
+  CHECK(versions_of(*engine).at("key") == "new");
+  CHECK(engine->get(Family::kMeta, "applied").value() == key_of(199));
 }
 
 // Until RocksDB has nothing more to merge.

@@ -61,7 +61,9 @@ rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   options.create_missing_column_families = true;
   options.atomic_flush = true;  // the applied index and what it covers reach the disk together
   options.avoid_flush_during_shutdown = true;
-  options.max_background_jobs = 2;
+  // One flush and up to three merges. RocksDB starts more than one merge only when new files pile up behind a
+  // long one. It would stop all writes then.
+  options.max_background_jobs = 4;
   options.bytes_per_sync = 1u << 20;  // syncing a whole file at once would delay the log's fdatasync
   options.max_open_files = 256;
   options.max_file_opening_threads = 1;

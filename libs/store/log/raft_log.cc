@@ -296,10 +296,10 @@ void RaftLog::forget(raft::Index index) {
   trim_cache();
 }
 
-Result<void> RaftLog::truncate_prefix(raft::Index index) {
+Result<void> RaftLog::truncate_prefix(raft::Index index, std::size_t most_segments) {
   // A segment without its mark cannot be the first one.
   if (wal_ == nullptr || index <= base_ || wal_->segment_is_empty()) return {};
-  COX_RETURN_IF_ERROR(wal_->truncate_prefix(number_of(std::min(index, last_))));
+  COX_RETURN_IF_ERROR(wal_->truncate_prefix(number_of(std::min(index, last_)), most_segments));
   // The first entry whose record is still there.
   const std::uint64_t kept = wal_->first_number();
   raft::Index first = last_ + 1;

@@ -65,8 +65,8 @@ class RaftLog : public raft::LogReader {
   // Why entries() returned too few entries: a lack of descriptors or memory, which may be temporary.
   const std::string& starved() const { return starved_; }
 
-  // Deletes old segments. The durable state must contain all entries up to `index`.
-  Result<void> truncate_prefix(raft::Index index);
+  // Deletes at most `most_segments` old segments. The durable state must contain all entries up to `index`.
+  Result<void> truncate_prefix(raft::Index index, std::size_t most_segments = SIZE_MAX);
   // This member needs no entries up to `index` any more; those that are not cached are read from disk.
   void forget(raft::Index index);
 

@@ -375,8 +375,8 @@ Result<void> Wal::read(std::uint64_t number,
 }
 
 // Deletes one segment at a time, oldest first, so that a crash cannot leave a gap in the log.
-Result<void> Wal::truncate_prefix(std::uint64_t number) {
-  while (segments_.size() > 1 && segments_[1].first <= number + 1) {
+Result<void> Wal::truncate_prefix(std::uint64_t number, std::size_t most_segments) {
+  for (; most_segments > 0 && segments_.size() > 1 && segments_[1].first <= number + 1; --most_segments) {
     COX_RETURN_IF_ERROR(env_.remove(segments_.front().path));
     segments_.erase(segments_.begin());
     COX_RETURN_IF_ERROR(dir_->sync());

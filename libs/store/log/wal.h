@@ -55,8 +55,8 @@ class Wal {
   Result<void> read(std::uint64_t number,
                     const std::function<bool(std::uint64_t number, std::string_view payload)>& more);
 
-  // Removes the segments that hold nothing after `number`. The last one stays.
-  Result<void> truncate_prefix(std::uint64_t number);
+  // Removes the segments that hold nothing after `number`, but at most `most_segments`. The last one stays.
+  Result<void> truncate_prefix(std::uint64_t number, std::size_t most_segments = SIZE_MAX);
 
   // Tries to create the spare segments that are missing. Call it periodically.
   void keep_spares();

@@ -18,6 +18,7 @@ constexpr std::size_t kSweepEvents = 500;  // of one upkeep(): a few millisecond
 
 void Member::upkeep() {
   if (health_ == Health::kStopped) return refuse_all();
+  shorten_log();
   if (health_ == Health::kReadOnly && !damaged()) recover_space();
   if (log_->lacks_spares() && upkeep_.spare_segments_due(options_.clock->now_ms())) log_->keep_spares();
   checkpoint();
@@ -31,7 +32,12 @@ void Member::upkeep() {
   sweep();
 }
 
-bool Member::busy() const { return applied_.swept < applied_.compacted && !writer_.behind(); }
+bool Member::busy() const {
+  if (health_ == Health::kStopped) return false;
+  if (unneeded_ != 0) return true;
+  return health_ == Health::kServing && !damaged() && applied_.swept < applied_.compacted &&
+         !writer_.behind();
+}
 
 void Member::recover_space() {
   if (!upkeep_.space_check_due(options_.clock->now_ms())) return;
@@ -183,14 +189,23 @@ raft::Index Member::needed_by_others() const {
   return room ? raft_->needed_by_others() : raft_->last_index();
 }
 
+// Deleting gigabytes of log takes seconds, in which this member would send no heartbeat and answer no client.
+// So each call deletes only a part. What cannot be deleted now is deleted after the next flush.
+void Member::shorten_log() {
+  if (unneeded_ == 0) return;
+  const std::size_t most = std::max<std::size_t>(1, options_.log_deletion_bytes / options_.log_segment_bytes);
+  const std::uint64_t before = log_->disk_bytes();
+  (void)log_->truncate_prefix(std::min(unneeded_, needed_by_others()), most);
+  if (before - log_->disk_bytes() < most * options_.log_segment_bytes) unneeded_ = 0;
+}
+
 void Member::flushed(Result<void> outcome) {
   const std::uint64_t index = writer_.end_flush();
   if (outcome.ok()) {
     const bool all = upkeep_.is_short() || log_->disk_bytes() > options_.keep_log_bytes;
     const raft::Index kept = all ? 0 : options_.keep_entries;
-    if (index > kept)  // what cannot be removed now is removed after the next flush
-      (void)log_->truncate_prefix(std::min(index - kept, needed_by_others()));
-    return;
+    unneeded_ = index > kept ? index - kept : 0;
+    return shorten_log();
   }
   writer_.set_behind();
   if (health_ == Health::kServing)

@@ -56,6 +56,7 @@ struct MemberOptions {
   bool close_log_segments = true;      // see log/wal.h
   std::size_t log_cache_bytes = 0;     // of entries, for members that are behind
   std::size_t checkpoint_log_bytes = 32u << 20;
+  std::size_t log_deletion_bytes = 64u << 20;  // the most that is deleted between two rounds of writes
   // Entries that the state already contains are kept for members that are behind, unless the log is too long.
   raft::Index keep_entries = 0;
   std::uint64_t keep_log_bytes = 256u << 20;
@@ -270,6 +271,7 @@ class Member : private raft::LogReader {
   void compact();
   void sweep();
   void checkpoint();
+  void shorten_log();
   raft::Index needed_by_others() const;
 
   const MemberOptions options_;
@@ -309,6 +311,7 @@ class Member : private raft::LogReader {
   std::uint64_t damage_tick_ = 0;
 
   Upkeep upkeep_{options_.limits.retention_ms};
+  raft::Index unneeded_ = 0;  // shorten_log() is deleting the entries up to this one; 0: it has finished
 
   Health health_ = Health::kServing;
   std::string reason_;

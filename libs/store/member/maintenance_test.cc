@@ -1,0 +1,68 @@
+// Tests that a member does its maintenance in steps, so that writes and heartbeats can go on between them.
+#include <catch2/catch.hpp>
+
+#include "libs/common/base/clock.h"
+#include "libs/store/env/fault_env.h"
+#include "libs/store/member/member.h"
+
+namespace coxswain::store::testing {
+namespace {
+
+constexpr std::int64_t kSegmentBytes = 16 << 10;
+
+struct SoleVoter : MemberHost {
+  SoleVoter() : member(options(), *this) { REQUIRE(member.start().ok()); }
+  MemberOptions options() {
+    MemberOptions options;
+    options.raft.id = 1;
+    options.initial.voters = {1};
+    options.clock = &clock;
+    options.engine = open_memory_engine();
+    options.env = &disk;
+    options.log_dir = "/log";
+    REQUIRE(disk.make_dir(options.log_dir).ok());
+    options.log_segment_bytes = options.checkpoint_log_bytes = kSegmentBytes;
+    options.log_deletion_bytes = 4 * kSegmentBytes;
+    options.spare_log_segments = 0;
+    return options;
+  }
+  bool write() {
+    Txn txn;
+    txn.ops.push_back({Op::Type::kPut, "key", std::string(4000, 'v'), kNoSplice});
+    bool written = false;
+    std::vector<Member::Proposal> batch;
+    batch.push_back(
+        {encode_txn(txn), [&written](const Result<TxnResult>& result) { written = result.ok(); }});
+    member.propose(std::move(batch));
+    return written;
+  }
+  void send(raft::Message) override {}
+  void flush_engine() override { flush_wanted = true; }
+  void health_changed(Health, const std::string&) override {}
+
+  ManualClock clock;
+  FaultEnv disk{1};
+  bool flush_wanted = false;
+  Member member;
+};
+
+TEST_CASE("a long log is deleted in steps") {
+  SoleVoter voter;
+  Member& member = voter.member;
+  while (member.log_bytes() < 30 * kSegmentBytes) REQUIRE(voter.write());
+  member.upkeep();
+  REQUIRE(voter.flush_wanted);
+  member.flushed({});
+  CHECK(member.log_bytes() == 26 * kSegmentBytes);
+  for (int round = 0; round < 10 && member.busy(); ++round) {
+    const std::int64_t before = member.log_bytes();
+    member.upkeep();
+    CHECK(before - member.log_bytes() <= 4 * kSegmentBytes);
+  }
+  CHECK_FALSE(member.busy());
+  CHECK(member.log_bytes() == kSegmentBytes);
+  CHECK(voter.write());
+}
+
+}  // namespace
+}  // namespace coxswain::store::testing
