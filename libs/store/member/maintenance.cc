@@ -195,16 +195,26 @@ void Member::shorten_log() {
   if (unneeded_ == 0) return;
   const std::size_t most = std::max<std::size_t>(1, options_.log_deletion_bytes / options_.log_segment_bytes);
   const std::uint64_t before = log_->disk_bytes();
-  (void)log_->truncate_prefix(std::min(unneeded_, needed_by_others()), most);
+  (void)log_->truncate_prefix(unneeded_, most);
   if (before - log_->disk_bytes() < most * options_.log_segment_bytes) unneeded_ = 0;
+}
+
+// The next checkpoint may never come: a member that refuses new data, or copies a state, writes little log.
+void Member::free_log() {
+  if (log_->disk_bytes() <= (options_.spare_log_segments + 1) * options_.log_segment_bytes) return;
+  unneeded_ = std::max(unneeded_, std::exchange(flushed_, 0));  // this works even if no flush does
+  if (writer_.flushing() || std::exchange(freed_, writer_.index()) == writer_.index()) return;
+  writer_.flush_at(0);
+  checkpoint();
 }
 
 void Member::flushed(Result<void> outcome) {
   const std::uint64_t index = writer_.end_flush();
   if (outcome.ok()) {
-    const bool all = upkeep_.is_short() || log_->disk_bytes() > options_.keep_log_bytes;
+    flushed_ = index;
+    const bool all = index == freed_ || upkeep_.is_short() || log_->disk_bytes() > options_.keep_log_bytes;
     const raft::Index kept = all ? 0 : options_.keep_entries;
-    unneeded_ = index > kept ? index - kept : 0;
+    unneeded_ = index > kept ? std::min(index - kept, needed_by_others()) : 0;
     return shorten_log();
   }
   writer_.set_behind();

@@ -11,9 +11,12 @@ namespace {
 constexpr std::int64_t kSegmentBytes = 16 << 10;
 
 struct SoleVoter : MemberHost {
-  SoleVoter() : member(options(), *this) { REQUIRE(member.start().ok()); }
-  MemberOptions options() {
+  explicit SoleVoter(raft::Index keep_entries = 0) : member(options(keep_entries), *this) {
+    REQUIRE(member.start().ok());
+  }
+  MemberOptions options(raft::Index keep_entries) {
     MemberOptions options;
+    options.keep_entries = keep_entries;
     options.raft.id = 1;
     options.initial.voters = {1};
     options.clock = &clock;
@@ -62,6 +65,30 @@ TEST_CASE("a long log is deleted in steps") {
   CHECK_FALSE(member.busy());
   CHECK(member.log_bytes() == kSegmentBytes);
   CHECK(voter.write());
+}
+
+TEST_CASE("a member that needs room deletes the log that it has kept for others, without further writes") {
+  SoleVoter voter(/*keep_entries=*/1000);
+  Member& member = voter.member;
+  const auto settle = [&] {
+    for (int round = 0; round < 10; ++round) {
+      member.upkeep();
+      if (std::exchange(voter.flush_wanted, false)) member.flushed({});
+    }
+  };
+  while (member.log_bytes() < 10 * kSegmentBytes) REQUIRE(voter.write());
+  settle();
+  while (member.log_bytes() < 11 * kSegmentBytes) REQUIRE(voter.write());
+  REQUIRE(member.log_bytes() == 11 * kSegmentBytes);
+  member.free_log();
+  CHECK(voter.flush_wanted);
+  for (int round = 0; round < 3; ++round) member.upkeep();
+  CHECK(member.log_bytes() == 2 * kSegmentBytes);  // even before that flush has ended
+  settle();
+  CHECK(member.log_bytes() == kSegmentBytes);
+  member.free_log();
+  CHECK_FALSE(voter.flush_wanted);
+  CHECK_FALSE(member.busy());
 }
 
 }  // namespace

@@ -155,6 +155,8 @@ class Member : private raft::LogReader {
   void report_corruption(const std::string& what);
   // Some member is short of room: history is kept for a few seconds only, and the log is not kept for others.
   void set_short(bool is_short) { upkeep_.set_short(is_short); }
+  // Deletes all of the log that the state contains, after a flush if necessary. Call it while room is needed.
+  void free_log();
   // For how many bytes of old versions this member has room. 0: it does not matter.
   void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }
   void set_met_levels(MetLevels met) { met_levels_ = std::move(met); }
@@ -312,6 +314,8 @@ class Member : private raft::LogReader {
 
   Upkeep upkeep_{options_.limits.retention_ms};
   raft::Index unneeded_ = 0;  // shorten_log() is deleting the entries up to this one; 0: it has finished
+  raft::Index flushed_ = 0;   // the last flushed entry, until free_log() has used it
+  raft::Index freed_ = 0;     // free_log() has asked for a flush up to this entry
 
   Health health_ = Health::kServing;
   std::string reason_;

@@ -230,15 +230,14 @@ TEST_CASE("a full file system: reads go on, writes are refused, and all recovers
       std::string value;
       for (int j = 0; j < 400; ++j) value += std::to_string(random->next() % 100000);
       const auto result = store->txn_wait({{}, {put("k" + std::to_string(i), value)}});
-      if (!result.ok()) {
-        refused = result.error();
-        break;
-      }
-      last = result->revision;
+      if (result.ok()) last = result->revision;
+      // After a refusal, the store shortens its log, and may have room again at once.
+      if (result.ok() || !store->stats().read_only) continue;
+      refused = result.error();
+      break;
     }
     REQUIRE(last > 100);
     CHECK(refused.code == ErrorCode::kResourceExhausted);
-    CHECK(store->stats().read_only);
     INFO(store->stats().read_only_reason);
     CHECK(store->revision() == last);
     CHECK(store->range({}).value().entries.size() == static_cast<std::size_t>(last));
@@ -304,7 +303,6 @@ TEST_CASE(
       store.reset();
       store = open_local_store(options).value();
     }
-    if (!restart) CHECK(store->stats().read_only);  // a stop gives back the room of its log
     std::map<std::string, int> refusals;
     for (int i = 0; i + 1 < count; ++i) {
       const std::string key = "k" + std::to_string(i);
