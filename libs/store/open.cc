@@ -267,11 +267,15 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   for (const GroupMember& founder : identity.voters) founders.insert(founder.id);
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
   COX_RETURN_IF_ERROR(consult_membership(env, options.local.dir, founders, roster, starts, &peer));
-  peer.on_refusal = [roster, tell = options.local.on_event,
-                     throttle = std::make_shared<LogThrottle>(kLogPauseMs)](const std::string& why) {
+  peer.on_stranger = [tell = options.local.on_event,
+                      throttle = std::make_shared<LogThrottle>(kLogPauseMs)](const std::string& why) {
     constexpr std::size_t kHead = 60;  // numbers behind it may change
-    roster->set_refusal(why);
     if (tell && throttle->due(why.substr(0, kHead))) tell(why);
+  };
+  // The last refusal explains in /readyz why there is no leader. A port scanner must not replace it.
+  peer.on_refusal = [roster, log = peer.on_stranger](const std::string& why) {
+    roster->set_refusal(why);
+    log(why);
   };
   COX_ASSIGN_OR_RETURN(auto transport, TlsTransport::open(std::move(peer)));
   transport->set_peers(addresses(roster->records()));

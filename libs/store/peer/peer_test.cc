@@ -347,9 +347,10 @@ TEST_CASE("strangers are refused with a helpful message") {
       {[&](PeerOptions& options) { options.tls = authority.issue(member_name(3)); }, 2,
        "its certificate is not that of member 2", "its certificate is not that of member 2"},
       {[&](PeerOptions& options) { options.tls = authority.issue(member_name(2), {"system:masters"}); }, 2,
-       "its certificate is not that of member 2", "its certificate is not that of member 2"},
+       "stranger: the connection of system:store-member:2 was ended",
+       "its certificate is not that of member 2"},
       {[&](PeerOptions& options) { options.tls = others.issue(member_name(2)); }, 2,
-       "a connection from outside was refused", ""},
+       "stranger: a connection from outside was refused", ""},
   };
   for (const Row& row : rows) {
     CAPTURE(row.here);

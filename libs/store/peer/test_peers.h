@@ -64,6 +64,7 @@ struct Peer : Transport::Receiver {
       const std::lock_guard lock(mutex);
       refusals += why + "\n";
     };
+    options.on_stranger = [tell = options.on_refusal](const std::string& why) { tell("stranger: " + why); };
     change(options);
     transport = TlsTransport::open(std::move(options)).value();
     REQUIRE(transport->start(*this).ok());

@@ -381,7 +381,7 @@ void TlsTransportImpl::serve(int fd, Work& work) {
   if (const Result<void> met = stream->accept_handshake(); !met.ok()) {
     work.held.release();
     if (!work.held.stopped())
-      options_.on_refusal("a connection from outside was refused: " + met.error().message);
+      options_.on_stranger("a connection from outside was refused: " + met.error().message);
     return;
   }
   const Result<Hello> hello = greet(*stream);
@@ -397,7 +397,8 @@ void TlsTransportImpl::serve(int fd, Work& work) {
   if (ended.ok() || ended.error().code == ErrorCode::kUnavailable) return;
   if (ended.error().code == ErrorCode::kUnimplemented && !hello.ok())
     return;  // it connects again with this version, or logs why it cannot
-  options_.on_refusal("the connection of " + stream->common_name() + " was ended: " + ended.error().message);
+  const auto& tell = is_of_members(*stream) ? options_.on_refusal : options_.on_stranger;
+  tell("the connection of " + stream->common_name() + " was ended: " + ended.error().message);
 }
 
 Result<Hello> TlsTransportImpl::greet(TlsStream& stream) {

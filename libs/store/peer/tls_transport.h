@@ -88,6 +88,8 @@ struct PeerOptions {
   std::size_t queue_bytes = 64u << 20;
   std::size_t state_bytes_per_second = 64u << 20;  // leaves room for mail and for clients
   std::function<void(const std::string&)> on_refusal = [](const std::string&) {};  // one line; any thread
+  // The same for a client without the certificate of a member. Anyone can cause this call.
+  std::function<void(const std::string&)> on_stranger = [](const std::string&) {};
 };
 
 class TlsTransport : public Transport {
