@@ -118,6 +118,10 @@ def test_only_users_with_a_cluster_wide_right_choose_the_addresses_of_services(s
     balancer = {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.9"}]}}}
     equal(patch(balancer, part="/status"), 403, "the status leads traffic to the Service, too")
     equal(patch(balancer, {"Impersonate-User": "system:cloud-controller-manager"}, "/status"), 200, "a provider of load balancers")
+    equal(patch(balancer, part="/status"), 200, "an entry may stay")
+    for change in ({"ipMode": "Proxy"}, {"ports": [{"port": 443, "protocol": "TCP"}]}):
+        changed = {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.9", **change}]}}}
+        equal(patch(changed, part="/status"), 403, change)
     equal(patch({"spec": {"externalIPs": None, "ports": [{"port": 443}]}}), 200, "she gives the address up")
 
     rule = {"apiGroups": [""], "resources": ["services/externalips"], "verbs": ["create"], "resourceNames": ["192.0.2.2"]}

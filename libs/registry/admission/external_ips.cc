@@ -19,10 +19,17 @@ ExternalAddresses external_ips_of(const json::Value& service) {
   return out;
 }
 
-ExternalAddresses balancer_ips_of(const json::Value& service) {
+// The addresses of the entries in the status that are new or changed. The mode and the ports of an entry also
+// decide which traffic the Service gets.
+ExternalAddresses changed_balancer_ips(const json::Value& old, const json::Value& service) {
+  std::set<std::string> before;
+  for (const json::Value& entry : json::list_at_path(old, {"status", "loadBalancer", "ingress"}))
+    before.insert(json::write(entry));
   ExternalAddresses out;
-  for (const json::Value& entry : json::list_at_path(service, {"status", "loadBalancer", "ingress"}))
-    if (std::string ip = entry.get_string("ip"); !ip.empty()) out.insert(std::move(ip));
+  for (const json::Value& entry : json::list_at_path(service, {"status", "loadBalancer", "ingress"})) {
+    std::string ip = entry.get_string("ip");
+    if (!ip.empty() && !before.contains(json::write(entry))) out.insert(std::move(ip));
+  }
   return out;
 }
 
@@ -57,8 +64,8 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
     // Providers of load balancers serve all namespaces.
     for (const char* verb : {"patch", "update"})
       if (surroundings.user_may({.verb = verb, .resource = "services", .subresource = "status"})) return {};
-    return check_addresses(surroundings, "status.loadBalancer.ingress", balancer_ips_of(service),
-                           balancer_ips_of(old));
+    return check_addresses(surroundings, "status.loadBalancer.ingress", changed_balancer_ips(old, service),
+                           {});
   }
   const ExternalAddresses wanted = external_ips_of(service);
   if (wanted.empty()) return {};
