@@ -147,6 +147,7 @@ Result<void> PodNetwork::update_host_ports() {
   if (!forwarding_) return {};
   HostPorts all;
   for (const auto& [id, published] : published_) all.insert(published.ports.begin(), published.ports.end());
+  if (!bridge_.holds_host_ports()) held_ports_.set(all);
   return forwarding_->set_host_ports(all);
 }
 

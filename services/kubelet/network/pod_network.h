@@ -14,6 +14,7 @@
 #include "libs/common/base/result.h"
 #include "libs/common/files/descriptor.h"
 #include "services/kubelet/network/forwarding.h"
+#include "services/kubelet/network/held_ports.h"
 #include "services/kubelet/network/pod_ports.h"
 #include "services/kubelet/network/routes.h"
 #include "services/kubelet/runtime/containers.h"
@@ -36,6 +37,8 @@ class Bridge {
   // The runtime may have packet rules that drop what is sent to pods or by them: accepts it there.
   // `cluster_cidr`: the addresses of the pods of all nodes.
   virtual void accept_traffic(const std::string& name, const std::string& cluster_cidr) = 0;
+  // Whether the runtime has a socket for each host port, as Docker has.
+  virtual bool holds_host_ports() const { return true; }
 };
 
 struct PodNetworkOptions {
@@ -76,6 +79,7 @@ class PodNetwork {
   std::mutex mutex_;
   std::optional<Forwarding> forwarding_;        // guarded by mutex_
   std::map<std::string, Published> published_;  // by the id of the sandbox; guarded by mutex_
+  HeldPorts held_ports_;                        // guarded by mutex_
   std::unique_ptr<PodPorts> ports_;             // null: the kernel cannot protect pods from each other
   std::atomic<bool> sees_sandboxes_ = false;    // the process of one has been found
   int kept_ = 0;

@@ -134,6 +134,8 @@ class CriBridge : public Bridge {
 
   // A Docker on the same machine drops all forwarded packets that no rule accepts. These rules come after its
   // own, so pods reach the published ports of its containers, and nothing else in its networks.
+  bool holds_host_ports() const override { return false; }
+
   void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
     using Arguments = std::vector<const char*>;
     const auto forward = [](const char* action, Arguments rule) {
