@@ -85,6 +85,13 @@ void read_containerd_settings(const json::Value& config, Settings& out) {
   }
 }
 
+std::string runtime_label_in(const json::Value* labels) {
+  if (!labels || !labels->is_object()) return "";
+  for (const auto& [key, value] : labels->as_object())
+    if (key.starts_with("containerd.io/") || key.starts_with("io.cri-containerd")) return std::string(key);
+  return "";
+}
+
 // Source: containerd's api/types/mount.proto.
 std::string mount_option(const Reader& answer, std::string_view prefix) {
   for (const Reader& option : answer.child(1).all(4))
@@ -162,11 +169,13 @@ std::optional<DescribedImage> read_image_status(const Reader& answer) {
   if (!answer.has(1)) return std::nullopt;
   DescribedImage out = read_image(answer.child(1));
   const json::Value info = verbose_part(answer, "info");
+  out.unreadable = !info.is_object() && !answer.map(2)["info"].empty();
   out.top_layer = info.get_string("chainID");
   if (const json::Value* config = info.find_path({"imageSpec", "config"})) {
     out.user = config->get_string("User", out.user);  // this one has the group, too
     const json::Value* volumes = config->find("Volumes");
     if (volumes && volumes->is_object()) out.volumes = volumes->as_object().size();
+    out.runtime_label = runtime_label_in(config->find("Labels"));
   }
   return out;
 }

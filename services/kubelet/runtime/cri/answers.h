@@ -35,6 +35,10 @@ struct DescribedImage : ImageInfo {
   // From a verbose answer:
   std::size_t volumes = 0;
   std::string top_layer;  // containerd's name for all layers together
+  // containerd copies the labels of an image to its containers, and obeys those with its own prefixes. With
+  // them, an image can run a program on the node. This is one such label, or "".
+  std::string runtime_label;
+  bool unreadable = false;  // the runtime has sent no valid description, so the fields above are not known
 };
 DescribedImage read_image(const Reader& image);
 std::optional<DescribedImage> read_image_status(const Reader& answer);

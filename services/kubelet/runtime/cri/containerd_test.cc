@@ -48,10 +48,12 @@ struct CriNode {
              tar_entry("etc/group", "disk:x:6:root\nstaff:x:50:\n", 0644);
     import_image(kBusybox, layer);
   }
-  void import_image(const std::string& name, const std::string& layer) {
+  void import_image(const std::string& name, const std::string& layer,
+                    const std::map<std::string, std::string>& labels = {}, bool unpack = true) {
     const std::string tar = home + "/image.tar";
-    must(write_file_atomic(tar, image_tar(name, layer + tar_end(), "/bin/sh"), 0600));
-    REQUIRE(run_program({"ctr", "-a", socket.c_str(), "-n", "k8s.io", "images", "import", tar.c_str()}) == 0);
+    must(write_file_atomic(tar, image_tar(name, layer + tar_end(), "/bin/sh", labels), 0600));
+    REQUIRE(run_program({"ctr", "-a", socket.c_str(), "-n", "k8s.io", "images", "import",
+                         unpack ? "--no-unpack=false" : "--no-unpack", tar.c_str()}) == 0);
     REQUIRE(soon([&] { return must(runtime->find_image(name)).has_value(); }));
   }
   ~CriNode() {
@@ -102,6 +104,28 @@ TEST_CASE("no container is made of an image whose users would harm containerd") 
   const auto made = node.runtime->create(spec);
   REQUIRE_FALSE(made.ok());
   CHECK_THAT(made.error().message, Contains("must be an ordinary file"));
+}
+
+TEST_CASE("an image cannot avoid that check by not being unpacked") {
+  CriNode node;
+  ContainerSpec spec = node.container("packed");
+  spec.image = "coxswain.invalid/packed:1";
+  node.import_image(spec.image, tar_entry("etc/group", std::string(6 << 20, '\n'), 0644), {},
+                    /*unpack=*/false);
+  const auto made = node.runtime->create(spec);
+  REQUIRE_FALSE(made.ok());
+  CHECK_THAT(made.error().message, Contains("no unpacked layers"));
+}
+
+TEST_CASE("no container is made of an image whose labels give orders to containerd") {
+  CriNode node;
+  ContainerSpec spec = node.container("labelled");
+  spec.image = "coxswain.invalid/labelled:1";
+  node.import_image(spec.image, tar_entry("file", "", 0644),
+                    {{"containerd.io/restart.loguri", "binary:///bin/true"}});
+  const auto made = node.runtime->create(spec);
+  REQUIRE_FALSE(made.ok());
+  CHECK_THAT(made.error().message, Contains("containerd.io/restart.loguri"));
 }
 
 TEST_CASE("the kernel has the security settings of a container") {

@@ -22,6 +22,17 @@ Writer about_image(const std::string& reference) { return Writer().child(1, Writ
 
 }  // namespace
 
+Result<void> check_description(const DescribedImage& image) {
+  if (image.unreadable)
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        "the container runtime cannot describe the image, so the kubelet cannot check it: use another image");
+  if (image.runtime_label.empty()) return {};
+  return make_error(ErrorCode::kInvalidArgument,
+                    "the image has the label " + image.runtime_label.substr(0, 100) +
+                        ", which gives orders to containerd: use an image without it");
+}
+
 // The runtime keeps the labels and settings of all images in its memory, and those of an image again for each
 // of its containers.
 Result<std::optional<DescribedImage>> Images::find(const std::string& reference) const {
@@ -75,19 +86,24 @@ Result<std::vector<ImageInfo>> Images::list() const {
 Result<void> Images::mount(const std::string& reference, const std::string& folder) const {
   COX_ASSIGN_OR_RETURN(const auto image, find(reference));
   if (!image) return make_error(ErrorCode::kNotFound, "the image " + reference + " is not on this node");
-  const Error impossible = make_error(
-      ErrorCode::kUnimplemented,
-      "image volumes need an image with at least one layer, and containerd with the snapshotter overlayfs");
-  if (image->top_layer.empty()) return impossible;
+  // Images pass the check of their files after kUnimplemented. So only the node may cause this error, never
+  // an image.
+  COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
+  if (settings.snapshotter != kOverlaySnapshotter)
+    return make_error(ErrorCode::kUnimplemented,
+                      "image volumes need containerd with the snapshotter overlayfs");
+  const Error no_layers = make_error(
+      ErrorCode::kInvalidArgument,
+      "the image has no unpacked layers: import it again without --no-unpack, or use another image");
+  if (image->top_layer.empty()) return no_layers;
   const std::string key = "coxswain " + std::to_string(system_clock().unix_ms()) + " " + folder;
   const Writer view = Writer().text(1, kOverlaySnapshotter).text(2, key);
   const auto answer = client_.snapshots("View", Writer(view).text(3, image->top_layer));
-  if (failed_with(answer, ErrorCode::kNotFound) || failed_with(answer, ErrorCode::kUnimplemented))
-    return impossible;
+  if (failed_with(answer, ErrorCode::kNotFound)) return no_layers;
   if (!answer.ok()) return answer.error();
   (void)client_.snapshots("Remove", view);
   const std::vector<std::string> layers = read_layers(Reader(*answer));
-  if (layers.empty()) return impossible;
+  if (layers.empty()) return no_layers;
   return mount_layers(layers, folder);
 }
 

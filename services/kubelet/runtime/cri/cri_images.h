@@ -13,6 +13,9 @@ namespace coxswain::kubelet::cri {
 // The name of the kubelet's own pause image. No registry can have it.
 inline constexpr const char* kOwnSandboxImage = "coxswain.invalid/pause:1";
 
+// kInvalidArgument: a container of this image could harm the node.
+Result<void> check_description(const DescribedImage& image);
+
 class Images {
  public:
   // `folder` is for files that are needed for a moment.

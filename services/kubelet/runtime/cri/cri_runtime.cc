@@ -422,6 +422,7 @@ class CriRuntime : public Runtime {
           "containerd would ignore the seLinuxOptions: set enable_selinux in its configuration");
     COX_ASSIGN_OR_RETURN(const auto image, images_.find(spec.image));
     if (!image) return make_error(ErrorCode::kNotFound, "the image " + spec.image + " is not on this node");
+    COX_RETURN_IF_ERROR(check_description(*image));
     const auto process = static_cast<pid_t>(sandbox.process);
     COX_RETURN_IF_ERROR(limit_shim(process, spec.user_limit));
     if (spec.namespaces.processes == Namespaces::Processes::kPod)

@@ -5,6 +5,7 @@
 #include <signal.h>
 
 #include "services/kubelet/runtime/cri/answers.h"
+#include "services/kubelet/runtime/cri/cri_images.h"
 #include "services/kubelet/runtime/cri/own_limits.h"
 
 using namespace coxswain;
@@ -107,4 +108,19 @@ TEST_CASE("the status of a command has its exit code or an error") {
   CHECK(**read_command_status(R"({"status":"Success"})") == 0);
   CHECK(**read_command_status(R"({"details":{"causes":[{"reason":"ExitCode","message":"3"}]}})") == 3);
   CHECK(read_command_status(R"({"message":"Internal error occurred: no"})")->error().message == "no");
+}
+
+TEST_CASE("an image is refused when its labels give orders to containerd, or cannot be read") {
+  const auto passes = [](const std::string& info) {
+    const Writer answer = Writer().child(1, Writer().text(1, "sha256:1")).map(2, {{"info", info}});
+    return check_description(read_image_status(Reader(answer.bytes())).value()).ok();
+  };
+  const auto labelled = [](const std::string& key) {
+    return R"({"imageSpec":{"config":{"Labels":{"a":"b",")" + key + R"(":"c"}}}})";
+  };
+  CHECK(passes(""));
+  CHECK(passes(labelled("org.opencontainers.image.source")));
+  CHECK_FALSE(passes(labelled("containerd.io/restart.status")));
+  CHECK_FALSE(passes(labelled("io.cri-containerd.kind")));
+  CHECK_FALSE(passes("json: error calling MarshalJSON"));
 }

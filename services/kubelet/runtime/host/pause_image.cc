@@ -58,17 +58,20 @@ std::string pause_image_tar(std::string_view name) {
   return image_tar(name, tar_entry("pause", binary, 0755) + tar_end(), "/pause");
 }
 
-std::string image_tar(std::string_view name, const std::string& layer, const std::string& entry_point) {
+std::string image_tar(std::string_view name, const std::string& layer, const std::string& entry_point,
+                      const std::map<std::string, std::string>& labels) {
 #if defined(__aarch64__)
   const char* architecture = "arm64";
 #else
   const char* architecture = "amd64";
 #endif
+  json::Value settings = json::Value::object({{"Entrypoint", json::Value::array({entry_point})}});
+  for (const auto& [key, value] : labels) settings["Labels"][key] = value;
   const std::string config = json::write(json::Value::object({
       {"architecture", architecture},
       {"os", "linux"},
       {"created", "1970-01-01T00:00:00Z"},
-      {"config", json::Value::object({{"Entrypoint", json::Value::array({entry_point})}})},
+      {"config", settings},
       {"rootfs", json::Value::object({{"type", "layers"},
                                       {"diff_ids", json::Value::array({"sha256:" + sha256_hex(layer)})}})},
   }));

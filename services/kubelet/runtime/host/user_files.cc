@@ -16,7 +16,8 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kMostUserFileBytes = 4 << 20;
+// The runtime gives a container all groups that name its user, and needs memory of the node for each.
+constexpr std::int64_t kMostUserFileBytes = 256 << 10;
 constexpr int kMostPathSteps = 256;
 constexpr std::size_t kMostRememberedImages = 1000;
 
@@ -86,8 +87,8 @@ Result<void> check_user_files(const std::string& root) {
     return make_error(
         ErrorCode::kInvalidArgument,
         "/etc/" + name + " of the image must be an ordinary file of at most " +
-            std::to_string(kMostUserFileBytes >> 20) +
-            " MiB, or a simple link to one, because the container runtime reads it: use another image");
+            std::to_string(kMostUserFileBytes >> 10) +
+            " KiB, or a simple link to one, because the container runtime reads it: use another image");
   }
   return {};
 }

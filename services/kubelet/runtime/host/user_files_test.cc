@@ -16,8 +16,8 @@ TEST_CASE("/etc/passwd and /etc/group of an image are judged by where their link
   const std::string name = GENERATE("passwd", "group");
   for (const Row& row : {
            Row{"true", true},
-           Row{"truncate -s 4M $F", true},
-           Row{"truncate -s 4194305 $F", false},
+           Row{"truncate -s 256K $F", true},
+           Row{"truncate -s 262145 $F", false},
            Row{"mkfifo $F", false},
            Row{"touch ../users; ln -s /users $F", true},
            Row{"ln -s /tmp/made/later $F", true},
