@@ -48,6 +48,7 @@ Connection::Connection(Descriptor socket, const Client& client, SSL_CTX* context
                        std::int64_t now_ms)
     : epoll_(epoll),
       id_(id),
+      address_(client.address),
       session_(client, id * 0x9e3779b97f4a7c15u),
       client_(std::move(socket)),
       moved_ms_(now_ms) {

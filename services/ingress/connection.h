@@ -28,6 +28,7 @@ class Connection {
     kClosed,
   };
   State work(const Table& table, std::int64_t now_ms);
+  const std::string& address() const { return address_; }  // of the client
   bool is_late(std::int64_t now_ms) const;
   void time_out(std::int64_t now_ms);  // call work() next
 
@@ -45,6 +46,7 @@ class Connection {
 
   const int epoll_;
   const std::uint64_t id_;
+  const std::string address_;
   Session session_;
   Descriptor client_, backend_;
   ssl_st* tls_ = nullptr;

@@ -11,7 +11,7 @@
 namespace coxswain::ingress {
 namespace {
 
-constexpr std::size_t kMostFields = 200;
+constexpr std::size_t kMostFields = 200, kMostConnectionOptions = 32;
 // An endpoint can lead back to the proxy in many ways, for example by another Service. So each pass leaves
 // this field (RFC 8586). A few passes are allowed, because a backend may pass a request on to another host.
 constexpr const char* kPassMark = "CDN-Loop: coxswain-ingress\r\n";
@@ -36,10 +36,11 @@ bool take_line(std::string_view& text, bool strict, std::string_view& line) {
   return is_field_text(line);
 }
 
-// CGI and its heirs do not tell "_" from "-".
+// CGI does not tell "_" from "-", and PHP does not tell "." from them either.
 std::string field_key(std::string_view name) {
   std::string out = to_lower(name);
-  std::ranges::replace(out, '_', '-');
+  std::ranges::replace_if(
+      out, [](char c) { return c == '_' || c == '.'; }, '-');
   return out;
 }
 
@@ -59,6 +60,7 @@ bool is_of_the_proxy(std::string_view key) {
 struct HopFields {
   std::vector<std::string_view> hosts, lengths, codings;
   std::set<std::string> connection;
+  std::size_t connection_options = 0;
   bool websocket = false;
 
   void note(std::string_view name, std::string_view value) {
@@ -67,6 +69,8 @@ struct HopFields {
     if (iequals(name, "transfer-encoding")) codings.push_back(value);
     if (iequals(name, "upgrade")) websocket = iequals(value, "websocket");
     if (!iequals(name, "connection")) return;
+    connection_options += 1 + static_cast<std::size_t>(std::ranges::count(value, ','));
+    if (connection_options > kMostConnectionOptions) return;
     for (const std::string& option : split(value, ',')) connection.insert(field_key(trim(option)));
   }
 
@@ -95,6 +99,7 @@ const char* read_fields(std::string_view text, bool is_request, bool http_1_0, H
     if (name.size() == line.size() || !http::is_token(name)) return "a header field is malformed";
     const std::string_view value = trim(line.substr(name.size() + 1));
     hop.note(name, value);
+    if (hop.connection_options > kMostConnectionOptions) return "the field Connection has too many options";
     out.fields.emplace_back(name, value);
   }
   std::erase_if(out.fields, [&](const http::Header& field) {

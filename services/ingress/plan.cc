@@ -17,6 +17,9 @@ constexpr std::size_t kMostProblems = 5;
 constexpr std::size_t kMostHostsOfNamespace = 500;
 // Each costs a search through the ports and slices of its Service, in every plan.
 constexpr std::size_t kMostBackendsOfNamespace = 1'000;
+// Each backend has its own list of endpoints. So a slice counts, with its ports and endpoints, for each
+// backend.
+constexpr std::size_t kMostEndpointsOfNamespace = 100'000;
 constexpr std::size_t kMostOwnerBytes = 900'000;  // a ConfigMap holds 1 MiB
 constexpr std::uint16_t kSshPort = 22;
 
@@ -174,12 +177,13 @@ class TableMaker {
     const std::string key = ns + "/" + service.name;
     std::shared_ptr<const Resolved>& found = backends_[{key, service.port.name, service.port.number}];
     if (!found && ++backends_of_[ns] > kMostBackendsOfNamespace) found = too_many_;
-    if (!found) found = std::make_shared<const Resolved>(resolve(key, service));
+    if (!found) found = std::make_shared<const Resolved>(resolve(key, service, endpoints_of_[ns]));
     if (!found->problem.empty()) complain(report, found->problem);
     return {found, &found->endpoints};
   }
 
-  Resolved resolve(const std::string& key, const IngressServiceBackend& wanted) const {
+  Resolved resolve(const std::string& key, const IngressServiceBackend& wanted, std::size_t& counted) const {
+    if (counted > kMostEndpointsOfNamespace) return too_many_endpoints();
     if (wanted.name.empty()) return {{}, "a backend must be a Service: replace `resource` by `service`"};
     const std::string what = "the Service " + wanted.name;
     const auto service = objects_.service(key);
@@ -198,6 +202,8 @@ class TableMaker {
     Resolved out;
     std::vector<Endpoint> draining;
     for (const auto& slice : objects_.slices(key)) {
+      counted += 1 + slice->ports.size() + slice->endpoints.size();
+      if (counted > kMostEndpointsOfNamespace) return too_many_endpoints();
       const auto target = std::ranges::find_if(
           slice->ports, [&](const auto& one) { return one.name.value_or("") == port->name; });
       if (slice->addressType != "IPv4" || target == slice->ports.end() || !target->port) continue;
@@ -219,6 +225,12 @@ class TableMaker {
     return out;
   }
 
+  static Resolved too_many_endpoints() {
+    return {{},
+            "the backends of a namespace can have " + std::to_string(kMostEndpointsOfNamespace) +
+                " endpoints together: remove some rules or endpoints"};
+  }
+
   bool may_reach(const Endpoint& place) const {
     if (api::is_special(place.address) || place.port == 0) return false;
     // A node may claim the address of a pod as its own, and must not cut that pod off.
@@ -230,7 +242,7 @@ class TableMaker {
   const Objects& objects_;
   const Guard& guard_;
   Plan out_;
-  std::map<std::string, std::size_t> hosts_of_, backends_of_;  // by namespace
+  std::map<std::string, std::size_t> hosts_of_, backends_of_, endpoints_of_;  // by namespace
   const std::shared_ptr<const Resolved> too_many_ = std::make_shared<const Resolved>(
       Resolved{{},
                "the Ingresses of a namespace can lead to " + std::to_string(kMostBackendsOfNamespace) +

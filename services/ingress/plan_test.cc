@@ -160,3 +160,31 @@ TEST_CASE("a namespace has a limited number of backends, and costs no other one 
   CHECK(world.route("b.test", "/") == 1);
   CHECK(searches == 1'001);
 }
+
+TEST_CASE("a namespace has a limited number of endpoints") {
+  std::vector<std::string> rules;
+  for (int i = 0; i < 200; ++i)
+    rules.push_back(rule("a.test", "Exact", "/" + std::to_string(i), std::to_string(i)));
+  World world;
+  world.add("a", rules).add("b", {rule("b.test", "Prefix", "/", "1")});
+  auto large = std::make_shared<api::discovery::v1::EndpointSlice>(*world.slices("a/1").at(0));
+  large->endpoints.resize(998, large->endpoints.front());
+  world.slices = [&large](const std::string&) {
+    return std::vector<std::shared_ptr<const api::discovery::v1::EndpointSlice>>{large};
+  };
+  const Plan plan = world.plan();
+  CHECK(plan.table.route("a.test", "/99")->size() == 997);
+  CHECK(plan.table.route("a.test", "/100")->empty());
+  CHECK_THAT(plan.reports[0].problems.at(0), Catch::Contains("100000 endpoints"));
+  CHECK(plan.table.route("b.test", "/")->size() == 997);
+}
+
+TEST_CASE("requests to an address go to the rules without a host") {
+  World world;
+  world.add("a", {rule("", "Prefix", "/", "1")});
+  world.add("thief", {rule("*.0.2.10", "Prefix", "/", "9"), rule("10.example", "Prefix", "/", "8")},
+            R"("tls":[{"hosts":["192.0.2.11"]}],)");
+  CHECK(world.route("192.0.2.10", "/") == 1);
+  CHECK(world.route("192.0.2.11", "/") == 1);
+  CHECK(world.route("10.example", "/") == 8);
+}

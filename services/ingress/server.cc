@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <utility>
 
@@ -19,7 +20,7 @@ namespace {
 // What epoll tells of. Connections count from 1.
 constexpr std::uint64_t kWakeId = ~std::uint64_t{0}, kFirstDoorId = kWakeId - 2;
 constexpr int kLookEveryMs = 1'000;
-constexpr int kClientsInTurn = 16;
+constexpr int kClientsInTurn = 64;
 
 }  // namespace
 
@@ -85,9 +86,9 @@ void Server::run(const std::stop_token& stop) {
       else if (id >= kFirstDoorId)
         accept_clients(id - kFirstDoorId);
       else
-        due_.insert(id);
+        make_due(id);
     }
-    for (const std::uint64_t id : std::exchange(due_, {})) work(id);
+    due_.run_round([this](std::uint64_t id) { return work(id); });
     look_for_late_ones();
   }
 }
@@ -107,18 +108,27 @@ void Server::accept_clients(std::size_t door) {
     connections_[id] =
         std::make_unique<Connection>(std::move(socket), client, context_.get(), epoll_.get(), id, now_ms_);
     by_address_.add(id, client.address);
-    due_.insert(id);
+    make_due(id);
     if (connections_.size() > most_connections_) close(by_address_.first_to_go());
   }
 }
 
-void Server::work(std::uint64_t id) {
+void Server::make_due(std::uint64_t id) {
+  if (const auto found = connections_.find(id); found != connections_.end())
+    due_.add(id, found->second->address());
+}
+
+std::int64_t Server::work(std::uint64_t id) {
   const auto found = connections_.find(id);
-  if (found == connections_.end()) return;
+  if (found == connections_.end()) return 0;
+  const auto began = std::chrono::steady_clock::now();
   const Connection::State state = found->second->work(*table_, now_ms_);
-  if (state == Connection::State::kClosed) return close(id);
-  if (state == Connection::State::kBusy) due_.insert(id);
-  by_address_.refresh(id);
+  if (state == Connection::State::kBusy) make_due(id);
+  if (state == Connection::State::kClosed)
+    close(id);
+  else
+    by_address_.refresh(id);
+  return (std::chrono::steady_clock::now() - began) / std::chrono::microseconds(1);
 }
 
 void Server::close(std::uint64_t id) {
@@ -132,7 +142,7 @@ void Server::look_for_late_ones() {
   for (const auto& [id, connection] : connections_) {
     if (!connection->is_late(now_ms_)) continue;
     connection->time_out(now_ms_);
-    due_.insert(id);
+    make_due(id);
   }
 }
 

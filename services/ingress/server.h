@@ -6,11 +6,11 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <stop_token>
 
 #include "libs/http/connection_table.h"
 #include "services/ingress/connection.h"
+#include "services/ingress/turns.h"
 
 namespace coxswain::ingress {
 
@@ -37,7 +37,8 @@ class Server {
   Server() = default;
   void take_news();
   void accept_clients(std::size_t door);
-  void work(std::uint64_t id);
+  void make_due(std::uint64_t id);
+  std::int64_t work(std::uint64_t id);  // returns how many microseconds it took
   void close(std::uint64_t id);
   void look_for_late_ones();
 
@@ -52,7 +53,7 @@ class Server {
   Doors doors_;
   std::map<std::uint64_t, std::unique_ptr<Connection>> connections_;
   http::ConnectionGroups by_address_;
-  std::set<std::uint64_t> due_;  // connections that get a turn in the next round
+  Turns due_;
   std::uint64_t last_id_ = 0;
   std::int64_t now_ms_ = 0, looked_ms_ = 0;
 };

@@ -51,6 +51,7 @@ TEST_CASE("a request that a backend could read in another way reaches none") {
                                        kPost + "Transfer-Encoding: chunked\r\n\r\n1\nx",
                                        "POST / HTTP/1.0\r\nHost: a\r\nTransfer-Encoding: chunked\r\n",
                                        kGet + "Host: b\r\n",
+                                       kGet + "Connection: " + std::string(32, ',') + "\r\n",
                                        "GET / HTTP/1.1\r\n",
                                        "GET / HTTP/1.1\r\nHost: a:x@b\r\n",
                                        "GET /a b HTTP/1.1\r\nHost: a\r\n",
@@ -69,7 +70,7 @@ TEST_CASE("a request that a backend could read in another way reaches none") {
 
 TEST_CASE("the proxy writes the fields about the client and the framing itself") {
   CHECK(Talk().client("POST http://A.:80/x?y=%20 HTTP/1.1\r\nHost: b\r\nX-Forwarded-For: "
-                      "1\r\nX_Forwarded_Proto: https\r\n"
+                      "1\r\nX_Forwarded.Proto: https\r\n"
                       "Forwarded: for=1\r\nConnection: upgrade, x-hop, transfer-encoding\r\nX-Hop: "
                       "1\r\nUpgrade: h2c\r\nAccept: */*\r\n"
                       "Transfer-Encoding: Chunked\r\n\r\n02;x\r\nab\r\n0\r\nX-Real-IP: 1\r\n\r\n" +

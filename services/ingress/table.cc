@@ -15,6 +15,11 @@ Backend match_path(const Site& site, std::string_view path) {
   return nullptr;
 }
 
+// No name in the DNS ends with a number.
+bool is_address(std::string_view host) {
+  return host.find_first_not_of("0123456789", host.rfind('.') + 1) == std::string_view::npos;
+}
+
 }  // namespace
 
 std::string wildcard_of(std::string_view host) {
@@ -24,6 +29,8 @@ std::string wildcard_of(std::string_view host) {
 
 std::vector<const Site*> Table::sites_of(std::string_view host) const {
   std::vector<const Site*> out;
+  // Clients reach the rules without a host by an address. A wildcard such as "*.0.2.10" must not take them.
+  if (is_address(host)) host = {};
   const std::string wildcard = wildcard_of(host);
   for (const std::string_view name : {host, std::string_view(wildcard), std::string_view()}) {
     const auto found = sites.find(name);

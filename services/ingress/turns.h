@@ -1,0 +1,30 @@
+// The connections that have work to do. Addresses take turns, so that one with many connections cannot make
+// the others wait. Pure.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+namespace coxswain::ingress {
+
+class Turns {
+ public:
+  // An address goes on with its next connection until it has worked for so long in a round.
+  static constexpr std::int64_t kAddressUs = 500;
+
+  void add(std::uint64_t id, const std::string& address);  // nothing happens when it waits already
+  bool empty() const { return lines_.empty(); }
+  // Gives each address one turn. `work` returns how many microseconds it took, and may call add() for its
+  // connection.
+  void run_round(const std::function<std::int64_t(std::uint64_t id)>& work);
+
+ private:
+  std::map<std::string, std::deque<std::uint64_t>> lines_;  // by address; none is empty
+  std::set<std::uint64_t> waiting_;
+};
+
+}  // namespace coxswain::ingress
