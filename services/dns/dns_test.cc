@@ -159,3 +159,26 @@ TEST_CASE("a name cannot be a long chain of references") {
   CHECK(parse_answer(chain(100), kA));
   CHECK_FALSE(parse_answer(chain(200), kA));
 }
+
+TEST_CASE("the answer for a Service with very many pods has as many records as fit") {
+  Names names("cluster.local");
+  names.set_service(service("db", "None"), false);
+  for (int i = 0; i < 20; ++i) {
+    const auto large = slice("db");
+    large->metadata.name += std::to_string(100 + i);
+    large->endpoints.assign(1000, large->endpoints[1]);
+    large->endpoints.back().hostname = "last-" + std::to_string(i);
+    names.set_slice(large, false);
+  }
+  for (const Question& question :
+       {Question{"db.shop.svc.cluster.local", kA}, Question{"_http._tcp.db.shop.svc.cluster.local", kSrv}}) {
+    const std::string message = make_query(1, question);
+    const std::vector<Record> records = names.look_up(question).records;
+    const std::string answer = make_answer(message, parse_query(message).value(), kNoError, records, 65535);
+    CHECK(answer.size() > 60'000);
+    CHECK(parse_answer(answer, question.type).value().size() == records.size());
+  }
+  CHECK(names.look_up({"last-8.db.shop.svc.cluster.local", kA}).exists);
+  CHECK_FALSE(
+      names.look_up({"last-19.db.shop.svc.cluster.local", kA}).exists);  // beyond the limit of the search
+}

@@ -1,7 +1,6 @@
 #include "services/dns/names.h"
 
 #include <algorithm>
-#include <functional>
 #include <optional>
 
 #include "libs/common/base/ipv4.h"
@@ -26,20 +25,43 @@ std::string host_of(const Endpoint& endpoint) {
   return out;
 }
 
-using VisitEndpoint = std::function<void(const Endpoint&, std::uint32_t address)>;
+// Collects the records for the pods of a Service without a ClusterIP. All queries of a node share one thread,
+// so it stops when the answer is full, or when it has looked at very many slices, ports and endpoints.
+class PodRecords {
+ public:
+  explicit PodRecords(std::vector<Record>& records) : records_(records) {}
 
-void each_endpoint_in(const EndpointSlice& slice, const VisitEndpoint& visit) {
-  for (const Endpoint& endpoint : slice.endpoints) {
-    if (!endpoint.conditions.ready.value_or(true) || endpoint.addresses.empty()) continue;
-    if (const auto address = parse_ipv4(endpoint.addresses.front())) visit(endpoint, *address);
+  // False: the search must end.
+  bool look_at(std::size_t items) {
+    looked_at_ += items;
+    return looked_at_ <= kMostLookedAt && bytes_ <= kMostRecordBytes;
   }
-}
+  void add(Record record) {
+    bytes_ += record.name.size() + kRecordOverheadBytes + record.data.size();
+    records_.push_back(std::move(record));
+  }
+  // These call `visit` with each ready endpoint and its address.
+  bool each_endpoint(const EndpointSlice& slice, const auto& visit) {
+    for (const Endpoint& endpoint : slice.endpoints) {
+      if (!look_at(1)) return false;
+      if (!endpoint.conditions.ready.value_or(true) || endpoint.addresses.empty()) continue;
+      if (const auto address = parse_ipv4(endpoint.addresses.front())) visit(endpoint, *address);
+    }
+    return true;
+  }
+  void each_endpoint_of_all(const auto& slices, const auto& visit) {
+    for (const auto& [name, slice] : slices)
+      if (!look_at(1) || !each_endpoint(*slice, visit)) return;
+  }
 
-// Calls `visit` for each pod of a Service without a ClusterIP.
-template <typename Slices>
-void each_endpoint(const Slices& slices, const VisitEndpoint& visit) {
-  for (const auto& [name, slice] : slices) each_endpoint_in(*slice, visit);
-}
+ private:
+  static constexpr std::size_t kMostLookedAt = 10'000;
+  static constexpr std::size_t kMostRecordBytes = 64'000;  // one more record and the question fit into 64 KiB
+  static constexpr std::size_t kRecordOverheadBytes = 12;
+
+  std::vector<Record>& records_;
+  std::size_t looked_at_ = 0, bytes_ = 0;
+};
 
 // "_http" for "http"
 bool is_label_of(std::string_view label, std::string_view name) {
@@ -109,8 +131,9 @@ void Names::add_service(const Question& question, const Known& known, Answer& ou
     out.records.push_back({question.name, kA, address_data(*address)});
     return;
   }
-  each_endpoint(known.slices, [&](const Endpoint&, std::uint32_t address) {
-    out.records.push_back({question.name, kA, address_data(address)});
+  PodRecords pods(out.records);
+  pods.each_endpoint_of_all(known.slices, [&](const Endpoint&, std::uint32_t address) {
+    pods.add({question.name, kA, address_data(address)});
   });
   out.exists = !out.records.empty();
 }
@@ -123,10 +146,11 @@ void Names::add_port(const Question& question, const Known& known, std::string p
   };
   const std::string service = name_of(*known.service);
   const bool has_address = parse_ipv4(known.service->spec.clusterIP).has_value();
+  PodRecords pods(out.records);
   const auto add = [&](std::int32_t number, const std::string& target) {
     out.exists = true;
     if (wants(question, kSrv))
-      out.records.push_back({question.name, kSrv, srv_data(static_cast<std::uint16_t>(number), target)});
+      pods.add({question.name, kSrv, srv_data(static_cast<std::uint16_t>(number), target)});
   };
   if (has_address) {
     for (const auto& one : known.service->spec.ports)
@@ -135,12 +159,13 @@ void Names::add_port(const Question& question, const Known& known, std::string p
   }
   // First the port and then the pods: a slice can have thousands of ports, each with a name of its own.
   for (const auto& [name, slice] : known.slices) {
+    if (!pods.look_at(1 + slice->ports.size())) return;
     const auto found = std::find_if(slice->ports.begin(), slice->ports.end(), [&](const auto& one) {
       return one.port && matches(one.name ? std::string_view(*one.name) : "",
                                  one.protocol ? std::string_view(*one.protocol) : "TCP");
     });
     if (found == slice->ports.end()) continue;
-    each_endpoint_in(*slice, [&](const Endpoint& endpoint, std::uint32_t) {
+    pods.each_endpoint(*slice, [&](const Endpoint& endpoint, std::uint32_t) {
       add(*found->port, host_of(endpoint) + "." + service);
     });
   }
@@ -160,10 +185,11 @@ void Names::look_up_service(const Question& question, const std::vector<std::str
   if (count == 2) return add_service(question, *known, out);
   if (count == 4) return add_port(question, *known, labels[0], labels[1], out);
   if (parse_ipv4(known->service->spec.clusterIP)) return;  // its pods have no names
-  each_endpoint(known->slices, [&](const Endpoint& endpoint, std::uint32_t address) {
+  PodRecords pods(out.records);
+  pods.each_endpoint_of_all(known->slices, [&](const Endpoint& endpoint, std::uint32_t address) {
     if (host_of(endpoint) != labels[0]) return;
     out.exists = true;
-    if (wants(question, kA)) out.records.push_back({question.name, kA, address_data(address)});
+    if (wants(question, kA)) pods.add({question.name, kA, address_data(address)});
   });
 }
 
