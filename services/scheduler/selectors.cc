@@ -21,6 +21,8 @@ api::LabelSelector read_selector(api::Box<api::meta::v1::LabelSelector> selector
   if (!selector) return api::LabelSelector::nothing();
   const auto add = [&](const std::vector<std::string>& keys, const char* op) {
     for (const std::string& key : keys) {
+      // The pod is refused with so many. Each further key would cost much more than its few bytes.
+      if (selector->matchExpressions.size() > kMaxSelectorsSize) return;
       const auto own = labels.find(key);
       if (own == labels.end()) continue;
       api::meta::v1::LabelSelectorRequirement requirement;

@@ -52,6 +52,19 @@ Work read_resources(std::size_t bytes) {
   return {spec.size(), [object] { (void)scheduler::pod_info(*object); }};
 }
 
+// Each `element` becomes at least one requirement with the long value of a label.
+Row label_keys(std::string_view name, const std::string& head, const std::string& element,
+               const std::string& tail) {
+  return {name, [=](std::size_t bytes) {
+            const std::string spec = fill(
+                bytes, head, [&](std::size_t) { return element; }, tail);
+            const auto object = std::make_shared<api::core::v1::Pod>();
+            api::from_json(json::parse(spec, {.max_values = spec.size()}).value(), object->spec);
+            object->metadata.labels["a"] = std::string(63, 'v');
+            return Work{spec.size(), [object] { (void)scheduler::pod_info(*object); }};
+          }};
+}
+
 Work spread(std::size_t bytes) {
   const std::string affinity = fill(
       bytes / 2,
@@ -124,6 +137,14 @@ Work make_room(std::size_t bytes) {
 }  // namespace
 
 void add_daemons(std::vector<Row>& rows) {
+  const std::string terms =
+                        R"({"affinity":{"podAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[)",
+                    constraints = R"({"topologySpreadConstraints":[)",
+                    term = R"({"labelSelector":{},"matchLabelKeys":[)",
+                    short_term = term + R"("a","a","a","a","a","a","a","a","a","a"]})";
+  rows.push_back(label_keys("scheduler: matchLabelKeys of a term", terms + term, R"("a")", "]}]}}}"));
+  rows.push_back(label_keys("scheduler: terms with matchLabelKeys", terms, short_term, "]}}}"));
+  rows.push_back(label_keys("scheduler: constraints with matchLabelKeys", constraints, short_term, "]}"));
   rows.push_back({"kubelet: an argument with variables", expand_argument});
   rows.push_back(typed(
       "types: volumes", R"("volumes")",

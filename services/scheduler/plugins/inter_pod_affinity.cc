@@ -76,29 +76,28 @@ Term read_term(const PodAffinityTerm& from, const PodInfo& pod, std::int64_t wei
   return term;
 }
 
-std::size_t size_of(const Terms& terms) {
-  std::size_t size = 0;
-  for (const Term& term : terms) {
-    size += 1 + selector_size(term.selector) + term.namespaces.size() +
-            (term.namespace_selector ? selector_size(*term.namespace_selector) : 0);
-  }
-  return size;
+std::size_t size_of(const Term& term) {
+  return 1 + selector_size(term.selector) + term.namespaces.size() +
+         (term.namespace_selector ? selector_size(*term.namespace_selector) : 0);
 }
 
 void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
   if (!pod.spec.affinity) return;
   Affinity affinity;
+  std::size_t size = 0;
+  const auto add = [&](Terms& terms, const PodAffinityTerm& term, std::int64_t weight) {
+    if (size <= kMaxSelectorsSize) size += size_of(terms.emplace_back(read_term(term, info, weight)));
+  };
   const auto read = [&](const auto& from, Terms& required, std::int64_t sign) {
     if (!from) return;
     for (const PodAffinityTerm& term : from->requiredDuringSchedulingIgnoredDuringExecution)
-      required.push_back(read_term(term, info, 0));
+      add(required, term, 0);
     for (const auto& term : from->preferredDuringSchedulingIgnoredDuringExecution)
-      affinity.preferred.push_back(read_term(term.podAffinityTerm, info, sign * term.weight));
+      add(affinity.preferred, term.podAffinityTerm, sign * term.weight);
   };
   read(pod.spec.affinity->podAffinity, affinity.near, 1);
   read(pod.spec.affinity->podAntiAffinity, affinity.away, -1);
   if (affinity.near.empty() && affinity.away.empty() && affinity.preferred.empty()) return;
-  const std::size_t size = size_of(affinity.near) + size_of(affinity.away) + size_of(affinity.preferred);
   if (size > kMaxSelectorsSize) {
     affinity = {};
     affinity.too_large = true;

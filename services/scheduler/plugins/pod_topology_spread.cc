@@ -103,6 +103,7 @@ void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
     auto& list = constraint.whenUnsatisfiable == "DoNotSchedule" ? spread.required : spread.preferred;
     list.push_back(read_constraint(constraint, pod.metadata.labels));
     size += 1 + selector_size(list.back().selector);
+    if (size > kMaxSelectorsSize) break;
   }
   if (size > kMaxSelectorsSize) {
     spread = {};
