@@ -8,10 +8,12 @@
 #include <tuple>
 #include <utility>
 
+#include "libs/api/rules/host_ports.h"
+
 namespace coxswain::cloud {
 namespace {
 
-constexpr const char* kClass = "coxswain.io/nodes";
+constexpr const char* kClass = api::kNodesBalancerClass;
 constexpr int kSshPort = 22;
 // The status lists each port for each address, so both are limited.
 constexpr std::size_t kMostPorts = 100, kMostAddresses = 32;

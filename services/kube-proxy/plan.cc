@@ -202,7 +202,11 @@ class Planner {
     for (const auto& port : listed) {
       if (!port.error) granted.emplace(parse_protocol(port.protocol).value_or(0), port.port);
     }
-    const bool elsewhere = surroundings_.nodes.contains(ip) && !surroundings_.own.contains(ip);
+    // Only the built-in provider, which always lists ports, uses the addresses of nodes. Any node could claim
+    // the address of another provider's balancer, and so turn it off.
+    const bool of_nodes = !listed.empty() && service_.spec.loadBalancerClass.value_or(
+                                                 api::kNodesBalancerClass) == api::kNodesBalancerClass;
+    const bool elsewhere = of_nodes && surroundings_.nodes.contains(ip) && !surroundings_.own.contains(ip);
     for (PortPlan& port : out_.ports) {
       if (!listed.empty() && !granted.contains({port.protocol, port.port})) continue;
       const bool is_machine = surroundings_.machines.contains({ip, kSshPort});

@@ -552,7 +552,11 @@ TEST_CASE("externalIPs take nothing from a load balancer, and neither takes a po
   CHECK(Node({thief, balanced(kNode, "", {}, {})}, here).send(kOutside, kNode, 80).otherwise ==
         Outcome::kRejected);
   // The other node decides about its own address.
-  CHECK(Node({thief, balanced("192.0.2.11")}, here).ask(kPod, "192.0.2.11", 80).empty());
+  CHECK(Node({thief, balanced("192.0.2.11", "", {80})}, here).ask(kPod, "192.0.2.11", 80).empty());
+  // But a node cannot turn off the balancer of another provider by claiming its address.
+  CHECK(Node({thief, balanced("192.0.2.11")}, here).ask(kPod, "192.0.2.11", 80) == kBoth);
+  CHECK(Node({balanced("192.0.2.11", R"("loadBalancerClass":"x.test/other",)", {80})}, here)
+            .ask(kPod, "192.0.2.11", 80) == kBoth);
 
   here.listeners = {{0, 6, 80}};
   Node node({thief, balanced(kNode)}, here);

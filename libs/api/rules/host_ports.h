@@ -25,4 +25,7 @@ struct HostPort {
 // Of containers and sidecars: those that run as long as the Pod.
 std::vector<HostPort> host_ports(const core::v1::PodSpec& spec);
 
+// The loadBalancerClass of the built-in provider, whose load balancers are ports of the nodes.
+inline constexpr const char* kNodesBalancerClass = "coxswain.io/nodes";
+
 }  // namespace coxswain::api
