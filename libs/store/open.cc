@@ -267,13 +267,14 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   for (const GroupMember& founder : identity.voters) founders.insert(founder.id);
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
   COX_RETURN_IF_ERROR(consult_membership(env, options.local.dir, founders, roster, starts, &peer));
-  peer.on_stranger = [tell = options.local.on_event,
-                      throttle = std::make_shared<LogThrottle>(kLogPauseMs)](const std::string& why) {
+  const auto log = [tell = options.local.on_event,
+                    throttle = std::make_shared<LogThrottle>(kLogPauseMs)](const std::string& why) {
     constexpr std::size_t kHead = 60;  // numbers behind it may change
     if (tell && throttle->due(why.substr(0, kHead))) tell(why);
   };
+  peer.on_stranger = log;
   // The last refusal explains in /readyz why there is no leader. A port scanner must not replace it.
-  peer.on_refusal = [roster, log = peer.on_stranger](const std::string& why) {
+  peer.on_refusal = [roster, log](const std::string& why) {
     roster->set_refusal(why);
     log(why);
   };

@@ -95,6 +95,7 @@ store::MemberOptions Member::draw_options(Time time) {
   options.env = &env_;
   options.log_dir = kLogDir;
   options.log_segment_bytes = kLogSegmentBytes;
+  if (outside_.room_is_scarce()) options.log_deletion_bytes = kLogSegmentBytes;
   options.log_cache_bytes = random_.below(2) == 0 ? 0 : 4096;
   options.checkpoint_log_bytes = 500 + random_.below(4000);
   options.keep_entries = random_.below(30);
@@ -262,6 +263,7 @@ void Member::tick() {
   }
   work([this] {
     tick_once();
+    if (outside_.room_is_scarce() && random_.below(10) == 0) member_->set_needs_room(random_.below(3) == 0);
     if (member_->health() != store::Health::kStopped) member_->upkeep();
   });
 }

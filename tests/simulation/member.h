@@ -85,8 +85,9 @@ class Outside {  // what a machine can do to the world
   virtual void damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) = 0;  // on their way
   virtual bool spoils_copy() = 0;  // a disk damages a state that has just arrived there
   virtual Knowledge knowledge(raft::MemberId id) const = 0;
-  virtual bool handshakes() const = 0;   // members ask each other who they are
-  virtual bool tells_story() const = 0;  // stories.cc
+  virtual bool handshakes() const = 0;      // members ask each other who they are
+  virtual bool tells_story() const = 0;     // stories.cc
+  virtual bool room_is_scarce() const = 0;  // members need room now and then, and delete their logs in steps
   // It stops because its leader lacks writes that it knows to be committed.
   virtual void found_forgetful_group(raft::MemberId id, const std::string& said) = 0;
   virtual void removed(raft::MemberId id) = 0;  // it knows that it is a member no more, and ends

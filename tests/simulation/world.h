@@ -91,6 +91,7 @@ class World : private Outside {
   Knowledge knowledge(raft::MemberId id) const override;
   bool handshakes() const override { return handshakes_ && !without_group_; }
   bool tells_story() const override { return story_ != Story::kNone; }
+  bool room_is_scarce() const override { return seed_ % 16 >= 14; }
   void found_forgetful_group(raft::MemberId id, const std::string& said) override;
   void removed(raft::MemberId id) override;
   void fell(raft::MemberId id) override;

@@ -62,7 +62,7 @@ rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   options.atomic_flush = true;  // the applied index and what it covers reach the disk together
   options.avoid_flush_during_shutdown = true;
   // One flush and up to three merges. RocksDB starts more than one merge only when new files pile up behind a
-  // long one. It would stop all writes then.
+  // long one. With only one merge, it would stop all writes.
   options.max_background_jobs = 4;
   options.bytes_per_sync = 1u << 20;  // syncing a whole file at once would delay the log's fdatasync
   options.max_open_files = 256;

@@ -71,6 +71,7 @@ class RaftLog : public raft::LogReader {
   void forget(raft::Index index);
 
   bool in_place() const { return wal_ == nullptr || wal_->in_place(); }  // as in Wal
+  bool has_old_segments() const { return wal_ != nullptr && wal_->has_old_segments(); }
   std::uint64_t appended_bytes() const { return wal_ == nullptr ? 0 : wal_->appended_bytes(); }
   std::uint64_t disk_bytes() const { return wal_ == nullptr ? 0 : wal_->disk_bytes(); }
 

@@ -67,6 +67,7 @@ class Wal {
   bool in_place() const { return dir_->in_place() && file_->is_at(segments_.back().path); }
   std::uint64_t first_number() const { return segments_.front().first; }
   std::uint64_t last_number() const { return last_; }
+  bool has_old_segments() const { return segments_.size() > 1; }
   bool segment_is_empty() const;                                    // the open one
   std::uint64_t appended_bytes() const { return appended_bytes_; }  // since it was opened
   std::uint64_t disk_bytes() const { return (segments_.size() + spares_.size()) * options_.segment_bytes; }

@@ -34,7 +34,7 @@ void Member::upkeep() {
 
 bool Member::busy() const {
   if (health_ == Health::kStopped) return false;
-  if (unneeded_ != 0) return true;
+  if (deleting_up_to_) return true;
   return health_ == Health::kServing && !damaged() && applied_.swept < applied_.compacted &&
          !writer_.behind();
 }
@@ -185,37 +185,44 @@ void Member::checkpoint() {
 raft::Index Member::needed_by_others() const {
   const auto state_bytes = static_cast<std::uint64_t>(options_.engine->disk_bytes());
   const std::uint64_t most = std::max(options_.keep_bytes_for_copy, 2 * state_bytes);
-  const bool room = health_ == Health::kServing && !upkeep_.is_short() && log_->disk_bytes() <= most;
+  const bool room = health_ == Health::kServing && log_->disk_bytes() <= most;
   return room ? raft_->needed_by_others() : raft_->last_index();
 }
 
-// Deleting gigabytes of log takes seconds, in which this member would send no heartbeat and answer no client.
-// So each call deletes only a part. What cannot be deleted now is deleted after the next flush.
-void Member::shorten_log() {
-  if (unneeded_ == 0) return;
-  const std::size_t most = std::max<std::size_t>(1, options_.log_deletion_bytes / options_.log_segment_bytes);
-  const std::uint64_t before = log_->disk_bytes();
-  (void)log_->truncate_prefix(unneeded_, most);
-  if (before - log_->disk_bytes() < most * options_.log_segment_bytes) unneeded_ = 0;
+// The last entry that this member need not keep in its log.
+raft::Index Member::last_unneeded() const {
+  if (needs_room_ && raft::planted(raft::Mutant::kUnflushedLogGivenUp)) return writer_.index();
+  const raft::Index durable = writer_.durable_index();
+  if (needs_room_) return durable;
+  const raft::Index kept = log_->disk_bytes() > options_.keep_log_bytes ? 0 : options_.keep_entries;
+  return durable > kept ? std::min(durable - kept, needed_by_others()) : 0;
 }
 
-// The next checkpoint may never come: a member that refuses new data, or copies a state, writes little log.
-void Member::free_log() {
-  if (log_->disk_bytes() <= (options_.spare_log_segments + 1) * options_.log_segment_bytes) return;
-  unneeded_ = std::max(unneeded_, std::exchange(flushed_, 0));  // this works even if no flush does
-  if (writer_.flushing() || std::exchange(freed_, writer_.index()) == writer_.index()) return;
-  writer_.flush_at(0);
-  checkpoint();
+// Deleting gigabytes of log takes seconds, in which this member would send no heartbeat and answer no client.
+// So each call deletes only a part, and upkeep() goes on. After an error, the next flush tries again.
+void Member::delete_old_segments(raft::Index up_to) {
+  const std::size_t most = std::max<std::size_t>(1, options_.log_deletion_bytes / options_.log_segment_bytes);
+  const std::uint64_t before = log_->disk_bytes();
+  (void)log_->truncate_prefix(up_to, most);
+  const bool has_more = before - log_->disk_bytes() == most * options_.log_segment_bytes;
+  deleting_up_to_ = has_more ? std::optional(up_to) : std::nullopt;
+}
+
+void Member::shorten_log() {
+  if (deleting_up_to_) return delete_old_segments(*deleting_up_to_);
+  if (!needs_room_ || !log_->has_old_segments()) return;
+  delete_old_segments(last_unneeded());
+  // The next checkpoint may never come: a member that refuses new data, or copies a state, writes little log.
+  const bool flush_helps =
+      !deleting_up_to_ && log_->has_old_segments() && writer_.durable_index() < writer_.index();
+  if (flush_helps && !writer_.flushing()) writer_.flush_at(0);
 }
 
 void Member::flushed(Result<void> outcome) {
   const std::uint64_t index = writer_.end_flush();
   if (outcome.ok()) {
-    flushed_ = index;
-    const bool all = index == freed_ || upkeep_.is_short() || log_->disk_bytes() > options_.keep_log_bytes;
-    const raft::Index kept = all ? 0 : options_.keep_entries;
-    unneeded_ = index > kept ? std::min(index - kept, needed_by_others()) : 0;
-    return shorten_log();
+    writer_.set_durable(index);
+    return delete_old_segments(last_unneeded());
   }
   writer_.set_behind();
   if (health_ == Health::kServing)

@@ -20,7 +20,7 @@ struct SoleVoter : MemberHost {
     options.raft.id = 1;
     options.initial.voters = {1};
     options.clock = &clock;
-    options.engine = open_memory_engine();
+    options.engine = engine;
     options.env = &disk;
     options.log_dir = "/log";
     REQUIRE(disk.make_dir(options.log_dir).ok());
@@ -43,6 +43,7 @@ struct SoleVoter : MemberHost {
   void flush_engine() override { flush_wanted = true; }
   void health_changed(Health, const std::string&) override {}
 
+  const std::shared_ptr<Engine> engine = open_memory_engine();
   ManualClock clock;
   FaultEnv disk{1};
   bool flush_wanted = false;
@@ -77,18 +78,32 @@ TEST_CASE("a member that needs room deletes the log that it has kept for others,
     }
   };
   while (member.log_bytes() < 10 * kSegmentBytes) REQUIRE(voter.write());
+  member.set_short(true);  // the shortage of another member does not shorten this log
   settle();
+  REQUIRE(member.log_bytes() == 10 * kSegmentBytes);
   while (member.log_bytes() < 11 * kSegmentBytes) REQUIRE(voter.write());
   REQUIRE(member.log_bytes() == 11 * kSegmentBytes);
-  member.free_log();
+  member.set_needs_room(true);
+  for (int round = 0; round < 4; ++round) member.upkeep();
   CHECK(voter.flush_wanted);
-  for (int round = 0; round < 3; ++round) member.upkeep();
   CHECK(member.log_bytes() == 2 * kSegmentBytes);  // even before that flush has ended
   settle();
   CHECK(member.log_bytes() == kSegmentBytes);
-  member.free_log();
+  member.upkeep();
   CHECK_FALSE(voter.flush_wanted);
   CHECK_FALSE(member.busy());
+}
+
+TEST_CASE("after a restart, a member that needs room deletes its old log, although no flush succeeds") {
+  SoleVoter voter(/*keep_entries=*/1000);
+  while (voter.member.log_bytes() < 3 * kSegmentBytes) REQUIRE(voter.write());
+  MemberOptions options = voter.options(1000);
+  REQUIRE(options.engine->flush().ok());
+  Member restarted(options, voter);
+  REQUIRE(restarted.start().ok());
+  restarted.set_needs_room(true);
+  restarted.upkeep();
+  CHECK(restarted.log_bytes() == kSegmentBytes);
 }
 
 }  // namespace

@@ -55,6 +55,7 @@ Result<void> Member::start() {
   COX_ASSIGN_OR_RETURN(const bool copied, history_->copied());
   COX_ASSIGN_OR_RETURN(restored_, history_->restored());
   writer_.start(applied_.index, copied);
+  writer_.set_durable(applied_.index);
   const RaftLog::Origin origin{applied_.index, applied_.term, {}, copied};
   auto opened =
       RaftLog::open({options_.env, options_.log_dir, options_.log_segment_bytes, options_.log_cache_bytes,

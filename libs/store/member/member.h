@@ -153,10 +153,10 @@ class Member : private raft::LogReader {
   // A reader has found damaged data in the engine: this member stops, and checks everything at its next
   // start.
   void report_corruption(const std::string& what);
-  // Some member is short of room: history is kept for a few seconds only, and the log is not kept for others.
+  // Some member is short of room: history is kept for a few seconds only.
   void set_short(bool is_short) { upkeep_.set_short(is_short); }
-  // Deletes all of the log that the state contains, after a flush if necessary. Call it while room is needed.
-  void free_log();
+  // This member is short of room itself, or copies a state: it keeps no log for other members.
+  void set_needs_room(bool needs_room) { needs_room_ = needs_room; }
   // For how many bytes of old versions this member has room. 0: it does not matter.
   void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }
   void set_met_levels(MetLevels met) { met_levels_ = std::move(met); }
@@ -274,6 +274,8 @@ class Member : private raft::LogReader {
   void sweep();
   void checkpoint();
   void shorten_log();
+  void delete_old_segments(raft::Index up_to);
+  raft::Index last_unneeded() const;
   raft::Index needed_by_others() const;
 
   const MemberOptions options_;
@@ -313,9 +315,8 @@ class Member : private raft::LogReader {
   std::uint64_t damage_tick_ = 0;
 
   Upkeep upkeep_{options_.limits.retention_ms};
-  raft::Index unneeded_ = 0;  // shorten_log() is deleting the entries up to this one; 0: it has finished
-  raft::Index flushed_ = 0;   // the last flushed entry, until free_log() has used it
-  raft::Index freed_ = 0;     // free_log() has asked for a flush up to this entry
+  bool needs_room_ = false;
+  std::optional<raft::Index> deleting_up_to_;  // while the deletion of old segments has more steps to do
 
   Health health_ = Health::kServing;
   std::string reason_;

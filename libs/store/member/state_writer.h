@@ -30,6 +30,10 @@ class StateWriter {
   bool behind() const { return behind_; }
   void set_behind() { behind_ = true; }
 
+  // A power cut cannot take the entries up to this one from the engine.
+  raft::Index durable_index() const { return durable_index_; }
+  void set_durable(raft::Index index) { durable_index_ = index; }
+
   bool flushing() const { return flush_index_ != 0; }
   // A flush is due when the log has grown to `log_bytes`.
   void flush_at(std::uint64_t log_bytes) { flush_at_bytes_ = log_bytes; }
@@ -40,7 +44,7 @@ class StateWriter {
  private:
   const std::shared_ptr<Engine> engine_;
   EngineBatch rows_;
-  raft::Index index_ = 0;
+  raft::Index index_ = 0, durable_index_ = 0;
   bool copied_ = false;
   bool behind_ = false;
   raft::Index flush_index_ = 0;  // 0: there is no flush

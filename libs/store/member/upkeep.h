@@ -17,7 +17,6 @@ class Upkeep {
 
   // While some member is short of disk space, history is kept for a few seconds only.
   void set_short(bool is_short) { short_ = is_short; }
-  bool is_short() const { return short_; }
   // How many bytes of old versions this member has room for. 0: there is no limit.
   void set_most_old_bytes(std::uint64_t bytes) { most_old_bytes_ = bytes; }
   // A write has replaced a version of this size.

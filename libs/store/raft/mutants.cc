@@ -93,6 +93,7 @@ constexpr std::array<const char*, static_cast<std::size_t>(Mutant::kCount)> kNam
     "force-alone-drops-tail",
     "former-cluster-serves",
     "history-before-its-state",
+    "unflushed-log-given-up",
 };
 static_assert(kNames.back() != nullptr);
 

@@ -100,6 +100,8 @@ enum class Mutant : std::uint8_t {
   kFormerClusterServes,  // the old members are not told that their cluster was given up
   // A bug that needs a watcher which runs while its member takes a copy of the state.
   kHistoryBeforeItsState,  // the history of the copy is read before the hub knows what it has compacted
+  // A bug that needs a member which is short of room.
+  kUnflushedLogGivenUp,  // it deletes entries that its state has, but not durably
   kCount,
 };
 

@@ -231,6 +231,7 @@ TEST_CASE("a full file system: reads go on, writes are refused, and all recovers
       for (int j = 0; j < 400; ++j) value += std::to_string(random->next() % 100000);
       const auto result = store->txn_wait({{}, {put("k" + std::to_string(i), value)}});
       if (result.ok()) last = result->revision;
+      if (!result.ok()) CHECK(result.error().code == ErrorCode::kResourceExhausted);
       // After a refusal, the store shortens its log, and may have room again at once.
       if (result.ok() || !store->stats().read_only) continue;
       refused = result.error();
