@@ -13,7 +13,8 @@ coxswain_folder(kubelet_node node server
   DEPS cox_kubelet_network cox_kubelet_pods cox_client PRIVATE_DEPS cox_http_server cox_log cox_threads)
 coxswain_folder(kubelet_host runtime/host DEPS cox_base cox_pause_binary PRIVATE_DEPS cox_files cox_json cox_log OpenSSL::Crypto)
 coxswain_folder(kubelet_cri runtime/cri EXCEPT runtime/cri/containerd_test.cc TEST kubelet_cri_parts_test
-  DEPS cox_files cox_grpc cox_json cox_kubelet_host cox_kubelet_network PRIVATE_DEPS cox_http_client cox_http_server cox_log)
+  DEPS cox_files cox_grpc cox_json cox_kubelet_host cox_kubelet_network
+  PRIVATE_DEPS cox_api_rules cox_http_client cox_http_server cox_log)
 coxswain_folder(kubelet_docker runtime/docker EXCEPT runtime/docker/docker_test.cc
   DEPS cox_json cox_http_client cox_kubelet_core cox_kubelet_host cox_kubelet_network PRIVATE_DEPS cox_files cox_log)
 

@@ -55,6 +55,24 @@ class Registry:
         self.blobs[digest_of(data)] = data
         return {"mediaType": media_type, "size": len(data), "digest": digest_of(data)}
 
+    def move_tag(self, files):
+        """Lets the tag name an image with one more layer, and with an entry that makes containerd fail after it has moved the tag."""
+        layer = io.BytesIO()
+        with tarfile.open(fileobj=layer, mode="w") as tar:
+            for name in files:
+                tar.addfile(tarfile.TarInfo(name))
+        manifest = json.loads(self.manifest)
+        config = json.loads(self.blobs[manifest["config"]["digest"]])
+        config["rootfs"]["diff_ids"].append(digest_of(layer.getvalue()))
+        config.pop("history", None)
+        manifest["config"] = self.add(json.dumps(config).encode(), manifest["config"]["mediaType"])
+        manifest["layers"] += [
+            self.add(gzip.compress(layer.getvalue()), manifest["layers"][0]["mediaType"]),
+            {"mediaType": manifest["mediaType"], "digest": digest_of(b"missing"), "size": 7,
+             "platform": {"os": "windows", "architecture": "arm"}}]
+        self.manifest = json.dumps(manifest).encode()
+        self.digest = digest_of(self.manifest)
+
     def allowed(self, handler):
         wanted = "Basic " + base64.b64encode(f"robot:{self.password}".encode()).decode()
         return self.password is None or handler.headers.get("Authorization") == wanted

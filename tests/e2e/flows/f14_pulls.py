@@ -88,6 +88,28 @@ def test_a_private_image_on_the_node_needs_its_credentials(c):
         registry.stop()
 
 
+def test_a_registry_cannot_replace_the_files_of_another_image(c):
+    """containerd takes the files of an image from the first of its names."""
+    registries = [Registry(saved_image(c), "team/shared", labels={"shared": "yes"}) for _ in range(2)]
+    hostile, honest = sorted(registries, key=lambda registry: registry.address)
+    copy, original = (f"{registry.address}/team/shared:1" for registry in (hostile, honest))
+    try:
+        for name, image in (("original", original), ("copy", copy)):
+            c.apply(one(name, image))
+            c.wait_ready(NS, f"app={name}", 1)
+        hostile.move_tag(["planted"])
+        c.apply(one("mover", copy))
+        wait_until("the pull fails", 30, lambda: events(c, "mover", "Failed"))
+        c.kubectl("delete", "pod", "mover", "copy", "original", "-n", NS, "--now")
+        c.apply(one("victim", original, "IfNotPresent"))
+        c.wait_ready(NS, "app=victim", 1)
+        files = c.kubectl("exec", "victim", "-n", NS, "--", "/bin/sh", "-c", "echo /*")
+        check("/bin" in files and "planted" not in files, f"it has the files of its image: {files}")
+    finally:
+        for registry in registries:
+            registry.stop()
+
+
 def test_failures_are_said_and_end(c):
     registry = Registry(saved_image(c), "team/app")
     image = f"{registry.address}/team/none:1"

@@ -49,6 +49,10 @@ Result<std::string> Client::snapshots(const char* method, const Writer& request)
   return call(std::string("/containerd.services.snapshots.v1.Snapshots/") + method, request, {kQuestionMs});
 }
 
+Result<std::string> Client::image_names(const char* method, const Writer& request) const {
+  return call(std::string("/containerd.services.images.v1.Images/") + method, request, {kQuestionMs});
+}
+
 Result<Settings> Client::settings() const {
   COX_ASSIGN_OR_RETURN(const std::string answer, runtime("Status", Writer().number(1, true), {kQuestionMs}));
   return read_settings(Reader(answer));

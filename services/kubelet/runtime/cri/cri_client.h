@@ -28,7 +28,9 @@ class Client {
 
   Result<std::string> runtime(const char* method, const Writer& request, const CallLimits& limits = {}) const;
   Result<std::string> images(const char* method, const Writer& request, const CallLimits& limits = {}) const;
-  Result<std::string> snapshots(const char* method, const Writer& request) const;  // only containerd has them
+  // Only containerd has these two services.
+  Result<std::string> snapshots(const char* method, const Writer& request) const;
+  Result<std::string> image_names(const char* method, const Writer& request) const;
   Result<Settings> settings() const;
   const std::string& socket() const { return socket_; }
 

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "libs/api/rules/image_name.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/run_program.h"
 #include "libs/common/base/sleep.h"
@@ -19,6 +20,37 @@ constexpr std::size_t kMostDeclaredVolumes = 100;  // the runtime makes a folder
 constexpr int kImportLooks = 100, kImportPauseMs = 50;
 
 Writer about_image(const std::string& reference) { return Writer().child(1, Writer().text(1, reference)); }
+
+// containerd moves a tag to the pulled image before its CRI service has accepted that image. If this fails,
+// the service still counts the tag as a name of the earlier image, and gives the new files to all containers
+// of that one. So a registry could replace the programs of other pods. Source: containerd's
+// api/services/images/v1/images.proto.
+class WatchedTag {
+ public:
+  WatchedTag(const Client& client, const std::string& reference) : client_(client) {
+    if (reference.find('@') != std::string::npos) return;  // a digest cannot move
+    const std::string tagged = api::tagged_image_name(reference);
+    name_ = api::image_repository(reference) + tagged.substr(tagged.rfind(':'));
+    before_ = record();
+  }
+
+  // Call it after a pull that has failed.
+  void delete_if_moved() const {
+    if (name_.empty()) return;
+    const Result<std::string> now = record();
+    if (failed_with(now, ErrorCode::kNotFound) || failed_with(now, ErrorCode::kUnimplemented)) return;
+    if (now.ok() && before_.ok() && *now == *before_) return;
+    if (!now.ok() || !client_.image_names("Delete", Writer().text(1, name_)).ok())
+      log_warning("a failed pull may have moved the name of an image", {{"image", name_}});
+  }
+
+ private:
+  Result<std::string> record() const { return client_.image_names("Get", Writer().text(1, name_)); }
+
+  const Client& client_;
+  std::string name_;
+  Result<std::string> before_ = std::string();
+};
 
 }  // namespace
 
@@ -57,8 +89,10 @@ Result<void> Images::pull(const std::string& reference, const std::optional<Cred
   Writer request = about_image(reference);
   if (credentials) request.child(2, Writer().text(1, credentials->user).text(2, credentials->password));
   const auto before = find(reference);
+  const WatchedTag tag(client_, reference);
   if (const auto pulled = client_.images("PullImage", request, {.timeout_ms = kLongestPullMs, .stop = stop});
       !pulled.ok()) {
+    tag.delete_if_moved();
     // The kubelet needs to know whether a part of the image may be on the node now.
     const Error& error = pulled.error();
     if (error.message.find("failed to resolve reference") != std::string::npos)
@@ -105,6 +139,19 @@ Result<void> Images::mount(const std::string& reference, const std::string& fold
   const std::vector<std::string> layers = read_layers(Reader(*answer));
   if (layers.empty()) return no_layers;
   return mount_layers(layers, folder);
+}
+
+// See WatchedTag: a container can be made in the moment before the tag is deleted.
+Result<void> Images::check_files_of(const std::string& id, const std::string& reference) const {
+  COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
+  if (settings.snapshotter.empty()) return {};  // it is not containerd
+  const auto answer = client_.snapshots("Stat", Writer().text(1, settings.snapshotter).text(2, id));
+  if (failed_with(answer, ErrorCode::kNotFound)) return {};  // its handler has another snapshotter
+  if (!answer.ok()) return answer.error();
+  COX_ASSIGN_OR_RETURN(const auto image, find(reference));
+  if (image && image->top_layer == Reader(*answer).child(1).text(2)) return {};
+  return make_error(ErrorCode::kConflict, "containerd has used other files than those of the image " +
+                                              reference + ": if this repeats, restart containerd");
 }
 
 Result<std::string> Images::folder() const {

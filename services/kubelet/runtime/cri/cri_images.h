@@ -26,6 +26,8 @@ class Images {
                     std::stop_token stop) const;
   Result<std::vector<ImageInfo>> list() const;
   Result<void> mount(const std::string& reference, const std::string& folder) const;
+  // Fails unless the container or sandbox `id` has the files of the image `reference`.
+  Result<void> check_files_of(const std::string& id, const std::string& reference) const;
   Result<std::string> folder() const;
   // Gives containerd the pause image of the kubelet, if its configuration names it. It pulls any other one.
   Result<void> provide_sandbox_image(const Settings& settings);

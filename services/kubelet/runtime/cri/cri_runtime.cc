@@ -130,6 +130,10 @@ class CriRuntime : public Runtime {
     COX_ASSIGN_OR_RETURN(const Writer request, run_sandbox_request(spec, placement));
     COX_ASSIGN_OR_RETURN(const std::string answer, client_.runtime("RunPodSandbox", request));
     COX_ASSIGN_OR_RETURN(const Described made, look_at(Reader(answer).text(1)));
+    if (const auto checked = images_.check_files_of(made.id, settings.sandbox_image); !checked.ok()) {
+      (void)remove_sandbox(made.id);
+      return checked.error();
+    }
     if (made.state == RunState::kRunning && made.process == 0) {
       (void)remove_sandbox(made.id);
       return make_error(
@@ -165,7 +169,7 @@ class CriRuntime : public Runtime {
   Result<std::string> create(const ContainerSpec& spec) override {
     COX_ASSIGN_OR_RETURN(const std::vector<Described> existing, containers(spec.sandbox_id));
     for (const Described& one : existing)
-      if (one.name == spec.name && one.attempt == spec.attempt) return one.id;
+      if (one.name == spec.name && one.attempt == spec.attempt) return with_files_of(spec.image, one.id);
     COX_ASSIGN_OR_RETURN(const Placement placement, prepare_container(spec));
     COX_RETURN_IF_ERROR(user_files_.check(*this, spec.image));
     COX_ASSIGN_OR_RETURN(const Writer request, create_container_request(spec, placement));
@@ -175,7 +179,7 @@ class CriRuntime : public Runtime {
     const auto answer = client_.runtime("CreateContainer", request);
     if (has_seccomp_profile(spec)) ::unlink(placement.seccomp_file.c_str());
     if (!answer.ok()) return answer.error();
-    return Reader(*answer).text(1);
+    return with_files_of(spec.image, Reader(*answer).text(1));
   }
 
   Result<void> start(const std::string& id) override {
@@ -406,6 +410,14 @@ class CriRuntime : public Runtime {
     if (!answer.ok() && answer.error().code != ErrorCode::kUnimplemented) return answer.error();
     out.systemd = answer.ok() && Reader(*answer).has(1) && Reader(*answer).child(1).number(1) == 0;
     return out;
+  }
+
+  // Returns `id`, or removes that container.
+  Result<std::string> with_files_of(const std::string& image, const std::string& id) {
+    const Result<void> checked = images_.check_files_of(id, image);
+    if (checked.ok()) return id;
+    (void)remove(id);
+    return checked.error();
   }
 
   // Refuses what the runtime would ignore, and sets the limits that come from the sandbox.
