@@ -389,6 +389,16 @@ TEST_CASE("the reasons of a pod without a node have a limit") {
   CHECK(text.size() < 4'000);
 }
 
+TEST_CASE("a pod with very many extended resources is compared with no node") {
+  Cluster cluster;
+  cluster.set_node(node("n"));
+  PodInfo wanted = pod("p");
+  for (int i = 0; i < 50; ++i) wanted.requests.extended["a.test/" + std::to_string(i)] = 1;
+  CHECK(decide(wanted, cluster, 0, 0).nodes_seen == 1);
+  wanted.requests.extended["a.test/more"] = 1;
+  CHECK(decide(wanted, cluster, 0, 0).nodes_seen == 0);
+}
+
 TEST_CASE("the queue: priority, back-off, hints, gates") {
   Queue queue;
   std::int64_t now = 1000;

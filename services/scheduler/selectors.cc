@@ -1,8 +1,34 @@
 #include "services/scheduler/selectors.h"
 
+#include <algorithm>
+
 #include "services/scheduler/model.h"
 
 namespace coxswain::scheduler {
+namespace {
+
+// All of a selector, or enough of it to exceed kMaxSelectorsSize.
+api::meta::v1::LabelSelector beginning_of(const api::meta::v1::LabelSelector& selector) {
+  api::meta::v1::LabelSelector out;
+  std::size_t size = 0;
+  for (const auto& [key, value] : selector.matchLabels) {
+    if (size++ > kMaxSelectorsSize) return out;
+    out.matchLabels[key] = value;
+  }
+  for (const auto& from : selector.matchExpressions) {
+    if (size > kMaxSelectorsSize) return out;
+    auto& to = out.matchExpressions.emplace_back();
+    to.key = from.key;
+    to.operator_ = from.operator_;
+    to.values.assign(
+        from.values.begin(),
+        from.values.begin() + std::min<std::ptrdiff_t>(std::ssize(from.values), kMaxSelectorsSize));
+    size += 1 + to.values.size();
+  }
+  return out;
+}
+
+}  // namespace
 
 const std::string* label(const NodeInfo& node, const std::string& key) {
   const auto at = node.labels.find(key);
@@ -15,26 +41,27 @@ std::size_t selector_size(const api::LabelSelector& selector) {
   return size;
 }
 
-api::LabelSelector read_selector(api::Box<api::meta::v1::LabelSelector> selector,
+api::LabelSelector read_selector(const api::Box<api::meta::v1::LabelSelector>& written,
                                  const std::vector<std::string>& match_keys,
                                  const std::vector<std::string>& mismatch_keys, const api::Labels& labels) {
-  if (!selector) return api::LabelSelector::nothing();
+  if (!written) return api::LabelSelector::nothing();
+  api::meta::v1::LabelSelector selector = beginning_of(*written);
   const auto add = [&](const std::vector<std::string>& keys, const char* op) {
     for (const std::string& key : keys) {
       // The pod is refused with so many. Each further key would cost much more than its few bytes.
-      if (selector->matchExpressions.size() > kMaxSelectorsSize) return;
+      if (selector.matchExpressions.size() > kMaxSelectorsSize) return;
       const auto own = labels.find(key);
       if (own == labels.end()) continue;
       api::meta::v1::LabelSelectorRequirement requirement;
       requirement.key = key;
       requirement.operator_ = op;
       requirement.values = {own->second};
-      selector->matchExpressions.push_back(std::move(requirement));
+      selector.matchExpressions.push_back(std::move(requirement));
     }
   };
   add(match_keys, "In");
   add(mismatch_keys, "NotIn");
-  const auto parsed = api::LabelSelector::from_json(to_json(*selector));
+  const auto parsed = api::LabelSelector::from_json(to_json(selector));
   return parsed.ok() ? *parsed : api::LabelSelector::nothing();
 }
 

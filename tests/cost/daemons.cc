@@ -143,6 +143,10 @@ void add_daemons(std::vector<Row>& rows) {
                     term = R"({"labelSelector":{},"matchLabelKeys":[)",
                     short_term = term + R"("a","a","a","a","a","a","a","a","a","a"]})";
   rows.push_back(label_keys("scheduler: matchLabelKeys of a term", terms + term, R"("a")", "]}]}}}"));
+  rows.push_back(
+      label_keys("scheduler: values of a selector",
+                 terms + R"({"labelSelector":{"matchExpressions":[{"key":"a","operator":"In","values":[)",
+                 R"("")", "]}]}}]}}}"));
   rows.push_back(label_keys("scheduler: terms with matchLabelKeys", terms, short_term, "]}}}"));
   rows.push_back(label_keys("scheduler: constraints with matchLabelKeys", constraints, short_term, "]}"));
   rows.push_back({"kubelet: an argument with variables", expand_argument});

@@ -39,3 +39,18 @@ TEST_CASE("NodeAffinity: when a pod names its nodes, no others are looked at") {
       CHECK(decision.message().starts_with(std::string("0/3 nodes are available: ") + row.reasons));
   }
 }
+
+TEST_CASE("NodeAffinity: a pod with very many values is compared with no node") {
+  Cluster cluster;
+  cluster.set_node(node("n"));
+  const auto decide_with = [&cluster](int values) {
+    std::string spec =
+        R"({"affinity":{"nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":{)"
+        R"("nodeSelectorTerms":[{"matchExpressions":[{"key":"zone","operator":"In","values":["a")";
+    for (int i = 1; i < values; ++i) spec += R"(,"b")";
+    return decide(pod("p", spec + "]}]}]}}}}"), cluster, 0, 0);
+  };
+  CHECK(decide_with(9'980).node == "n");
+  CHECK(decide_with(9'981).nodes_seen == 0);
+  CHECK_THAT(decide_with(9'981).message(), Catch::Contains("too many terms or values"));
+}

@@ -6,6 +6,14 @@
 namespace coxswain::scheduler {
 namespace {
 
+constexpr std::size_t kMostExtendedResources = 50;  // each is looked up on each node
+
+Prepared pre_filter(const PodInfo& pod, const Cluster&) {
+  if (pod.requests.extended.size() <= kMostExtendedResources) return {};
+  return {.fits_nowhere = "the pod asks for more than " + std::to_string(kMostExtendedResources) +
+                          " different extended resources: use fewer"};
+}
+
 void check(std::int64_t wanted, std::int64_t allocatable, std::int64_t used, std::string_view name,
            std::vector<std::string>& reasons) {
   if (wanted > 0 && wanted > allocatable - used) reasons.push_back("Insufficient " + std::string(name));
@@ -77,6 +85,7 @@ Plugin node_resources_fit() {
                 return node == nullptr || fits_when_empty(pod, *node);
               },
           .update_helps = asks_for_less,
+          .pre_filter = pre_filter,
           .filter = filter,
           .preemption_may_help = [](const Attempt& attempt,
                                     const NodeInfo& node) { return fits_when_empty(attempt.pod, node); },
