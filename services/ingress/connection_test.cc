@@ -30,6 +30,10 @@ TEST_CASE("a backend sees an orderly end, and the proxy has its port back at onc
   Descriptor backend;
   {
     Connection connection(Descriptor(ends[1]), {"198.51.100.7", 80, false}, nullptr, epoll.get(), 1, 0);
+    int unread_bytes = 0;
+    socklen_t option_size = sizeof unread_bytes;
+    ::getsockopt(ends[1], SOL_SOCKET, SO_RCVBUF, &unread_bytes, &option_size);
+    CHECK(unread_bytes == 384 * 1024);
     connection.work(table, 0);
     backend = Descriptor(::accept(listener.get(), address, &size));
     REQUIRE(backend.get() >= 0);
