@@ -207,11 +207,14 @@ class Planner {
     const bool of_nodes = !listed.empty() && service_.spec.loadBalancerClass.value_or(
                                                  api::kNodesBalancerClass) == api::kNodesBalancerClass;
     const bool elsewhere = of_nodes && surroundings_.nodes.contains(ip) && !surroundings_.own.contains(ip);
+    const bool is_machine =
+        (of_nodes || surroundings_.own.contains(ip)) && surroundings_.machines.contains({ip, kSshPort});
     for (PortPlan& port : out_.ports) {
       if (!listed.empty() && !granted.contains({port.protocol, port.port})) continue;
-      const bool is_machine = surroundings_.machines.contains({ip, kSshPort});
+      // Any node can add an address to `machines`, but only with the port of SSH.
+      const bool is_taken = port.protocol == IPPROTO_TCP && surroundings_.machines.contains({ip, port.port});
       if ((is_machine && surroundings_.reserved_ports.contains(port.port)) ||
-          (port.protocol == IPPROTO_TCP && surroundings_.machines.contains({ip, port.port})))
+          (is_taken && (is_machine || port.port != kSshPort)))
         leave_out("load balancer " + ipv4_text(ip), kept_for_the_cluster(port.port));
       else if (!is_of_a_program("load balancer ", ip, port))
         (elsewhere ? port.balancer_nodes : port.balancer_ips).push_back(ip);

@@ -558,6 +558,11 @@ TEST_CASE("externalIPs take nothing from a load balancer, and neither takes a po
   CHECK(Node({balanced("192.0.2.11", R"("loadBalancerClass":"x.test/other",)", {80})}, here)
             .ask(kPod, "192.0.2.11", 80) == kBoth);
 
+  Surroundings claimed = here;
+  claimed.machines = {{*parse_ipv4("192.0.2.11"), 22}};
+  claimed.reserved_ports = {80};
+  CHECK(Node({balanced("192.0.2.11")}, claimed).ask(kPod, "192.0.2.11", 80) == kBoth);
+
   here.listeners = {{0, 6, 80}};
   Node node({thief, balanced(kNode)}, here);
   CHECK(node.ask(kOutside, kNode, 80).empty());
