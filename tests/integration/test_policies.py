@@ -116,6 +116,8 @@ def test_only_users_with_a_cluster_wide_right_choose_the_addresses_of_services(s
     for spec in ({"externalIPs": ["192.0.2.1", "192.0.2.2"]}, {"ports": [{"port": 443}]}, {"ports": [{"port": 80, "protocol": "UDP"}]}):
         equal(patch({"spec": spec}), 403, spec)
     balancer = {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.9"}]}}}
+    held = {"status": {"loadBalancer": {"ingress": [{"ports": [{"port": 443, "protocol": "TCP"}]}]}}}
+    equal(patch(held, part="/status"), 403, "an entry without an address")
     equal(patch(balancer, part="/status"), 403, "the status leads traffic to the Service, too")
     equal(patch(balancer, {"Impersonate-User": "system:cloud-controller-manager"}, "/status"), 200, "a provider of load balancers")
     equal(patch(balancer, part="/status"), 200, "an entry may stay")

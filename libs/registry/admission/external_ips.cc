@@ -27,8 +27,8 @@ ExternalAddresses changed_balancer_ips(const json::Value& old, const json::Value
     before.insert(json::write(entry));
   ExternalAddresses out;
   for (const json::Value& entry : json::list_at_path(service, {"status", "loadBalancer", "ingress"})) {
-    std::string ip = entry.get_string("ip");
-    if (!ip.empty() && !before.contains(json::write(entry))) out.insert(std::move(ip));
+    // An entry without an address still holds its ports against other load balancers.
+    if (!before.contains(json::write(entry))) out.insert(entry.get_string("ip", "any address"));
   }
   return out;
 }
