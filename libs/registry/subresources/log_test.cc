@@ -39,6 +39,11 @@ class LogServers {
     http::ServerOptions kubelet;
     kubelet.tls = {node.certificate_path, node.key_path, ca.certificate_path, true};
     kubelet_ = *http::serve(kubelet, [this](std::shared_ptr<http::Exchange> exchange) {
+      if (exchange->request().path.find("/hostile/") != std::string::npos)
+        return exchange->respond(
+            {500,
+             {},
+             {http::Chunk::of(R"({"kind":"Status","message":")" + std::string(900'000, 'x') + "\"}")}});
       exchange->begin(200, {});
       exchange->write({http::Chunk::literal("line\n")});
       const std::lock_guard lock(mutex_);
@@ -142,4 +147,13 @@ TEST_CASE("the log of the only container needs no name, also when there are init
   const auto refused = servers.follow("alice", "two");
   CHECK(refused->status() == 400);
   CHECK(refused->body().find("pod two, choose one of: [i c d]") != std::string::npos);
+}
+
+TEST_CASE("only the beginning of a long refusal of a kubelet is used") {
+  std::signal(SIGPIPE, SIG_IGN);
+  LogServers servers;
+  servers.add_pod("hostile", "]");
+  const auto refused = servers.follow("alice", "hostile");
+  CHECK(refused->status() == 500);
+  CHECK(refused->body().size() < 40'000);
 }

@@ -65,7 +65,8 @@ api::ApiResult<http::ClientOptions> find_kubelet(const Core& core, const std::st
 }
 
 api::Status refusal_of_kubelet(const Call& call, const http::ClientResponse& response) {
-  const std::string why(trim(response.body));
+  constexpr std::size_t kMostBytes = 16 << 10;  // parsed, a text can take much more memory
+  const std::string why(trim(std::string_view(response.body).substr(0, kMostBytes)));
   if (const Result<json::Value> parsed = json::parse(why);
       parsed.ok() && parsed->get_string("kind") == "Status") {
     // The node writes this text, also the code in it. The answer stays an error in any case.
