@@ -98,7 +98,7 @@ RoomFound find_room(const RoomFigures& figures, const RoomLimits& limits, Room b
   const Room memory = room_in_memory(figures, limits, before);
   const Room files = room_for_files(figures, limits, before);
   const Room disk = std::max(room_on_disk(figures, limits, before), files);
-  RoomFound found{std::max(memory, disk), false, {}};
+  RoomFound found{std::max(memory, disk), false, {}, disk != Room::kEnough};
   if (found.room == Room::kEnough) return found;
   if (memory >= disk) {
     found.by_store = true;

@@ -53,8 +53,9 @@ std::uint64_t most_old_bytes(const RoomFigures& figures, const RoomLimits& limit
 
 struct RoomFound {
   Room room = Room::kEnough;
-  bool by_store = false;  // true: the store's data fills the disk; false: other programs do
-  std::string reason;     // empty: there is enough
+  bool by_store = false;       // true: the store's data fills the disk; false: other programs do
+  std::string reason;          // empty: there is enough
+  bool disk_is_short = false;  // false: at most memory is short, and deleting log does not help
 };
 // `before` is the previous result. It adds hysteresis, so that the result does not flap.
 RoomFound find_room(const RoomFigures& figures, const RoomLimits& limits, Room before);

@@ -64,7 +64,7 @@ void Replica::look_at_room() {
   }
   room_ = room_of_group(std::move(voters));
   member_.set_short(any_short);
-  member_.set_needs_room(own.room != Room::kEnough || engine_->has_copy());
+  member_.set_needs_room(own.disk_is_short || engine_->has_copy());
   member_.set_most_old_bytes(keeper_.most_old_bytes());
   const std::uint64_t needed = state_.data_bytes() + keeper_.most_old_bytes();
   const bool wasted = static_cast<std::uint64_t>(engine_->disk_bytes()) > kMostWaste * needed;

@@ -60,6 +60,19 @@ TEST_CASE("how much room there is, by memory and by disk") {
   }
 }
 
+TEST_CASE("a shortage of memory is no reason to delete the log") {
+  RoomFigures figures;
+  figures.data_bytes = 2000;
+  figures.disk_bytes = figures.free_bytes = 1u << 30;
+  RoomLimits limits;
+  limits.data_bytes = 1000;
+  limits.with_reserve = false;
+  CHECK(find_room(figures, limits, Room::kEnough).room != Room::kEnough);
+  CHECK_FALSE(find_room(figures, limits, Room::kEnough).disk_is_short);
+  figures.free_bytes = 0;
+  CHECK(find_room(figures, limits, Room::kEnough).disk_is_short);
+}
+
 TEST_CASE("how much of the disk is held back") {
   struct Row {
     const char* what;
