@@ -65,6 +65,14 @@ class PortSharing {
     std::set<std::string> nodes;
     for (const Node& node : cluster.nodes) nodes.insert(ipv4_text(node.address));
     const auto is_node = [&](const std::string& ip) { return nodes.contains(ip); };
+    // A port at the address of a node counts before one that a status lists at any other address.
+    for (const ServicePtr& service : cluster.outward) {
+      for (const LoadBalancerIngress& address : service->status.loadBalancer.ingress) {
+        if (!is_node(address.ip)) continue;
+        for (const auto& port : address.ports)
+          holders_.try_emplace({port.protocol, port.port}, service.get());
+      }
+    }
     // Age decides only among Services that do not have the port yet. Else the user of an old Service could
     // take any port, by adding it. kube-proxy follows the status, so a port is held until it has left it,
     // also when the Service no longer wants it or is being deleted.

@@ -128,3 +128,10 @@ TEST_CASE("a node that claims a cluster IP is left out") {
   cluster.nodes.push_back({"liar", *parse_ipv4("10.96.0.77"), true});
   CHECK(addresses(cluster) == "192.0.2.1 192.0.2.2");
 }
+
+TEST_CASE("an older Service takes no port by listing it at another address") {
+  const auto thief = balanced("thief", {8443}, {8443}), victim = balanced("victim", {8443}, {8443});
+  thief->status.loadBalancer.ingress[0].ip = "203.0.113.5";
+  victim->status.loadBalancer.ingress[0].ip = "192.0.2.1";
+  CHECK(outcome(cluster_of({thief, victim})).at(1) == "8443 |");
+}

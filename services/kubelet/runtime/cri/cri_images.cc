@@ -28,15 +28,16 @@ Writer about_image(const std::string& reference) { return Writer().child(1, Writ
 class WatchedTag {
  public:
   WatchedTag(const Client& client, const std::string& reference) : client_(client) {
-    if (reference.find('@') != std::string::npos) return;  // a digest cannot move
-    const std::string tagged = api::tagged_image_name(reference);
-    name_ = api::image_repository(reference) + tagged.substr(tagged.rfind(':'));
+    // A digest cannot move, but its record has a media type that the registry chooses.
+    const std::string whole = api::tagged_image_name(reference);
+    const std::size_t digest = whole.find('@');
+    name_ = api::image_repository(reference) +
+            whole.substr(digest != std::string::npos ? digest : whole.rfind(':'));
     before_ = record();
   }
 
   // Call it after a pull that has failed.
   void delete_if_moved() const {
-    if (name_.empty()) return;
     const Result<std::string> now = record();
     if (failed_with(now, ErrorCode::kNotFound) || failed_with(now, ErrorCode::kUnimplemented)) return;
     if (now.ok() && before_.ok() && *now == *before_) return;

@@ -124,7 +124,8 @@ class CriRuntime : public Runtime {
     for (const Described& one : earlier) {
       placement.sandbox_number = std::max(placement.sandbox_number, one.sandbox_number + 1);
       if (one.attempt != spec.attempt) continue;
-      if (one.state == RunState::kRunning) return one.id;
+      if (one.state == RunState::kRunning && images_.check_files_of(one.id, settings.sandbox_image).ok())
+        return one.id;
       COX_RETURN_IF_ERROR(remove_sandbox(one.id));
     }
     COX_ASSIGN_OR_RETURN(const Writer request, run_sandbox_request(spec, placement));
