@@ -290,11 +290,18 @@ TEST_CASE(
     const auto random = seeded_random(3);
     Result<TxnResult> result = TxnResult();
     int count = 0;
+    bool read_only = false;
     for (; result.ok() && count < 20'000; ++count) {
       std::string value;
       for (int j = 0; j < 4000; ++j) value += static_cast<char>('!' + random->below(90));
-      result = store->txn_wait({{}, {put("k" + std::to_string(count), value)}});
+      // After a refusal, the store shortens its log, and may have room again at once.
+      for (int attempt = 0; attempt < 10; ++attempt) {
+        result = store->txn_wait({{}, {put("k" + std::to_string(count), value)}});
+        read_only = !result.ok() && store->stats().read_only;
+        if (result.ok() || read_only) break;
+      }
     }
+    CHECK(read_only);
     REQUIRE_FALSE(result.ok());
     CHECK(result.error().code == ErrorCode::kResourceExhausted);
     CHECK(result.error().message.find("database space exceeded") != std::string::npos);
