@@ -1,12 +1,12 @@
-#include "services/ingress/turns.h"
+#include "services/ingress/address_turns.h"
 
 namespace coxswain::ingress {
 
-void Turns::add(std::uint64_t id, const std::string& address) {
+void AddressTurns::add(std::uint64_t id, const std::string& address) {
   if (waiting_.insert(id).second) lines_[address].push_back(id);
 }
 
-void Turns::run_round(const std::function<std::int64_t(std::uint64_t id)>& work) {
+void AddressTurns::run_round(const std::function<std::int64_t(std::uint64_t id)>& work) {
   for (auto at = lines_.begin(); at != lines_.end();) {
     std::deque<std::uint64_t>& line = at->second;
     std::int64_t spent_us = 0;

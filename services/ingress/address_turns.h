@@ -1,5 +1,6 @@
 // The connections that have work to do. Addresses take turns, so that one with many connections cannot make
-// the others wait. Pure.
+// the others wait. Unlike Turns (libs/common/base/turns.h), a turn lasts for a time and not for one item.
+// Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 
 namespace coxswain::ingress {
 
-class Turns {
+class AddressTurns {
  public:
   // An address goes on with its next connection until it has worked for so long in a round.
   static constexpr std::int64_t kAddressUs = 500;
