@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "libs/common/json/json.h"
 
@@ -22,6 +23,8 @@ inline constexpr const char* kSelectedNode = "volume.kubernetes.io/selected-node
 inline constexpr const char* kDeletedOnNode = "coxswain.io/deleted-on-node";
 std::string deleted_on_node_selector(std::string_view node);
 
+// Returns the nodes that the node affinity of a PersistentVolume selects by their host names.
+std::vector<std::string> nodes_of_volume(const json::Value& volume);
 // The controller-manager writes the node whose disk has the files into the volume.
 bool is_on_disk_of(const json::Value& volume, std::string_view node);
 

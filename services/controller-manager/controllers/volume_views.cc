@@ -48,15 +48,7 @@ void from_json(const json::Value& value, VolumeView& volume) {
   volume.driver = value.get_string_path({"spec", "csi", "driver"});
   volume.access_modes = texts_at(value, {"spec", "accessModes"});
   volume.size = value.get_string_path({"spec", "capacity", "storage"});
-  for (const json::Value& term :
-       json::list_at_path(value, {"spec", "nodeAffinity", "required", "nodeSelectorTerms"})) {
-    for (const json::Value& expression : json::list_at_path(term, {"matchExpressions"})) {
-      if (expression.get_string("key") != "kubernetes.io/hostname" ||
-          expression.get_string("operator") != "In")
-        continue;
-      for (std::string& node : texts_at(expression, {"values"})) volume.nodes.push_back(std::move(node));
-    }
-  }
+  volume.nodes = api::nodes_of_volume(value);
 }
 
 void from_json(const json::Value& value, StorageClassView& storage_class) {
