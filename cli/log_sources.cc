@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "libs/api/rules/selector.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
 
@@ -10,25 +11,6 @@ namespace coxswain::cli {
 namespace {
 
 constexpr const char* kDefaultContainer = "kubectl.kubernetes.io/default-container";
-
-std::string equalities(const json::Value& labels) {
-  std::vector<std::string> terms;
-  for (const auto& [key, value] : labels.as_object())
-    terms.push_back(key + "=" + (value.is_string() ? value.as_string() : ""));
-  return join(terms, ",");
-}
-
-// One requirement of matchExpressions as text.
-std::string expression(const json::Value& rule) {
-  const std::string key = rule.get_string("key");
-  const std::string op = rule.get_string("operator");
-  if (op == "Exists") return key;
-  if (op == "DoesNotExist") return "!" + key;
-  std::vector<std::string> values;
-  for (const json::Value& value : json::list_at(rule, "values"))
-    values.push_back(value.is_string() ? value.as_string() : "");
-  return key + (op == "In" ? " in (" : " notin (") + join(values, ",") + ")";
-}
 
 bool is_ready(const json::Value& pod) {
   for (const json::Value& condition : json::list_at_path(pod, {"status", "conditions"})) {
@@ -59,13 +41,12 @@ Result<std::string> pod_selector_of(const json::Value& object) {
   const json::Value* selector = object.find_path({"spec", "selector"});
   std::string text;
   if (selector != nullptr && selector->is_object()) {
-    const json::Value* labels = selector->find("matchLabels");
-    const json::Value* rules = selector->find("matchExpressions");
-    if (labels != nullptr && labels->is_object()) text = equalities(*labels);
-    for (const json::Value& rule : json::list_at(*selector, "matchExpressions"))
-      text += (text.empty() ? "" : ",") + expression(rule);
-    if (labels == nullptr && rules == nullptr)
-      text = equalities(*selector);  // of a Service or a ReplicationController
+    // The selector of a Service or a ReplicationController is a plain map of labels.
+    const bool is_map =
+        selector->find("matchLabels") == nullptr && selector->find("matchExpressions") == nullptr;
+    const json::Value written = is_map ? json::Value::object({{"matchLabels", *selector}}) : *selector;
+    COX_ASSIGN_OR_RETURN(const api::LabelSelector parsed, api::LabelSelector::from_json(written));
+    text = parsed.to_string();
   }
   if (text.empty()) {
     return make_error(ErrorCode::kInvalidArgument, object.get_string("kind") + " \"" +

@@ -21,7 +21,7 @@ TEST_CASE("workloads name their pods by selector") {
   CHECK(*selector(R"({"selector":{"matchLabels":{"a":"b"},"matchExpressions":[
       {"key":"x","operator":"In","values":["1","2"]},{"key":"y","operator":"NotIn","values":["3"]},
       {"key":"z","operator":"Exists"},{"key":"q","operator":"DoesNotExist"}]}})") ==
-        "a=b,x in (1,2),y notin (3),z,!q");
+        "a=b,!q,x in (1,2),y notin (3),z");
   // Never all pods of the namespace.
   for (const char* none :
        {"{}", R"({"selector":{}})", R"({"selector":{"matchLabels":{}}})", R"({"selector":null})"}) {
