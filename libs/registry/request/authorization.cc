@@ -10,6 +10,7 @@
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/store_admin/store_admin.h"
+#include "libs/registry/subresources/subresource.h"
 
 namespace coxswain::registry {
 namespace {
@@ -44,8 +45,9 @@ Access access_to(const RequestInfo& info, std::string_view name) {
 bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
   if (info.group.empty() && info.resource == "nodes" && info.subresource == "proxy")
     return !http::find_header(head.headers, "Upgrade").empty();
-  return info.group.empty() && info.resource == "pods" &&
-         (info.subresource == "exec" || info.subresource == "attach" || info.subresource == "portforward");
+  if (!info.group.empty() || info.subresource.empty()) return false;
+  const Subresource* subresource = find_subresource(info.resource, info.subresource);
+  return subresource != nullptr && subresource->leaves_http;
 }
 
 // The ingress controller faces the network, and a role cannot limit it to the Secrets of one type.

@@ -29,7 +29,8 @@ struct Subresource {
   Body body;
   // The answer is a stream of bytes. It has no other form, and browsers can also get it over a WebSocket.
   bool streams = false;
-  // The connection leaves HTTP, and the rest of it belongs to another protocol.
+  // The connection leaves HTTP, and the rest of it belongs to another protocol. Such a request needs the
+  // right to `create`, even if it is a GET.
   bool leaves_http = false;
   // The request is passed on to another server, with any method. Its query and its body belong to that
   // server.
