@@ -1,5 +1,6 @@
 #include "libs/registry/request/chain.h"
 
+#include <iterator>
 #include <new>
 
 #include "libs/common/log/contain.h"
@@ -28,24 +29,36 @@ using Step = api::ApiResult<void> (*)(Call& call, const http::Request& head);
 constexpr Step kHeadSteps[] = {identify,  refuse_foreign_page, read_info,   check_room,
                                authorize, find_route,          read_options};
 
-void run_handler(const CallPtr& call) {
-  if (const api::ApiResult<void> unpacked = unpack_body(*call); !unpacked.ok())
-    return respond_status(call, unpacked.error());
+// A step for the body may wait. It either calls `go_on`, at once or later, or answers the request.
+using BodyStep = void (*)(const CallPtr& call, Call::Handler go_on);
+
+template <api::ApiResult<void> (*kStep)(Call&)>
+void at_once(const CallPtr& call, Call::Handler go_on) {
+  if (const api::ApiResult<void> passed = kStep(*call); !passed.ok())
+    return respond_status(call, passed.error());
+  go_on(call);
+}
+
+void report_lack_of_memory(const CallPtr& call, Call::Handler go_on) {
   try {
-    admit_request(call, call->handler);
+    go_on(call);
   } catch (const std::bad_alloc&) {
     log_contained("request");
     respond_status(call, api::service_unavailable("the server is out of memory; try again later", 1));
   }
 }
 
-void wait_for_turn(const CallPtr& call) {
-  if (const api::ApiResult<void> opened = open_web_socket(*call); !opened.ok())
-    return respond_status(call, opened.error());
-  take_turn(call, run_handler);
-}
+constexpr BodyStep kBodySteps[] = {
+    when_fresh, when_related,         with_current_definition, at_once<open_web_socket>,
+    take_turn,  at_once<unpack_body>, report_lack_of_memory,   admit_request};
 
-void wait_for_definition(const CallPtr& call) { with_current_definition(call, wait_for_turn); }
+template <std::size_t kFirst>
+void pass_body_steps(const CallPtr& call) {
+  if constexpr (kFirst < std::size(kBodySteps))
+    kBodySteps[kFirst](call, pass_body_steps<kFirst + 1>);
+  else
+    call->handler(call);
+}
 
 }  // namespace
 
@@ -59,7 +72,7 @@ api::ApiResult<void> pass_head(Call& call, const http::Request& head) {
 
 void pass_body(const CallPtr& call) {
   if (!call->info.is_resource) return call->handler(call);
-  when_fresh(call, [](const CallPtr& fresh) { when_related(fresh, wait_for_definition); });
+  pass_body_steps<0>(call);
 }
 
 }  // namespace coxswain::registry

@@ -1,7 +1,8 @@
 // The request chain: what happens to every request, in this order. Each step is a file of its own.
 //
 //   headers: identity -> foreign pages -> request info -> fairness -> authorisation -> route -> options
-//   body:    freshness -> definition -> WebSocket handshake -> fairness -> unpacked body -> handler -> exit
+//   body:    freshness -> authorisation of nodes -> definition -> WebSocket handshake -> fairness
+//            -> unpacked body -> admission of requests that are not plain writes -> handler -> exit
 //
 // The server keeps nothing of a body before the request has passed the steps for its headers. Admission is a
 // part of the write path, and the exit records every answer: see docs/decisions/0026.
