@@ -31,6 +31,23 @@ bool term_matches(const NodeSelectorTerm& term, const std::string& node, const L
   return true;
 }
 
+// A term or a requirement takes about as long as ten values.
+bool is_too_large(const Box<core::v1::NodeAffinity>& affinity) {
+  constexpr std::size_t kMostValues = 10'000, kValuesForRequirement = 10;
+  if (!affinity) return false;
+  std::size_t size = 0;
+  const auto count = [&size](const NodeSelectorTerm& term) {
+    size += kValuesForRequirement;
+    for (const auto* requirements : {&term.matchExpressions, &term.matchFields})
+      for (const auto& requirement : *requirements) size += kValuesForRequirement + requirement.values.size();
+  };
+  if (const auto& required = affinity->requiredDuringSchedulingIgnoredDuringExecution)
+    std::ranges::for_each(required->nodeSelectorTerms, count);
+  for (const auto& preferred : affinity->preferredDuringSchedulingIgnoredDuringExecution)
+    count(preferred.preference);
+  return size > kMostValues;
+}
+
 bool node_matches(const Labels& selector, const Box<core::v1::NodeAffinity>& affinity,
                   const std::string& node, const Labels& labels) {
   const bool selected = labels_contain(labels, selector);

@@ -12,5 +12,7 @@ bool term_matches(const core::v1::NodeSelectorTerm& term, const std::string& nod
 // The Pod's nodeSelector, and what its node affinity requires.
 bool node_matches(const Labels& selector, const Box<core::v1::NodeAffinity>& affinity,
                   const std::string& node, const Labels& labels);
+// Whether it would take too long to compare this affinity with every node. Such a pod is never scheduled.
+bool is_too_large(const Box<core::v1::NodeAffinity>& affinity);
 
 }  // namespace coxswain::api

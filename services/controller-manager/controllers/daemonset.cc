@@ -72,6 +72,13 @@ std::vector<DaemonNode> DaemonSets::nodes(const DaemonPlacement& placement) cons
 ReconcileResult DaemonSets::apply(const DaemonSet& set, const DaemonPlacement& placement,
                                   const DaemonRevision& revision, const DaemonSetPlan& plan) {
   const client::ObjectRef ref = client::ref_to(set);
+  if (placement.is_too_large()) {
+    context_.events.record_as(
+        kComponent,
+        {ref, client::EventType::kWarning, "FailedPlacement",
+         "The nodeAffinity has too many terms or values: give the nodes a common label, and select that"});
+    return Requeue::none();
+  }
   for (const auto& pod : plan.finished) {
     const bool failed = pod->phase == "Failed";
     context_.events.record_as(

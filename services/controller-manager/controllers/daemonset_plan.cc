@@ -309,9 +309,12 @@ std::vector<api::core::v1::Toleration> daemon_tolerations(const api::core::v1::P
 }  // namespace
 
 DaemonPlacement::DaemonPlacement(const DaemonSet& set)
-    : spec_(set.spec.template_.spec), tolerations_(daemon_tolerations(spec_)) {}
+    : spec_(set.spec.template_.spec),
+      tolerations_(daemon_tolerations(spec_)),
+      is_too_large_(spec_.affinity && api::is_too_large(spec_.affinity->nodeAffinity)) {}
 
 DaemonNode DaemonPlacement::on(const api::core::v1::Node& node) const {
+  if (is_too_large_) return {.name = node.metadata.name, .keeps = true};
   DaemonNode out{node.metadata.name, false, false};
   if (!spec_.nodeName.empty() && spec_.nodeName != node.metadata.name) return out;
   static const api::Box<api::core::v1::NodeAffinity> kAnywhere;

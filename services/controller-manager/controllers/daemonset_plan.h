@@ -28,12 +28,15 @@ class DaemonPlacement {
  public:
   explicit DaemonPlacement(const DaemonSet& set);  // `set` must outlive this object
   DaemonNode on(const api::core::v1::Node& node) const;
+  // True: the node affinity is too large to evaluate. Existing pods stay, and no node gets a new one.
+  bool is_too_large() const { return is_too_large_; }
   // Those of the template, and the ones that all pods of DaemonSets have.
   const std::vector<api::core::v1::Toleration>& tolerations() const { return tolerations_; }
 
  private:
   const api::core::v1::PodSpec& spec_;
   std::vector<api::core::v1::Toleration> tolerations_;
+  const bool is_too_large_;
 };
 
 // A pod has the current template if it has one of these labels.

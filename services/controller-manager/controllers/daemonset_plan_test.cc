@@ -222,5 +222,20 @@ TEST_CASE("which nodes fit a DaemonSet") {
   }
 }
 
+TEST_CASE("DaemonSets: a node affinity with very many values is compared with no node") {
+  const auto place_with = [](int values) {
+    std::string spec =
+        R"({"affinity":{"nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":{)"
+        R"("nodeSelectorTerms":[{"matchExpressions":[{"key":"zone","operator":"NotIn","values":["a")";
+    for (int i = 1; i < values; ++i) spec += R"(,"b")";
+    DaemonSet set;
+    api::from_json(*json::parse(spec + "]}]}]}}}}"), set.spec.template_.spec);
+    return DaemonPlacement(set).on({});
+  };
+  CHECK(place_with(9'980).fits);
+  CHECK_FALSE(place_with(9'981).fits);
+  CHECK(place_with(9'981).keeps);
+}
+
 }  // namespace
 }  // namespace coxswain::controllers

@@ -7,23 +7,6 @@
 namespace coxswain::scheduler {
 namespace {
 
-// All terms are compared with each node. A term or a requirement takes about as long as ten values.
-bool is_too_large(const PodInfo& pod) {
-  constexpr std::size_t kMostValues = 10'000, kValuesForRequirement = 10;
-  if (!pod.node_affinity) return false;
-  std::size_t size = 0;
-  const auto count = [&size](const api::core::v1::NodeSelectorTerm& term) {
-    size += kValuesForRequirement;
-    for (const auto* requirements : {&term.matchExpressions, &term.matchFields})
-      for (const auto& requirement : *requirements) size += kValuesForRequirement + requirement.values.size();
-  };
-  if (const auto& required = pod.node_affinity->requiredDuringSchedulingIgnoredDuringExecution)
-    std::ranges::for_each(required->nodeSelectorTerms, count);
-  for (const auto& preferred : pod.node_affinity->preferredDuringSchedulingIgnoredDuringExecution)
-    count(preferred.preference);
-  return size > kMostValues;
-}
-
 bool matches(const PodInfo& pod, const NodeInfo& node) {
   return api::node_matches(pod.node_selector, pod.node_affinity, node.name, node.labels);
 }
@@ -43,7 +26,7 @@ std::set<std::string> named_nodes(const api::core::v1::NodeSelector& required) {
 }
 
 Prepared pre_filter(const PodInfo& pod, const Cluster&) {
-  if (is_too_large(pod))
+  if (api::is_too_large(pod.node_affinity))
     return {.fits_nowhere =
                 "the pod's nodeAffinity has too many terms or values: give the nodes a common label, and "
                 "select that"};
@@ -73,18 +56,19 @@ std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
 
 // The API refuses changes of the selector or the affinity of a pod that the scheduler has tried.
 Plugin node_affinity() {
-  return {
-      .name = "NodeAffinity",
-      .order = 60,
-      .retry_on = kNodeAdded | kNodeLabels,
-      .change_helps = [](const PodInfo& pod,
-                         const Change& change) { return !is_too_large(pod) && matches(pod, *change.node); },
-      .pre_filter = pre_filter,
-      .filter = filter,
-      .pre_score = pre_score,
-      .score = score,
-      .normalize = normalize_by_maximum,
-      .weight = 2};
+  return {.name = "NodeAffinity",
+          .order = 60,
+          .retry_on = kNodeAdded | kNodeLabels,
+          .change_helps =
+              [](const PodInfo& pod, const Change& change) {
+                return !api::is_too_large(pod.node_affinity) && matches(pod, *change.node);
+              },
+          .pre_filter = pre_filter,
+          .filter = filter,
+          .pre_score = pre_score,
+          .score = score,
+          .normalize = normalize_by_maximum,
+          .weight = 2};
 }
 
 }  // namespace coxswain::scheduler
