@@ -11,6 +11,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/log/contain.h"
+#include "libs/http/unread_limit.h"
 
 namespace coxswain::http {
 namespace {
@@ -20,6 +21,7 @@ constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
 constexpr std::size_t kMostPongs = 1024;        // above so many pieces not sent yet, pings get no answer
 constexpr int kMostIdleWakeUps = 16;
+constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a receive buffer
 
 const std::string& http_date() {
   const std::time_t now = static_cast<std::time_t>(system_clock().unix_ms() / 1000);
@@ -48,13 +50,6 @@ bool has_left(int socket) {
 void set_corked(int socket, bool corked) {
   const int value = corked ? 1 : 0;
   setsockopt(socket, IPPROTO_TCP, TCP_CORK, &value, sizeof(value));
-}
-
-// Linux lets the receive buffer of a fast client grow to megabytes, and no budget counts that memory. It
-// doubles this number, which gives the size that a buffer has at first.
-void limit_unread_bytes(int socket) {
-  constexpr int kBytes = 64 * 1024;
-  setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &kBytes, sizeof(kBytes));
 }
 
 }  // namespace
@@ -435,7 +430,8 @@ void Connection::judge() {
   }
   if (!find_payer(head)) return close();
   if (payer_->rank == Rank::kStranger) loop_.shared.places.heard_from(client_.id);
-  if (payer_->rank == Rank::kStranger && is_first) limit_unread_bytes(socket_.native_handle());
+  if (payer_->rank == Rank::kStranger && is_first)
+    limit_unread_bytes(socket_.native_handle(), kStrangersUnreadBytes);
   if (verdict.refusal) return refuse(std::move(*verdict.refusal));
   if (!hold_request()) return;
   handle_state(reader_.step_with_limit(verdict.max_body_bytes));

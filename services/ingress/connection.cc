@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "libs/common/base/strings.h"
+#include "libs/http/unread_limit.h"
 #include "services/ingress/certificate.h"
 
 namespace coxswain::ingress {
@@ -21,12 +22,6 @@ constexpr std::int64_t kConnectMs = 3'000, kLingerMs = 5'000;
 
 // Clients can be far away, and need a larger window for their uploads than backends for their answers.
 constexpr int kClientUnreadBytes = 384 * 1024, kBackendUnreadBytes = 128 * 1024;
-
-// Linux would let the buffer grow to megabytes, and a client that then stops reading could keep it full.
-void limit_unread_bytes(const Descriptor& socket, int bytes) {
-  const int half = bytes / 2;  // Linux doubles it
-  ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &half, sizeof half);
-}
 
 int on_server_name(SSL* tls, int*, void*) {
   const char* host = SSL_get_servername(tls, TLSEXT_NAMETYPE_host_name);
@@ -61,7 +56,7 @@ Connection::Connection(Descriptor socket, const Client& client, SSL_CTX* context
       session_(client, id * 0x9e3779b97f4a7c15u),
       client_(std::move(socket)),
       moved_ms_(now_ms) {
-  limit_unread_bytes(client_, kClientUnreadBytes);
+  http::limit_unread_bytes(client_.get(), kClientUnreadBytes);
   broken_ = !watch(client_);
   if (!client.tls) return;
   tls_ = SSL_new(context);
@@ -176,7 +171,7 @@ bool Connection::follow_link(std::int64_t now_ms) {
   place.sin_family = AF_INET;
   place.sin_addr.s_addr = htonl(session_.endpoint().address);
   place.sin_port = htons(session_.endpoint().port);
-  limit_unread_bytes(backend_, kBackendUnreadBytes);
+  http::limit_unread_bytes(backend_.get(), kBackendUnreadBytes);
   const bool begun =
       backend_ && (::connect(backend_.get(), reinterpret_cast<const sockaddr*>(&place), sizeof place) == 0 ||
                    errno == EINPROGRESS);
