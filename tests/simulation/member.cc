@@ -345,6 +345,7 @@ void Member::health_changed(store::Health health, const std::string& reason) {
 void Member::noticed(const std::string& what) {
   if (outside_.verbose()) note("notices: " + what);
   if (copy_spoiled_ && what.find("keeps its own") != std::string::npos) return;
+  if (what.starts_with("old files of the log cannot be deleted")) return;  // the simulated disk has failed
   checker_->on_alarm(what);
 }
 

@@ -297,9 +297,11 @@ void RaftLog::forget(raft::Index index) {
 }
 
 Result<void> RaftLog::truncate_prefix(raft::Index index, std::size_t most_segments) {
-  // A segment without its mark cannot be the first one.
-  if (wal_ == nullptr || index <= base_ || wal_->segment_is_empty()) return {};
-  COX_RETURN_IF_ERROR(wal_->truncate_prefix(number_of(std::min(index, last_)), most_segments));
+  if (wal_ == nullptr || index <= base_) return {};
+  std::uint64_t number = number_of(std::min(index, last_));
+  // An empty segment has no mark, so it cannot be the first one. The segment before it stays.
+  if (wal_->segment_is_empty()) number = std::min(number, wal_->last_number() - 1);
+  COX_RETURN_IF_ERROR(wal_->truncate_prefix(number, most_segments));
   // The first entry whose record is still there.
   const std::uint64_t kept = wal_->first_number();
   raft::Index first = last_ + 1;

@@ -354,5 +354,20 @@ TEST_CASE("the term of a log is never below that of the copy after which it star
   CHECK((*log)->hard_state() == HardState{5, raft::kNoMember, 100});
 }
 
+TEST_CASE("old segments are deleted while the newest one is empty") {
+  FaultEnv env(1);
+  const Model model{{1, 1, 0}, entries(1, 1, 200)};
+  auto log = open(env);
+  REQUIRE(write(*log, model.hard_state, {}).ok());
+  write_all(*log, model.entries);
+  REQUIRE(log->reserve(1 << 20).ok());  // begins a segment, and the process ends before it writes to it
+  log = open(env);
+  REQUIRE(env.list("/log").value().size() > 4);
+  REQUIRE(log->truncate_prefix(200).ok());
+  CHECK(env.list("/log").value().size() == 2);
+  log = open(env, 200, 1);
+  CHECK(holds(*log, model));
+}
+
 }  // namespace
 }  // namespace coxswain::store

@@ -203,7 +203,11 @@ raft::Index Member::last_unneeded() const {
 void Member::delete_old_segments(raft::Index up_to) {
   const std::size_t most = std::max<std::size_t>(1, options_.log_deletion_bytes / options_.log_segment_bytes);
   const std::uint64_t before = log_->disk_bytes();
-  (void)log_->truncate_prefix(up_to, most);
+  const Result<void> deleted = log_->truncate_prefix(up_to, most);
+  if (!deleted.ok() && !deletion_failed_)
+    host_.noticed("old files of the log cannot be deleted, so the disk may fill up: " +
+                  deleted.error().message);
+  deletion_failed_ = !deleted.ok();
   const bool has_more = before - log_->disk_bytes() == most * options_.log_segment_bytes;
   deleting_up_to_ = has_more ? std::optional(up_to) : std::nullopt;
 }

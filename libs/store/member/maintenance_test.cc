@@ -42,11 +42,13 @@ struct SoleVoter : MemberHost {
   void send(raft::Message) override {}
   void flush_engine() override { flush_wanted = true; }
   void health_changed(Health, const std::string&) override {}
+  void noticed(const std::string& what) override { notices.push_back(what); }
 
   const std::shared_ptr<Engine> engine = open_memory_engine();
   ManualClock clock;
   FaultEnv disk{1};
   bool flush_wanted = false;
+  std::vector<std::string> notices;
   Member member;
 };
 
@@ -104,6 +106,19 @@ TEST_CASE("after a restart, a member that needs room deletes its old log, althou
   restarted.set_needs_room(true);
   restarted.upkeep();
   CHECK(restarted.log_bytes() == kSegmentBytes);
+}
+
+TEST_CASE("a member reports once that it cannot delete its old log") {
+  SoleVoter voter;
+  while (voter.member.log_bytes() < 3 * kSegmentBytes) REQUIRE(voter.write());
+  voter.member.upkeep();
+  voter.notices.clear();
+  voter.disk.break_disk();
+  voter.member.flushed({});
+  voter.member.set_needs_room(true);
+  voter.member.upkeep();
+  REQUIRE(voter.notices.size() == 1);
+  CHECK_THAT(voter.notices[0], Catch::Contains("cannot be deleted"));
 }
 
 }  // namespace

@@ -317,6 +317,7 @@ class Member : private raft::LogReader {
   Upkeep upkeep_{options_.limits.retention_ms};
   bool needs_room_ = false;
   std::optional<raft::Index> deleting_up_to_;  // while the deletion of old segments has more steps to do
+  bool deletion_failed_ = false;               // the last step failed, and the operator has been told
 
   Health health_ = Health::kServing;
   std::string reason_;
