@@ -43,23 +43,23 @@ std::optional<std::int64_t> limit_of(const v1::Pod& pod, const v1::Container& c,
 }
 
 // What a container asks for of the limit of its pod. Neither number is larger than that limit.
-struct Claim {
+struct Demand {
   std::int64_t request = 0, limit = 0;
   std::int64_t with(std::int64_t extra) const { return std::clamp<std::int64_t>(request + extra, 0, limit); }
 };
 
-Claim claim_of(const v1::Container& c, const std::string& name, std::int64_t whole) {
+Demand demand_of(const v1::Container& c, const std::string& name, std::int64_t whole) {
   const std::int64_t own = resource_milli(c.resources.limits, name).value_or(0);
   const std::int64_t limit = own > 0 ? std::min(own, whole) : whole;
   return {std::clamp<std::int64_t>(request_or_limit(c, name).value_or(0), 0, limit), limit};
 }
 
 // The most that each container can get on top of its request. Negative: even the requests do not fit.
-std::int64_t equal_extra(const std::vector<Claim>& claims, std::int64_t whole) {
+std::int64_t equal_extra(const std::vector<Demand>& demands, std::int64_t whole) {
   const auto fits = [&](std::int64_t extra) {
     std::int64_t left = whole;
-    return std::all_of(claims.begin(), claims.end(),
-                       [&](const Claim& c) { return (left -= c.with(extra)) >= 0; });
+    return std::all_of(demands.begin(), demands.end(),
+                       [&](const Demand& c) { return (left -= c.with(extra)) >= 0; });
   };
   std::int64_t good = -whole, bad = whole + 1;
   while (bad - good > 1) {
@@ -73,17 +73,17 @@ std::int64_t equal_extra(const std::vector<Claim>& claims, std::int64_t whole) {
 std::int64_t enforced_limit(const v1::Pod& pod, const v1::Container& c, const std::string& name) {
   const std::int64_t whole = shared_limit_milli(pod, name);
   if (whole == 0) return resource_milli(c.resources.limits, name).value_or(0);
-  std::vector<Claim> together;
-  for (const v1::Container& other : pod.spec.containers) together.push_back(claim_of(other, name, whole));
+  std::vector<Demand> together;
+  for (const v1::Container& other : pod.spec.containers) together.push_back(demand_of(other, name, whole));
   for (const v1::Container& other : pod.spec.initContainers)
-    if (api::is_sidecar(other)) together.push_back(claim_of(other, name, whole));
+    if (api::is_sidecar(other)) together.push_back(demand_of(other, name, whole));
   const std::int64_t extra = equal_extra(together, whole);
-  const Claim own = claim_of(c, name, whole);
+  const Demand own = demand_of(c, name, whole);
   // An ordinary init container runs only with the sidecars before it.
   std::int64_t left = whole;
   for (const v1::Container& init : pod.spec.initContainers) {
     if (api::is_sidecar(init)) {
-      left -= claim_of(init, name, whole).with(extra);
+      left -= demand_of(init, name, whole).with(extra);
     } else if (init.name == c.name) {
       return std::max<std::int64_t>(std::clamp(left, own.request, own.limit), 1);
     }
