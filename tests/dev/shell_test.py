@@ -1005,6 +1005,12 @@ def test_only_what_a_cluster_needs_is_built(m):
                            "coxswain-ingress", "coxctl", "coxswain-supervisor"], said)
 
 
+def test_each_run_of_ci_continues_where_the_previous_one_stopped(m):
+    two = 'source tools/dev/rotation.sh; ran=$(rotation_order long a b c d e | sed -n 1,2p); rotation_passed long $ran; echo $ran'
+    ran = [name for _ in range(5) for name in m.output(two).split()]
+    check(sorted(ran[:5]) == list("abcde") and ran[5:] == ran[:5], ran)
+
+
 def in_new_folder(test):
     machine = Machine()
     try:

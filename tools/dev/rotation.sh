@@ -1,0 +1,19 @@
+# Orders the tests that do not all fit into one run of CI, so that the next run begins with those that this one has left out.
+# The record is only a cache: without it, the commit decides where each list begins.
+ROTATION_DIR=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/coxswain-ci
+
+# rotation_order LIST NAME...: prints the names that have never passed, and then the others, least recently passed first.
+rotation_order() {
+  local record=$ROTATION_DIR/$1 first name last
+  shift
+  first=$((16#$(git rev-parse --short=6 HEAD 2>/dev/null || echo 0) / $# % $#))
+  for name in "${@:first+1}" "${@:1:first}"; do
+    last=$(grep -snFx -- "$name" "$record" | tail -n 1 | cut -d: -f1) || true
+    echo "${last:-0} $name"
+  done | sort -s -n -k1,1 | cut -d' ' -f2
+}
+
+# rotation_passed LIST NAME...: moves these names to the end of the order.
+rotation_passed() {
+  { mkdir -p "$ROTATION_DIR" && printf '%s\n' "${@:2}" >>"$ROTATION_DIR/$1"; } || true
+}
