@@ -21,7 +21,8 @@ json::Value with_last_applied(json::Value object, const json::Value& last = {});
 class Shape {
  public:
   Shape() = default;
-  // Of a whole object; `schema` is part of the document of `api`, and null when the kind is unknown.
+  // The shape of a whole object; `schema` is part of the document of `api`, and null when the kind is
+  // unknown.
   Shape(const OpenApi& api, const json::Value* schema) : api_(&api), schema_(schema) {}
   // The shape of a field. The shape of a list is also that of its elements.
   Shape field(std::string_view name) const;

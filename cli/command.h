@@ -19,7 +19,7 @@ namespace coxswain::cli {
 // Where the value of an argument goes. It keeps the default when the argument is not given.
 using Target = std::variant<bool*, std::int64_t*, std::uint64_t*, std::string*, std::vector<std::string>*>;
 
-// What the shell offers as the value of an argument.
+// The completions that the shell offers for an argument's value.
 enum class Offer : std::uint8_t {
   kNothing,  // only Rules::one_of
   kFiles,

@@ -5,7 +5,7 @@
 namespace coxswain::cli {
 namespace {
 
-// What may follow a command. `offer` is what its arguments without a name are completed with.
+// The completions for a command. `offer` completes its positional arguments.
 struct Following {
   std::vector<std::string> flags;
   std::vector<std::string> file_flags;  // those whose value is a file

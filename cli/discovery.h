@@ -1,4 +1,4 @@
-// Which kinds the server has: resolves what users type ("po", "deploy/web",
+// The kinds that the server serves: resolves what users type ("po", "deploy/web",
 // "endpointslices.discovery.k8s.io").
 #pragma once
 
@@ -22,7 +22,7 @@ class Discovery {
   static api::ApiResult<Discovery> load(client::ApiClient& client);
   explicit Discovery(std::vector<ServedKind> kinds) : kinds_(std::move(kinds)) {}
 
-  // By plural, singular, short name or kind, with an optional ".group" or ".version.group".
+  // Finds a kind by plural, singular, short name or kind, with an optional ".group" or ".version.group".
   const ServedKind* find(std::string_view name) const;
   const ServedKind* find_kind(std::string_view api_version, std::string_view kind) const;
   // Members of a category such as "all".

@@ -15,7 +15,7 @@ namespace coxswain::cli {
 // A missing field prints nothing, as kubectl does. The error says what is wrong with the template.
 Result<std::string> eval_jsonpath(std::string_view text, const json::Value& document);
 
-// What one expression finds in `document`, as --sort-by and custom-columns write it: `.metadata.name`,
+// Evaluates one expression on `document`, in the syntax of --sort-by and custom-columns: `.metadata.name`,
 // `metadata.name` and `{.metadata.name}` are the same.
 Result<std::vector<const json::Value*>> find_jsonpath(std::string_view path, const json::Value& document);
 

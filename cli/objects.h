@@ -18,7 +18,7 @@ struct ObjectSession : Session {
 // code 1.
 std::optional<ObjectSession> connect_and_discover(const GlobalOptions& options);
 
-// Reads all objects from files. One argument may name several files with commas between them. Of a folder,
+// Reads all objects from files. One argument may name several files with commas between them. In a folder,
 // the files ending in .yaml, .yml and .json are read in the order of their names.
 Result<std::vector<json::Value>> read_objects(const std::vector<std::string>& files);
 

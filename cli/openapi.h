@@ -22,7 +22,7 @@ class OpenApi {
   static std::string reference(const json::Value& schema);
   // The schema that `schema` refers to, or `schema` itself.
   const json::Value& resolve(const json::Value& schema) const;
-  // The schema of the values in a list or map; of another schema, what it refers to.
+  // The schema of the values in a list or map; for any other schema, the one that it refers to.
   const json::Value& element(const json::Value& schema) const;
 
  private:

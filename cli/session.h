@@ -1,4 +1,5 @@
-// What every coxctl command needs: the flags that all commands share, a connection to the server, and output.
+// The basics of every coxctl command: the flags that all commands share, a connection to the server, and
+// output.
 #pragma once
 
 #include <cstdint>

@@ -8,8 +8,8 @@
 
 namespace coxswain::cli {
 
-// Control characters become visible: ESC is "^[", a carriage return "\r", bytes that are no UTF-8 "\x9b", and
-// characters that turn the direction of the text "\u202e". Line breaks and tabs stay.
+// Control characters become visible: ESC is "^[", a carriage return "\r", bytes that are not valid UTF-8
+// "\x9b", and characters that change the direction of the text "\u202e". Line breaks and tabs stay.
 std::string printable(std::string_view text);
 
 // For a cell of a table: the first line, and "..." when there are more.

@@ -50,7 +50,7 @@ struct Patch {
 };
 
 // The server says how it merges objects of this kind. A kind that it does not describe gets a JSON merge
-// patch, as from kubectl, and so does a kind that supports no strategic merge.
+// patch, as with kubectl, and so does a kind that supports no strategic merge.
 api::ApiResult<Patch> make_patch(ApplySession& session, const ServedKind& kind, const json::Value& object,
                                  const json::Value& live) {
   const api::ApiResult<json::Value>& document = session.documents.get(kind);
@@ -167,7 +167,7 @@ Command apply_command() {
             "Let the server merge the objects and check who owns their fields"},
            {"--force-conflicts", &o->force_conflicts,
             "With --server-side: take over the fields of other managers"},
-           {"--field-manager", &o->field_manager, "The name of the owner of the fields (default: coxctl)"}},
+           {"--field-manager", &o->field_manager, "Name of the field manager (default: coxctl)"}},
       .run = [o](const GlobalOptions& global) { return run_apply(global, *o); },
       .kubectl_flags =
           "--all --allow-missing-template-keys --cascade --force "

@@ -189,7 +189,7 @@ Command delete_command() {
                     {"--ignore-not-found", &o->ignore_not_found, "Do not treat missing objects as errors"},
                     {"--grace-period", &o->grace_period, "How many seconds each pod gets to stop"},
                     {"--cascade", &o->cascade,
-                     "What happens to objects that the deleted ones own: background, foreground or orphan"},
+                     "How to delete dependent objects: background, foreground or orphan"},
                     {"--wait,!--no-wait", &o->wait, "Wait until the objects are gone (default)"},
                     {"--timeout", &o->timeout, "How long to wait at most: 30s, 5m (default: 5m)"}},
       .run = [o](const GlobalOptions& global) { return run_delete(global, *o); },

@@ -58,13 +58,13 @@ Command explain_command() {
   auto o = std::make_shared<ExplainOptions>();
   return {
       .name = "explain",
-      .summary = "Describe a kind of objects and its fields",
+      .summary = "Describe a resource type and its fields",
       .examples =
           "Examples:\n  coxctl explain pods\n  coxctl explain deployment.spec.strategy\n"
           "  coxctl explain pods.spec.containers --recursive",
       .arguments =
           {{"target", &o->target, "TYPE or TYPE.FIELD.FIELD", {.required = true, .offer = Offer::kKinds}},
-           {"--recursive", &o->recursive, "Show the names of all fields below it"},
+           {"--recursive", &o->recursive, "Show the names of all nested fields"},
            {"--api-version", &o->api_version, "Describe this version, for example apps/v1"}},
       .run = [o](const GlobalOptions& global) { return run_explain(global, *o); },
   };

@@ -184,7 +184,7 @@ int run_logs(const GlobalOptions& global, const LogsOptions& options) {
   }
   if (options.follow && sources.size() > kMostFollowed) {
     return fail_usage("-f can follow " + std::to_string(kMostFollowed) +
-                      " containers at once, and these are " + std::to_string(sources.size()) +
+                      " containers at once, but this command selects " + std::to_string(sources.size()) +
                       ": choose a narrower selector");
   }
   return copy_logs(*session, sources, options);

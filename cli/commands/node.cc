@@ -33,22 +33,23 @@ Command on_this_machine(const SharedNodeOptions& o, Command command, Run run) {
 }
 
 Command node_token_command(const SharedNodeOptions& o) {
-  return {
-      .name = "token",
-      .summary = "Make a token, and print the line with which other machines join",
-      .examples = "Example:\n  coxctl node token --ttl 10m --nodes 3",
-      .arguments = {{"--ttl", &o->ttl, "How long machines can join with it", {.show_default = true}},
-                    {"--nodes", &o->nodes, "How many machines can join with it", {.show_default = true}},
-                    {"--server", &o->server,
-                     "https://HOST:PORT at which they reach the api-server; its certificate must have HOST"},
-                    {"-o,--output",
-                     &o->output,
-                     "words: print only the token, the server and the hash of the CA, for scripts",
-                     {.one_of = {"words"}}}},
-      .run = [o](const GlobalOptions& global) {
-        const Result<void> done = print_join_line(global, *o);
-        return done.ok() ? 0 : fail(done.error());
-      }};
+  return {.name = "token",
+          .summary = "Create a token, and print the join command for other machines",
+          .examples = "Example:\n  coxctl node token --ttl 10m --nodes 3",
+          .arguments =
+              {{"--ttl", &o->ttl, "How long the token is valid", {.show_default = true}},
+               {"--nodes", &o->nodes, "How many machines can join with the token", {.show_default = true}},
+               {"--server", &o->server,
+                "https://HOST:PORT at which new nodes reach the api-server; its certificate must be valid "
+                "for HOST"},
+               {"-o,--output",
+                &o->output,
+                "words: print only the token, the server and the hash of the CA, for scripts",
+                {.one_of = {"words"}}}},
+          .run = [o](const GlobalOptions& global) {
+            const Result<void> done = print_join_line(global, *o);
+            return done.ok() ? 0 : fail(done.error());
+          }};
 }
 
 Command node_join_command(const SharedNodeOptions& o) {
@@ -88,9 +89,9 @@ Command node_join_command(const SharedNodeOptions& o) {
 Command node_command() {
   auto o = std::make_shared<NodeOptions>();
   Command renew{.name = "renew",
-                .summary = "Renew the certificates of this node that end within 30 days",
+                .summary = "Renew the certificates of this node that expire within 30 days",
                 .examples = "A node does this by itself, unless it has joined with --credentials-only.",
-                .arguments = {{"--forever", &o->forever, "Do it every hour"}}};
+                .arguments = {{"--forever", &o->forever, "Keep running, and check every hour"}}};
   Command leave{.name = "leave",
                 .summary = "Stop this node, and remove its pods and credentials",
                 .examples = "Move its pods to other nodes first: kubectl drain NODE --ignore-daemonsets",

@@ -56,7 +56,7 @@ Command scale_command() {
           {{"target", &o->targets, "TYPE/NAME or TYPE NAME", {.required = true, .offer = Offer::kObjects}},
            {"--replicas", &o->replicas, "The new number of replicas", {.required = true}},
            {"--current-replicas", &o->current_replicas,
-            "Scale only if this is the present number of replicas"}},
+            "Scale only if this is the current number of replicas"}},
       .run = [o](const GlobalOptions& global) { return run_scale(global, *o); },
       .kubectl_flags =
           "--all --allow-missing-template-keys --dry-run --filename -f --kustomize -k --output -o "

@@ -65,7 +65,7 @@ Command member_command(const Options& o) {
                  "HOST:PORT at which the other members reach it",
                  {.required = true}}},
                &run_member_add),
-          asks(o, "promote", "Give a vote to a learner that has caught up",
+          asks(o, "promote", "Promote a learner that has caught up to a voter",
                "Example:\n  coxctl store member promote 4", {member_of(o)}, &run_member_promote),
           asks(
               o, "remove", "Remove a member permanently",
@@ -105,7 +105,7 @@ Command keys_command(const Options& o) {
       .name = "keys",
       .summary = "Show and rotate the keys that encrypt Secrets",
       .commands = {
-          asks(o, "status", "Show the keys and how many Secrets have each; exit code 1 if there is a problem",
+          asks(o, "status", "Show the keys and how many Secrets use each; exit code 1 if there is a problem",
                "Example:\n  coxctl store keys status", {output_of(o)}, &run_keys_status),
           asks(
               o, "rotate", "Encrypt all Secrets with a new key, while the cluster is running",
@@ -206,7 +206,7 @@ Command store_command() {
                         "Examples:\n  coxctl store hash\n  coxctl store hash --revision 123456",
                         {{"--revision",
                           &o->revision,
-                          "Compare the data at this revision (default: the present one)",
+                          "Compare the data at this revision (default: the current one)",
                           {.positive = true}}},
                         &run_store_hash),
                    keys_command(o), snapshot_command(o)}};

@@ -60,7 +60,7 @@ std::string percent_of(std::int64_t used, std::int64_t all) {
          "%";
 }
 
-// What each node has for pods, by its name.
+// The allocatable resources of each node, by node name.
 using NodeSizes = std::map<std::string, TopAmounts>;
 
 std::vector<std::string> top_row(const TopLine& line, const NodeSizes* nodes) {
@@ -92,8 +92,8 @@ int run_top(const GlobalOptions& global, const TopOptions& options) {
       top_lines(options.name.empty() ? json::list_at(*answer, "items") : json::Array{*answer}, everywhere,
                 options.containers);
   if (lines.empty()) {
-    complain("No metrics found: no such " + std::string(kind.plural) +
-             " run, or their kubelets do not answer.\n");
+    complain("No metrics found: no matching " + std::string(kind.plural) +
+             " are running, or their kubelets do not answer.\n");
     return 0;
   }
   std::stable_sort(lines.begin(), lines.end(), [&](const TopLine& a, const TopLine& b) {
@@ -125,18 +125,20 @@ Command top_command() {
   auto o = std::make_shared<TopOptions>();
   return {
       .name = "top",
-      .summary = "Show what nodes or pods use of processors and memory",
+      .summary = "Show the CPU and memory usage of nodes or pods",
       .examples = "Examples:\n  coxctl top nodes\n  coxctl top pods -A --sort-by=memory",
-      .arguments =
-          {{"kind",
-            &o->kind,
-            "nodes or pods",
-            {.required = true, .one_of = {"nodes", "node", "no", "pods", "pod", "po"}}},
-           {"name", &o->name, "Only the one with this name"},
-           {"-l,--selector", &o->selector, "Only those with these labels"},
-           {"--containers", &o->containers, "A line for each container of a pod"},
-           {"--sort-by", &o->sort_by, "Those that use most come first", {.one_of = {"cpu", "memory"}}},
-           {"--no-headers", &o->no_headers, "Leave out the line with the names of the columns"}},
+      .arguments = {{"kind",
+                     &o->kind,
+                     "nodes or pods",
+                     {.required = true, .one_of = {"nodes", "node", "no", "pods", "pod", "po"}}},
+                    {"name", &o->name, "Show only the pod or node with this name"},
+                    {"-l,--selector", &o->selector, "Label selector, for example app=web"},
+                    {"--containers", &o->containers, "Show a line for each container of a pod"},
+                    {"--sort-by",
+                     &o->sort_by,
+                     "Sort by the usage of this resource, highest first",
+                     {.one_of = {"cpu", "memory"}}},
+                    {"--no-headers", &o->no_headers, "Print no header line"}},
       .run = [o](const GlobalOptions& global) { return run_top(global, *o); },
       .all_namespaces = true,
       .kubectl_flags = "--field-selector --show-capacity --show-swap --sum --use-protocol-buffers",

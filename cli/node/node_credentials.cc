@@ -25,7 +25,7 @@ struct NodeCertificate {
   pki::CertificateRequest request;
 };
 
-// The first one is that of the kubelet as a client, with which the node asks for the others.
+// The first certificate is the kubelet's client certificate, with which the node requests the others.
 std::vector<NodeCertificate> certificates_of_node(const std::string& node) {
   const std::string user = pki::kNodeUserPrefix + node, group = pki::kOnNodeGroupPrefix + node;
   const std::string client = "kubernetes.io/kube-apiserver-client";
@@ -49,7 +49,7 @@ Result<std::string> read_join_token(const std::string& file) {
   if (pki::is_bootstrap_token(token)) return token;
   return make_error(ErrorCode::kUnauthenticated,
                     "this machine needs a token like abcdef.0123456789abcdef: run `coxctl node token` on the "
-                    "control plane, and the line that it prints here");
+                    "control plane, then run the printed command on this machine");
 }
 
 Result<std::string> await_certificate(client::ApiClient& api, const std::string& name,
@@ -76,10 +76,11 @@ Result<std::string> await_certificate(client::ApiClient& api, const std::string&
     const std::string pem = base64_decode(request->get_string_path({"status", "certificate"})).value_or("");
     if (!pem.empty()) return pem;
   }
-  return make_error(ErrorCode::kDeadlineExceeded, "the request " + name + " has got no certificate: " + why);
+  return make_error(ErrorCode::kDeadlineExceeded,
+                    "the request " + name + " did not get a certificate: " + why);
 }
 
-// `path` is that of the key and the certificate, without its ending.
+// `path` is the path of the key and the certificate, without the extension.
 Result<void> ask_for_certificate(const kubeconfig::Config& as, const NodeCertificate& wanted,
                                  const std::string& path, std::int64_t timeout_s) {
   using json::Value;

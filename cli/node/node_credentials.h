@@ -13,8 +13,8 @@ Result<std::string> find_pinned_ca(const NodeOptions& options);
 // The name with which the node in this folder has joined; empty: none has.
 std::string joined_name(const std::string& data_dir);
 
-// Asks for each certificate that is missing or ends within 30 days, and writes the kubeconfigs. It reads the
-// token only when the kubelet has no valid certificate. After an interruption it can be called again.
+// Asks for each certificate that is missing or expires within 30 days, and writes the kubeconfigs. It reads
+// the token only when the kubelet has no valid certificate. After an interruption it can be called again.
 Result<void> ensure_node_credentials(const NodeOptions& options, const std::string& ca_pem);
 
 }  // namespace coxswain::cli

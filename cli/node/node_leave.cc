@@ -23,7 +23,7 @@ std::vector<std::filesystem::path> files_in(const std::string& folder) {
   return out;
 }
 
-// Daemons go on without a supervisor, and only a supervisor knows them for sure.
+// Daemons keep running without a supervisor, and only a supervisor can identify them reliably.
 Result<void> stop_daemons(const std::string& dir) {
   for (const std::filesystem::path& file : files_in(dir + "/run/wanted")) ::unlink(file.c_str());
   const auto all_stopped = [&dir] {

@@ -118,7 +118,8 @@ Result<Descriptor> take_node_dir(const std::string& data_dir) {
     return make_error(ErrorCode::kPermissionDenied,
                       "other users can change " + data_dir + ": choose a --data-dir that does not exist yet");
   if (::flock(dir.get(), LOCK_EX | LOCK_NB) != 0)
-    return make_error(ErrorCode::kConflict, "another join or leave uses " + data_dir + ": wait for its end");
+    return make_error(ErrorCode::kConflict,
+                      "another join or leave uses " + data_dir + ": wait until it has finished");
   if (!std::filesystem::exists(data_dir + kNodeMarker, error)) {
     for (const auto& entry : std::filesystem::directory_iterator(data_dir, error)) {
       if (entry.path().filename() == "lost+found") continue;

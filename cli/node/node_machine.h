@@ -12,7 +12,7 @@ namespace coxswain::cli {
 // `leave` removes nothing from a folder without this file. It has the path of Docker's socket.
 inline constexpr const char* kNodeMarker = "/.coxswain-node";
 
-// Repeats `done` until it is true. False: the time is over.
+// Repeats `done` until it is true. False: it timed out.
 bool wait_until(std::int64_t seconds, const std::function<bool()>& done);
 
 // The body of a successful answer over a unix socket. kNotFound: 404.
@@ -23,7 +23,7 @@ bool a_kubelet_runs();  // its port is in use
 
 Result<NodeMachine> find_node_machine();  // fails when a program is missing
 
-// Makes the folder, or checks that it is that of a node and that no other user can change it. No other join
+// Makes the folder, or checks that it belongs to a node and that no other user can change it. No other join
 // or leave uses it while the descriptor is open.
 Result<Descriptor> take_node_dir(const std::string& data_dir);
 
@@ -32,6 +32,6 @@ Result<void> start_supervisor(const std::string& programs, const std::string& da
 Result<void> stop_supervisor(const std::string& data_dir);
 
 Result<void> install_node_unit(const std::string& programs, const std::string& data_dir);
-void remove_node_unit(const std::string& data_dir);  // if it is that of this folder
+void remove_node_unit(const std::string& data_dir);  // if it belongs to this folder
 
 }  // namespace coxswain::cli

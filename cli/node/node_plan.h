@@ -1,4 +1,4 @@
-// What runs on a node that has joined, as texts for coxswain-supervisor and systemd. Pure.
+// Generates the coxswain-supervisor and systemd configuration for a node that has joined. Pure.
 #pragma once
 
 #include <optional>

@@ -72,7 +72,7 @@ Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& opt
   const std::string where = options.nodes == 1 ? "one new machine (--nodes allows more)"
                                                : "up to " + std::to_string(options.nodes) + " new machines";
   complain("Run this on " + where + " before " + expiration +
-           ". To end the token earlier: kubectl -n kube-system delete secret " + name + "\n");
+           ". To revoke the token earlier: kubectl -n kube-system delete secret " + name + "\n");
   return {};
 }
 

@@ -17,14 +17,14 @@ void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
       static_cast<unsigned long long>(alone.last_term()),
       static_cast<unsigned long long>(alone.last_index()));
   sayf(
-      "It can continue alone, as a new cluster. The price:\n"
+      "It can continue alone, as a new cluster. The consequences:\n"
       "  - Every acknowledged write that this member has not received is lost. There is no list of these "
       "writes.\n"
       "  - Writes that failed or got no answer may have been stored.\n");
   if (alone.others().empty()) return;
   sayf(
       "  - The other members must never start again: together they would continue the old cluster.\n"
-      "    First move their folders store and their files STORE away. Delete them when the new cluster "
+      "    First move their `store` folders and STORE files away. Delete them when the new cluster "
       "works:\n");
   for (const store::MemberRecord& other : alone.others())
     sayf("      member %llu (%s) at %s\n", static_cast<unsigned long long>(other.id), other.name.c_str(),
@@ -45,7 +45,7 @@ void say_done(const store::ForcedAlone& done, const StoreOptions& options) {
       "--initial-cluster-state:\n\n"
       "  api-server --data-dir %s --member-id ... --initial-cluster ...\n\n"
       "Then add new members: coxctl store member add. Each needs the folder pki, and must have neither a "
-      "folder store nor a file STORE.\n",
+      "`store` folder nor a STORE file.\n",
       options.data_dir.c_str());
 }
 

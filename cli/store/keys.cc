@@ -67,7 +67,7 @@ int wait_for_rewriting(Session& session, long long number) {
   }
   return fail(make_error(
       ErrorCode::kDeadlineExceeded,
-      why + ". The api-servers go on by themselves: see `coxctl store keys status` and their logs"));
+      why + ". The api-servers continue the rotation: see `coxctl store keys status` and their logs"));
 }
 
 }  // namespace

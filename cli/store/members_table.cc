@@ -53,7 +53,7 @@ std::string lag_of(const StoreMembers& group, const MemberReport& report) {
   }
   if (report.reachable())
     return std::to_string(std::max<std::int64_t>(0, committed - report.status.get_int("appliedIndex")));
-  // For members that do not answer, the leader knows how much they have.
+  // For members that do not answer, the leader knows how much of the log they have.
   for (const MemberReport& one : group.members) {
     if (!one.reachable() || one.status.get_string("role") != "leader") continue;
     for (const json::Value& member : json::list_at(one.status, "members")) {

@@ -11,7 +11,7 @@
 
 namespace coxswain::cli {
 
-// What the first member knows about one member, and what that member reports itself.
+// The status of one member, as the first member sees it and as the member itself reports it.
 struct MemberReport {
   json::Value record;    // from the member list of the first member: id, name, role, ...
   std::string endpoint;  // the URL of its api-server; "": unknown

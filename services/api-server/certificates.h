@@ -38,10 +38,11 @@ struct ServerCertificates {
   pki::KeyPair store_member;  // of a member
 };
 
-// D, D/pki and D/kubeconfig, for their owner alone.
+// Creates D, D/pki and D/kubeconfig, accessible only to their owner.
 Result<void> make_data_dir(const std::string& data_dir);
 
-// What this server needs: D/pki/{ca,apiserver,apiserver-kubelet-client,front-proxy-client,store-member-N}.
+// Ensures that this server's certificates exist:
+// D/pki/{ca,apiserver,apiserver-kubelet-client,front-proxy-client,store-member-N}.
 Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& options);
 
 // The kubeconfigs of the users that need this server:

@@ -21,8 +21,7 @@ void add_store_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
   line.add_option("--etcd-prefix", options.etcd_prefix, "Prefix of all keys in etcd (default: /coxswain)");
   line.add_option("--etcd-cafile", options.etcd_ca_path,
                   "CA that signed the certificates of etcd; turns on TLS");
-  line.add_option("--etcd-certfile", options.etcd_certificate_path,
-                  "Client certificate that is shown to etcd");
+  line.add_option("--etcd-certfile", options.etcd_certificate_path, "Client certificate for etcd");
   line.add_option("--etcd-keyfile", options.etcd_key_path, "Private key of --etcd-certfile");
 }
 

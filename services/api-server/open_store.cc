@@ -126,7 +126,7 @@ bool is_etcd(const ServerOptions& options) { return options.store_backend.rfind(
 Result<std::unique_ptr<store::Store>> open_etcd(const ServerOptions& options) {
   if (!options.initial_cluster.empty())
     return make_error(ErrorCode::kInvalidArgument,
-                      "--initial-cluster goes with the built-in store, not with --store=etcd://");
+                      "--initial-cluster requires the built-in store, not --store=etcd://");
   COX_ASSIGN_OR_RETURN(store::EtcdStoreOptions etcd, store::parse_etcd_target(options.store_backend));
   if (!options.etcd_prefix.empty()) etcd.prefix = options.etcd_prefix;
   etcd.ca_path = options.etcd_ca_path;
@@ -158,7 +158,7 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
   if (is_etcd(options)) return open_etcd(options);
   if (!(options.etcd_prefix + options.etcd_ca_path + options.etcd_certificate_path + options.etcd_key_path)
            .empty())
-    return make_error(ErrorCode::kInvalidArgument, "the --etcd-* flags go with --store=etcd://HOST:PORT,...");
+    return make_error(ErrorCode::kInvalidArgument, "the --etcd-* flags require --store=etcd://HOST:PORT,...");
   if (options.store_backend == "memory") {
     store::MemoryStoreOptions memory;
     memory.limits = store_limits(options);
@@ -170,7 +170,7 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
         "--store must be local, memory or etcd://HOST:PORT,..., not \"" + options.store_backend + "\"");
   if (!options.initial_cluster.empty()) return open_group(options, certificates, advertise_address);
   if (options.member_id != 0)
-    return make_error(ErrorCode::kInvalidArgument, "--member-id goes with --initial-cluster");
+    return make_error(ErrorCode::kInvalidArgument, "--member-id requires --initial-cluster");
   COX_RETURN_IF_ERROR(check_store_is_there(options));
   auto store = store::open_local_store(local_options(options));
   if (store.ok()) note_store(options);

@@ -30,7 +30,7 @@ struct ServerOptions {
 
   std::string secrets_key_file;  // empty: pki/secrets.key, which is made when it is missing
 
-  // Of an external etcd (libs/store/etcd/open.h).
+  // Settings for an external etcd (libs/store/etcd/open.h).
   std::string etcd_prefix;  // empty: the store's default
   std::string etcd_ca_path;
   std::string etcd_certificate_path;
@@ -70,10 +70,10 @@ inline store::StoreLimits store_limits(const ServerOptions& options) {
 // Serves until `wait_for_stop` returns; errors are start-up failures.
 Result<void> run(const ServerOptions& options, const std::function<void()>& wait_for_stop);
 
-// Just the CA, certificates and kubeconfigs of a cluster: for api-servers that are to share the CA.
+// Creates only the CA, certificates and kubeconfigs of a cluster: for api-servers that are to share the CA.
 Result<void> issue_cluster(const ServerOptions& options);
 
-// Just the certificates of one more node.
+// Creates only the certificates of one more node.
 Result<void> issue_node(const ServerOptions& options, const std::string& name, std::vector<std::string> ips);
 
 }  // namespace coxswain::apiserver

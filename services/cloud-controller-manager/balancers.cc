@@ -23,7 +23,7 @@ using Keys = std::vector<std::string>;
 
 constexpr const char* kFinalizer = "service.kubernetes.io/load-balancer-cleanup";
 constexpr const char* kAll = "all";  // the key of a round; the others are those of failed writes
-// A provider sees things that no object tells of, such as the programs of a machine.
+// A provider sees things that no API object shows, such as the programs of a machine.
 constexpr std::int64_t kLookAgainMs = 10'000;
 constexpr std::int64_t kRemindMs = 30 * 60'000;  // events expire after an hour
 constexpr client::ResourceInfo kServices = client::resource_of<Service>();

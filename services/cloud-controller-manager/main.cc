@@ -74,10 +74,10 @@ int main(int argc, char** argv) {
   client::add_daemon_flags(line, options.server, options.daemon);
   line.get_option("--kubeconfig").required();
   line.add_option("--cloud-provider", options.provider,
-                  "What makes the load balancers. nodes: they are ports on the addresses of the nodes")
+                  "Load balancer provider. \"nodes\" opens ports on the nodes' addresses")
       .capture_default_str();
   line.add_option("--reserved-ports", options.reserved_ports,
-                  "PORT,PORT,...: ports of the nodes that no load balancer gets, beside 22")
+                  "PORT,PORT,...: ports of the nodes that load balancers may not use, in addition to 22")
       .delimiter(',')
       .capture_default_str();
   line.add_option("--service-node-port-range", options.node_ports,

@@ -34,9 +34,9 @@ std::set<Port> held_ports(const Service& service) {
   return out;
 }
 
-// The nodes that clients should use. When none is fit, worse ones are named: a Service without an address
-// would lose its ports. When there are too many, the oldest are named, so that new nodes cannot displace them
-// by the addresses that they claim. `nodes` has the oldest first.
+// The nodes that clients should use. When no node is suitable, less suitable ones are used: a Service without
+// an address would lose its ports. When there are too many, the oldest are named, so that new nodes cannot
+// displace them by the addresses that they claim. `nodes` has the oldest first.
 std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& nodes,
                                     const PortRules& rules) {
   const std::string& chosen = wish.service->spec.loadBalancerIP;
@@ -97,7 +97,7 @@ class PortSharing {
     if (addresses.empty())
       return {{}, "spec.loadBalancerIP is not the address of a node: remove it, or name a node's"};
     if (service.spec.ports.size() > kMostPorts)
-      return {{}, "a load balancer can have " + std::to_string(kMostPorts) + " ports: divide the Service"};
+      return {{}, "a load balancer can have " + std::to_string(kMostPorts) + " ports: split the Service"};
     Grant out;
     std::vector<api::core::v1::PortStatus> ports;
     for (const Port& port : wanted_ports(service)) {
@@ -119,7 +119,7 @@ class PortSharing {
     const auto& [protocol, number] = port;
     const std::string choose = ": choose another port in spec.ports";
     if (number == kSshPort || rules_.reserved.contains(static_cast<std::uint16_t>(number)))
-      return "is kept for the cluster's own machines" + choose;
+      return "is reserved for the cluster's own machines" + choose;
     if (number >= rules_.first_node_port && number <= rules_.last_node_port)
       return "is in the range of node ports" + choose;
     if (protocol == "TCP" && cluster_.ingress_ports.contains(number))
@@ -162,7 +162,7 @@ class NodeProvider final : public Provider {
     return share_ports(cluster, rules_, netfilter::read_listeners(), own);
   }
 
-  // The status of the Service is all that there is of its load balancer.
+  // The load balancer exists only in the status of the Service.
   Result<void> remove(const Service&) override { return {}; }
 
  private:

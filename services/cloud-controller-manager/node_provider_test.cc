@@ -54,9 +54,9 @@ std::string addresses(const Cluster& cluster) {
 }  // namespace
 
 TEST_CASE("no load balancer gets a port of the machine or of the cluster") {
-  const std::vector<std::pair<int, const char*>> rows{{22, "is kept for"},
-                                                      {6443, "is kept for"},
-                                                      {10250, "is kept for"},
+  const std::vector<std::pair<int, const char*>> rows{{22, "is reserved for"},
+                                                      {6443, "is reserved for"},
+                                                      {10250, "is reserved for"},
                                                       {30080, "is in the range of node ports"},
                                                       {5432, "belongs to a program on 192.0.2.1"},
                                                       {443, "serves the Ingresses"}};

@@ -1,5 +1,5 @@
-// What makes load balancers: a cloud, or the nodes of the cluster. A new provider is a class of this type,
-// and a name for --cloud-provider in main.cc.
+// The interface of a load balancer provider: a cloud, or the nodes of the cluster. A new provider is a class
+// of this type, and a name for --cloud-provider in main.cc.
 #pragma once
 
 #include <memory>
@@ -47,7 +47,7 @@ struct Grant {
 class Provider {
  public:
   virtual ~Provider() = default;
-  // Services with this loadBalancerClass are its own, like those without a class.
+  // Services with this loadBalancerClass belong to this provider, like those without a class.
   virtual std::string_view class_name() const = 0;
   // Makes or changes the load balancers, and returns one grant for each wish. It sees all wishes together,
   // because they may compete for the same addresses.

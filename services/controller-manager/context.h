@@ -1,4 +1,4 @@
-// What the controllers of this process are given.
+// The context that the controllers of this process receive.
 #pragma once
 
 #include <cstdint>

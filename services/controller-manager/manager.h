@@ -1,4 +1,4 @@
-// All control loops over one set of informers, run while this process leads.
+// All control loops over one set of informers, run while this process is the leader.
 #pragma once
 
 #include <stop_token>

@@ -5,8 +5,7 @@
 //   cluster.run("pod_gc");  // the name of its file
 //   CHECK(eventually([&] { return ...; }));
 //
-// Each controller has a test, so this header includes little: what a cluster is made of is in
-// test_cluster.cc.
+// Each controller has a test, so this header includes little: the implementation is in test_cluster.cc.
 #pragma once
 
 #include <functional>

@@ -81,8 +81,8 @@ int main(int argc, char** argv) {
       "other queries");
   client::add_daemon_flags(line, options.server, options.daemon);
   line.add_option("--node-name", options.place.node_name, "This node's name");
-  line.add_option("--node-ip", options.place.node_ip, "Address of this node at which it listens");
-  line.add_option("--port", options.place.port, "Port at which it listens").capture_default_str();
+  line.add_option("--node-ip", options.place.node_ip, "Address of this node to listen on");
+  line.add_option("--port", options.place.port, "Port for DNS queries").capture_default_str();
   line.add_option("--cluster-dns", options.place.cluster_ip,
                   "ClusterIP of the Service kube-dns, which kubelets write into pods")
       .capture_default_str();
@@ -90,8 +90,8 @@ int main(int argc, char** argv) {
   line.add_option("--resolv-conf", options.resolv_conf, "File with the name servers for all other names")
       .capture_default_str();
   line.add_option("--client-cidrs", options.client_cidrs,
-                  "NETWORK,NETWORK,...: only this node, and pods and machines of these networks, like "
-                  "10.244.0.0/16, get answers. By default, all do")
+                  "NETWORK,NETWORK,...: answer only this node and clients in these networks, like "
+                  "10.244.0.0/16 (default: all clients)")
       .delimiter(',');
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   for (const std::string& network : options.client_cidrs) {

@@ -25,7 +25,7 @@ void append(std::string& out, std::uint16_t number) {
   out += static_cast<char>(number & 0xff);
 }
 
-// Moves `at` behind the name. A name can end with a reference to another place in the message. It has to be
+// Moves `at` past the name. A name can end with a reference to another place in the message. It has to be
 // before all places that were read, so that the loop ends.
 std::optional<std::string> read_name(std::string_view message, std::size_t& at) {
   std::string name;
@@ -67,7 +67,7 @@ std::optional<Query> parse_query(std::string_view message) {
   if (!name || at + 4 > message.size() || number_at(message, at + 2) != kInternet) return std::nullopt;
   out.question = {*std::move(name), number_at(message, at)};
   out.question_end = at + 4;
-  // What the client can take is in a record behind the question, which has an empty name (RFC 6891).
+  // The client's UDP size limit is in a record with an empty name after the question (RFC 6891).
   if (number_at(message, 10) == 1 && message.size() >= out.question_end + 11 &&
       message[out.question_end] == '\0' && number_at(message, out.question_end + 1) == kOptions)
     out.most_bytes = std::clamp<std::size_t>(number_at(message, out.question_end + 3), 512, kMostUdpBytes);

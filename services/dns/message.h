@@ -43,7 +43,7 @@ std::string make_query(std::uint16_t id, const Question& question);
 // The records of another server's answer that have this type. nullopt: the message is damaged.
 std::optional<std::vector<Record>> parse_answer(std::string_view message, std::uint16_t type);
 
-// Data of records.
+// These functions encode record data.
 std::string name_data(std::string_view name);
 std::string address_data(std::uint32_t ipv4);
 std::string srv_data(std::uint16_t port, std::string_view target);

@@ -171,7 +171,7 @@ void Names::add_port(const Question& question, const Known& known, std::string p
   }
 }
 
-// `labels`: what stands before "svc" and the domain.
+// `labels`: the labels before "svc" and the domain.
 void Names::look_up_service(const Question& question, const std::vector<std::string>& labels,
                             Answer& out) const {
   const std::size_t count = labels.size();

@@ -1,5 +1,5 @@
-// A limited number of places that senders share, such as TCP connections. When all are taken, the sender with
-// the most gives up its oldest one to a sender that has fewer. Pure.
+// A limited number of slots (places) that senders share, such as TCP connections. When all are taken, the
+// sender with the most gives up its oldest one to a sender that has fewer. Pure.
 #pragma once
 
 #include <cstddef>

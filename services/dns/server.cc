@@ -21,7 +21,7 @@ namespace coxswain::dns {
 namespace {
 
 constexpr int kLookMs = 200;  // for what is late, and for a stop
-// For one sender in each round. Its last query may take longer.
+// The limits for one sender in each round. Its last query may take longer.
 constexpr int kQueriesAtOnce = 16;
 constexpr std::chrono::microseconds kTimeAtOnce{500};
 
@@ -49,7 +49,8 @@ Result<std::unique_ptr<Server>> Server::listen(const std::string& address, std::
                                                const std::vector<Ipv4Range>& clients,
                                                const Settings& settings) {
   const auto ipv4 = parse_ipv4(address);
-  if (!ipv4) return make_error(ErrorCode::kInvalidArgument, "\"" + address + "\" is no IPv4 address");
+  if (!ipv4)
+    return make_error(ErrorCode::kInvalidArgument, "\"" + address + "\" is not a valid IPv4 address");
   std::unique_ptr<Server> server(new Server(names, settings));
   for (const Ipv4Address other : others)
     server->others_.push_back(address_of(other, settings.port_of_others));

@@ -101,7 +101,8 @@ class Server {
   std::vector<sockaddr_in> others_;
   Descriptor epoll_;
   std::vector<Descriptor> udp_, tcp_;  // by queue_of()
-  // Ids tell what is ready: first come those of udp_ and tcp_, then those of waiting_ and clients_.
+  // Ids identify the socket that is ready: first come those of udp_ and tcp_, then those of waiting_ and
+  // clients_.
   Id next_id_ = 2 * kQueues;
   std::map<Id, Waiting> waiting_;
   std::map<Id, Client> clients_;

@@ -15,7 +15,7 @@ struct Place {
   std::string cluster_ip = "10.96.0.10";
 };
 
-// Makes the Service if it is missing, and the EndpointSlice of this node as it has to be.
+// Creates the Service if it is missing, and reconciles this node's EndpointSlice.
 api::ApiResult<void> keep_service(client::ApiClient& api, const Place& place);
 
 }  // namespace coxswain::dns

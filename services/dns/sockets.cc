@@ -19,7 +19,7 @@ constexpr int kSenderInHeader = 12;
 constexpr sock_filter kLoadSender{BPF_LD | BPF_W | BPF_ABS, 0, 0,
                                   static_cast<std::uint32_t>(SKF_NET_OFF + kSenderInHeader)};
 
-// A program for the kernel that says how many bytes of a packet a socket gets: all or none.
+// A BPF program that says how many bytes of a packet a socket gets: all or none.
 std::vector<sock_filter> only_from(const std::vector<Ipv4Range>& clients) {
   constexpr sock_filter kTake{BPF_RET | BPF_K, 0, 0, ~0u}, kDrop{BPF_RET | BPF_K, 0, 0, 0};
   constexpr std::uint32_t kLoopback = 1;  // the interface of all that this machine sends to itself
@@ -62,7 +62,7 @@ Result<Descriptor> open_socket(int type, const sockaddr_in& place, bool shares_p
                                                  ":" + std::to_string(ntohs(place.sin_port)) + ": " + why);
 }
 
-// queue_of() as a program for the kernel.
+// queue_of() as a BPF program.
 bool choose_by_sender(const Descriptor& socket) {
   return attach(socket, SO_ATTACH_REUSEPORT_CBPF,
                 {kLoadSender, {BPF_ALU | BPF_MOD | BPF_K, 0, 0, kQueues}, {BPF_RET | BPF_A, 0, 0, 0}});

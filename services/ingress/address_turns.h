@@ -14,7 +14,7 @@ namespace coxswain::ingress {
 
 class AddressTurns {
  public:
-  // An address goes on with its next connection until it has worked for so long in a round.
+  // An address goes on with its next connection until it has worked for this long in a round.
   static constexpr std::int64_t kAddressUs = 500;
 
   void add(std::uint64_t id, const std::string& address);  // nothing happens when it waits already

@@ -16,7 +16,7 @@ class Body {
 
   // Moves what belongs to the body from `in` to `out`. False: it is malformed.
   bool pass(std::string& in, std::string& out);
-  // The sender has closed its connection in order, and all its bytes have been passed.
+  // The sender has closed its connection cleanly, and all its bytes have been passed.
   void end(std::string& out);
   bool done() const { return done_; }
 

@@ -17,7 +17,7 @@ Result<tls::Context> make_tls_context();
 
 class Connection {
  public:
-  // Its sockets tell `epoll` of their edges, with `id`. `context` is used when client.tls is set.
+  // Registers its sockets with `epoll` under `id`, edge-triggered. `context` is used when client.tls is set.
   Connection(Descriptor socket, const Client& client, ssl_ctx_st* context, int epoll, std::uint64_t id,
              std::int64_t now_ms);
   ~Connection();
@@ -54,7 +54,8 @@ class Connection {
   std::uint64_t link_ = 0;        // of the session, that backend_ belongs to
   bool connected_ = false;
   bool client_ended_ = false, broken_ = false;
-  // All is sent. To close a socket with unread bytes would reset it, and the client could lose the answer.
+  // Everything is sent. Closing a socket with unread bytes would reset it, and the client could lose the
+  // answer.
   bool lingers_ = false;
   std::int64_t moved_ms_, link_ms_ = 0;
 };

@@ -310,7 +310,7 @@ class Ingresses {
   Doors doors_;
   std::map<std::string, Told> told_;  // by the key of each Ingress of this controller
   LogThrottle throttle_{60'000};
-  // Of the present round.
+  // The state of the current round.
   std::string own_address_;
   std::set<Ipv4Address> node_addresses_;
   bool retry_ = false;

@@ -36,7 +36,7 @@ bool take_line(std::string_view& text, bool strict, std::string_view& line) {
   return is_field_text(line);
 }
 
-// CGI does not tell "_" from "-", and PHP does not tell "." from them either.
+// CGI treats "_" and "-" as the same character, and PHP also treats "." that way.
 std::string field_key(std::string_view name) {
   std::string out = to_lower(name);
   std::ranges::replace_if(
@@ -56,7 +56,7 @@ bool is_of_the_proxy(std::string_view key) {
          key == "proxy";
 }
 
-// What the fields say about the message itself.
+// The header fields that describe the message itself.
 struct HopFields {
   std::vector<std::string_view> hosts, lengths, codings;
   std::set<std::string> connection;
@@ -99,7 +99,7 @@ const char* read_fields(std::string_view text, bool is_request, bool http_1_0, H
     if (name.size() == line.size() || !http::is_token(name)) return "a header field is malformed";
     const std::string_view value = trim(line.substr(name.size() + 1));
     hop.note(name, value);
-    if (hop.connection_options > kMostConnectionOptions) return "the field Connection has too many options";
+    if (hop.connection_options > kMostConnectionOptions) return "the Connection header has too many options";
     out.fields.emplace_back(name, value);
   }
   std::erase_if(out.fields, [&](const http::Header& field) {
@@ -188,7 +188,7 @@ Result<RequestHead, Refusal> parse_request(std::string_view head) {
   if (!http::is_token(words[0])) return Refusal{kBadRequest, "the method is malformed"};
   if (words[2] != "HTTP/1.1" && words[2] != "HTTP/1.0")
     return Refusal{"505 HTTP Version Not Supported", "use HTTP/1.1"};
-  if (iequals(words[0], "CONNECT")) return Refusal{"501 Not Implemented", "this is no forward proxy"};
+  if (iequals(words[0], "CONNECT")) return Refusal{"501 Not Implemented", "this is not a forward proxy"};
   RequestHead out;
   out.method = std::move(words[0]);
   out.target = std::move(words[1]);

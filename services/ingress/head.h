@@ -47,7 +47,7 @@ struct Refusal {
   const char* why;
 };
 
-// Who has sent a request, and how.
+// The sender of a request, and how it is connected.
 struct Client {
   std::string address;
   std::uint16_t port = 0;  // of the proxy

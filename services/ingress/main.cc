@@ -64,13 +64,12 @@ int main(int argc, char** argv) {
                   "Port for HTTPS. It is open while an Ingress has spec.tls")
       .positive()
       .capture_default_str();
-  line.add_option("--max-connections", options.most_connections,
-                  "How many connections of clients may be open")
+  line.add_option("--max-connections", options.most_connections, "Maximum number of open client connections")
       .positive()
       .capture_default_str();
   line.add_option("--cluster-cidr", options.cluster_cidr, "Range of all pod addresses").capture_default_str();
   line.add_option("--reserved-ports", options.reserved_ports,
-                  "PORT,PORT,...: ports that requests reach in pods only, beside 22")
+                  "PORT,PORT,...: ports that are allowed only for endpoints that are pods, in addition to 22")
       .delimiter(',')
       .capture_default_str();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;

@@ -212,7 +212,7 @@ class TableMaker {
                              static_cast<std::uint16_t>(*target->port)};
         if (!may_reach(place))
           out.problem =
-              what + " has an endpoint that belongs to a node itself and is left out: lead it to pods";
+              what + " has an endpoint that belongs to a node itself and is left out: point it to pods";
         else if (endpoint.conditions.ready.value_or(true))
           out.endpoints.push_back(place);
         else if (endpoint.conditions.serving.value_or(false) &&

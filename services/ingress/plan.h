@@ -1,4 +1,4 @@
-// From Ingresses and what they name to the table of routes. Pure.
+// Builds the routing table from Ingresses and the objects that they refer to. Pure.
 //
 // A host belongs to one namespace, the first one that has named it. The age of an Ingress cannot tell which
 // one that was, because a user can add any host to an old Ingress. So the owners are recorded (decision
@@ -26,7 +26,8 @@ using IngressPtr = std::shared_ptr<const Ingress>;
 // hosts.
 using Owners = std::map<std::string, std::string>;
 
-// The proxy connects from the node itself, and so passes every firewall. These say what it must not reach.
+// The proxy connects from the node itself, and so bypasses every firewall. These fields say what it must not
+// reach.
 struct Guard {
   Ipv4Range pods;
   std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;  // and that of SSH, outside of the pods

@@ -17,7 +17,7 @@
 namespace coxswain::ingress {
 namespace {
 
-// What epoll tells of. Connections count from 1.
+// The ids in epoll events. Connection ids start at 1.
 constexpr std::uint64_t kWakeId = ~std::uint64_t{0}, kFirstDoorId = kWakeId - 2;
 constexpr int kLookEveryMs = 1'000;
 constexpr int kClientsInTurn = 64;

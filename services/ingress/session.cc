@@ -54,7 +54,7 @@ bool Session::read_request(const Table& table) {
     return refuse({"431 Request Header Fields Too Large", "the request header is too large"});
   // A TLS client on this port would wait for an answer, and never end a line.
   if (!from_client.empty() && from_client[0] != '\r' && !http::is_token_character(from_client[0]))
-    return refuse({"400 Bad Request", "this is no HTTP request"});
+    return refuse({"400 Bad Request", "this is not an HTTP request"});
   if (size == 0) return client_ended_ && finish();
   std::string_view text = std::string_view(from_client).substr(0, size);
   if (text.starts_with("\r\n")) text.remove_prefix(2);  // some clients send this behind a body
@@ -70,7 +70,7 @@ bool Session::read_request(const Table& table) {
   if (certified_ns) {
     const std::vector<const Site*> sites = table.sites_of(request->host);
     if (!sites.empty() && sites[0]->ns != *certified_ns)
-      return refuse({"421 Misdirected Request", "open a connection of its own for this host"});
+      return refuse({"421 Misdirected Request", "open a separate connection for this host"});
   }
   Backend backend = table.route(request->host, request->path);
   if (!backend) return refuse({"404 Not Found", "no Ingress has a rule for this host and path"});
@@ -133,7 +133,7 @@ bool Session::read_answer() {
   const std::size_t size = head_size(from_backend, looked_at_);
   looked_at_ = size == 0 ? from_backend.size() : 0;
   if (size > kLongestHead || looked_at_ >= kLongestHead)
-    return refuse({kBadGateway, "the header of the answer is too large"});
+    return refuse({kBadGateway, "the response header is too large"});
   if (size == 0 && !backend_ended_) return false;
   if (size == 0 && now_.repeat.empty())
     return refuse({kBadGateway, "the backend has closed the connection without an answer"});
@@ -146,7 +146,7 @@ bool Session::read_answer() {
       parse_answer(std::string_view(from_backend).substr(0, size), now_.is_head);
   from_backend.erase(0, size);
   if (!answer || (answer->status == 101 && !(answer->websocket && now_.websocket)))
-    return refuse({kBadGateway, "the answer of the backend is malformed"});
+    return refuse({kBadGateway, "the backend's response is malformed"});
   if (answer->status < 200) {
     if (!now_.http_1_0) to_client += write_answer(*answer, {}, true);
     if (answer->status == 101) phase_ = Phase::kTunnel;

@@ -1,5 +1,5 @@
-// What the proxy does for one connection of a client, without sockets or a clock. server.cc fills and empties
-// the four buffers, and calls advance().
+// The proxy's logic for one client connection, without sockets or a clock. server.cc fills and empties the
+// four buffers, and calls advance().
 //
 // A connection to a backend serves one client only. So a backend that reads a request in its own way cannot
 // give one client the answer for another.
@@ -24,7 +24,8 @@ class Session {
   Session(Client client, std::uint64_t seed) : client_(std::move(client)), random_(seed) {}
 
   std::string from_client, to_client, from_backend, to_backend;
-  // With TLS: the namespace whose certificate the client has seen. It gets no host of another one.
+  // With TLS: the namespace whose certificate the client has seen. The client cannot reach hosts of other
+  // namespaces.
   std::optional<std::string> certified_ns;
 
   void advance(const Table& table);
@@ -39,7 +40,7 @@ class Session {
   void backend_ended(bool in_order);
   void backend_unreachable();  // none of to_backend was sent
 
-  // How long it waits for the next byte to move. A head has this time in all, however it trickles in.
+  // The idle timeout. A whole message head must arrive within this time.
   std::int64_t patience_ms() const;
   std::uint64_t awaited_head() const;  // the number of the request whose head is due; 0: none
   void time_out();
@@ -69,7 +70,7 @@ class Session {
   bool client_ended_ = false, backend_ended_ = false, backend_in_order_ = false;
   Endpoint endpoint_;
 
-  // Of the present request.
+  // The state of the current request.
   struct Exchange {
     bool is_head = false, http_1_0 = false, websocket = false, keep_alive = false, keep_link = false;
     Backend backend;

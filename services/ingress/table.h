@@ -25,7 +25,7 @@ using Backend = std::shared_ptr<const std::vector<Endpoint>>;  // sorted; empty:
 struct Certificate;  // certificate.h
 using CertificatePtr = std::shared_ptr<const Certificate>;
 
-// All that is said about one host. It comes from one namespace.
+// The configuration of one host. It comes from one namespace.
 struct Site {
   std::string ns;
   std::map<std::string, Backend, std::less<>> exact, prefix;  // prefixes have no slash at their end

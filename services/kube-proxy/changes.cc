@@ -89,7 +89,7 @@ ClusterChanges::ClusterChanges(const ClusterOptions& options, client::InformerSe
       slices_(informers.get<api::RoutedSlice>()) {}
 
 void ClusterChanges::watch(const std::function<void()>& notify) {
-  // The pods of a new node are strangers here until the rules know it.
+  // The pods of a new node count as external clients until the rules include that node.
   nodes_.add_handler([notify](const auto& change) {
     const bool same = change.old_object && change.old_object->addresses == change.object->addresses &&
                       change.old_object->pods == change.object->pods;

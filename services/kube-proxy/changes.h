@@ -1,4 +1,4 @@
-// What kube-proxy watches in the cluster: which Services have changed, and what is the same for all of them.
+// Watches the cluster for kube-proxy: tracks the changed Services, and the settings that all Services share.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ struct ClusterOptions {
   std::vector<std::uint16_t> reserved_ports{kDaemonPorts.begin(), kDaemonPorts.end()};
 };
 
-// What --client-cidrs means. nullopt: one is no IPv4 network.
+// Parses --client-cidrs. nullopt: an entry is not an IPv4 network.
 std::optional<std::vector<Range>> client_networks(const std::vector<std::string>& networks);
 
 struct NodeView;

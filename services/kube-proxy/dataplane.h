@@ -1,4 +1,4 @@
-// Where rules go: nftables and conntrack of this machine; a model of them in tests.
+// The interface that applies rules: nftables and conntrack of this machine; a model of them in tests.
 #pragma once
 
 #include <functional>
@@ -31,7 +31,7 @@ std::vector<netfilter::AddElement> read_clients(const std::string& map, const Re
 class Dataplane {
  public:
   virtual ~Dataplane() = default;
-  // All commands or none.
+  // Applies all commands atomically.
   virtual Result<void, netfilter::Failure> commit(const netfilter::Transaction& commands) = 0;
   // False when the table does not hold what was committed: another program flushed or deleted something.
   // Cheap.

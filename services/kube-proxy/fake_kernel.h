@@ -20,7 +20,7 @@ struct Packet {
   std::uint16_t port = 0;
   std::uint8_t protocol = 6;
   std::string interface = "eth0";  // at which it arrives
-  // What conntrack makes of it, as nftables has these bits. Only new packets pass the chains for NAT.
+  // The packet's conntrack state, with the bit values of nftables. Only new packets pass the chains for NAT.
   enum State { kInvalid = 1, kEstablished = 2, kRelated = 4, kNew = 8, kUntracked = 64 } state = kNew;
 };
 

@@ -88,7 +88,7 @@ std::vector<netfilter::AddElement> read_clients(const std::string& map, const Re
     if (done.error().code == ErrorCode::kNotFound) return {};  // there is no such map
     last = done.error();
   }
-  log_warning("clients of Services with session affinity may be led to other pods than before",
+  log_warning("clients of Services with session affinity may be routed to different pods than before",
               {{"map", map}, {"error", last.message}});
   return {};
 }

@@ -57,7 +57,7 @@ bool may_name_a_chain(const std::string& name) {
 }
 
 std::string kept_for_the_cluster(std::uint16_t port) {
-  return "port " + std::to_string(port) + " is kept for the cluster's own machines";
+  return "port " + std::to_string(port) + " is reserved for the cluster's own machines";
 }
 
 void sort_and_unite(std::vector<Address>& addresses) {

@@ -1,4 +1,4 @@
-// From a Service and its EndpointSlices to where its traffic goes on one node. Pure.
+// Plans where the traffic of a Service goes on one node, from the Service and its EndpointSlices. Pure.
 //
 // Behaviour follows Kubernetes' Service documentation, KEP-1669 (terminating endpoints) and KEP-2086
 // (internalTrafficPolicy): traffic goes to ready endpoints; if there are none, to those that terminate but
@@ -45,7 +45,7 @@ struct DockerNetwork {
   bool operator==(const DockerNetwork&) const = default;
 };
 
-// What is the same for all Services.
+// The settings that all Services share.
 struct Surroundings {
   std::string node_name;
   Range pods;
@@ -101,7 +101,7 @@ struct ServicePlan {
   std::vector<Address> external_ips;
   std::optional<std::vector<Range>> sources;  // who may use the load balancer; nullopt: all clients
   std::uint16_t health_port = 0;              // healthCheckNodePort; 0: none
-  std::size_t ready_here = 0;                 // what that port tells: the ready endpoints on this node
+  std::size_t ready_here = 0;                 // the ready endpoints on this node, which that port reports
   bool internal_local = false;                // internalTrafficPolicy: Local
   bool external_local = false;
   std::uint32_t affinity_s = 0;  // 0: no session affinity

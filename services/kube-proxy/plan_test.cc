@@ -344,7 +344,8 @@ TEST_CASE("no external address captures the traffic between the cluster's machin
         const auto complaints = node.proxy.take_complaints();
         REQUIRE(complaints.size() == (reserved ? 1 : 0));
         if (reserved)
-          CHECK(complaints[0].message.find("port " + std::to_string(port) + " is kept") != std::string::npos);
+          CHECK(complaints[0].message.find("port " + std::to_string(port) + " is reserved") !=
+                std::string::npos);
       }
     }
   }
@@ -393,7 +394,7 @@ TEST_CASE("no Service captures the UDP port of the name server") {
     Node node({web(spec)});
     const auto complaints = node.proxy.take_complaints();
     REQUIRE(complaints.size() == 1);
-    CHECK(complaints[0].message.find("port 10053 is kept") != std::string::npos);
+    CHECK(complaints[0].message.find("port 10053 is reserved") != std::string::npos);
   }
 }
 

@@ -48,7 +48,7 @@ bool leads_to(const ServicePlan& plan, const PortPlan& port, Address endpoint) {
   return false;
 }
 
-// Holds for clients whose endpoint the plan does not lead to any more, by that port of the Service.
+// Returns a predicate for clients whose endpoint is no longer in the plan for that Service port.
 std::function<bool(const Client&)> stale_clients(const ServicePlan& plan, ClientMap choices) {
   using Way = std::tuple<std::uint8_t, std::uint16_t, std::uint16_t>;  // protocol, port, endpoint's port
   std::map<Way, std::vector<const std::vector<Address>*>> ways;
@@ -120,8 +120,7 @@ Result<void> Proxy::apply() {
     ruleset_.set_containers(surroundings_.containers, changes);
     const auto done = set_all(std::move(plans), changes);
     if (!done.ok()) {
-      log_warning("nftables did not take a change: replacing the whole table",
-                  {{"error", done.error().message}});
+      log_warning("nftables rejected a change: replacing the whole table", {{"error", done.error().message}});
       leave_out_refused(changes, done.error());
       standing_ = false;
     }
@@ -212,7 +211,7 @@ void Proxy::verify(std::int64_t now_ms) {
   verified_ms_ = now_ms;
   const auto intact = dataplane_.intact();
   if (!intact.ok() || *intact) return;  // without an answer: look again next time
-  log_warning("another program removed rules of Services: making them again", {});
+  log_warning("another program removed rules of Services: restoring them", {});
   standing_ = false;
 }
 
@@ -267,7 +266,7 @@ void Proxy::forget_clients() {
     if (found == maps.end()) return true;
     const auto done = dataplane_.forget_clients(map, stale_clients(*plan->second, found->second));
     if (!done.ok())
-      log_warning("clients may still be led to an old endpoint",
+      log_warning("clients may still be routed to an old endpoint",
                   {{"map", map}, {"error", done.error().message}});
     return done.ok();
   });

@@ -246,7 +246,7 @@ std::vector<Row> rows_of(const ServicePlan& plan) {
 
 using Chains = std::vector<std::pair<std::string, std::vector<Rule>>>;
 
-// The rules of one Service; its endpoints stand in the map `endpoints`, the first one at `key`.
+// The rules of one Service; its endpoints are in the map `endpoints`, the first one at `key`.
 class ChainWriter {
  public:
   ChainWriter(const ServicePlan& plan, const Range& pods, std::string endpoints, std::uint32_t key)

@@ -22,7 +22,7 @@ namespace coxswain::proxy {
 
 inline constexpr const char* kTable = "coxswain";  // an IPv4 table
 
-// Commands, and for which Service each of them is.
+// Commands, and the Service that each one belongs to.
 struct Changes {
   netfilter::Transaction commands;
   std::vector<std::pair<std::size_t, std::string>> ends;  // behind the last command of a Service; its name

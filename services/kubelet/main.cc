@@ -182,9 +182,8 @@ void add_runtime_flags(CommandLine& line, Flags& flags) {
   line.add_option("--container-runtime-endpoint", flags.runtime_endpoint,
                   "Socket of a CRI runtime, which is then used instead of Docker: "
                   "unix:///run/containerd/containerd.sock");
-  line.add_option(
-          "--cni-conf-dir", flags.cni_conf_dir,
-          "Folder in which the CRI runtime looks for the network of pods; the kubelet writes it there")
+  line.add_option("--cni-conf-dir", flags.cni_conf_dir,
+                  "Folder from which the CRI runtime reads its CNI configuration, which the kubelet writes")
       .capture_default_str();
 }
 
@@ -216,7 +215,7 @@ int main_with(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--cluster-domain", flags.cluster_domain, "DNS domain of the cluster")
       .capture_default_str();
-  line.add_option("--max-pods", flags.max_pods, "How many pods the node takes").capture_default_str();
+  line.add_option("--max-pods", flags.max_pods, "Maximum number of pods on this node").capture_default_str();
   line.add_option("--eviction-hard", flags.eviction_hard,
                   "SIGNAL<AMOUNT,...: when less is left, the node takes no new pods and evicts large ones; "
                   "empty: no limit")
@@ -228,8 +227,8 @@ int main_with(int argc, char** argv) {
       .delimiter(',')
       .capture_default_str();
   line.add_option("--allowed-unsafe-sysctls", flags.allowed_sysctls,
-                  "NAME,NAME,...: settings of the kernel that pods may change, beside those that cannot harm "
-                  "other pods; kernel.msg* stands for all that begin like this")
+                  "NAME,NAME,...: sysctls that pods may set in addition to the safe ones; a trailing * "
+                  "matches a prefix, as in kernel.msg*")
       .delimiter(',');
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   if (flags.server.kubeconfig.empty() || flags.cert.empty() || flags.key.empty() || flags.client_ca.empty()) {

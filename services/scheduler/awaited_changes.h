@@ -1,7 +1,7 @@
-// Which pods wait for which changes of the cluster. Each change is compared with the pods that wait for its
-// kind, and users decide how many these are, and how often something changes. So a namespace gets a limited
-// number of comparisons. When it has used them up, its pods are tried again a little later, whether or not
-// the changes help them. Pure: time is passed in. Not thread-safe.
+// Tracks which pods wait for which changes of the cluster. Each change is compared with the pods that wait
+// for its kind, and users decide how many these are, and how often something changes. So a namespace gets a
+// limited number of comparisons. When it has used them up, its pods are tried again a little later, whether
+// or not the changes help them. Pure: time is passed in. Not thread-safe.
 #pragma once
 
 #include <cstddef>

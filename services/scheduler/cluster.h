@@ -18,7 +18,7 @@
 
 namespace coxswain::scheduler {
 
-// What has happened. Plugins name those after which a pod that they refused may fit.
+// The kinds of changes in the cluster. Plugins name the events after which a pod that they refused may fit.
 enum ClusterEvent : unsigned {
   kNodeAdded = 1U << 0,
   kNodeAllocatable = 1U << 1,
@@ -105,7 +105,7 @@ class Cluster {
     return found == objects_.end() ? none : found->second;
   }
   const std::map<std::string, std::int64_t>& image_nodes() const { return image_nodes_; }
-  // What the trials that exist now have changed.
+  // The changes that the active trials have made.
   const std::vector<Move>& moves() const { return moves_; }
 
  private:

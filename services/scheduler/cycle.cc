@@ -19,7 +19,7 @@ struct Refusal {
   bool preemption_may_help = false;
 };
 
-// What is left to do after pre_filter.
+// The work that remains after pre_filter.
 struct Search {
   std::vector<Step> filters;            // those that may refuse a node
   const Plugin* chosen_by = nullptr;    // has named the only nodes that may fit

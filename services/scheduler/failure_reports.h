@@ -28,11 +28,11 @@ class FailureReports {
 
   // Records, after a restart, that the pod's status already has a message with the hash_text `message`.
   void shown(const PodInfo& pod, std::size_t message, std::int64_t now_ms);
-  // After each attempt that has failed. False: there is nothing new to tell.
+  // Call it after each failed attempt. False: there is nothing new to report.
   bool add(PodPointer pod, std::string message, std::int64_t now_ms, std::string nominated_node = {});
   // The next one to be sent.
   std::optional<Report> next(std::int64_t now_ms);
-  // It could not be sent: it waits again, unless the pod was forgotten meanwhile.
+  // Requeues a report that could not be sent, unless the pod was forgotten meanwhile.
   void failed(const Report& report, std::int64_t now_ms);
   // The pod has a node, or is gone.
   void forget(const std::string& key);

@@ -105,7 +105,7 @@ void Framework::changed(const Change& change, std::int64_t now_ms) {
   queue_.on_change(change, now_ms);
   for (const std::string& key : waiting_) {
     const Assumed& assumed = assumed_.find(key)->second;
-    // Those whose node is gone are looked at, too.
+    // Pods whose node is gone are checked again, too.
     if ((change.events & kNodeRemoved) != 0 || may_help(*steps_[assumed.step].plugin, *assumed.pod, change))
       ready_.insert(key);
   }
@@ -296,7 +296,7 @@ void Framework::drop(const std::string& key) {
   assumed_.erase(at);
 }
 
-// What was reserved is free, and the pods that wait for it are tried before this one.
+// Releases the pod's reservation. Pods that wait for those resources are tried before this one.
 Queue::Entry Framework::release(const std::string& key, std::int64_t now_ms) {
   Queue::Entry entry = std::move(assumed_.find(key)->second.entry);
   drop(key);

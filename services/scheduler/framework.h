@@ -1,4 +1,4 @@
-// The way of a pod from the queue to its node, as a state machine:
+// The path of a pod from the queue to its node, as a state machine:
 //
 //   queue ──► decide ──► permit ──► pre_bind ──► bind ──► the API shows the pod with its node
 //     ▲                    │           │          │
@@ -25,7 +25,7 @@
 
 namespace coxswain::scheduler {
 
-// What the caller does for the framework.
+// An action that the caller performs for the framework.
 struct Task {
   enum class Kind {
     kReport,   // tell the user the `message`: why the pod has no node. Room is being made on `node`, or ""
@@ -52,7 +52,7 @@ class Framework {
   void remove_pod(const std::string& key, std::int64_t now_ms);
   void set_node(NodeInfo node, std::int64_t now_ms);
   void remove_node(const std::string& name, std::int64_t now_ms);
-  // Of a kind that a plugin reads: see Cluster::set_object.
+  // Sets an object of a kind that a plugin reads: see Cluster::set_object.
   void set_object(const std::type_info& type, const std::string& key, std::shared_ptr<const void> object,
                   std::int64_t now_ms);
 
@@ -60,7 +60,7 @@ class Framework {
   std::optional<Task> next(std::int64_t now_ms);
   // When next() may have something without any other call; -1: never.
   std::int64_t next_due_ms(std::int64_t now_ms) const;
-  // The answer to the task's request. Without any answer it has failed, too.
+  // Reports the result of the task's request. A request without a response counts as failed.
   void sent(const Task& task, bool succeeded, std::int64_t now_ms);
 
   const Cluster& cluster() const { return cluster_; }

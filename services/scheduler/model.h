@@ -1,5 +1,5 @@
-// What scheduling looks at, boiled down from Pods and Nodes once, so that a cycle only compares
-// numbers. Plain values.
+// The scheduler's input, extracted from Pods and Nodes once, so that a cycle only compares numbers. Plain
+// values.
 #pragma once
 
 #include <cstdint>
@@ -43,8 +43,8 @@ class HostPorts {
   std::multiset<HostPort, Order> ports_;
 };
 
-// What plugins keep with a pod (Plugin::read_pod and Plugin::reserve): at most one value of each type. Copies
-// share the values.
+// The data that plugins store with a pod (Plugin::read_pod and Plugin::reserve): at most one value of each
+// type. Copies share the values.
 class Details {
  public:
   using Value = std::pair<const std::type_info*, std::shared_ptr<const void>>;

@@ -41,7 +41,7 @@
 
 namespace coxswain::scheduler {
 
-// What pre_filter and pre_score return.
+// The result of pre_filter and pre_score.
 struct Prepared {
   std::string fits_nowhere = {};  // only from pre_filter: why the pod fits no node, whatever the nodes are
   std::set<std::string> only_nodes = {};  // only from pre_filter: no others fit. Empty: any node may fit
@@ -68,7 +68,7 @@ struct Attempt {
 // All nodes have refused a pod.
 struct Refusals {
   std::size_t nodes = 0;
-  // Those that might fit if pods of lower priority left them.
+  // The nodes where the pod might fit if pods of lower priority were removed.
   std::vector<const NodeInfo*> helped_by_preemption = {};
   std::size_t start = 0;  // a random number: where to begin a search that ends before all nodes are seen
   // Asks all filters again why the pod does not fit the node. Empty: it fits. With a Trial (cluster.h), a
@@ -76,7 +76,7 @@ struct Refusals {
   std::function<std::vector<std::string>(const NodeInfo&)> ask = {};
 };
 
-// What post_filter returns.
+// The result of post_filter.
 struct PostFilterResult {
   std::string message = {};  // what to add to the message that the pod fits no node
   // The node where the pod will fit when its victims are gone. Other pods do not get this room, unless their
@@ -102,7 +102,7 @@ struct Write {
   std::string content_type = "application/json";
 };
 
-// What permit and pre_bind return. Without any of this, the pod goes on.
+// The result of permit and pre_bind. If no field is set, the pod proceeds.
 struct Answer {
   // Why the pod cannot have this node.
   std::string refused = {};
@@ -113,7 +113,7 @@ struct Answer {
   std::int64_t wait_ms = 0;
 };
 
-// A kind of objects.
+// A kind of API object that a plugin reads.
 struct Kind {
   std::string_view group, version, kind, plural;
   bool namespaced = true;
@@ -144,7 +144,7 @@ struct Plugin {
   // others between them.
   int order = 0;
 
-  // What the plugin reads besides pods and nodes. It finds the objects with Cluster::object<T>.
+  // The kinds that the plugin reads besides pods and nodes. It finds the objects with Cluster::object<T>.
   std::vector<Kind> kinds = {};
 
   // Adds to `info.details` what the plugin's other functions need, if the pod has any of it.
@@ -164,9 +164,9 @@ struct Plugin {
   // Appends why the pod does not fit the node, or nothing when it does.
   void (*filter)(const Attempt&, const NodeInfo&, std::vector<std::string>& reasons) = nullptr;
   // Needed if pre_filter looks at the pods on nodes. With a Trial (cluster.h), the scheduler asks filters
-  // thousands of times what would be if some pods moved, and the cluster is too large to be looked at again
-  // each time. So this brings the state of the filter up to date when a pod has come to a node (`sign` 1) or
-  // has left it (-1). If pre_filter has returned a state, this holds also with `skip`.
+  // thousands of times what would happen if some pods moved, and the cluster is too large to be looked at
+  // again each time. So this brings the state of the filter up to date when a pod has come to a node (`sign`
+  // 1) or has left it (-1). If pre_filter has returned a state, this holds also with `skip`.
   void (*pod_moved)(Attempt&, const PodInfo& pod, const NodeInfo&, int sign) = nullptr;
   // Might the node that the filter refused fit if pods of lower priority left it? Null: no.
   bool (*preemption_may_help)(const Attempt&, const NodeInfo&) = nullptr;
@@ -175,7 +175,7 @@ struct Plugin {
 
   Prepared (*pre_score)(const PodInfo&, const Cluster&, Nodes feasible) = nullptr;
   std::int64_t (*score)(const Attempt&, const NodeInfo&) = nullptr;
-  // Brings the scores of all nodes to 0..100. Null: they are already.
+  // Scales the scores of all nodes to 0..100. Leave it null if `score` already returns that range.
   void (*normalize)(std::span<std::int64_t> scores) = nullptr;
   std::int64_t weight = 1;  // of the score
 
@@ -192,7 +192,7 @@ struct Plugin {
 
 using Plugins = std::span<const Plugin>;
 
-// Those that are built in, sorted by `order`.
+// The built-in plugins, sorted by `order`.
 Plugins plugins();
 
 // Whether the change may help a pod that the plugin has refused.

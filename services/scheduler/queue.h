@@ -36,10 +36,10 @@ class Queue {
   void remove(const std::string& key);
   // The next pod to try. It is in no queue until one of the calls below.
   std::optional<Entry> pop(std::int64_t now_ms);
-  // It fits nowhere. There must have been no change of the cluster since pop().
+  // Queues a pod that fits on no node. There must have been no change of the cluster since pop().
   void add_unschedulable(Entry entry, std::vector<const Plugin*> refused_by, std::int64_t now_ms);
   void add_backoff(Entry entry, std::int64_t now_ms);  // a transient failure
-  // The pod need not wait for a change, if it waits for one.
+  // Retries an unschedulable pod without waiting for a cluster event.
   void try_again(const std::string& key, std::int64_t now_ms);
   // Tries those pods again that the change of the cluster may help.
   void on_change(const Change& change, std::int64_t now_ms);

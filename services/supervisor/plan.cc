@@ -36,7 +36,7 @@ Result<Wanted> parse_wanted(std::string text) {
       out.check.push_back(value);
     } else if (key == "listen") {
       if (out.listen.size() == kMaxSockets)
-        return make_error(ErrorCode::kInvalidArgument, "it has too many lines listen=");
+        return make_error(ErrorCode::kInvalidArgument, "it has too many listen= lines");
       out.listen.push_back(value);
     } else if (key == "log") {
       out.log = value;

@@ -1,4 +1,4 @@
-// What the supervisor decides about one daemon, as functions over values: no clock, process or file here.
+// The supervisor's decisions about one daemon, as functions over values: no clock, process or file here.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,7 @@
 
 namespace coxswain::supervisor {
 
-// What a file run/wanted/NAME says, in lines of KEY=VALUE. A change of the file restarts
-// the daemon.
+// The contents of a file run/wanted/NAME, in lines of KEY=VALUE. A change of the file restarts the daemon.
 //
 //   command=/path/of/api-server     the program, and a line for each of its arguments
 //   command=--data-dir
@@ -35,7 +34,7 @@ bool valid_name(std::string_view name);
 enum class Phase { kDown, kUp, kStopping };
 const char* to_string(Phase phase);
 
-// What has happened to one daemon so far. Times are of a clock that never goes back; 0 is "never".
+// The state and history of one daemon. Times come from a monotonic clock; 0 is "never".
 struct Life {
   Phase phase = Phase::kDown;
   std::int64_t since_ms = 0;     // in this phase
@@ -58,8 +57,8 @@ enum class Step { kNone, kStart, kTerminate, kKill, kForget };
 // Whether the daemon must be stopped because its checks have failed for kSilenceMs. Until the first one has
 // succeeded this is false: the daemon may still be reading its data.
 bool is_silent(const Life& life, std::int64_t now_ms);
-// What to do with the daemon now. `wanted`: its file is there; `changed`: the file differs from the one that
-// the daemon was started with.
+// Decides the next step for the daemon. `wanted`: its file is there; `changed`: the file differs from the one
+// that the daemon was started with.
 Step next_step(const Life& life, bool wanted, bool changed, std::int64_t now_ms);
 // When to call next_step() again if nothing happens before.
 std::int64_t next_time_ms(const Life& life, bool wanted);
@@ -71,7 +70,7 @@ void on_checked(Life& life, bool good, std::int64_t now_ms);
 // How long to wait from one check to the next. Each costs a process.
 std::int64_t check_every_ms(const Life& life);
 
-// The part of a daemon's log that tells why it stopped: the report of a crash with its stack, or else the
+// The part of a daemon's log that shows why it stopped: the report of a crash with its stack, or else the
 // last lines.
 std::string last_words(std::string_view log);
 

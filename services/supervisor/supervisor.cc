@@ -93,7 +93,7 @@ Result<Supervisor> Supervisor::open(const std::string& dir) {
       return make_error(ErrorCode::kIo, "cannot lock " + dir + "/supervisor.lock: " + std::strerror(errno));
     }
     if (now_ms() >= until)
-      return make_error(ErrorCode::kAlreadyExists, "another supervisor looks after " + dir);
+      return make_error(ErrorCode::kAlreadyExists, "another supervisor already manages " + dir);
     poll(nullptr, 0, 20);
   }
   const sigset_t stop_signals = block_stop_signals();

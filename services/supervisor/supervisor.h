@@ -25,9 +25,10 @@ namespace coxswain::supervisor {
 
 class Supervisor {
  public:
-  // Fails when another supervisor looks after this folder. SIGTERM and SIGINT wait for run() from then on.
+  // Fails when another supervisor already manages this folder. SIGTERM and SIGINT wait for run() from then
+  // on.
   static Result<Supervisor> open(const std::string& dir);
-  // Returns after SIGTERM or SIGINT. The daemons run on.
+  // Returns after SIGTERM or SIGINT. The daemons keep running.
   void run();
 
  private:

@@ -205,7 +205,7 @@ def test_misuse_is_refused(s):
         (["--store=etcd://127.0.0.1:1", "--etcd-prefix=x"], "--etcd-prefix"),
         (["--store=etcd://127.0.0.1:1", "--etcd-certfile=/a"], "belong together"),
         (["--store=etcd://127.0.0.1:1", "--etcd-cafile=/nowhere"], "/nowhere"),
-        (["--etcd-cafile=/a"], "go with --store=etcd://"),
+        (["--etcd-cafile=/a"], "require --store=etcd://"),
         (["--store=etcd://127.0.0.1:1", "--initial-cluster=1=127.0.0.1:1", "--member-id=1"], "built-in store"),
     ]:
         code, lines = s.run_once(*flags)

@@ -192,7 +192,7 @@ def test_the_way_out_of_a_lost_majority(s, group):
     before = tree(one.data / "store")
     said = run_coxctl(one, "store", "member", "force-alone", *data)
     equal(said.returncode, 1, "without --yes")
-    check("The price" in said.stdout and "is lost" in said.stdout and two.peer in said.stdout, f"what it costs: {said.stdout}")
+    check("The consequences" in said.stdout and "is lost" in said.stdout and two.peer in said.stdout, f"what it costs: {said.stdout}")
     term, index = map(int, re.search(r"ends with term (\d+), index (\d+)", said.stdout).groups())
     check(term > 1_000_000 > index >= int(status["appliedIndex"]), f"how to choose among members: {status} {said.stdout}")
     check("nothing was changed" in said.stderr, f"what it did: {said.stderr}")

@@ -107,7 +107,7 @@ class TypesWriter {
   }
 
  private:
-  // Schemas of one group version so that what a struct holds by value stands before it.
+  // Sorts the schemas of one group version, so that each struct comes after those that it holds by value.
   std::vector<const Schema*> ordered(const std::vector<const Schema*>& schemas) const {
     std::vector<const Schema*> out;
     std::set<const Schema*> done;
@@ -171,7 +171,7 @@ class TypesWriter {
     }
   }
 
-  // What the codec writes as apiVersion: for kinds, and for bodies of subresources (Binding, Scale,
+  // The apiVersion that the codec writes: for kinds, and for bodies of subresources (Binding, Scale,
   // Eviction), which belong to the group of their package's kinds.
   std::optional<std::string> api_version(const Schema& schema) const {
     const auto spell = [](const Resource& r) {

@@ -188,7 +188,7 @@ Schema read_schema(const std::string& name, const YAML::Node& node) {
   for (const auto& entry : node["properties"]) {
     const auto field_name = entry.first.as<std::string>();
     if (!seen.insert(field_name).second)
-      throw BadCatalogue{line_of(entry.first), "field '" + field_name + "' stands twice"};
+      throw BadCatalogue{line_of(entry.first), "field '" + field_name + "' appears twice"};
     schema.fields.push_back(read_field(field_name, entry.second));
   }
   if (const YAML::Node resource = node["x-resource"]) {
@@ -230,8 +230,8 @@ void check_keys(const Catalogue& catalogue) {
       for (const std::string& key : keys) {
         if (field.kind != Kind::kStruct || field.container != Container::kList ||
             !has_field(*catalogue.find(field.ref), key)) {
-          throw BadCatalogue{field.line, "key '" + key + "' is no field of the elements of " + schema.name +
-                                             "." + field.name};
+          throw BadCatalogue{field.line, "key '" + key + "' is not a field of the elements of " +
+                                             schema.name + "." + field.name};
         }
       }
     }
@@ -251,7 +251,7 @@ void check_numbers(const Catalogue& catalogue) {
     for (const Field& field : schema.fields) {
       if (field.protobuf != 0 && !seen.emplace(field.protobuf_inline, field.protobuf).second) {
         throw BadCatalogue{field.line, "protobuf number " + std::to_string(field.protobuf) +
-                                           " stands twice in " + schema.name};
+                                           " appears twice in " + schema.name};
       }
     }
   }
@@ -264,7 +264,7 @@ void check_resources(const Catalogue& catalogue) {
       const std::string where = resource.group + "/" + resource.version + "/";
       for (const std::string& name : {where + resource.plural, where + resource.kind}) {
         if (!seen.insert(name).second)
-          throw BadCatalogue{schema.line, "resource '" + name + "' stands twice"};
+          throw BadCatalogue{schema.line, "resource '" + name + "' appears twice"};
       }
     }
   }
@@ -289,7 +289,7 @@ Catalogue read_all(const YAML::Node& root) {
   for (std::size_t i = 0; i < catalogue.schemas.size(); ++i) {
     if (!catalogue.index.emplace(catalogue.schemas[i].name, i).second) {
       throw BadCatalogue{catalogue.schemas[i].line,
-                         "schema '" + catalogue.schemas[i].name + "' stands twice"};
+                         "schema '" + catalogue.schemas[i].name + "' appears twice"};
     }
   }
   resolve(catalogue, aliases);

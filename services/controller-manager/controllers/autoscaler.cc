@@ -58,7 +58,8 @@ class Autoscalers {
       memories_.erase(key);
       return Requeue::none();
     }
-    // Its own status wakes it, too. That must not make it read the metrics more often.
+    // The autoscaler's own status updates also trigger a reconciliation. That must not make it read the
+    // metrics more often.
     Memory memory = memory_of(key, scaler->metadata.uid);
     const std::uint64_t spec = fnv1a_64(json::write(to_json(scaler->spec)));
     const std::int64_t due_ms = memory.looked_ms + (spec == memory.spec ? kScalerPeriodMs : kChangedScalerMs);
@@ -208,8 +209,8 @@ class Autoscalers {
     return readings;
   }
 
-  // The status of the target changes often, which is no reason to give up. Other replicas, which a user may
-  // have set meanwhile, are one.
+  // The status of the target changes often, which is no reason to give up. It gives up when a user has
+  // changed the replicas meanwhile.
   api::ApiResult<json::Value> write_scale(const std::string& path, const json::Value& read,
                                           std::int32_t replicas) {
     json::Value wanted = read;

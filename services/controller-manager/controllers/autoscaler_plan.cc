@@ -25,7 +25,7 @@ void put_condition(ScalingPlan& plan, const char* type, bool holds, const std::s
   (known == all.end() ? all.emplace_back() : *known) = std::move(condition);
 }
 
-// Gives their times to the conditions that put_condition() has made.
+// Sets the times of the conditions that put_condition() has created.
 void date_conditions(ScalingPlan& plan, const Scaler& scaler, std::int64_t now_unix_ms) {
   auto dated = scaler.status.conditions;
   for (const auto& condition : plan.status.conditions) set_condition(dated, condition, now_unix_ms);
@@ -100,7 +100,7 @@ std::int64_t stabilized(const Scaler& scaler, std::int64_t replicas, std::int64_
   return scaler.spec.behavior ? std::clamp(replicas, lowest, highest) : highest;
 }
 
-// How far the policies allow to go in one direction now.
+// How far the policies allow scaling in one direction now.
 std::int64_t rate_limit(const Scaler& scaler, bool up, std::int64_t replicas, std::int64_t now_ms,
                         const std::vector<ScalingHistory::Entry>& changes) {
   const scaling::HPAScalingRules* rules = rules_of(scaler, up);

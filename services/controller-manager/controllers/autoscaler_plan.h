@@ -11,10 +11,10 @@
 
 namespace coxswain::controllers {
 
-// Each one costs a request and a pass over the pods. Those behind them count as failed.
+// Each metric costs a request and a pass over the pods. Metrics beyond this limit count as failed.
 inline constexpr std::size_t kMostScalerMetrics = 64;
 
-// What the controller remembers of one autoscaler. Without it, the present number of replicas counts as a
+// The scaling history of one autoscaler. Without it, the current number of replicas counts as a
 // recommendation, so a controller that has restarted scales down later, and never sooner.
 struct ScalingHistory {
   struct Entry {
@@ -27,7 +27,7 @@ struct ScalingHistory {
 
 struct ScalerObservation {
   ScaleTarget target;
-  // Why the pods of the target are not known; an empty reason: they are.
+  // Why the pods of the target are not known; the reason is empty if they are known.
   PlannedEvent problem_with_pods;
   std::vector<Result<MetricReading, std::string>> readings;  // in the order of spec.metrics
   std::int64_t now_ms = 0;
@@ -47,7 +47,7 @@ bool needs_metrics(const scaling::HorizontalPodAutoscaler& scaler, std::int32_t 
 
 ScalingPlan plan_scaling(const scaling::HorizontalPodAutoscaler& scaler, const ScalerObservation& seen,
                          ScalingHistory history);
-// When the Scale of the target cannot be read.
+// The plan for when the Scale of the target cannot be read.
 ScalingPlan plan_without_scale(const scaling::HorizontalPodAutoscaler& scaler, const std::string& error,
                                ScalingHistory history, std::int64_t now_unix_ms);
 // Completes a plan whose replicas differ from those of the target. `error` is "" when they have been written.

@@ -117,7 +117,7 @@ Result<PodGroups, std::string> group_pods(const PodsGoal& goal, const MetricRead
   return groups;
 }
 
-// Pods without a number get the one that speaks most against the change.
+// Pods without a metric get the value that weighs most against the change.
 std::int32_t replicas_for_groups(const PodsGoal& goal, const PodGroups& groups, std::int32_t replicas,
                                  const Tolerance& tolerance) {
   const double ratio = groups.measured.level(goal) / goal.target;
@@ -136,7 +136,7 @@ std::int32_t replicas_for_groups(const PodsGoal& goal, const PodGroups& groups, 
   return careful > 1 ? std::max(wanted, replicas) : std::min(wanted, replicas);
 }
 
-// What the metrics of all types have in common.
+// The calculation that all metric types share.
 struct Proposer {
   const MetricReading& reading;
   const ScaleTarget& target;

@@ -17,7 +17,7 @@ namespace coxswain::controllers {
 
 namespace scaling = api::autoscaling::v2;
 
-// What an autoscaler reads of a pod.
+// The fields of a pod that an autoscaler reads.
 struct ScaledPod {
   using Requests = std::map<std::string, double>;  // by resource
   std::string name;
@@ -31,7 +31,7 @@ struct ScaledPod {
 };
 ScaledPod read_scaled_pod(const json::Value& pod);
 
-// What a metrics API has said about one metric.
+// The response of a metrics API for one metric.
 struct MetricReading {
   struct OfPod {
     double value = 0;
@@ -43,8 +43,8 @@ struct MetricReading {
 
 // The object whose replicas are changed.
 struct ScaleTarget {
-  std::int32_t replicas = 0;          // that it wants
-  std::int32_t present_replicas = 0;  // that it has
+  std::int32_t replicas = 0;          // desired
+  std::int32_t present_replicas = 0;  // current
   std::vector<ScaledPod> pods;
 };
 
@@ -65,7 +65,7 @@ Result<Proposal, std::string> propose_replicas(const scaling::MetricSpec& metric
                                                const MetricReading& reading, const ScaleTarget& target,
                                                const Tolerance& tolerance, std::int64_t now_unix_ms);
 
-// Of a quantity such as "250m"; nullopt: it is none.
+// Parses a quantity such as "250m"; nullopt: it is not valid.
 std::optional<double> thousandths_of(const std::string& quantity);
 // Rounded up, and between 0 and the most that a Scale can have.
 std::int32_t whole_replicas(double replicas);

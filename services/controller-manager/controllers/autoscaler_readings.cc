@@ -18,7 +18,7 @@ api::ApiResult<std::string> path_part(const std::string& name) {
   return url_encode(name);
 }
 
-// In the version that `object` names, or else in the preferred one.
+// Finds the kind in the version that `object` names, or else in the preferred one.
 api::ApiResult<const client::ServedKind*> kind_of_reference(
     const client::ServedKinds& served, const scaling::CrossVersionObjectReference& object) {
   const api::GroupVersion wanted = api::split_api_version(object.apiVersion);
@@ -55,7 +55,7 @@ api::ApiResult<std::string> custom_metric_path(const client::ServedKinds& served
          name + client::make_query({{"labelSelector", pods}, {"metricLabelSelector", labels}});
 }
 
-// Of a Duration of Go, such as "1m0.5s". Parts of a second are dropped, as in the time stamp beside it.
+// Parses a Go duration, such as "1m0.5s". Parts of a second are dropped, as in the time stamp beside it.
 std::int64_t window_ms_of(const std::string& text) {
   const std::size_t dot = text.find('.');
   if (dot == std::string::npos) return parse_duration_ms(text).value_or(0);
@@ -133,7 +133,7 @@ Result<MetricReading, std::string> read_metric(const scaling::MetricSpec& metric
     const json::Value* given = item.find("value");
     const std::optional<double> value = thousandths_of(
         given != nullptr && given->is_number() ? json::write(*given) : item.get_string("value"));
-    if (!value) return std::string("the metrics API returned a value that is no quantity");
+    if (!value) return std::string("the metrics API returned a value that is not a valid quantity");
     reading.total += *value;
     if (metric.type == "Pods") reading.pods[item.get_string_path({"describedObject", "name"})].value = *value;
   }

@@ -1,4 +1,4 @@
-// Where the metrics of a HorizontalPodAutoscaler are in the API, and what the answers mean. Pure.
+// Builds the API paths for the metrics of a HorizontalPodAutoscaler, and parses the responses. Pure.
 //
 // The controller may read everything, and any user of a namespace writes the names that become parts of these
 // paths. So every path stays in the namespace of the autoscaler.
@@ -15,7 +15,7 @@ namespace coxswain::controllers {
 api::ApiResult<std::string> scale_path(const client::ServedKinds& served, const std::string& ns,
                                        const scaling::CrossVersionObjectReference& target);
 
-// With its query. `pods` is the label selector of the scaled pods.
+// The path of the metric, including the query. `pods` is the label selector of the scaled pods.
 api::ApiResult<std::string> metric_path(const client::ServedKinds& served, const std::string& ns,
                                         const std::string& pods, const scaling::MetricSpec& metric);
 

@@ -14,7 +14,7 @@ namespace {
 
 using api::certificates::v1::CertificateSigningRequest;
 
-// Of a Node: the hash of the public key that it has joined with.
+// A Node annotation: the hash of the public key that it has joined with.
 constexpr const char* kJoinKeyAnnotation = "coxswain.io/join-key";
 constexpr client::ResourceInfo kTokenSecrets{"", "v1", "Secret", "secrets", true};
 
@@ -53,10 +53,9 @@ class CertificateApprover {
       const api::ApiResult<bool> counted = count_node(token, name);
       if (!counted.ok()) return ignore_not_found(counted.error());
       if (!*counted)
-        return decide(
-            request, "Denied", "TokenUsedUp",
-            "the token has made all the nodes that it may: make a new one with `coxctl node token`, "
-            "and add --nodes for several machines");
+        return decide(request, "Denied", "TokenUsedUp",
+                      "the token has reached its node limit: create a new one with `coxctl node token`, "
+                      "and add --nodes for several machines");
       const Value metadata =
           Value::object({{"name", name}, {"annotations", Value::object({{kJoinKeyAnnotation, key_hash}})}});
       node = context_.client.create_json(nodes, "", Value::object({{"metadata", metadata}}));

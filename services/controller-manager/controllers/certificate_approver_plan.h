@@ -1,4 +1,5 @@
-// Which CertificateSigningRequests of nodes are approved without an administrator (decision 0031). Pure.
+// Decides which CertificateSigningRequests of nodes are approved without an administrator (decision 0031).
+// Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 namespace coxswain::controllers {
 
 struct AskedCertificate {
-  std::string user;  // who asks
+  std::string user;  // the requester
   std::vector<std::string> groups;
   std::string signer;
   std::vector<std::string> usages;
@@ -33,8 +34,8 @@ std::optional<Approval> plan_approval(const AskedCertificate& asked);
 // The name of the Secret of the bootstrap token with this user. Empty: it is not the user of a token.
 std::string token_secret_of(const std::string& user);
 
-// How many nodes a token has left when it has made `node`. `left` and `last_node` are its annotations.
-// nullopt: it may not make this node.
+// How many more nodes may join with a token after `node`. `left` and `last_node` are its annotations.
+// nullopt: this node may not join.
 std::optional<std::int64_t> nodes_left_after(const std::string& node, const std::string& left,
                                              const std::string& last_node);
 

@@ -1,5 +1,5 @@
-// Which certificate an approved CertificateSigningRequest gets. Pure.
-// Source: Kubernetes documentation, "Kubernetes signers".
+// Decides which certificate an approved CertificateSigningRequest gets. Pure. Source: Kubernetes
+// documentation, "Kubernetes signers".
 #pragma once
 
 #include <cstdint>

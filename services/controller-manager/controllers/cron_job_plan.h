@@ -1,4 +1,4 @@
-// What a CronJob does next; pure.
+// Plans the next actions for a CronJob; pure.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ using JobPointer = std::shared_ptr<const api::batch::v1::Job>;
 
 struct CronJobInput {
   const api::batch::v1::CronJob& cron_job;
-  const std::vector<JobPointer>& jobs;  // those that it controls
+  const std::vector<JobPointer>& jobs;  // the Jobs that it controls
   const TextSet& gone;                  // uids in status.active whose Jobs do not exist any more
   const api::TimeZone* zone;            // null: this machine does not know spec.timeZone
   std::int64_t now_unix_ms;

@@ -102,7 +102,7 @@ ReconcileResult DaemonSets::apply(const DaemonSet& set, const DaemonPlacement& p
 }
 
 ReconcileResult DaemonSets::sync(const std::string& key, const DaemonSet& set, const Revisions& revisions) {
-  // Before the pods are read: a pod that arrives in between is counted at the next round.
+  // Checked before the pods are read: a pod that arrives in between is counted at the next round.
   const bool settled = control_.settled(key);
   const auto claimed = claim(context_.client, set, pods_);
   if (!claimed.ok()) return ignore_not_found(claimed.error());

@@ -1,5 +1,5 @@
-// What a DaemonSet does next; pure. One call looks at the nodes and the pods, and says what to write now. The
-// effects show up as changes and lead to the next call.
+// Plans the next actions for a DaemonSet; pure. One call looks at the nodes and the pods, and says what to
+// write now. The effects show up as changes and lead to the next call.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ class DaemonPlacement {
   DaemonNode on(const api::core::v1::Node& node) const;
   // True: the node affinity is too large to evaluate. Existing pods stay, and no node gets a new one.
   bool is_too_large() const { return is_too_large_; }
-  // Those of the template, and the ones that all pods of DaemonSets have.
+  // The template's tolerations, plus those that every DaemonSet pod gets.
   const std::vector<api::core::v1::Toleration>& tolerations() const { return tolerations_; }
 
  private:

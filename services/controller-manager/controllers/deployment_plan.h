@@ -1,5 +1,5 @@
-// What a Deployment does next; pure. One call looks at the deployment and its ReplicaSets and says
-// every write to make now; their effects show up as changes and lead to the next call.
+// Plans the next actions for a Deployment; pure. One call looks at the deployment and its ReplicaSets and
+// returns every write to make now; their effects show up as changes and lead to the next call.
 #pragma once
 
 #include <cstdint>
@@ -65,7 +65,7 @@ RollingLimits rolling_limits(const Deployment& deployment);
 // Stable for a template and a collision count; in the alphabet of generated names.
 std::string template_hash(const api::core::v1::PodTemplateSpec& pod_template,
                           std::optional<std::int32_t> collisions);
-// Without the hash label, as the deployment wrote it.
+// The template without the hash label, as the deployment wrote it.
 json::Value comparable_template(const api::core::v1::PodTemplateSpec& pod_template);
 std::int64_t revision_of(const std::map<std::string, std::string>& annotations);
 

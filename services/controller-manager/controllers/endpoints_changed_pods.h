@@ -19,7 +19,7 @@ class ChangedPods {
 
   // `services` gets the keys of the Services.
   ChangedPods(Context& context, Controller& services);
-  // Before the pod's key is enqueued. Never waits.
+  // Call it before the pod's key is enqueued. Never waits.
   void remember(const client::Change<PodView>& change);
   ReconcileResult reconcile(const std::string& key);
 

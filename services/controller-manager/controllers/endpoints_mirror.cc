@@ -32,7 +32,7 @@ class Subsets {
     }
   }
 
-  // One for the ports that the same subsets have.
+  // Returns one group for each set of ports that appear in the same subsets.
   std::vector<EndpointGroup> groups() const {
     std::map<Indexes, std::vector<EndpointPort>> ports;
     if (!without_ports_.empty()) ports[without_ports_];

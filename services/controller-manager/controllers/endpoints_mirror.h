@@ -10,9 +10,9 @@ namespace coxswain::controllers {
 
 inline constexpr std::string_view kMirroredBy = "endpointslicemirroring-controller.k8s.io";
 
-// What is mirrored of one object: the first endpoints of a subset, as in Kubernetes, and the first subsets,
-// after those with the same ports were put together. Each one becomes a slice of its own, so a list of 3,000
-// ports would cost as many writes.
+// The limits for mirroring one object: the first endpoints of a subset, as in Kubernetes, and the first
+// subsets, after those with the same ports were put together. Each one becomes a slice of its own, so a list
+// of 3,000 ports would cost as many writes.
 inline constexpr std::size_t kMaxMirroredEndpoints = 1000;
 inline constexpr std::size_t kMaxMirroredSubsets = 100;
 
@@ -21,8 +21,8 @@ inline constexpr std::size_t kMaxMirroredSubsets = 100;
 // this number times its addresses, or kMaxMirroredEndpoints if that is more.
 inline constexpr std::size_t kMaxCopies = 4;
 
-// False for those that ask not to be (label endpointslice.kubernetes.io/skip-mirror: "true"), for locks of
-// old leader elections, and for those that Coxswain itself writes.
+// False for Endpoints that opt out (label endpointslice.kubernetes.io/skip-mirror: "true"), for locks of old
+// leader elections, and for those that Coxswain itself writes.
 bool wants_mirror(const Endpoints& endpoints);
 
 // `existing` are the slices that mirror these Endpoints already.

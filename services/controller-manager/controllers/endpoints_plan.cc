@@ -91,7 +91,7 @@ std::string port_key(const std::vector<EndpointPort>& ports) {
   return out;
 }
 
-// The first one that a slice of IPv4 addresses may have; empty: there is none. A pod with the network of its
+// The pod's first address that is valid in an IPv4 slice; empty: there is none. A pod with the network of its
 // node has the addresses of the node.
 std::string address_of(const PodView& pod) {
   const auto fits = [](const std::string& ip) {
@@ -149,7 +149,7 @@ EndpointSlice new_slice(const Service& service, const std::vector<EndpointPort>&
   return slice;
 }
 
-// What identifies an endpoint across rounds.
+// The key that identifies an endpoint across rounds.
 std::string identity(const Endpoint& endpoint) {
   return (endpoint.targetRef ? endpoint.targetRef->uid : std::string()) + "|" +
          (endpoint.addresses.empty() ? std::string() : endpoint.addresses.front());

@@ -1,4 +1,4 @@
-// Which addresses stand behind a Service, and how they are laid out in EndpointSlices; pure.
+// Computes the endpoints of a Service, and distributes them over EndpointSlices; pure.
 #pragma once
 
 #include <string>

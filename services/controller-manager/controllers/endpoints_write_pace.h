@@ -25,7 +25,7 @@ class WritePace {
   static constexpr std::int64_t kObjectUs = 1'000;
   static constexpr std::int64_t kEndpointUs = 100;
 
-  // How long what belongs to `key` has to wait; 0: it may be written now.
+  // How long writes for `key` have to wait; 0: they may be sent now.
   std::int64_t wait_ms(const std::string& key, std::int64_t now_ms);
   void add(const std::string& key, const Written& written, std::int64_t now_ms);
   std::size_t size() const { return until_us_.size(); }  // keys that have to wait

@@ -1,5 +1,5 @@
-// Deletes what has lost its owners; carries out foreground and orphan deletion. Watches the metadata
-// of every deletable kind that the server serves.
+// Deletes objects whose owners are gone; carries out foreground and orphan deletion. Watches the metadata of
+// every deletable kind that the server serves.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -113,7 +113,7 @@ class Feed : public client::ReflectorSink {
   const int index_;
   const ServedKind resource_;
   client::Reflector reflector_;
-  // Of the reflector's calls only:
+  // Used only in the reflector's callbacks:
   TextSet seen_;                // during a list
   TextMap<std::string> known_;  // the uid of each object, by "namespace/name"
   bool replacing_ = false;

@@ -5,9 +5,9 @@
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::size_t kMostLinks = 1'000;  // that a search for a circle follows
+constexpr std::size_t kMostLinks = 1'000;  // that cycle detection follows
 
-// Whether a change of the object is no reason to judge it, or others, again.
+// Whether two versions of an object have the same relations, so that nothing has to be judged again.
 bool same_relations(const GraphObject& a, const GraphObject& b) {
   return a.deleting == b.deleting && a.foreground == b.foreground && a.orphan == b.orphan && a.ns == b.ns &&
          a.owners == b.owners;
@@ -77,7 +77,8 @@ std::vector<std::string> GarbageGraph::erase(const std::string& uid) {
   return affected;
 }
 
-// An owner is in the namespace of its dependent, or in none. An object of another namespace is no owner.
+// An owner is in the namespace of its dependent, or in none. An object of another namespace cannot be its
+// owner.
 bool GarbageGraph::is_owner_of(const GraphObject& owner, const GraphObject& object) const {
   return owner.ns.empty() || owner.ns == object.ns;
 }

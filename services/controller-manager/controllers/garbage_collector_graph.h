@@ -1,4 +1,4 @@
-// Which object owns which in the cluster, and what follows from it; pure. Not thread-safe.
+// The ownership graph of the cluster's objects, and the garbage collector's decisions; pure. Not thread-safe.
 #pragma once
 
 #include <cstdint>

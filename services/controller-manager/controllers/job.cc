@@ -25,8 +25,7 @@ constexpr const char* kComponent = "job-controller";
 constexpr std::int64_t kPauseForPodMs = 2;
 constexpr std::int64_t kLongestPauseMs = 1'000;
 
-// What the controller knows of a Job before the informers show it. Only one worker at a time works on a
-// Job.
+// The state of a Job that the informers do not show yet. Only one worker at a time works on a Job.
 struct Memory {
   std::string key;
   std::string uid;
@@ -196,7 +195,7 @@ ReconcileResult Jobs::reconcile(const std::string& key) {
   if (shown == OwnWrites::Shown::kNever) forget(key);
   const std::shared_ptr<Memory> memory = memory_of(key, job->metadata.uid);
   if (now_ms < memory->not_before_ms) return Requeue::after(memory->not_before_ms - now_ms);
-  // Before the pods are read: a pod that arrives in between is counted at the next round.
+  // Checked before the pods are read: a pod that arrives in between is counted at the next round.
   const bool settled = control_.settled(key);
   const auto claimed = claim(context_.client, claimant(*job), pods_, kJobFinalizer, claimable_for_job);
   if (!claimed.ok()) return ignore_not_found(claimed.error());

@@ -1,4 +1,4 @@
-// What a Job does next; pure.
+// Plans the next actions for a Job; pure.
 //
 // Each pod of a Job has a finalizer until the Job has counted it, so that none is counted twice or never:
 //
@@ -39,7 +39,7 @@ struct JobInput {
 
 struct NewJobPod {
   std::int32_t index = -1;  // of an Indexed Job
-  // Of earlier pods with this index; for backoffLimitPerIndex.
+  // The failures of earlier pods with this index; for backoffLimitPerIndex.
   std::int32_t failures = 0;
   std::int32_t ignored_failures = 0;
 };
@@ -55,7 +55,7 @@ struct JobPlan {
   std::vector<PodPointer> remove;
   bool remove_uncounted = false;  // they are not needed any more, and do not count as failed
   std::vector<NewJobPod> create;
-  // To write when the pods above are deleted. The new ones must be added to `active`.
+  // The status to write after the pods above are deleted. The new pods must be added to `active`.
   api::batch::v1::JobStatus status;
   std::vector<PodPointer> release;  // which lose their finalizer as soon as the status is written
   bool more = false;                // there are more of them: the next round goes on

@@ -7,7 +7,7 @@
 
 namespace coxswain::controllers {
 
-// What all pods of the Job have in common.
+// The template that all pods of the Job share.
 json::Value job_pod_template(const api::batch::v1::Job& job);
 
 // Gives a pod of an Indexed Job its index, and a name that has it. Others stay as they are.

@@ -22,7 +22,7 @@ struct Failure {
 // The first rule that fits a failed pod decides. Without one, the failure counts.
 Failure judge_failure(const api::batch::v1::Job& job, const PodView& pod);
 
-// What the condition says when a rule is met by the indexes that have succeeded.
+// Returns the condition's message if the succeeded indexes satisfy a rule.
 std::optional<std::string> early_success(const api::batch::v1::Job& job,
                                          const std::vector<api::IndexRange>& succeeded);
 

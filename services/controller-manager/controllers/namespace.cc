@@ -1,4 +1,4 @@
-// Empties a namespace that is being deleted, says what holds it up, then lets it go.
+// Empties a namespace that is being deleted, reports what blocks the deletion, and then finalizes it.
 #include <algorithm>
 #include <map>
 #include <mutex>
@@ -46,11 +46,11 @@ struct PodsSeen {
   bool operator==(const PodsSeen&) const = default;
 };
 
-// What earlier rounds have found out about a namespace. It only saves requests, so it may be lost.
+// The findings of earlier rounds for one namespace. This cache only saves requests, so it may be lost.
 struct Progress {
   std::string uid;
   EmptyResources known_empty = {};
-  // What the informer showed before the last round, if that round could only wait for deleted pods.
+  // The pods that the informer showed before the last round, if that round could only wait for deleted pods.
   std::optional<PodsSeen> waits_for = {};
   std::int64_t pause_ms = 0;  // after the last round
 };

@@ -139,7 +139,7 @@ struct Round {
       }
       return true;
     });
-    // Most objects are gone at once: what is still there is what has to be waited for.
+    // Most objects are gone at once: the controller waits only for those that remain.
     if (listed.ok() && removed && !content.unfinished) {
       left = {};
       listed = list(resource, [&](const client::ListPage& page) {

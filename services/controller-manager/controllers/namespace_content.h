@@ -1,4 +1,4 @@
-// Deletes what is in a namespace that goes away: its pods first, and everything else when they are gone, so
+// Deletes the contents of a terminating namespace: its pods first, and everything else when they are gone, so
 // that a pod keeps its configuration, secrets and network rules while it shuts down.
 #pragma once
 
@@ -13,8 +13,8 @@
 
 namespace coxswain::controllers {
 
-// What is left after one round, for people to read. The users of the namespace decide how much it is, so only
-// the first finalizers and failures are kept.
+// The content that remains after one round, for status messages. The users of the namespace decide how much
+// it is, so only the first finalizers and failures are kept.
 struct NamespaceContent {
   static constexpr std::size_t kMaxFinalizers = 50;
   static constexpr std::size_t kMaxFailures = 10;

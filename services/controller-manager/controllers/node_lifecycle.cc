@@ -1,5 +1,5 @@
-// Watches the nodes' signs of life, taints those that are lost or under pressure, and evicts pods that
-// do not tolerate it.
+// Watches the nodes' heartbeats, taints those that are lost or under pressure, and evicts pods that do not
+// tolerate it.
 #include <algorithm>
 
 #include "api/types/coordination_v1.h"

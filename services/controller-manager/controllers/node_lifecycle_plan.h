@@ -1,4 +1,4 @@
-// When a node counts as lost, which taints follow, and which pods must leave it; pure.
+// Decides when a node counts as lost, which taints follow, and which pods must leave it; pure.
 #pragma once
 
 #include <optional>

@@ -15,7 +15,8 @@ api::Quantity quantity(const std::string& text) {
   return parsed.ok() ? *parsed : api::Quantity();
 }
 
-// Also of a volume that the claim names. Quotas count the claim for its own StorageClass and size.
+// This check also applies to a volume that the claim names. Quotas count the claim for its own StorageClass
+// and size.
 bool satisfies(const VolumeView& volume, const ClaimView& claim) {
   const auto allows = [&](const std::string& mode) {
     return std::find(volume.access_modes.begin(), volume.access_modes.end(), mode) !=

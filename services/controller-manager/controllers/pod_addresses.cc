@@ -75,7 +75,7 @@ std::string published_ports(const PodView& pod) {
   return join(out, ",");
 }
 
-// To leave out only some labels would make the pod match selectors that exclude it.
+// Leaving out only some labels would make the pod match selectors that exclude it.
 bool labels_can_be_published(const PodView& pod) {
   std::size_t bytes = 0;
   for (const auto& [key, value] : pod.metadata.labels) bytes += key.size() + value.size();

@@ -126,7 +126,7 @@ class PodCollector {
   Context& context_;
   const client::Lister<Node>& nodes_;
   const client::Lister<PodView>& pods_;
-  // Of the only worker.
+  // Used only by the single worker.
   std::map<std::string, std::int64_t> missing_since_ms_;
   std::map<std::string, bool> gone_;  // nodes that were asked for since the last look
   Turns<Due> due_;

@@ -55,7 +55,7 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
     failures_.forget(key);
     return Requeue::none();
   }
-  // Before the pods are read: a pod that arrives in between is counted at the next round.
+  // Checked before the pods are read: a pod that arrives in between is counted at the next round.
   const bool settled = control_.settled(key);
   Claimant owner = claimant(*set);
   owner.resource = sets_.kind;

@@ -1,4 +1,4 @@
-// What a ReplicaSet does next; pure.
+// Plans the next actions for a ReplicaSet; pure.
 #pragma once
 
 #include <cstdint>

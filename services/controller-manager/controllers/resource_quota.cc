@@ -1,5 +1,5 @@
-// Counts what the objects of a namespace use of its ResourceQuotas. The api-server keeps these numbers with
-// each write, so this controller counts only new and changed quotas, and all of them every few minutes.
+// Counts the usage of a namespace's ResourceQuotas. The api-server updates these numbers with each write, so
+// this controller counts only new and changed quotas, and all of them every few minutes.
 #include <algorithm>
 
 #include "libs/client/discovery.h"

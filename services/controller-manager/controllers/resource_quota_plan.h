@@ -1,4 +1,4 @@
-// Counts what the objects of a namespace use of a ResourceQuota. Pure.
+// Computes the usage of a ResourceQuota from the objects in its namespace. Pure.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,7 @@ class QuotaSum {
   // Whether it limits the number of objects of a kind that has never been counted.
   bool lacks_count() const;
 
-  // The new status of the quota. What is not counted now stays as it was.
+  // The new status of the quota. Resources that were not counted keep their values.
   json::Value status() const;
 
  private:

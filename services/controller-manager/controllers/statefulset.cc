@@ -167,7 +167,7 @@ ReconcileResult StatefulSets::count_only(const StatefulSet& set) {
 
 ReconcileResult StatefulSets::sync(const std::string& key, const StatefulSet& set,
                                    const Revisions& revisions) {
-  // Before the pods are read: a pod that arrives in between is counted at the next round.
+  // Checked before the pods are read: a pod that arrives in between is counted at the next round.
   const bool settled = control_.settled(key);
   Claimant owner = claimant(set);
   owner.accepts = [](std::string_view name, std::string_view pod) { return ordinal_of(name, pod) >= 0; };

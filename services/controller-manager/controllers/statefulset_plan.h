@@ -1,5 +1,5 @@
-// What a StatefulSet does next; pure. Its pods are numbered, and each one is replaced by a pod of the same
-// name.
+// Plans the next actions for a StatefulSet; pure. Its pods are numbered, and each one is replaced by a pod of
+// the same name.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Deletes bootstrap tokens, with which new nodes join the cluster, when their time is over.
+// Deletes bootstrap tokens, with which new nodes join the cluster, when they expire.
 #include "libs/common/base/strings.h"
 #include "libs/common/log/log.h"
 #include "libs/controllers/builder.h"
@@ -12,7 +12,7 @@ namespace {
 const client::ReflectorOptions kTokens{.ns = "kube-system",
                                        .field_selector = "type=bootstrap.kubernetes.io/token"};
 
-// Of the Secret, without the token itself.
+// A view of a bootstrap token's Secret, without the token itself.
 struct BootstrapToken {
   static constexpr std::string_view kGroup = "";
   static constexpr std::string_view kVersion = "v1";
@@ -43,7 +43,7 @@ class TokenCleaner {
     if (parse_rfc3339(token->expiration, &expires_ms) && expires_ms > now_ms) {
       return Requeue::after(expires_ms - now_ms);
     }
-    // A token that was just prolonged has another version, and stays.
+    // A token that was just extended has another version, and stays.
     const auto removed = remove_if_unchanged(context_.client, *token);
     if (!removed.ok()) return ignore_not_found(removed.error());
     log_info("expired bootstrap token deleted", {{"secret", key}});

@@ -1,4 +1,4 @@
-// What controllers read of PersistentVolumeClaims, PersistentVolumes and StorageClasses.
+// The controllers' views of PersistentVolumeClaims, PersistentVolumes and StorageClasses.
 #pragma once
 
 #include <string>

@@ -125,7 +125,7 @@ std::optional<Rejection> not_ipv4(const PodRoom& room) {
     in_addr address{};
     if (::inet_pton(AF_INET, port.ip.c_str(), &address) == 1) continue;
     return predicate_failed(
-        "NodePorts", "the hostIP " + port.ip + " is not an IPv4 address, and host ports have no others");
+        "NodePorts", "the hostIP " + port.ip + " is not an IPv4 address, and host ports support only IPv4");
   }
   return std::nullopt;
 }
@@ -142,7 +142,7 @@ std::optional<Rejection> too_many_ports(const PodRoom& room, const std::map<std:
   for (const auto& [uid, other] : others) sum += other.forwarded_ports;
   if (sum <= kMostHostPortsOfNode) return std::nullopt;
   return predicate_failed("NodePorts", "the pods of this node would have " + std::to_string(sum) +
-                                           " host ports, and a node has " +
+                                           " host ports, and the limit is " +
                                            std::to_string(kMostHostPortsOfNode) +
                                            ": use a Service, or hostNetwork");
 }
@@ -240,7 +240,7 @@ std::optional<Rejection> takes_daemon_port(const v1::Pod& pod, const std::set<st
     if (!daemon_ports.contains(static_cast<std::uint16_t>(port.port))) continue;
     return predicate_failed("NodePorts",
                             "host port " + std::to_string(port.port) +
-                                " is kept for the cluster's own daemons: choose another hostPort");
+                                " is reserved for the cluster's own daemons: choose another hostPort");
   }
   return std::nullopt;
 }

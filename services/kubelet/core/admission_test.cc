@@ -81,7 +81,7 @@ const std::vector<Row>& rows() {
        R"({"initContainers":[{"name":"i","ports":[{"containerPort":80,"hostPort":80}]}]})", "", ""},
       {"port of another address", port(R"(,"hostIP":"10.0.0.2")"), "", ""},
       {"port of an IPv6 address", port(R"(,"hostIP":"::")"), "NodePorts",
-       "Predicate NodePorts failed: the hostIP :: is not an IPv4 address, and host ports have no others"},
+       "Predicate NodePorts failed: the hostIP :: is not an IPv4 address, and host ports support only IPv4"},
       {"port of another protocol", port(R"(,"protocol":"UDP")"), "", ""},
       {"system", R"({"os":{"name":"windows"}})", "PodOSNotSupported",
        "Failed to admit pod as the OS field doesn't match node OS"},
@@ -126,9 +126,10 @@ TEST_CASE("host ports of the node's daemons are refused, and those of Services a
   const auto why = takes_daemon_port(with_port(R"("hostPort":6443,"hostIP":"10.0.0.1")"), daemons);
   REQUIRE(why);
   CHECK(why->reason == "NodePorts");
-  CHECK(why->message ==
-        "Predicate NodePorts failed: host port 6443 is kept for the cluster's own daemons: choose another "
-        "hostPort");
+  CHECK(
+      why->message ==
+      "Predicate NodePorts failed: host port 6443 is reserved for the cluster's own daemons: choose another "
+      "hostPort");
   CHECK_FALSE(takes_daemon_port(with_port(R"("hostPort":6444)"), daemons));
   CHECK(takes_daemon_port(with_port(R"("hostPort":10053,"protocol":"UDP")"), api::kDaemonPorts));
   CHECK_FALSE(takes_daemon_port(with_port(R"("hostPort":6443)", R"("hostNetwork":true,)"), daemons));
@@ -265,7 +266,7 @@ TEST_CASE("host ports have a limit for a pod and for a node, but not in the netw
   CHECK(message(why_rejected(pod_with_ports(1000, 64), node(), others)) == "");
   others["2"] = room_of(pod_with_ports(3000, 65));
   CHECK(message(why_rejected(pod_with_ports(1000, 64), node(), others)) ==
-        "Predicate NodePorts failed: the pods of this node would have 257 host ports, and a node has 256: "
+        "Predicate NodePorts failed: the pods of this node would have 257 host ports, and the limit is 256: "
         "use a "
         "Service, or hostNetwork");
   CHECK(message(why_rejected(pod_with_ports(1000, 0), node(), others)) == "");

@@ -44,8 +44,8 @@ std::vector<PortBinding> host_ports(const v1::Pod& pod) {
   return out;
 }
 
-// Only a numeric user can be checked, because the image decides what its user names mean. containerd cuts a
-// larger number than a user can have to 32 bits, or takes it for a name.
+// Only a numeric user can be checked, because the image decides what its user names mean. containerd
+// truncates an oversized uid to 32 bits, or treats it as a name.
 Result<void> check_image_user(const std::string& image_user) {
   const std::string user = split(image_user, ':').front();
   const std::optional<std::int64_t> number = user.empty() ? 0 : parse_int64(user);
@@ -122,7 +122,7 @@ bool names_unconfined(std::string profile) {
   return (" " + profile + " ").find(" unconfined ") != std::string::npos;
 }
 
-// What the kernel's security modules do for the container.
+// Sets the container's kernel security profiles.
 Result<void> set_profiles(const ContainerRequest& in, ContainerSpec& out) {
   const v1::SeccompProfile* seccomp = seccomp_of(in.pod, in.container);
   out.seccomp = seccomp && seccomp->type == "Unconfined" ? "unconfined" : in.seccomp_profile;
@@ -135,7 +135,7 @@ Result<void> set_profiles(const ContainerRequest& in, ContainerSpec& out) {
     if (names_unconfined(out.app_armor))
       return make_error(
           ErrorCode::kInvalidArgument,
-          "\"unconfined\" is no AppArmor profile: name a loaded one, or use the type Unconfined");
+          "\"unconfined\" is not an AppArmor profile: name a loaded one, or use the type Unconfined");
   }
   const v1::SELinuxOptions* label = part_of(in.pod, in.container, &v1::SecurityContext::seLinuxOptions,
                                             &v1::PodSecurityContext::seLinuxOptions);
@@ -168,8 +168,8 @@ void set_security(const ContainerRequest& in, ContainerSpec& out) {
     if (!out.privileged && !adds_capability(in.container, name)) out.cap_drop.emplace_back(name);
 }
 
-// As JSON that was written in Go, as runtimes are: it escapes more characters than JSON asks for. Runtimes
-// keep commands and environments in this form in files below /run, which are in memory.
+// The size as JSON from Go's encoder, which runtimes use: it escapes more characters than JSON asks for.
+// Runtimes keep commands and environments in this form in files below /run, which are in memory.
 std::size_t listed_bytes(std::string_view text) {
   std::size_t out = 1;  // the space after it
   while (!text.empty()) {
@@ -220,7 +220,7 @@ bool privileged(const v1::Container& c) {
   return c.securityContext && c.securityContext->privileged.value_or(false);
 }
 
-// As with other runtimes, none confines a privileged container.
+// As with other runtimes, no profile confines a privileged container.
 std::optional<std::string> seccomp_file(const v1::Pod& pod, const v1::Container& container) {
   const v1::SeccompProfile* profile = seccomp_of(pod, container);
   if (!profile || profile->type != "Localhost" || privileged(container)) return std::nullopt;

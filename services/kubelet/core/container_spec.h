@@ -12,7 +12,8 @@
 
 namespace coxswain::kubelet {
 
-// What the runtime gets and keeps for a container: command, arguments, environment and all other settings.
+// The size of the data that the runtime stores for a container: command, arguments, environment and all other
+// settings.
 struct ProgramSize {
   std::size_t bytes = 0;   // of all
   std::size_t listed = 0;  // of the command and arguments in the runtime's list of all containers

@@ -1,4 +1,4 @@
-// Which pods keep running, and still start, while their node is short of disk. Pure.
+// Decides which pods keep running, and still start, while their node is short of disk. Pure.
 #pragma once
 
 #include "services/kubelet/core/admission.h"

@@ -121,7 +121,7 @@ class Builder {
       if (s->metadata.namespace_ == ns_ && (links || master)) add_service(env_, *s);
       if (!check_size().ok()) {
         return make_error(ErrorCode::kInvalidArgument,
-                          "the variables for the Services of the namespace are more than Linux takes: set "
+                          "the variables for the Services of the namespace are larger than Linux allows: set "
                           "enableServiceLinks to false");
       }
     }
@@ -199,7 +199,7 @@ std::string subscript(const std::string& path, const std::string& base) {
   return path.substr(base.size() + 2, path.size() - base.size() - 4);
 }
 
-// As Go's %q has it.
+// Quotes a character like Go's %q.
 std::string quoted(char c) {
   static constexpr std::string_view kNamed = "\a\b\f\n\r\t\v\\\"", kNames = "abfnrtv\\\"";
   if (const auto at = kNamed.find(c); at != std::string_view::npos) return {'\\', kNames[at]};
@@ -281,7 +281,7 @@ Result<std::string> expand(const std::string& text, const Environment& environme
   if (out.size() <= kMostArgumentBytes) return out;
   return make_error(ErrorCode::kInvalidArgument, "\"" + text.substr(0, 64) + "\" has more than the " +
                                                      std::to_string(kMostArgumentBytes >> 10) +
-                                                     " KiB that Linux takes for one argument or variable");
+                                                     " KiB that Linux allows for one argument or variable");
 }
 
 std::string ObjectSource::why_needed(const std::string& kind, const std::string& ns, const std::string& name,

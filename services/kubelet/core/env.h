@@ -38,7 +38,8 @@ struct ObjectSource {
   // Whether a look-up has failed only because the API gave no answer. `kind` is "configmap" or "secret".
   std::function<bool(const std::string& kind, const std::string& ns, const std::string& name)> is_unread{};
 
-  // What it means for a pod that a look-up has answered nullptr. Empty: it can do without the object.
+  // Returns the pod's error message for a look-up that returned nullptr. Empty: the pod can do without the
+  // object.
   std::string why_needed(const std::string& kind, const std::string& ns, const std::string& name,
                          bool optional) const;
 };
@@ -55,10 +56,10 @@ struct PodFacts {
 // and variables in its memory. Their other settings count for it, too.
 inline constexpr std::size_t kMostArgumentBytes = 128 << 10;
 inline constexpr std::size_t kMostProgramBytes = 2 << 20;
-// What the kubelet copies at most to make an environment: a pod may name one object many times.
+// The most bytes that the kubelet copies to build an environment: a pod may name one object many times.
 inline constexpr std::size_t kMostWrittenBytes = 16 << 20;
-// What the commands and arguments of a pod may take in the runtime's list of all containers. The kubelet
-// reads this list every few seconds.
+// The size limit for a pod's commands and arguments in the runtime's container list. The kubelet reads this
+// list every few seconds.
 inline constexpr std::size_t kMostListedBytes = 256 << 10;
 
 // Variables in the order in which they were set first; a later value takes the place of the earlier one.
@@ -82,8 +83,8 @@ class Environment {
   std::size_t written_bytes_ = 0;
 };
 
-// Service variables, then envFrom, then env. The error is a CreateContainerConfigError message; more than
-// Linux can give to a program is one.
+// Service variables, then envFrom, then env. The error is a CreateContainerConfigError message, for example
+// when the environment exceeds Linux's limit.
 Result<Environment> make_environment(const v1::Pod& pod, const v1::Container& container,
                                      const PodFacts& facts, const ObjectSource& objects);
 

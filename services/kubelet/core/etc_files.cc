@@ -62,10 +62,11 @@ Result<std::string> kernel_hostname(const v1::Pod& pod, const std::string& clust
   const std::string domain = domain_of(pod, cluster_domain);
   if (pod.spec.setHostnameAsFQDN.value_or(false) && !domain.empty()) name += "." + domain;
   if (name.size() <= kMostBytes) return name;
-  return make_error(ErrorCode::kInvalidArgument,
-                    "the host name " + name + " has more than the " + std::to_string(kMostBytes) +
-                        " characters that Linux takes: choose a shorter hostname or subdomain, or do not set "
-                        "setHostnameAsFQDN");
+  return make_error(
+      ErrorCode::kInvalidArgument,
+      "the host name " + name + " has more than the " + std::to_string(kMostBytes) +
+          " characters that Linux allows: choose a shorter hostname or subdomain, or do not set "
+          "setHostnameAsFQDN");
 }
 
 std::string hosts_file(const v1::Pod& pod, const std::string& pod_ip, const std::string& cluster_domain,

@@ -15,7 +15,7 @@ struct DnsSettings {
   std::string node_resolv_conf;  // the text of the node's file
 };
 
-// What a program in the pod gets for its host name.
+// The host name that programs in the pod see.
 Result<std::string> kernel_hostname(const v1::Pod& pod, const std::string& cluster_domain);
 // `node_hosts` is the text of the node's own file: pods on the host's network see it.
 std::string hosts_file(const v1::Pod& pod, const std::string& pod_ip, const std::string& cluster_domain,

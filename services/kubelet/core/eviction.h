@@ -25,7 +25,7 @@ struct ContainerUse : Use {  // on the disk: its own files and its logs
   bool running = false;
 };
 
-// What was not measured is 0.
+// The resource usage of a pod. Values that were not measured are 0.
 struct PodUse {
   std::vector<ContainerUse> containers;  // also those that have ended
   // The folder of the pod with its volumes, and its shared memory. This memory also counts for the containers

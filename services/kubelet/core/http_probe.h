@@ -1,5 +1,5 @@
-// The HTTP request of a probe or hook, made of what a pod's spec says. Every part is checked for what it is:
-// a host, a port, a header; so none of them can smuggle in another request. Pure.
+// The HTTP request of a probe or hook, built from a pod's spec. Every part is validated as a host, a port or
+// a header, so none of them can smuggle in another request. Pure.
 #pragma once
 
 #include <optional>

@@ -13,8 +13,8 @@ namespace coxswain::kubelet {
 // The image volumes that a container of the pod mounts, also an ephemeral one.
 std::vector<const v1::Volume*> image_volumes(const v1::Pod& pod, const std::string& container);
 
-// What stands for the volume where images are known by the names of containers, as in PodMemory::notes. No
-// container can have this name.
+// The volume's key in maps that track images by container name, such as PodMemory::notes. No container can
+// have this name.
 std::string image_note_name(const v1::Volume& volume);
 
 // A container with that name, and with the image and the pull policy of the volume. nullopt: there is no such

@@ -18,7 +18,7 @@ std::int64_t memory_volumes(const v1::Pod& pod) {
                        [](const v1::Volume& v) { return v.emptyDir && v.emptyDir->medium == "Memory"; });
 }
 
-// What its containers may use together; 0: there is no limit.
+// The memory limit of all containers of the pod together; 0: there is no limit.
 std::int64_t memory_limit_bytes(const v1::Pod& pod) {
   if (const std::int64_t whole = shared_limit_milli(pod, "memory"); whole > 0)
     return std::max<std::int64_t>(whole / 1000, 1);
@@ -29,7 +29,7 @@ std::int64_t memory_limit_bytes(const v1::Pod& pod) {
   return api::pod_limits(pod.spec).memory_bytes;
 }
 
-// What may stay in memory when the container that wrote it has ended.
+// The limit for data that stays in memory after the container that wrote it has exited.
 std::int64_t lasting_bytes(const v1::Pod& pod, std::int64_t node_memory_bytes) {
   const std::int64_t most = node_memory_bytes / 2, limit = memory_limit_bytes(pod);
   return limit > 0 ? std::min(most, limit) : most;

@@ -1,4 +1,4 @@
-// How much memory a pod may use for volumes and for shared memory, beside the limits of its
+// How much memory a pod may use for volumes and for shared memory, in addition to the limits of its
 // containers. Pure.
 #pragma once
 
@@ -20,9 +20,9 @@ std::int64_t memory_volume_bytes(const v1::Pod& pod, const v1::EmptyDirVolumeSou
 // memory, which the kernel counts for no pod.
 std::int64_t memory_volume_files(const v1::Pod& pod, std::int64_t bytes);
 
-// Settings of the kernel for the shared memory, the message queues and the semaphores of System V. They
-// belong to the sandbox: what an ended container has left there stays until the end of the pod, and no longer
-// counts for any container's limit. So a pod gets as much as in volumes.
+// The sysctls for System V shared memory, message queues and semaphores. They belong to the sandbox: what an
+// ended container has left there stays until the end of the pod, and no longer counts for any container's
+// limit. So a pod gets as much as in volumes.
 std::map<std::string, std::string> ipc_settings(const v1::Pod& pod, std::int64_t node_memory_bytes);
 
 }  // namespace coxswain::kubelet

@@ -34,7 +34,7 @@ struct ObservedPod {
   bool any_running() const;                                          // containers, not sandboxes
 };
 
-// What the probes say about one container (by container id). Absent: no verdict yet.
+// The probe results of one container (by container id). Absent: no verdict yet.
 struct ProbeVerdict {
   bool started = false;       // startup probe passed
   bool ready = false;         // readiness probe passed
@@ -82,7 +82,7 @@ struct PendingResize {
   bool operator==(const PendingResize&) const = default;
 };
 
-// A container that does not have yet what the node has given to its pod (by container id).
+// A container that has not been resized to its allocated resources yet (by container id).
 struct OldSize {
   v1::ResourceRequirements has;
   StartNote failure{};  // of the last attempt to resize it

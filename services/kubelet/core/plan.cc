@@ -98,7 +98,7 @@ class Planner {
   std::int64_t grace_ms() const {
     if (memory_.removed) return 0;
     const auto& deletion = pod_.metadata.deletionGracePeriodSeconds;
-    // Also when it is being deleted: its owner cannot choose for how long a pod exceeds its limits.
+    // Even when the pod is being deleted: its owner cannot choose for how long a pod exceeds its limits.
     if (memory_.ended && deletion != 0) return kEvictionGraceMs;
     return to_ms(deletion.value_or(pod_.spec.terminationGracePeriodSeconds.value_or(30)));
   }
@@ -206,7 +206,7 @@ class Planner {
          .message = dead ? kSandboxChanged : ""});
   }
 
-  // Of each container the latest attempt and the one before it are kept (logs -p).
+  // Keeps the last two attempts of each container (logs -p).
   void remove_leftovers(const ObservedContainer& sandbox) {
     for (const auto& s : observed_.sandboxes) {
       if (s.id != sandbox.id) add({.kind = ActionKind::kRemoveContainer, .id = s.id});
@@ -221,7 +221,7 @@ class Planner {
     }
   }
 
-  // Also while the init containers run, because people look for what is wrong with those. Each runs once.
+  // Ephemeral containers also start while init containers run, so that users can debug those. Each runs once.
   void start_ephemeral_containers(const ObservedContainer& sandbox) {
     std::size_t left = most_ephemeral(pod_);
     for (const auto& c : pod_.spec.ephemeralContainers) {

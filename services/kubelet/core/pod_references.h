@@ -1,4 +1,4 @@
-// Which objects the kubelet reads for a pod. Pure.
+// Lists the objects that the kubelet reads for a pod. Pure.
 #pragma once
 
 #include <string>

@@ -144,7 +144,7 @@ bool ran_long(const ObservedContainer& dead) {
 
 std::int64_t owed_backoff_ms(const ObservedContainer& dead) { return ran_long(dead) ? 0 : dead.backoff_ms; }
 
-// None when the clock was set back to a time before the end.
+// There is no back-off when the clock was set back to a time before the end.
 std::int64_t backoff_left_ms(const v1::Container& container, const ObservedContainer& dead,
                              std::int64_t unix_ms) {
   if (unix_ms < dead.finished_ms || dead.spec_hash != container_hash(container)) return 0;

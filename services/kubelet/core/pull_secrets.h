@@ -1,6 +1,6 @@
-// Which credentials of imagePullSecrets go with an image. Pure.
-// Rules: registry hosts match label by label, `*` and `?` stand for part of a label; the port must be the
-// same; a path matches what lies below it; the longest key wins (Kubernetes' "Images" documentation).
+// Chooses the imagePullSecrets credentials that match an image. Pure. Rules: registry hosts match label by
+// label, `*` and `?` stand for part of a label; the port must be the same; a path matches what lies below it;
+// the longest key wins (Kubernetes' "Images" documentation).
 #pragma once
 
 #include <string>

@@ -68,7 +68,7 @@ std::optional<PendingResize> why_no_resize(const api::Resources& has, const api:
   for (const auto& [name, amount] :
        {std::pair<std::string, std::int64_t api::Resources::*>("cpu", &api::Resources::cpu_milli),
         {"memory", &api::Resources::memory_bytes}}) {
-    // To give something back is possible also on a node that has become too small for its pods.
+    // A pod can shrink even on a node that has become too small for its pods.
     if (wanted.*amount <= has.*amount) continue;
     const std::string asked = name + ", requested: " + std::to_string(wanted.*amount);
     const std::string capacity = ", capacity: " + std::to_string(allocatable.*amount);

@@ -15,10 +15,10 @@
 
 namespace coxswain::kubelet {
 
-// Of two versions of one pod.
+// Whether two versions of a pod have the same size.
 bool same_size(const v1::Pod& a, const v1::Pod& b);
 v1::Pod with_size_of(v1::Pod pod, const v1::Pod& other);
-// With what its status says that its containers have.
+// Returns the pod with the container resources that its status reports.
 v1::Pod with_reported_size(v1::Pod pod);
 // Whether an earlier kubelet may have ended in the middle of a resize.
 bool may_be_resizing(const v1::Pod& pod);

@@ -42,7 +42,7 @@ std::optional<std::int64_t> limit_of(const v1::Pod& pod, const v1::Container& c,
   return own || !pod.spec.resources ? own : resource_milli(pod.spec.resources->limits, name);
 }
 
-// What a container asks for of the limit of its pod. Neither number is larger than that limit.
+// A container's request and limit, each capped at the pod's limit.
 struct Demand {
   std::int64_t request = 0, limit = 0;
   std::int64_t with(std::int64_t extra) const { return std::clamp<std::int64_t>(request + extra, 0, limit); }

@@ -82,7 +82,7 @@ class StatusBuilder {
     out_.podIPs = {v1::PodIP{ip}};
   }
 
-  // What the spec says: of a v1::Container or a v1::EphemeralContainer.
+  // The status fields that come from the spec of a v1::Container or a v1::EphemeralContainer.
   template <typename C>
   static v1::ContainerStatus described(const C& c) {
     v1::ContainerStatus status;
@@ -215,7 +215,7 @@ class StatusBuilder {
     return it != in_.memory.probes.end() && it->second.ready;
   }
 
-  // What keeps the container from its start; null: nothing has failed.
+  // The failure that keeps the container from starting; null: nothing has failed.
   const StartNote* obstacle(const std::string& container) const {
     const auto failure = [&](const std::string& name) {
       const auto note = in_.memory.notes.find(name);
@@ -283,7 +283,7 @@ class StatusBuilder {
       } else if (last->has_value()) {
         const int code = (*last)->exitCode;
         if (code != 0) ++failed;
-        // One that will be started again counts as running, unless the pod is going away.
+        // A container that will restart counts as running, unless the pod is going away.
         if (!ending() && goes_on(in_.pod.spec.containers[i], code)) ++running;
       } else {
         ++waiting;

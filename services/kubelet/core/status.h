@@ -1,4 +1,4 @@
-// What the API shows of a pod: phase, conditions and container statuses. Pure.
+// Computes the status of a pod: phase, conditions and container statuses. Pure.
 #pragma once
 
 #include <map>

@@ -69,7 +69,7 @@ void add_cpu_rate(json::Value& stats, const GroupUsage& before, const GroupUsage
   stats["cpu"].set("windowMs", window_ms);
 }
 
-// A container that the earlier sample does not have had used nothing when it started.
+// A container that is missing from the earlier sample counts as having zero usage at its start.
 GroupUsage usage_before(const UsageSample& before, const std::string& uid, const std::string& name,
                         const ContainerUsage& container, std::int64_t now_unix_ms) {
   if (const auto pod = before.pods.find(uid); pod != before.pods.end()) {

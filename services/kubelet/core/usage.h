@@ -1,5 +1,5 @@
-// What the node and its containers use of processors and memory, in the two formats of Kubernetes' kubelet.
-// Pure. pods/usage_meter.h reads the numbers.
+// The CPU and memory usage of the node and its containers, in the two formats of Kubernetes' kubelet. Pure.
+// pods/usage_meter.h reads the numbers.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace coxswain::kubelet {
 
-// Of one control group.
+// The usage of one control group.
 struct GroupUsage {
   std::int64_t cpu_ns = 0;  // since the group was made
   std::int64_t working_set_bytes = 0;
@@ -37,7 +37,7 @@ struct UsageSample {
   std::map<std::string, PodUsage> pods;  // by uid
 };
 
-// The use of processors is the difference of two samples, divided by the time between them: the window.
+// CPU usage is the difference of two samples, divided by the time between them: the window.
 inline constexpr std::int64_t kShortestWindowMs = 1'000;
 inline constexpr std::int64_t kWantedWindowMs = 10'000;
 inline constexpr std::int64_t kLongestWindowMs = 60'000;

@@ -230,8 +230,8 @@ Result<Forwarding> Forwarding::set_up(const std::string& pod_cidr, const std::st
   out.options_ = {pods, cluster, {}, 0, 0};
   COX_RETURN_IF_ERROR(out.table_.commit(forwarding_rules(out.options_)));
   log_error(
-      "a pod can fill the conntrack table of this node: use a kernel that can limit them, as Debian's "
-      "(CONFIG_NFT_CONNLIMIT, CONFIG_NFT_HASH, CONFIG_NFT_LIMIT), and restart the kubelet",
+      "a pod can fill the conntrack table of this node: use a kernel that can limit connections, such as "
+      "Debian's (CONFIG_NFT_CONNLIMIT, CONFIG_NFT_HASH, CONFIG_NFT_LIMIT), and restart the kubelet",
       {{"error", applied.error().message}});
   return out;
 }
@@ -239,7 +239,7 @@ Result<Forwarding> Forwarding::set_up(const std::string& pod_cidr, const std::st
 Result<bool> Forwarding::keep() {
   COX_ASSIGN_OR_RETURN(const bool intact, table_.intact());
   if (intact) return false;
-  log_warning("another program removed the pods' packet rules: making them again");
+  log_warning("another program removed the pods' packet rules: restoring them");
   COX_RETURN_IF_ERROR(table_.commit(forwarding_rules(options_)));
   return true;
 }

@@ -38,8 +38,8 @@ struct ForwardingOptions {
   // Limits per pod: new connections per second (with a burst of ten times as many), and open connections. 0:
   // no limit, for kernels that do not support it.
   std::uint32_t new_connections = 0, open_connections = 0;
-  // For the pods of this node. A container runtime may forward their connections by a process of its own,
-  // which takes memory and a port of the node for each client.
+  // The host ports of this node's pods. A container runtime may forward their connections by a process of its
+  // own, which takes memory and a port of the node for each client.
   HostPorts host_ports{};
   // New flows per second of all other machines together, for a protocol that is slowed down. One sender may
   // have half of them.

@@ -49,7 +49,7 @@ Result<void> run_inside(pid_t process, const std::function<Result<void>()>& task
   try {
     std::thread([&] { out = enter_and_run(); }).join();
   } catch (const std::system_error&) {
-    return make_error(ErrorCode::kResourceExhausted, "this process cannot have more threads");
+    return make_error(ErrorCode::kResourceExhausted, "this process cannot start more threads");
   }
   return out;
 }

@@ -1,4 +1,4 @@
-// Work inside of the network of a pod.
+// Runs code in the network namespace of a pod.
 #pragma once
 
 #include <sys/types.h>

@@ -153,7 +153,7 @@ std::jthread keep_room(const netfilter::Range& pods, std::function<std::size_t()
       if (rest.skips_turn(before, size) || !is_crowded(before, size)) return;
       const Result<MadeRoom> made = make_room(pods, size);
       const std::size_t forgotten = made.ok() ? made->forgotten : 0, after = used_entries();
-      // What has come during the look counts as growth: the look may not have seen it.
+      // Flows that were added during the scan count as growth, because the scan may have missed them.
       rest.after_look(forgotten, std::min(before, after), size);
       if (made.ok() && forgotten == 0 && !is_crowded(after, size)) return;
       if (made.ok()) std::ranges::for_each(made->crowded, slow_down);

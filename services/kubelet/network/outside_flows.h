@@ -37,7 +37,7 @@ struct MadeRoom {
 // Costs next to nothing while a quarter of the table is free. `pods`: the addresses of this node's pods.
 Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most);
 
-// Pure. Reading a crowded table is expensive. So a look that has freed little is followed by a rest, which
+// Pure. Reading a crowded table is expensive. So a scan that has freed little is followed by a pause, which
 // ends early when the table grows. `used` of `most` entries are in the table.
 class Rest {
  public:

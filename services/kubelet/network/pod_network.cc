@@ -20,7 +20,7 @@ std::unique_ptr<PodPorts> open_ports(const std::string& resolv_conf) {
   if (opened.ok()) return *std::move(opened);
   log_error(
       "pods can take the addresses of other pods and read what is sent to them: use a kernel that has "
-      "nftables for bridges (CONFIG_NF_TABLES_BRIDGE), as Debian's, and restart the kubelet",
+      "nftables for bridges (CONFIG_NF_TABLES_BRIDGE), such as Debian's, and restart the kubelet",
       {{"error", opened.error().message}});
   return nullptr;
 }
@@ -85,7 +85,7 @@ Result<void> PodNetwork::set_up(const std::string& pod_cidr) {
 void PodNetwork::keep_bridge() {
   const bool exists = ::if_nametoindex(kBridge) != 0;
   if (spec_ && seen_bridge_ && !exists) {
-    log_warning("another program removed the network of the pods: making it again");
+    log_warning("another program removed the network of the pods: restoring it");
     const auto made = bridge_.make(*spec_);
     const bool is_back = ::if_nametoindex(kBridge) != 0;
     if (!made.ok()) log_warning("cannot make the network of the pods", {{"error", made.error().message}});

@@ -34,7 +34,7 @@ class Bridge {
   virtual ~Bridge() = default;
   // Ok when it is there already; one with other addresses is replaced.
   virtual Result<void> make(const BridgeSpec& spec) = 0;
-  // The runtime may have packet rules that drop what is sent to pods or by them: accepts it there.
+  // Adds exceptions to the runtime's packet rules, which might otherwise drop traffic to or from pods.
   // `cluster_cidr`: the addresses of the pods of all nodes.
   virtual void accept_traffic(const std::string& name, const std::string& cluster_cidr) = 0;
   // Whether the runtime has a socket for each host port, as Docker has.

@@ -237,7 +237,7 @@ Result<void> PodPorts::keep() {
   const bool removed = table_.commit(changes).ok();
   COX_ASSIGN_OR_RETURN(const bool intact, table_.intact());
   if (removed && intact) return {};
-  log_warning("another program removed the rules for the pods' addresses: making them again");
+  log_warning("another program removed the rules for the pods' addresses: restoring them");
   COX_RETURN_IF_ERROR(table_.commit(pod_port_rules(pods_)));
   return {};
 }

@@ -25,7 +25,7 @@ struct Machine {
   std::string machine_id, boot_id, system_uuid, kernel, os_image, architecture;
 };
 
-// What a node of this machine has for pods, as its status shows it.
+// The allocatable resources of this machine, as the node status shows them.
 std::map<std::string, std::string> allocatable(const Machine& machine, int max_pods);
 
 // `image_path`: empty when it is not known; the disk of `path` then counts for both.

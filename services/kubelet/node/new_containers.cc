@@ -29,7 +29,7 @@ void limit_memory(const ObservedContainer& running, Runtime& runtime) {
   const auto limited = runtime.limit_own_files(running);
   if (limited.ok()) return;
   const bool end = limited.error().code == ErrorCode::kResourceExhausted;
-  log_warning(end ? "a container is ended, because it could fill the memory of this node with empty files"
+  log_warning(end ? "killing a container, because it could fill the memory of this node with empty files"
                   : "a container can fill the memory of this node with empty files",
               {{"pod", running.pod_namespace + "/" + running.pod_name},
                {"container", running.name},

@@ -1,4 +1,4 @@
-// What the kubelet does with sandboxes and containers that have just started: their control groups do not
+// Sets additional limits on sandboxes and containers that have just started: their control groups do not
 // limit everything that the pods of a node share.
 #pragma once
 

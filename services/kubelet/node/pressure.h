@@ -1,4 +1,4 @@
-// When a node has too little memory or disk left (--eviction-hard). Pure.
+// Detects when a node has too little memory or disk left (--eviction-hard). Pure.
 #pragma once
 
 #include <cstdint>

@@ -12,13 +12,14 @@ std::string pods_group(const std::string& groups) {
   const std::string name(kPodsGroup);
   std::string unified;
   for (const std::string& line : split(groups, '\n')) {
-    // "9:pids:/coxswain/ID" in the first version of control groups, "0::/coxswain/ID" in the second.
+    // "9:pids:/coxswain/ID" in cgroup v1, "0::/coxswain/ID" in v2.
     const std::size_t first = line.find(':'), second = line.find(':', first + 1);
     if (first == std::string::npos || second == std::string::npos) continue;
     const std::string controller = line.substr(first + 1, second - first - 1), path = line.substr(second + 1);
     const std::string group = path.substr(0, path.find('/', 1));
     const bool of_pods = group == "/" + name || group == "/" + name + ".slice";
-    // A machine with both versions limits processes in the first. There, one that ends is shown in the root.
+    // A machine with both cgroup versions limits processes in v1. There, an exiting process is shown in the
+    // root.
     if (controller == "pids") return of_pods ? "/sys/fs/cgroup/pids" + group : "";
     if (controller.empty() && of_pods) unified = "/sys/fs/cgroup" + group;
   }

@@ -104,7 +104,7 @@ class ReferencedObjects {
     return object ? object : item->object;
   }
 
-  // After get() has said null: whether the object may exist all the same.
+  // After get() has returned null: whether the object may exist all the same.
   bool is_unread(const std::string& ns, const std::string& name) {
     const std::lock_guard lock(mutex_);
     const auto it = items_.find(client::object_key(ns, name));

@@ -33,7 +33,7 @@ constexpr std::size_t kLogMessageBytes = 2048;
 constexpr std::int64_t kMessageTimeoutMs = 10'000;  // the pod waits meanwhile
 constexpr std::size_t kMostSeccompBytes = 256 << 10;
 
-// Also an ephemeral one. Null: the pod has none of this name.
+// Finds a container by name, including ephemeral ones. Null: the pod has none of this name.
 std::shared_ptr<const v1::Container> container_named(const std::shared_ptr<const v1::Pod>& pod,
                                                      const std::string& name) {
   if (const v1::Container* found = find_container(*pod, name)) return {pod, found};
@@ -55,7 +55,7 @@ Result<std::string> target_of(const v1::Pod& pod, const ObservedPod& observed, c
   const ObservedContainer* target = observed.latest(ephemeral->targetContainerName);
   if (target && target->state == RunState::kRunning) return target->id;
   return make_error(ErrorCode::kNotFound, "unable to find target container " +
-                                              ephemeral->targetContainerName + ": it does not run now");
+                                              ephemeral->targetContainerName + ": it is not running");
 }
 
 // The pause before a failed action is retried. It grows with the time of the attempt, because a pod may name
@@ -388,7 +388,7 @@ bool PodActions::resize_container(PodEntry& entry, const Action& action) {
   return true;
 }
 
-// The hook runs aside; the plan does not count the container as started before it has succeeded.
+// The hook runs in the background; the plan does not count the container as started before it has succeeded.
 void PodActions::post_start(PodEntry& entry, const v1::Container& c, const std::string& id) {
   entry.memory.post_start[id] = PostStart::kRunning;
   const std::string uid = entry.pod->metadata.uid;
@@ -411,7 +411,8 @@ void PodActions::post_start(PodEntry& entry, const v1::Container& c, const std::
   });
 }
 
-// Starts stopping: the hook runs aside, the plan goes on to SIGTERM when it is done or out of time.
+// Starts stopping: the hook runs in the background, the plan goes on to SIGTERM when it is done or out of
+// time.
 bool PodActions::begin_kill(PodEntry& entry, const Action& action) {
   const v1::Container* c = find_container(*entry.pod, action.container);
   KillState& kill = entry.memory.kills[action.id];
@@ -564,7 +565,7 @@ void PodActions::observe(PodEntry& entry, ObservedContainer container) {
   if (ended && !container.sandbox) container_ended(entry, container);
   if (!ended && it != list.end()) container.message = it->message;
   if (container.sandbox && container.ip.empty() && it != list.end()) container.ip = it->ip;
-  // A runtime may tell some folders only while the container runs.
+  // A runtime may report some folders only while the container runs.
   if (it != list.end() && container.folders.size() < it->folders.size()) container.folders = it->folders;
   if (it == list.end()) {
     list.push_back(std::move(container));

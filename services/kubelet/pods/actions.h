@@ -1,4 +1,4 @@
-// Does the actions that the plan of a pod has (core/plan.h). Each of them may be repeated.
+// Executes the actions in a pod's plan (core/plan.h). Each of them may be repeated.
 #pragma once
 
 #include <cstdint>

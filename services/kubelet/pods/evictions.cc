@@ -76,8 +76,8 @@ Evictions::Subjects Evictions::subjects() const {
   return out;
 }
 
-// A shortage ends the rest of all pods, because the pod that causes it may have been small when it was last
-// measured. A pod that is over does not grow, and is measured once for each shortage.
+// A shortage ends the pause between measurements for all pods, because the pod that causes it may have been
+// small when it was last measured. A pod that is over does not grow, and is measured once for each shortage.
 void Evictions::begin_measurements(const Subjects& pods) {
   const std::int64_t now = now_ms();
   const std::lock_guard lock(mutex_);
@@ -119,7 +119,7 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
   const auto own = measurements_.find(uid);
   if (own == measurements_.end()) return;
   own->second = {std::nullopt, false, 0, processor_ms, std::move(use), shortage, subject.over};
-  // Pods with many files share their part of the processor, and do not lengthen the rest of smaller ones.
+  // Pods with many files share their part of the processor, and do not lengthen the pauses of smaller ones.
   std::int64_t shared_ms = 0;
   for (const auto& [other, last] : measurements_)
     shared_ms += last.over ? 0 : std::min(last.processor_ms, processor_ms);
@@ -148,8 +148,8 @@ bool Evictions::waits_for_counts(const Subjects& pods) {
   });
 }
 
-// For a disk, it needs wait_. A pod without a count is left out if that is not its fault: it has come too
-// late, or another finished pod holds up the lane.
+// A disk shortage requires wait_. A pod that was not measured is left out if that is not its fault: it has
+// come too late, or another finished pod holds up the lane.
 std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Subjects& pods) {
   std::vector<Candidate> out;
   for (const auto& [uid, subject] : pods) {

@@ -54,8 +54,8 @@ class Evictions {
     bool over = false;  // the pod was over by then
   };
 
-  // For the counts of the pods that were there when a decision about a disk became due. Later pods do not
-  // lengthen it.
+  // The wait for the measurements of the pods that existed when a decision about a disk became due. Later
+  // pods do not lengthen it.
   struct Wait {
     std::set<std::string> pods;
     std::int64_t until_ms = 0;

@@ -85,7 +85,7 @@ class FakePodApi : public PodApi {
     const std::lock_guard lock(mutex_);
     return statuses[uid];
   }
-  // At any moment so far.
+  // Whether the pod has ever been ready.
   bool was_ready(const std::string& uid) {
     const std::lock_guard lock(mutex_);
     return once_ready.count(uid) > 0;

@@ -47,8 +47,8 @@ struct Group {
 Group memory_group(const std::string& groups, const std::string& mount) {
   Group out;
   for (const std::string& line : split(groups, '\n')) {
-    // "4:memory:/coxswain/ID" in the first version of control groups, "0::/coxswain/ID" in the second. The
-    // container may have made groups below its own.
+    // "4:memory:/coxswain/ID" in cgroup v1, "0::/coxswain/ID" in v2. The container may have made groups below
+    // its own.
     const std::vector<std::string> path = split(line, '/');
     if (path.size() < 3 || (path[1] != kPodsGroup && path[1] != std::string(kPodsGroup) + ".slice")) continue;
     const std::string group = "/" + path[1] + "/" + path[2];
@@ -214,7 +214,7 @@ void add_deleted_files(PodUse& use, const Footprint& footprint, const std::strin
     }
   }
   if (!keeps_files_in_sockets(processes, stop)) return;
-  // The kernel does not tell their size or their disk, so the pod counts as the largest one on both disks.
+  // The kernel does not report their size or their disk, so the pod counts as the largest one on both disks.
   add(use.folder, kEndless, kEndless);
   add(use.containers.emplace_back(), kEndless, kEndless);
 }

@@ -1,5 +1,5 @@
-// Where a pod takes disk and memory, and how much. Measuring never asks the container runtime, which may be
-// slow when the node is short of something.
+// Measures the disk and memory usage of a pod. Measuring never asks the container runtime, which may be slow
+// when the node is short of something.
 #pragma once
 
 #include <sys/types.h>
@@ -19,7 +19,7 @@ namespace coxswain::kubelet {
 
 inline constexpr const char* kGroupsMount = "/sys/fs/cgroup";
 
-// What the worker of a pod tells other threads about it.
+// The information about a pod that its worker shares with other threads.
 struct Footprint {
   struct Container {
     std::string name;
@@ -36,12 +36,14 @@ struct Footprint {
 };
 Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, bool finished);
 
-// Takes as long as the pod has files. Without `all`, it counts only what the limits of the pod need.
+// The running time grows with the number of the pod's files. Without `all`, it counts only what the limits of
+// the pod need.
 PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes, bool all,
                     const std::stop_token& stop);
 
 // Adds the files that are deleted but take room, because the pod has them open, mapped or mounted. `use` is
-// what measure_disk() has found with `all`. Takes as long as the pod has descriptors and mappings.
+// what measure_disk() has found with `all`. The running time grows with the number of descriptors and
+// mappings.
 void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
                        const std::stop_token& stop);
 

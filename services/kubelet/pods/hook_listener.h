@@ -1,4 +1,4 @@
-// What lifecycle hooks call, on a free port of 127.0.0.1, for tests. An HTTP listener keeps its callers
+// A target for lifecycle hooks, on a free port of 127.0.0.1, for tests. An HTTP listener keeps its callers
 // waiting until answer(); a TCP listener only shows whether a client connected.
 #pragma once
 
@@ -49,7 +49,7 @@ class HookListener {
     if (caller >= 0) ::close(caller);
     return caller >= 0 || errno == ECONNABORTED;
   }
-  // HTTP: the first lines of what came.
+  // HTTP: the first lines of the received requests.
   std::vector<std::string> requests() {
     const std::lock_guard lock(mutex_);
     return requests_;

@@ -19,7 +19,7 @@ constexpr std::size_t kPullsAtOnce = 4;            // of one pod
 constexpr std::size_t kMaxCredentials = 8;         // tried for one pull
 constexpr std::size_t kMostPullSecretBytes = 2 << 20;
 
-// Not by image, because a pod can name any number of them, one after the other.
+// The key does not include the image, because a pod can name any number of them, one after the other.
 std::string pull_key(const v1::Pod& pod, const std::string& container) {
   return pod.metadata.uid + " " + container;
 }

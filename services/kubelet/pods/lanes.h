@@ -20,7 +20,7 @@ namespace coxswain::kubelet {
 // Thread-safe.
 class Lanes {
  public:
-  // The token is requested when the outcome of the task is not needed any more: it should then return soon.
+  // A stop is requested when the outcome of the task is not needed any more: it should then return soon.
   using Task = std::function<void(std::stop_token)>;
 
   explicit Lanes(std::size_t width) : width_(width) {}
@@ -29,7 +29,7 @@ class Lanes {
   Lanes& operator=(const Lanes&) = delete;
 
   void run(const std::string& lane, Task task);
-  // What waits there never runs. What runs is asked to stop, and keeps its place until it has returned.
+  // Drops the lane's queued tasks. A running task is asked to stop, and keeps its slot until it has returned.
   void end(const std::string& lane);
   bool busy(const std::string& lane);  // whether a task runs there, also one that was asked to stop
   void stop();                         // ends all lanes and waits for their tasks; nothing runs afterwards

@@ -17,7 +17,7 @@ constexpr std::size_t kMostGonePods = 8;  // of one namespace
 
 }  // namespace
 
-// After a start: what runs stays, and the others have their turns in the order in which they were made.
+// After a restart, running pods stay, and the others are admitted in the order of their creation.
 Result<void> NodeRoom::admit_known(const std::set<std::string>& running) {
   std::vector<std::shared_ptr<const v1::Pod>> fresh;
   for (const auto& pod : entries_.pods()) {

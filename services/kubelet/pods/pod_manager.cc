@@ -27,7 +27,7 @@ constexpr int kProbesAtOnce = 8;  // of one pod
 constexpr std::int64_t kBusyMs = 500;
 constexpr std::int64_t kUnreadMs = 250;  // until a container that could not be read is looked at again
 constexpr std::int64_t kMostListRestMs = 300'000;
-// So long a mirror pod shows that it has failed. A controller that has made it sees that, and waits before it
+// How long a mirror pod stays visible as failed. A controller that has made it sees that, and waits before it
 // makes the next one.
 constexpr std::int64_t kMirrorMs = 2'000;
 constexpr std::int64_t kWorkerEnded = -1;  // as Worker::since_ms
@@ -234,7 +234,7 @@ Result<std::string> PodManager::log_container(const std::string& ns, const std::
   if (has_ended(status, container)) {
     const char* why = status.reason == kEvicted
                           ? "the pod was evicted"
-                          : "a node keeps those of the latest pods only, and only while its disk has room";
+                          : "a node keeps the logs of the latest pods only, and only while its disk has room";
     // With kNotFound, the api-server would say that there is no such pod.
     return make_error(ErrorCode::kInvalidArgument, "the logs of container \"" + container + "\" in pod \"" +
                                                        pod + "\" were removed, because " + why);
@@ -414,7 +414,7 @@ void PodManager::publish(PodEntry& entry) {
     entry.logged = logged_runs(entry.observed, status);
   }
   show_footprint(entry, is_over(status) && !entry.observed.any_running());
-  // Before the scheduler hears of it, and sends another pod.
+  // Release the resources before the scheduler sees the status and sends another pod.
   if (is_over(status) && !entry.observed.any_running()) room_.release(entry.pod->metadata.uid);
   statuses_.set(entry.pod, std::move(status));
 }

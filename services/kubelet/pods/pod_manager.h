@@ -32,8 +32,8 @@ class PodManager {
   PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes, PodManagerOptions options);
   ~PodManager();
 
-  // Adopts what runs, then starts the threads. Call when the runtime answers and the pods of the API are
-  // known (every one was given to set_pod), because what belongs to no pod is removed.
+  // Adopts the running containers, then starts the threads. Call when the runtime answers and the pods of the
+  // API are known (every one was given to set_pod), because containers without a pod are removed.
   Result<void> start();
   void stop();
 

@@ -21,7 +21,7 @@ constexpr std::size_t kMostBodyBytes = 10 * 1024;  // of an answer; more is not 
 constexpr int kMostRedirects = 10;
 constexpr std::uint64_t kServing = 1;  // of grpc.health.v1.HealthCheckResponse.ServingStatus
 
-// As the kubelet of Kubernetes calls itself.
+// The User-Agent, in the format of Kubernetes' kubelet.
 std::string agent_of(const char* name) { return std::string(name) + "/" + std::string(kKubernetesRelease); }
 
 ProbeOutcome tcp_connect(const v1::TCPSocketAction& action, const v1::Container& container,
@@ -87,7 +87,7 @@ HttpOutcome get(const v1::HTTPGetAction& action, const v1::Container& container,
   }
 }
 
-// As Go writes a duration of whole seconds.
+// Formats a duration of whole seconds as Go does.
 std::string duration(std::int64_t seconds) {
   std::string out = std::to_string(seconds % 60) + "s";
   if (seconds >= 60) out = std::to_string(seconds / 60 % 60) + "m" + out;

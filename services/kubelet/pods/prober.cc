@@ -121,7 +121,7 @@ void Prober::dispatch(const std::string& key) {
     if (it != targets_.end()) target = it->second;
   }
   if (!target) return queue_.done(key);
-  // Also when the task is dropped before it has run.
+  // This also runs when the task is dropped before it has run.
   const std::shared_ptr<void> done(nullptr, [this, key](void*) { queue_.done(key); });
   lanes_->run(target->pod_uid, [this, key, target, done](const std::stop_token&) { run(key, *target); });
 }

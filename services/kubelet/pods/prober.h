@@ -1,4 +1,4 @@
-// Runs liveness, readiness and startup probes of running containers. Each pod has a few threads for its own,
+// Runs liveness, readiness and startup probes of running containers. Each pod has a few threads of its own,
 // so that probes which get no answer hold up their own pod only.
 #pragma once
 
@@ -22,8 +22,8 @@ struct ProbeOutcome {
   std::string message;
 };
 
-// Once, now. `ip` is where the pod answers. When `stop` is requested it returns soon, and the outcome means
-// nothing.
+// Runs the probe action once. `ip` is where the pod answers. When `stop` is requested it returns soon, and
+// the outcome means nothing.
 ProbeOutcome run_probe_action(Runtime& runtime, const std::string& container_id,
                               const v1::Container& container, const v1::Probe& probe, const std::string& ip,
                               std::stop_token stop = {});

@@ -1,7 +1,7 @@
-// Which pods may use the images that this kubelet has pulled. Without these records, a pod could run the
-// private image of another namespace as soon as that is on its node. An image, or a name of an image, that no
-// pull of the kubelet has brought comes from the owner of the machine, and all pods may use it. This is
-// Kubernetes' policy NeverVerifyPreloadedImages.
+// Records which pods may use the images that this kubelet has pulled. Without these records, a pod could run
+// the private image of another namespace as soon as that is on its node. An image, or a name of an image,
+// that no pull of the kubelet has brought comes from the owner of the machine, and all pods may use it. This
+// is Kubernetes' policy NeverVerifyPreloadedImages.
 //
 // Files: pull-<number> is there from before a pull until its outcome is recorded, so a kill in between leaves
 // no image open. <hash of an image id>/<hash of a repository> is the record. It has the line "everybody", or

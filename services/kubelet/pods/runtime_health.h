@@ -1,4 +1,4 @@
-// Whether the container runtime answers, as far as the latest calls tell.
+// Whether the container runtime is reachable, judging by the latest calls.
 #pragma once
 
 #include <atomic>

@@ -40,7 +40,7 @@ std::string container_folder(const std::string& groups, const std::string& id, c
                              const std::string& controller) {
   std::string root, path;
   for (const std::string& line : split(groups, '\n')) {
-    // "3:cpu,cpuacct:/coxswain/ID" in the first version, "0::/coxswain.slice/docker-ID.scope" in the second.
+    // "3:cpu,cpuacct:/coxswain/ID" in cgroup v1, "0::/coxswain.slice/docker-ID.scope" in v2.
     const std::size_t first = line.find(':'), second = line.find(':', first + 1);
     if (second == std::string::npos) continue;
     const std::string controllers = "," + line.substr(first + 1, second - first - 1) + ",";
@@ -76,7 +76,7 @@ std::optional<GroupUsage> read_node_usage(const std::string& mount, const std::s
   auto memory = working_set_in(mount + "/memory");
   if (!memory) memory = working_set_in(mount);
   const auto kib = [&](const char* key) { return number_behind(meminfo, key).value_or(0); };
-  // In the second version, the topmost group of a machine does not count memory.
+  // In cgroup v2, the root group of a machine does not count memory.
   if (!memory && kib("MemTotal:") > 0)
     memory = (kib("MemTotal:") - kib("MemFree:") - kib("Inactive(file):")) * 1024;
   auto cpu = cpu_ns_in(mount + "/cpuacct");

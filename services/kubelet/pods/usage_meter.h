@@ -1,5 +1,5 @@
-// Reads what the node and its containers use from their control groups, of either version. It never asks the
-// container runtime, and reads nothing while no client asks.
+// Reads the usage of the node and its containers from their control groups, of either version. It never asks
+// the container runtime, and reads nothing while no client asks.
 #pragma once
 
 #include <deque>

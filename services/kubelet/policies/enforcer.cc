@@ -238,7 +238,7 @@ class NodeEnforcer final : public Enforcer {
     peers_changed();
   }
 
-  // The new pod gets nothing of what the earlier one with its address was allowed. A pod has one sandbox at a
+  // The new pod inherits no permissions from the previous pod with its address. A pod has one sandbox at a
   // time.
   Result<void> hand_over(Address address, const ObservedContainer& seen) {
     if (const auto old = sandboxes_.find(address); old != sandboxes_.end() && begun_)
@@ -367,7 +367,7 @@ class NodeEnforcer final : public Enforcer {
       controller_.enqueue_after(kKeepKey, kKeepMs);
       COX_ASSIGN_OR_RETURN(const bool intact, table_.intact());
       kernel_differs_ = !intact;
-      if (!intact) log_warning("another program removed the rules of NetworkPolicies: making them again");
+      if (!intact) log_warning("another program removed the rules of NetworkPolicies: restoring them");
     }
     COX_RETURN_IF_ERROR(commit({}));
     return rules_.empty() ? Result<void>() : check_bridge();

@@ -1,5 +1,5 @@
-// What the kubelet keeps of NetworkPolicies, and of the pods and namespaces that they name. Pure. What cannot
-// be read allows nothing.
+// The kubelet's views of NetworkPolicies, and of the pods and namespaces that they name. Pure. A value that
+// cannot be parsed allows nothing.
 #pragma once
 
 #include <array>
@@ -72,7 +72,8 @@ struct Policy : PolicyKind {
   bool unread = false;  // it selects all pods and allows nothing, whatever it says
 };
 
-// As the informer keeps it. A Policy can take sixteen times as much, and every node hears of all policies.
+// A NetworkPolicy as the informer stores it. A Policy can take sixteen times as much memory, and every node
+// receives all policies.
 struct StoredPolicy : PolicyKind {
   Metadata metadata;
   std::string created;

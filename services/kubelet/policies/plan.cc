@@ -84,7 +84,7 @@ class Planner {
     return {entry->second, is_new};
   }
 
-  // When there is no work left to find out whether a policy selects a pod, the pod is isolated.
+  // If the work budget runs out before the selector is checked, the pod is isolated.
   void add_policy(const PolicyPointer& policy) {
     std::vector<std::size_t> selected;
     for (std::size_t i = 0; i < input_.pods.size(); ++i) {

@@ -1,4 +1,4 @@
-// From the NetworkPolicies of one namespace to the packet rules for its pods on this node. Pure.
+// Translates the NetworkPolicies of one namespace into the packet rules for its pods on this node. Pure.
 //
 // A map leads from the address of an isolated pod to a chain, which jumps to the chain of each policy that
 // selects the pod, and then drops the packet. A rule of a policy looks up the peer in a list, and jumps to a
@@ -21,7 +21,7 @@
 
 namespace coxswain::kubelet::policies {
 
-// What one namespace may cost on one node.
+// The limits for one namespace on one node.
 inline constexpr std::size_t kMostSteps = 4096;      // rules that a packet can pass
 inline constexpr std::size_t kMostEntries = 65'536;  // elements of sets, and jumps to policies
 inline constexpr std::size_t kMostWork = 2'000'000;  // comparisons of labels and the like, for one plan
@@ -61,8 +61,8 @@ struct Element {
 struct Plan {
   std::map<std::string, std::vector<netfilter::Rule>> chains;
   std::vector<Element> elements;  // sorted; none: no pod is isolated
-  // They did not fit into the limits above, so they isolate their pods and allow nothing. Older policies
-  // come first.
+  // These policies exceed the limits above, so they isolate their pods and allow nothing. Older policies come
+  // first.
   std::vector<PolicyPointer> too_large;
 };
 

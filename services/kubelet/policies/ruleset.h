@@ -21,7 +21,7 @@ class Ruleset {
 
   std::uint16_t number_for(const std::string& ns) const;  // for its next plan
   netfilter::Transaction set(const std::string& ns, std::uint16_t number, Plan plan);
-  // Takes from an address all that its earlier pod had, in all namespaces.
+  // Removes the entries that an address has from its previous pod, in all namespaces.
   netfilter::Transaction withdraw(Address address);
   netfilter::Transaction whole() const;  // replaces what the kernel has
 

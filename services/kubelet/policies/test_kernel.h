@@ -1,5 +1,5 @@
-// For tests: what nftables does with the table for NetworkPolicies. Like the kernel, it refuses commands that
-// name what is not there.
+// For tests: a model of the nftables table for NetworkPolicies. Like the kernel, it refuses commands that
+// name missing objects.
 #pragma once
 
 #include <linux/rtnetlink.h>

@@ -1,4 +1,4 @@
-// Sandboxes and containers: what the kubelet asks a runtime to make, and what the runtime tells about them.
+// Sandboxes and containers: what the kubelet asks a runtime to make, and what the runtime reports about them.
 // A sandbox holds the network of a pod, and the containers of the pod join it. Values only; the words are
 // those of Kubernetes' Container Runtime Interface. Times are unix milliseconds; 0 is "never".
 #pragma once
@@ -16,10 +16,9 @@ namespace coxswain::kubelet {
 // control groups. So they have common limits.
 inline constexpr std::string_view kPodsGroup = "coxswain";
 
-// What a runtime stores with a sandbox or container, and returns with it. A kubelet that has restarted knows
-// nothing else about them.
-// Pod, name and attempt identify a container: a second request with the same three returns the first
-// container.
+// The metadata that a runtime stores with a sandbox or container, and returns with it. A kubelet that has
+// restarted knows nothing else about them. Pod, name and attempt identify a container: a second request with
+// the same three returns the first container.
 struct ContainerRecord {
   std::string pod_uid;
   std::string pod_name;
@@ -61,11 +60,11 @@ struct ObservedContainer : ContainerRecord {
   std::string ip;                  // sandboxes
   int ip_prefix = 0;               // sandboxes; of their network
   std::string hardware_address;    // sandboxes; "02:42:0a:f4:00:05"
-  std::vector<PortBinding> ports;  // sandboxes; only inspect() tells
+  std::vector<PortBinding> ports;  // sandboxes; only inspect() sets it
   std::int64_t process = 0;        // the first one, as the node sees it; 0: it does not run
-  // The folders of the node with its logs and with the files that it writes; only inspect() tells.
+  // The folders of the node with its logs and with the files that it writes; only inspect() sets them.
   std::vector<std::string> folders;
-  std::size_t listed_bytes = 0;  // in the runtime's list, or as created if that is more; only list() tells
+  std::size_t listed_bytes = 0;  // in the runtime's list, or as created if that is more; only list() sets it
 };
 
 // "docker://ID", as the pod's status shows it.
@@ -97,7 +96,7 @@ struct Mount {
   std::string propagation;  // "" private, "rslave", "rshared"
 };
 
-// What can be changed while a container runs.
+// The resources that can be changed while a container is running.
 struct ContainerSize {
   std::int64_t cpu_shares = 0;
   std::int64_t cpu_quota_us = 0;  // per period; 0: unlimited

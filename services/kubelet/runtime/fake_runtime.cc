@@ -18,7 +18,7 @@ Error no_container(const std::string& id) {
   return make_error(ErrorCode::kNotFound, "No such container: " + id);
 }
 
-// What one run of the little shell comes to: its output, and an exit code or -1 for "goes on".
+// The result of one run of the fake shell: its output, and an exit code or -1 for "still running".
 struct Outcome {
   std::string output;
   int exit_code = 0;
@@ -138,7 +138,7 @@ Result<std::vector<ObservedContainer>> FakeRuntime::list() {
   std::vector<ObservedContainer> out;
   for (const auto& [id, c] : containers_) {
     out.push_back(c.seen);
-    out.back().exit_code = 0;  // a list tells neither exit codes nor times
+    out.back().exit_code = 0;  // a list shows neither exit codes nor times
     out.back().started_ms = out.back().finished_ms = 0;
     out.back().listed_bytes = 1000 + program_size(c.spec).listed;
   }

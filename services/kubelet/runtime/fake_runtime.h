@@ -1,5 +1,5 @@
-// A Runtime in memory that records every call and fails on demand, for tests. runtime_contract.h holds it to
-// what real ones do.
+// A Runtime in memory that records every call and fails on demand, for tests. runtime_contract.h checks that
+// it behaves like the real ones.
 //
 // It "runs" a little shell: {"true"}, {"sleep", N}, {"sh", "-c", SCRIPT} with the commands `echo WORDS`,
 // `exit N`, `sleep N` (until killed), `trap 'exit 0' TERM` (ends at SIGTERM) and `while ...` (until killed).

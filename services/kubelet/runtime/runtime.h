@@ -50,10 +50,10 @@ struct ImageInfo {
   std::string id;
   std::vector<std::string> names;
   std::int64_t size_bytes = 0;
-  std::string user;  // the image's USER; images() does not tell it
+  std::string user;  // the image's USER; images() does not set it
 };
 
-// For a registry of images.
+// The credentials for an image registry.
 struct Credentials {
   std::string server;
   std::string user;
@@ -94,7 +94,7 @@ class Runtime {
   virtual Result<void> stop(const std::string& id) = 0;    // ok when not running
   virtual Result<void> kill(const std::string& id) = 0;    // ok when not running
   virtual Result<void> remove(const std::string& id) = 0;  // kills first; ok when absent
-  // Of a container that runs. A limit cannot be removed. It fails, and changes nothing, when the container
+  // Resizes a running container. A limit cannot be removed. It fails, and changes nothing, when the container
   // uses more memory than it would be allowed.
   virtual Result<void> resize(const std::string& id, const ContainerSize& size) = 0;
 

@@ -1,5 +1,5 @@
-// What every Runtime does, as one suite: the test of each runtime runs it, and so does fake_runtime_test.cc.
-// `image` holds sh, sleep and true, and is present. Sandboxes can get addresses.
+// The contract of every Runtime, as one test suite: the test of each runtime runs it, and so does
+// fake_runtime_test.cc. `image` holds sh, sleep and true, and is present. Sandboxes can get addresses.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -266,7 +266,7 @@ class RuntimeContract {
     for (const auto& id : {debugger, target}) CHECK(runtime_.remove(id).ok());
   }
 
-  // Or a container that must run only once would run again in the next sandbox of its pod.
+  // Otherwise a container that must run only once would run again in the next sandbox of its pod.
   void containers_outlive_their_sandbox() {
     const auto first = runtime_.run_sandbox(sandbox("twice"));
     REQUIRE(first.ok());

@@ -110,7 +110,7 @@ void CommandSession::take_size(std::string_view bytes) {
   if (size_text_.size() > kMostSizeBytes) size_text_.clear();
 }
 
-// Takes apart what the client has sent.
+// Parses the bytes that the client has sent.
 void CommandSession::read() {
   const ByteQueue::Taken taken = sent_->take();
   std::string answer;

@@ -11,7 +11,7 @@
 
 namespace coxswain::kubelet {
 
-// What the query of the request asks for. kInvalidArgument: no stream at all.
+// Parses the requested streams from the query. kInvalidArgument: no stream at all.
 Result<ProcessStreams::Wanted> parse_wanted_streams(const http::Request& request);
 
 // A thread of its own calls open(), passes this object to the runtime, and then calls finish().
@@ -22,7 +22,7 @@ class CommandSession final : public ProcessStreams, public std::enable_shared_fr
 
   // Answers 101 and waits until the client has opened its streams. False: it has not, or is gone.
   bool open();
-  // Tells the client what became of its command, and ends the connection.
+  // Sends the command's result to the client, and ends the connection.
   void finish(const Result<int>& exit_code);
   void leave();  // any thread: the client is gone, or has to go
 

@@ -23,15 +23,14 @@ class CommandWire {
   using OnInput = std::function<void(Channel channel, std::string_view bytes, bool ended)>;
 
   virtual ~CommandWire() = default;
-  // What has to be sent back is appended to `answer`. After an error the connection has to end; an error is
-  // also that the client ends it.
+  // Appends the bytes for the client to `answer`. After an error the connection has to end; a close by the
+  // client also counts as an error.
   virtual Result<void> feed(std::string_view bytes, const OnInput& on_input, std::string& answer) = 0;
   virtual bool is_complete() const { return true; }  // the client has opened all of its channels
   virtual std::string pack(Channel channel, std::string_view bytes) const = 0;
   virtual std::string finish() const = 0;  // nothing follows on any channel
 
-  // How the client learns what became of its command: from a Status object, or only from the text of an
-  // error.
+  // How the client learns the result of its command: from a Status object, or only from the text of an error.
   bool wants_status = true;
 };
 

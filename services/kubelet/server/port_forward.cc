@@ -122,7 +122,7 @@ void PortForward::take(const spdy::Event& event, const Connect& connect) {
   }
 }
 
-// What the client has sent.
+// Processes the bytes that the client has sent.
 void PortForward::read(const Connect& connect) {
   const std::string bytes = sent_->take().bytes;
   std::string answer, control;

@@ -143,7 +143,7 @@ class ServerImpl : public KubeletServer {
     COX_ASSIGN_OR_RETURN(const std::string id, pods_.log_container(ns, pod, container, false));
     Result<ObservedContainer> seen = runtime_.inspect(id);
     if (seen.ok() && seen->state == RunState::kRunning) return seen;
-    return make_error(ErrorCode::kInternal, "container not found (\"" + container + "\"): it does not run");
+    return make_error(ErrorCode::kInternal, "container not found (\"" + container + "\"): it is not running");
   }
 
   // `session` speaks to the client in a thread of its own, until one of the two ends.

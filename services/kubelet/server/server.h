@@ -1,5 +1,5 @@
 // The kubelet's HTTPS server, for the api-server: container logs, commands in containers, ports of pods,
-// health, the pods it knows, and what they use of processors and memory.
+// health, the pods it knows, and their CPU and memory usage.
 #pragma once
 
 #include <memory>

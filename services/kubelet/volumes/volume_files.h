@@ -1,4 +1,4 @@
-// What configMap, secret, downwardAPI and projected volumes contain. Pure.
+// Computes the contents of configMap, secret, downwardAPI and projected volumes. Pure.
 #pragma once
 
 #include "services/kubelet/core/env.h"
@@ -6,8 +6,8 @@
 
 namespace coxswain::kubelet {
 
-// What the files of all volumes of a pod may take together: one big ConfigMap can be named a thousand times.
-// Most of them are in memory that counts for no container. Each file and folder takes a page at least.
+// The size limit for the files of all volumes of a pod together: one big ConfigMap can be named a thousand
+// times. Most of them are in memory that counts for no container. Each file and folder takes a page at least.
 inline constexpr std::size_t kMostFileBytes = 16 << 20;
 inline constexpr std::size_t kPageBytes = 4096;
 

@@ -61,7 +61,7 @@ struct MemoryLimits {
   std::int64_t files = 0;
 };
 
-// What is mounted there already stays as it is. `group`: -1 for that of the kubelet.
+// Leaves an existing mount at `path` unchanged. `group`: -1 for the kubelet's group.
 Result<void> mount_tmpfs(const std::string& path, mode_t mode, std::int64_t group,
                          const MemoryLimits& limits) {
   COX_RETURN_IF_ERROR(make_dirs(path));
@@ -196,7 +196,7 @@ Result<void> VolumeManager::prepare(const v1::Pod& pod, const PodFacts& facts, c
   return {};
 }
 
-// Pods with few files never wait, so that those with many cannot keep them from their start.
+// Pods with few files never wait, so that those with many cannot keep them from starting.
 Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t bytes) {
   const std::lock_guard lock(mutex_);
   std::size_t sum = bytes;
@@ -206,7 +206,7 @@ Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t
                       "the files of ConfigMaps, Secrets and the downward API would take more than " +
                           std::to_string(most_file_bytes_ >> 20) +
                           " MiB of this node's memory; this pod has " + std::to_string(bytes >> 20) +
-                          " MiB of them and waits for the end of other pods");
+                          " MiB of them and waits until other pods have ended");
   }
   file_bytes_[uid] = bytes;
   return {};
@@ -371,7 +371,7 @@ Result<std::string> VolumeManager::termination_file(const std::string& uid, cons
   COX_RETURN_IF_ERROR(make_pod_dirs(uid, dir));
   const std::string path = pod_dir(uid) + dir + "/" + std::to_string(attempt) + ".msg";
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0666));
-  // For every user, because the container may run as any.
+  // Every user may write the file, because the container may run as any user.
   if (!file || ::fchmod(file.get(), 0666) != 0) return io_error("cannot make " + path);
   return path;
 }
@@ -383,7 +383,7 @@ Result<void> VolumeManager::write_etc_files(const std::string& uid, const std::s
   COX_RETURN_IF_ERROR(rewrite_mounted_file(pod_dir(uid) + "/etc-hosts", hosts));
   COX_RETURN_IF_ERROR(rewrite_mounted_file(pod_dir(uid) + "/hostname", hostname));
   // As in Kubernetes, a container can set the name servers for its pod. They stay until the kubelet has
-  // others than it has given last time, or a power loss has emptied the file.
+  // different ones than it wrote last time, or a power loss has emptied the file.
   const std::string path = pod_dir(uid) + "/resolv.conf", given = path + ".given";
   std::error_code error;
   if (fs::file_size(path, error) > 0 && !error && read_file(given).value_or("") == resolv) return {};

@@ -34,7 +34,7 @@ class VolumeManager {
                                     const Environment& environment);
   // Removes the volumes of a finished pod, except host paths. Its other files stay until tear_down().
   Result<void> remove_volumes(const v1::Pod& pod);
-  // Ok when there is nothing. What is mounted there is unmounted and never deleted.
+  // Succeeds when there is nothing to remove. Mounts are unmounted, and their contents are never deleted.
   Result<void> tear_down(const std::string& pod_uid);
   std::vector<std::string> pods_on_disk() const;  // uids of those that this kubelet made
   // The other entries in the folder of all pods. They belong to a user, to another program, or to an earlier

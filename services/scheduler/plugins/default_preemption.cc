@@ -78,13 +78,13 @@ class Search {
 
   std::vector<std::string> ask(const NodeInfo& node) {
     ++steps_;
-    // The pods for which room is being made there come for each question, and leave again.
+    // Nominated pods are added to the node for each filter call, and removed again.
     for (const PodPointer& other : cluster_.nominated_to(node.name))
       steps_ += 2 * (1 + other->selectors + pod_.selectors);
     return refusals_.ask(node);
   }
 
-  // What the node has too little of, also when these pods are gone. A Trial would say the same, and costs
+  // The resource that the node still lacks when these pods are gone. A Trial would say the same, and costs
   // much more.
   const char* lacks_without(const std::vector<const PodInfo*>& others, const NodeInfo& node) const {
     std::int64_t cpu_milli = node.allocatable.cpu_milli - node.requested.cpu_milli;

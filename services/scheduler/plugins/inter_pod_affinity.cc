@@ -43,7 +43,7 @@ struct Term {
   bool matches(const PodInfo& pod, const Cluster& cluster) const {
     return selector.matches(pod.labels) && covers(pod.ns, cluster);
   }
-  // Without a look at the labels of namespaces.
+  // Ignores the labels of namespaces.
   bool may_match(const PodInfo& pod) const {
     return selector.matches(pod.labels) && (namespaces.contains(pod.ns) || namespace_selector);
   }

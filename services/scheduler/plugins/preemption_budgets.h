@@ -1,5 +1,5 @@
-// Which pods cannot be preempted without violating a PodDisruptionBudget. Preemption avoids them while there
-// are others.
+// Finds the pods that cannot be preempted without violating a PodDisruptionBudget. Preemption avoids them
+// while there are others.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@
 
 namespace coxswain::scheduler {
 
-// What preemption reads of a PodDisruptionBudget.
+// The fields of a PodDisruptionBudget that preemption reads.
 struct Budget {
   static constexpr std::string_view kGroup = "policy";
   static constexpr std::string_view kVersion = "v1";

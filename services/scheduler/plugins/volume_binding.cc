@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int64_t kBindingMs = 600'000;  // for a volume, as in Kubernetes
 
-// What the plugin needs to know of the objects.
+// Views of the objects, with only the fields that the plugin needs.
 struct Volume {
   static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolume",
                                     kPlural = "persistentvolumes";

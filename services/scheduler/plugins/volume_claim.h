@@ -1,4 +1,4 @@
-// What the plugins read of a PersistentVolumeClaim. They share the type, and so one watch.
+// The fields of a PersistentVolumeClaim that the plugins read. The plugins share the type, and so one watch.
 #pragma once
 
 #include <string>

@@ -76,7 +76,7 @@ def test_a_load_balancer_answers_from_outside(c):
 def test_a_load_balancer_takes_no_port_of_others(c):
     create(c, THIEF, "v1", "Service", "foreign", spec={"type": "LoadBalancer", "loadBalancerClass": "example.com/lb", "ports": [{"port": 8002}]})
     with socket.create_server(("", 8001)):
-        for name, port, why in (("ssh", 22, "is kept for"), ("api", 6443, "is kept for"), ("program", 8001, "belongs to a program"),
+        for name, port, why in (("ssh", 22, "is reserved for"), ("api", 6443, "is reserved for"), ("program", 8001, "belongs to a program"),
                                 ("old", 8000, "belongs to a Service of another namespace")):
             balancer(c, THIEF, name, port)
             wait_for_event(c, THIEF, name, why)

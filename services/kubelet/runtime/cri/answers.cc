@@ -62,7 +62,7 @@ void set_state(std::int64_t state, Described& out) {
   out.lost = state > 2;
 }
 
-// Not by a name that the image has now: another registry can add one.
+// The image's current names are not used: another registry can add one.
 void set_image(const Reader& spec, const std::string& reference, Described& out) {
   out.image = spec.text(1);
   out.image_id = out.image_digest.empty() ? reference : out.image_digest;

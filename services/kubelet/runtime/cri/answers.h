@@ -43,7 +43,7 @@ struct DescribedImage : ImageInfo {
 DescribedImage read_image(const Reader& image);
 std::optional<DescribedImage> read_image_status(const Reader& answer);
 
-// What the verbose status of a runtime tells. Most of it comes from containerd only.
+// The settings in a runtime's verbose status. Most of them come from containerd only.
 struct Settings {
   std::string network_problem;           // "": sandboxes can get addresses
   std::map<std::string, bool> handlers;  // whether systemd manages the control groups of their containers
@@ -56,7 +56,7 @@ Settings read_settings(const Reader& answer);
 
 // The folders of the layers in containerd's answer to Snapshots.View, the top one first.
 std::vector<std::string> read_layers(const Reader& answer);
-// The folder that a container writes into, in the answer to Snapshots.Mounts. "": it is no overlay.
+// The folder that a container writes into, in the answer to Snapshots.Mounts. "": it is not an overlay.
 std::string read_upper_layer(const Reader& answer);
 
 // The exit code in the Status that ends the streams of a command. nullopt: the text is not whole yet.

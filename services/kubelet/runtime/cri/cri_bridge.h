@@ -14,9 +14,9 @@ namespace coxswain::kubelet {
 Result<std::unique_ptr<Bridge>> make_cri_bridge(const std::string& endpoint, const std::string& cni_folder);
 
 namespace cri {
-// The Container Runtime Interface tells only the address of a sandbox. This adds its prefix, and its hardware
-// address if the runtime has not told it. Nothing that a pod does to its network makes this fail, because
-// NetworkPolicies are enforced only when all sandboxes of the node are known.
+// The Container Runtime Interface reports only the address of a sandbox. This adds its prefix, and its
+// hardware address if the runtime has not reported it. Nothing that a pod does to its network makes this
+// fail, because NetworkPolicies are enforced only when all sandboxes of the node are known.
 Result<void> read_network_card(ObservedContainer& sandbox);
 }  // namespace cri
 

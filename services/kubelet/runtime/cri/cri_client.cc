@@ -32,7 +32,7 @@ Result<Client> Client::make(const std::string& endpoint) {
   if (socket.starts_with('/')) return Client(std::move(socket));
   return make_error(ErrorCode::kInvalidArgument,
                     "--container-runtime-endpoint " + endpoint +
-                        " is no unix socket: write it like unix:///run/containerd/containerd.sock");
+                        " is not a unix socket: write it like unix:///run/containerd/containerd.sock");
 }
 
 Result<std::string> Client::runtime(const char* method, const Writer& request,

@@ -63,7 +63,7 @@ Result<void> check_description(const DescribedImage& image) {
   if (image.runtime_label.empty()) return {};
   return make_error(ErrorCode::kInvalidArgument,
                     "the image has the label " + image.runtime_label.substr(0, 100) +
-                        ", which gives orders to containerd: use an image without it");
+                        ", which containerd treats as an instruction: use an image without it");
 }
 
 // The runtime keeps the labels and settings of all images in its memory, and those of an image again for each
@@ -116,7 +116,7 @@ Result<std::vector<ImageInfo>> Images::list() const {
   return out;
 }
 
-// A view of the image's snapshot tells where the layers are. It is not needed afterwards, and containerd
+// A view of the image's snapshot shows where the layers are. It is not needed afterwards, and containerd
 // deletes one that is left. Source: containerd's api/services/snapshots/v1/snapshots.proto.
 Result<void> Images::mount(const std::string& reference, const std::string& folder) const {
   COX_ASSIGN_OR_RETURN(const auto image, find(reference));

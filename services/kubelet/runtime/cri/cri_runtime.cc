@@ -98,7 +98,7 @@ class CriRuntime : public Runtime {
     if (!seen.ip.empty()) COX_RETURN_IF_ERROR(read_network_card(seen));
     if (seen.sandbox) return ObservedContainer(std::move(seen));
     seen.folders.push_back(logs_of(seen));
-    // The CRI does not tell where the files are that a container writes, but containerd does.
+    // The CRI does not report where the files are that a container writes, but containerd does.
     const auto mounts = client_.snapshots("Mounts", Writer().text(1, kOverlaySnapshotter).text(2, id));
     if (std::string upper = mounts.ok() ? read_upper_layer(Reader(*mounts)) : ""; !upper.empty())
       seen.folders.push_back(std::move(upper));
@@ -348,7 +348,7 @@ class CriRuntime : public Runtime {
     return retired_.contains(sandbox);
   }
 
-  // Of one pod; "": of all.
+  // Lists the sandboxes of one pod; "": of all pods.
   Result<std::vector<Described>> sandboxes(const std::string& pod_uid) const {
     TextMap labels{{kOwnerLabel, owner_}};
     if (!pod_uid.empty()) labels[kPodUidLabel] = pod_uid;
@@ -357,7 +357,7 @@ class CriRuntime : public Runtime {
     return read_sandbox_list(Reader(answer));
   }
 
-  // Of one sandbox; "": of all.
+  // Lists the containers of one sandbox; "": of all sandboxes.
   Result<std::vector<Described>> containers(const std::string& sandbox) const {
     const Writer filter = Writer().text(3, sandbox).map(4, {{kOwnerLabel, owner_}});
     COX_ASSIGN_OR_RETURN(const std::string answer,
@@ -365,7 +365,7 @@ class CriRuntime : public Runtime {
     return read_container_list(Reader(answer));
   }
 
-  // Of a container or a sandbox. Runtimes also find them by the beginning of their ids.
+  // Returns the status of a container or a sandbox. Runtimes also find them by an id prefix.
   Result<Described> status(const std::string& id, bool verbose) const {
     const Writer request = about(id).number(2, verbose);
     auto answer = client_.runtime("ContainerStatus", request, {kQuestionMs});
@@ -406,7 +406,7 @@ class CriRuntime : public Runtime {
                         "the container runtime has no handler \"" + record.runtime_handler + "\"");
     out.systemd = handler != settings.handlers.end() && handler->second;
     if (!settings.default_handler.empty()) return out;
-    // Other runtimes than containerd have one driver for all handlers, and 0 means systemd.
+    // Runtimes other than containerd have one driver for all handlers, and 0 means systemd.
     const auto answer = client_.runtime("RuntimeConfig", {}, {kQuestionMs});
     if (!answer.ok() && answer.error().code != ErrorCode::kUnimplemented) return answer.error();
     out.systemd = answer.ok() && Reader(*answer).has(1) && Reader(*answer).child(1).number(1) == 0;
@@ -426,7 +426,7 @@ class CriRuntime : public Runtime {
     COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
     COX_ASSIGN_OR_RETURN(Placement out, place(spec, settings));
     COX_ASSIGN_OR_RETURN(const Described sandbox, look_at(spec.sandbox_id));
-    if (sandbox.process == 0) return make_error(ErrorCode::kConflict, "the sandbox of the pod does not run");
+    if (sandbox.process == 0) return make_error(ErrorCode::kConflict, "the pod's sandbox is not running");
     if (spec.runtime_handler != sandbox.runtime_handler)
       return make_error(ErrorCode::kInvalidArgument, "a container must have the handler of its sandbox");
     if (!spec.selinux.empty() && settings.ignores_selinux && ::access("/sys/fs/selinux/enforce", F_OK) == 0)
@@ -462,7 +462,7 @@ class CriRuntime : public Runtime {
       });
     } catch (const std::system_error&) {
       stopping_.erase(entry);
-      return make_error(ErrorCode::kResourceExhausted, "this process cannot have more threads");
+      return make_error(ErrorCode::kResourceExhausted, "this process cannot start more threads");
     }
     return {};
   }

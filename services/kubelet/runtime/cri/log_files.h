@@ -40,7 +40,7 @@ class LogRecords {
   bool in_line_[2] = {false, false};  // the last record of stdout, and of stderr, had a P
 };
 
-// As Runtime::logs(). `runs` tells whether the container may still write.
+// As Runtime::logs(). `runs` returns whether the container may still write.
 Result<void> read_log(const std::string& folder, const LogOptions& options, const std::function<bool()>& runs,
                       const std::function<bool(std::string_view)>& sink, std::stop_token stop);
 

@@ -43,7 +43,7 @@ Result<void> write_setting(const std::string& folder, const std::string& name, c
   return make_error(ErrorCode::kIo, "cannot write " + path + ": " + std::strerror(errno));
 }
 
-// Limits of a user, not of a container: what others with the same number have counts, too.
+// These limits apply per uid, not per container: other processes with the same uid count, too.
 Result<void> lower_user_limits(pid_t process, std::int64_t most) {
   const auto many = static_cast<rlim_t>(most);
   for (const auto& [resource, limit] :
@@ -109,7 +109,7 @@ Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pi
   return lower_user_limits(process, user_limit);
 }
 
-// The same as a sandbox of Docker has.
+// Sets the same limits that a Docker sandbox has.
 Result<void> limit_sandbox(pid_t process, const std::string& id) {
   const std::string groups = proc_file(process, "cgroup"), bytes = std::to_string(32 << 20);
   const auto set = [&](const char* controller, const char* name, const std::string& value) {

@@ -11,14 +11,14 @@
 
 namespace coxswain::kubelet::cri {
 
-bool has_unified_groups();  // the node has the second version of control groups
+bool has_unified_groups();  // the node uses cgroup v2
 
 // Pure. The folder of a container's control group for `controller`, such as "pids". `groups` is the text of
 // /proc/PID/cgroup. "": there is none.
 std::string group_folder(const std::string& groups, const std::string& id, const std::string& controller);
 
-// With the first version of control groups, makes the group of a container before the runtime does. So its
-// limit holds from its first instruction on.
+// With cgroup v1, makes the group of a container before the runtime does. So its limit holds from its first
+// instruction on.
 Result<void> prepare_process_limit(const std::string& id, std::int64_t most);
 void remove_prepared_limit(const std::string& id);
 

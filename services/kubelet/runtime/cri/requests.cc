@@ -27,7 +27,7 @@ constexpr std::string_view kCapabilityNames =
     "SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE "
     "AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ "
     "PERFMON BPF CHECKPOINT_RESTORE";
-// A runtime protects only the paths that it is told.
+// A runtime protects only the paths that the request lists.
 constexpr std::string_view kMaskedPaths =
     "/proc/acpi /proc/asound /proc/interrupts /proc/kcore /proc/keys /proc/latency_stats /proc/sched_debug "
     "/proc/scsi /proc/timer_list /proc/timer_stats /sys/devices/virtual/powercap /sys/firmware";
@@ -89,7 +89,8 @@ Writer sandbox_config(const ContainerRecord& pod, const std::string& hostname, c
 // The address becomes an argument of iptables.
 Result<Writer> port_message(const PortBinding& port) {
   if (!port.host_ip.empty() && !parse_ipv4(port.host_ip))
-    return cannot_apply("the hostIP \"" + port.host_ip + "\" is no IPv4 address, and pods have only these");
+    return cannot_apply("the hostIP \"" + port.host_ip +
+                        "\" is not an IPv4 address, and pods support only IPv4");
   const int protocol = port.protocol == "udp" ? 1 : port.protocol == "sctp" ? 2 : 0;
   return Writer()
       .number(1, protocol)
@@ -146,7 +147,7 @@ Result<Writer> selinux_message(const std::vector<std::string>& parts) {
 // Docker's format has rules with conditions. Other runtimes would allow those calls without the conditions.
 Result<void> check_seccomp_profile(const std::string& text) {
   const auto profile = json::parse(text);
-  if (!profile.ok()) return cannot_apply("the seccomp profile is no JSON: " + profile.error().message);
+  if (!profile.ok()) return cannot_apply("the seccomp profile is not valid JSON: " + profile.error().message);
   const json::Value* rules = profile->find("syscalls");
   if (!rules || !rules->is_array()) return {};
   for (const json::Value& rule : rules->as_array()) {
@@ -185,7 +186,7 @@ Result<Writer> security_message(const ContainerSpec& spec, const Placement& plac
   std::vector<std::int64_t> groups;
   for (const std::string& group : spec.groups) {
     const auto number = parse_int64(group);
-    if (!number) return cannot_apply("the group \"" + group + "\" is no number");
+    if (!number) return cannot_apply("the group \"" + group + "\" is not a number");
     groups.push_back(*number);
   }
   Writer out;
@@ -237,7 +238,7 @@ Result<Writer> run_sandbox_request(const SandboxSpec& spec, const Placement& pla
                               .child(8, Writer().number(1, kSandboxUser))
                               .child(9, Writer().number(1, kRuntimeDefault));
   Writer config = sandbox_config(spec, spec.hostname, placement, Writer().child(2, security).map(3, sysctls));
-  std::vector<std::string> ports;  // the status of a sandbox does not tell them
+  std::vector<std::string> ports;  // the status of a sandbox does not report them
   for (const PortBinding& port : spec.ports) {
     COX_ASSIGN_OR_RETURN(const Writer mapping, port_message(port));
     config.child(5, mapping);

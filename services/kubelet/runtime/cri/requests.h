@@ -14,15 +14,15 @@ namespace coxswain::kubelet::cri {
 
 inline constexpr const char* kOwnerLabel = "io.coxswain.owner";
 inline constexpr const char* kPodUidLabel = "io.kubernetes.pod.uid";
-// Of the annotations in which the runtime keeps a ContainerRecord and the like.
+// The prefix of the annotations in which the runtime keeps a ContainerRecord and similar data.
 inline constexpr const char* kNotePrefix = "io.coxswain.";
 
-// What the messages need beside the spec.
+// The values that the messages need in addition to the spec.
 struct Placement {
   std::string owner;
   std::string log_folder;       // of all containers
   bool systemd = false;         // it manages the control groups
-  bool unified_groups = false;  // the node has the second version of control groups
+  bool unified_groups = false;  // the node uses cgroup v2
   int sandbox_number = 0;       // the runtime gives no two sandboxes of a pod the same one
   std::string hostname;         // containers: of their sandbox
   std::string image_user;       // containers: the USER of their image

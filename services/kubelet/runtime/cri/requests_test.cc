@@ -33,7 +33,7 @@ TEST_CASE("a setting that the runtime would ignore is refused") {
   using Catch::Contains;
   CHECK(problem([](ContainerSpec&) {}).empty());
   CHECK_THAT(problem([](ContainerSpec& s) { s.cap_drop = {"NET_RAWW"}; }), Contains("unknown capability"));
-  CHECK_THAT(problem([](ContainerSpec& s) { s.groups = {"wheel"}; }), Contains("no number"));
+  CHECK_THAT(problem([](ContainerSpec& s) { s.groups = {"wheel"}; }), Contains("not a number"));
   CHECK_THAT(problem([](ContainerSpec& s) { s.selinux = {"colour:red"}; }), Contains("SELinux"));
   CHECK_THAT(problem([](ContainerSpec& s) { s.stop_signal = "SIGNONE"; }), Contains("no signal"));
   CHECK_THAT(problem([](ContainerSpec& s) {

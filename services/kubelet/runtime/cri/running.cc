@@ -79,7 +79,7 @@ std::map<std::string, std::string> Running::log_folders() {
   return out;
 }
 
-// Returns those about which the runtime has to be asked now.
+// Returns the containers about which the runtime has to be asked now.
 std::vector<std::string> Running::wait_for_ends() {
   std::vector<pollfd> waits{{wake_.get(), POLLIN, 0}};
   std::vector<std::shared_ptr<const Descriptor>> held;  // they stay open during the wait

@@ -1,5 +1,5 @@
 // The sandboxes and containers that run, and the events about them. containerd 1.6 has no stream of events,
-// and Kubernetes asks it for all containers every second. Here the kernel tells when the first process of a
+// and Kubernetes asks it for all containers every second. Here the kernel reports when the first process of a
 // container has ended, so nothing is asked while nothing happens.
 #pragma once
 
@@ -22,8 +22,8 @@ class Running {
  public:
   Running();
 
-  // Follows one that the runtime says is running. False: its process is not to be seen, usually because it
-  // has just ended. Then watch() asks the runtime about it.
+  // Tracks a container that the runtime says is running. False: its process is not visible, usually because
+  // it has just ended. Then watch() asks the runtime about it.
   bool follow(const ObservedContainer& container, const std::string& log_folder);
   void started(const ObservedContainer& container);
   void removed(const ObservedContainer& container);

@@ -9,7 +9,8 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kVersionTimeoutMs = 10'000;
-// Of the path and the headers together. libcurl does not finish a request where they are very long.
+// The size limit for the path and the headers together. libcurl does not finish a request where they are very
+// long.
 constexpr std::size_t kMostHeadBytes = 32 << 10;
 
 // "1.44" -> 44

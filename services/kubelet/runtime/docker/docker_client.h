@@ -1,5 +1,5 @@
-// Questions to a Docker Engine on its unix socket, API v1.41 (Docker 20.10 and newer), or the oldest version
-// after it that the Engine takes. Thread-safe.
+// A client for a Docker Engine on its unix socket, API v1.41 (Docker 20.10 and newer), or the oldest version
+// after it that the Engine accepts. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -31,7 +31,7 @@ class DockerClient {
   Result<json::Value> call(const std::string& method, const std::string& path,
                            const json::Value* body = nullptr, std::int64_t timeout_ms = kCallTimeoutMs,
                            std::size_t most_bytes = kMostAnswerBytes) const;
-  // The answer says nothing.
+  // Like call(), but discards the response body.
   Result<void> order(const std::string& method, const std::string& path,
                      std::int64_t timeout_ms = kCallTimeoutMs) const;
   // `request.target` without the version.

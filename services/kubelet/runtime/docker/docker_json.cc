@@ -121,7 +121,7 @@ json::Value log_config() {
 // The API's probes decide about health, not the image.
 json::Value no_health_check() { return json::Value::object({{"Test", json::Value::array({"NONE"})}}); }
 
-// Limits of a user, not of a container: what others with the same number have counts, too.
+// These limits apply per uid, not per container: other processes with the same uid count, too.
 json::Value user_limits(std::int64_t most) {
   constexpr long long kQueueBytes = 400 << 10;  // of POSIX messages; the node has twice as much by default
   json::Value out = json::Value::array();
@@ -403,7 +403,7 @@ void PullReport::feed(std::string_view bytes) {
   }
 }
 
-// What cannot be read is an error, too: perhaps its line was too long.
+// A line that cannot be parsed is an error, too: it may have been too long.
 void PullReport::end_line() {
   if (!trim(line_).empty()) {
     const auto step = json::parse(line_);

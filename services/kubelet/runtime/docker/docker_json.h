@@ -15,10 +15,10 @@ inline constexpr std::string_view kDocker = "docker";  // RuntimeInfo::name
 inline constexpr std::string_view kLabelPrefix = "io.coxswain.";
 inline constexpr const char* kPodNetwork = "coxswain";  // Docker's name of the network of pods
 
-// k8s_CONTAINER_POD_NAMESPACE_UID_ATTEMPT. Docker gives no name to two containers.
+// k8s_CONTAINER_POD_NAMESPACE_UID_ATTEMPT. Container names are unique in Docker.
 std::string docker_name(const ContainerRecord& record);
-// Whether the kubelet gave a container of this pod its name. Labels alone do not tell: `docker commit` copies
-// them into an image, and a user's container gets them from there.
+// Whether the kubelet gave a container of this pod its name. Labels alone do not prove it: `docker commit`
+// copies them into an image, and a user's container gets them from there.
 bool named_by_kubelet(std::string_view name, const std::string& pod_uid);
 
 json::Value docker_create_body(const ContainerSpec& spec);
@@ -37,14 +37,14 @@ struct WrittenFolder {
 };
 // From the answer to an inspection. Only what Docker removes together with the container.
 std::vector<WrittenFolder> written_folders(const json::Value& body);
-// With containerd's store, an inspection does not tell where the files of a container are. While it runs, the
+// With containerd's store, an inspection does not show where the files of a container are. While it runs, the
 // text of /proc/self/mountinfo does. "": it is not there.
 std::string upper_folder(std::string_view mountinfo, const std::string& container);
 // An item of /events. Without an id: nothing that concerns a container.
 RuntimeEvent from_docker_event(const json::Value& body);
 std::string registry_auth_header(const Credentials& credentials);  // X-Registry-Auth
 ImageInfo from_docker_image(const json::Value& body);              // inspect or an item of /images/json
-// The folders with the layers of an inspected image, the top one first. Empty: Docker does not tell them.
+// The folders with the layers of an inspected image, the top one first. Empty: Docker does not report them.
 std::vector<std::string> image_layers(const json::Value& body);
 // Parses the Engine's progress report of a pull, which has a line of JSON for each step. The HTTP status is a
 // success even when the pull has failed.
@@ -67,7 +67,7 @@ class StreamDemux {
   // with a time and a space. Docker cuts long lines into several frames, and only the time of the first one
   // is kept.
   explicit StreamDemux(bool raw, bool stamped = false) : raw_(raw), stamped_(stamped) {}
-  // Calls `sink` with payload bytes as they come; false when it did.
+  // Calls `sink` with payload bytes as they come; returns false when `sink` does.
   template <typename Sink>
   bool feed(std::string_view bytes, const Sink& sink) {
     if (raw_) return sink(bytes);

@@ -418,7 +418,7 @@ class DockerRuntime : public Runtime {
 
   // Puts the container into the control group of all pods. Its name depends on who manages control groups,
   // and the Engine refuses the wrong one before it looks at anything else. A slice is never the wrong one.
-  // (/info would tell it, but can take 20 s; see info().)
+  // (/info would report it, but can take 20 s; see info().)
   Result<json::Value> create_in_group(const std::string& path, json::Value& body) {
     const std::string group(kPodsGroup);
     const auto create = [&](bool slice) {
@@ -479,8 +479,8 @@ class DockerRuntime : public Runtime {
     return !done.ok() && done.error().code == ErrorCode::kDeadlineExceeded;
   }
 
-  // Where the Engine has mounted the file system of a container; "": it is not to be seen here. With
-  // containerd's store, the Engine does not tell it, and the last folder has the id of the container.
+  // Where the Engine has mounted the file system of a container; "": it is not visible here. With
+  // containerd's store, the Engine does not report it, and the last folder has the id of the container.
   static Result<std::string> engine_mount(const std::string& container, const json::Value& inspected) {
     const std::string told = inspected.get_string_path({"GraphDriver", "Data", "MergedDir"});
     if (!told.empty()) return told;
@@ -536,7 +536,8 @@ class DockerRuntime : public Runtime {
     };
   }
 
-  // Of a command whose streams have ended. The Engine may notice a moment later that the command has ended.
+  // Returns the exit code of a command whose streams have ended. The Engine may notice a moment later that
+  // the command has ended.
   Result<int> exit_code(const std::string& exec_id) const {
     for (int attempt = 0;; ++attempt) {
       COX_ASSIGN_OR_RETURN(const json::Value state, client_.call("GET", "/exec/" + exec_id + "/json"));
@@ -643,7 +644,7 @@ class DockerRuntime : public Runtime {
       if (end_process(pid, [&](pid_t process) { return in_container(process, container); })) return;
       problem = "process " + std::to_string(pid) + " is not in the container, as seen from the kubelet";
     }
-    log_warning("a command that ran out of time goes on in its container",
+    log_warning("a command timed out and is still running in its container",
                 {{"container", container}, {"error", problem}});
   }
 

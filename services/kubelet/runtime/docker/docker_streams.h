@@ -9,8 +9,8 @@
 
 namespace coxswain::kubelet {
 
-// Until the process ends. kCancelled: the client is gone. `has_terminal`: the process has one. `resize` is
-// false when the Engine cannot do it yet, because the process has not begun.
+// Relays the streams until the process exits. kCancelled: the client is gone. `has_terminal`: the process has
+// one. `resize` is false when the Engine cannot do it yet, because the process has not begun.
 Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has_terminal,
                           const std::function<bool(TerminalSize)>& resize);
 

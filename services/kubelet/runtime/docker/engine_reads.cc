@@ -28,7 +28,7 @@ bool allowed(int file) {
   return ::fstat(file, &seen) == 0 && S_ISREG(seen.st_mode) && seen.st_size <= kMostEngineFileBytes;
 }
 
-// Of this mount only.
+// Allows or forbids following symlinks, for this mount only.
 bool follow_links(const std::string& mount, bool wanted) {
   mount_attr change{};
   (wanted ? change.attr_clr : change.attr_set) = MOUNT_ATTR_NOSYMFOLLOW;

@@ -1,4 +1,5 @@
-// What a Docker Engine reads in the file system of a container, with the rights and the memory of the node.
+// Limits what a Docker Engine reads in the file system of a container, with the rights and the memory of the
+// node.
 #pragma once
 
 #include <cstdint>

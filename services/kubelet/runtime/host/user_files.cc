@@ -21,7 +21,7 @@ constexpr std::int64_t kMostUserFileBytes = 256 << 10;
 constexpr int kMostPathSteps = 256;
 constexpr std::size_t kMostRememberedImages = 1000;
 
-// Runtimes put files of their own at these paths, so the image does not tell where a link through them ends.
+// Runtimes put files of their own at these paths, so the image does not show where a link through them ends.
 bool is_replaced_by_runtime(const std::string& path) {
   for (const char* own : {"/dev", "/proc", "/sys", "/.dockerenv", "/etc/mtab", "/etc/hosts", "/etc/hostname",
                           "/etc/resolv.conf"})

@@ -19,8 +19,8 @@ Result<void> check_user_files(const std::string& root);
 // Thread-safe.
 class UserFiles {
  public:
-  // Mounts the image for a moment; one that is named by its id only once. Where the kubelet cannot mount
-  // images, they pass, and the log says so.
+  // Mounts the image for a moment; an image that is named by its id is checked only once. Where the kubelet
+  // cannot mount images, they pass, and the log says so.
   Result<void> check(Runtime& runtime, const std::string& image);
 
  private:
