@@ -121,7 +121,7 @@ void write_fields(const Shape& shape, const json::Value& value, bool in_metadata
   }
 }
 
-// In place: each part is asked about while it still stands where it was.
+// Erases in place; each part is tested while it is still at its original position.
 void erase_marked(const std::vector<bool>& marked, json::Value& value) {
   if (value.is_array()) {
     const json::Value* first = value.as_array().data();

@@ -1,5 +1,5 @@
-// Sets of fields (field_set.h) that follow from documents. The names of an object and the metadata that only
-// the server writes are in none of them. Pure.
+// Computes sets of fields (field_set.h) from documents. The names of an object and the metadata that only the
+// server writes are in none of them. Pure.
 #pragma once
 
 #include <string>
@@ -25,7 +25,7 @@ struct Comparison {
 Changes compare(const KindSchema& kind, const json::Value& before, const json::Value& after,
                 const Comparison& how);
 
-// What a manager owns after it has applied `configuration`.
+// The fields that a manager owns after it has applied `configuration`.
 std::string fields_of(const KindSchema& kind, const json::Value& configuration);
 
 // Removes what is in `given_up` and not in `owned`.

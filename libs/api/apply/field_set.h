@@ -22,7 +22,7 @@ namespace coxswain::api::apply {
 inline constexpr int kMaxSetDepth = json::kMaxObjectDepth - 5;
 
 // Reads a set, or a node of it. The children of a node are found when they are first asked for, so the parts
-// that a write does not touch are only copied. The text must live longer. Not thread-safe.
+// that a write does not touch are only copied. The text must outlive this object. Not thread-safe.
 class FieldSet {
  public:
   explicit FieldSet(std::string_view text) : FieldSet({}, text) {}
@@ -51,7 +51,7 @@ class SetWriter {
     bool member;
   };
   Open open(char kind, std::string_view name, bool member);
-  void close(const Open& node);  // a node that is no member and has no children is left out
+  void close(const Open& node);  // a node that is not a member and has no children is left out
   void add(char kind, std::string_view name, std::string_view text = "{}");
   std::string take();
 
@@ -62,7 +62,8 @@ class SetWriter {
 std::string unite(const FieldSet& a, const FieldSet& b);
 std::string difference(const FieldSet& a, const FieldSet& b);
 
-// In the next three, a leaf of `b` also stands for everything below it. They cost what `a` has.
+// In the next three, a leaf of `b` also stands for everything below it. Their running time is proportional to
+// the size of `a`.
 std::string outside(const FieldSet& a, const FieldSet& b);  // the members of `a` that `b` does not cover
 std::string inside(const FieldSet& a, const FieldSet& b);   // those that it covers
 // The members of `b` that cover a member of `a`.

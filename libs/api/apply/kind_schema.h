@@ -11,7 +11,7 @@
 
 namespace coxswain::api::apply {
 
-// The JSON that a place of a document takes, besides null.
+// The JSON type that a position in a document accepts, besides null.
 enum class Takes : std::uint8_t { kAnything, kScalar, kString, kNumber, kBool, kList, kObject };
 
 // Reads the nodes of a schema that is not in the table. A null node is a part without a schema.
@@ -27,7 +27,7 @@ struct CustomSchemas {
   struct Member {
     const void* node = nullptr;
     const schema::Type* type = nullptr;  // instead of a node: metadata
-    bool declared = false;               // a property, and no entry of a map
+    bool declared = false;               // a property, not an entry of a map
     bool unknown = false;                // the node has properties, and this is none of them
   };
 

@@ -31,7 +31,7 @@ std::string writable(std::string fields, const Writer& writer) {
   return writer.only.empty() ? fields : inside(FieldSet(fields), FieldSet(writer.only));
 }
 
-// What has changed or is gone does not belong to the others any more.
+// Other managers lose ownership of the fields that were changed or removed.
 void take_from_others(const Changes& changes, const Manager& writer, Managers& managers) {
   const FieldSet changed(changes.changed), removed(changes.removed);
   for (Manager& other : managers.all()) {
@@ -247,7 +247,7 @@ std::optional<std::string> managed_fields_of(const json::Value& list) {
     if (!manager) return std::nullopt;
     all.push_back(*manager);
   }
-  // Of entries with the same identity, the last one counts.
+  // Among entries with the same identity, the last one counts.
   std::stable_sort(all.begin(), all.end(),
                    [](const auto& a, const auto& b) { return a.identity() < b.identity(); });
   for (std::size_t i = 1; i < all.size(); ++i) {

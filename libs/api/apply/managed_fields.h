@@ -1,4 +1,4 @@
-// Who owns which fields of an object: metadata.managedFields, and how updates and applies change it. Pure.
+// Field ownership: metadata.managedFields, and how updates and applies change it. Pure.
 //
 // The list is passed as the JSON text that is stored and served, and is never made a json::Value: most writes
 // only copy most of it (decision 0024). The empty text is the empty list.
@@ -23,7 +23,7 @@ struct Writer {
   std::string_view api_version;
   std::string_view subresource;
   std::string_view time;  // RFC 3339
-  // What the request cannot write, it cannot own.
+  // A request cannot own fields that it cannot write.
   bool without_status = false;
   std::string_view only;  // a set of fields (field_set.h), with all that is below them; empty: everything
 };

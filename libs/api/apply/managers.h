@@ -24,7 +24,7 @@ struct Manager {
 
 class Managers {
  public:
-  // `text` is what write() has made. It must live longer.
+  // `text` is the output of write(), and must outlive this object.
   explicit Managers(std::string_view text);
   Managers(const Managers&) = delete;  // the entries refer to texts_
   Managers& operator=(const Managers&) = delete;
@@ -48,7 +48,7 @@ class Managers {
   bool owners_changed_ = false;
 };
 
-// The fields of all of them.
+// The union of the sets.
 std::string unite_all(const std::vector<std::string_view>& sets);
 
 }  // namespace coxswain::api::apply

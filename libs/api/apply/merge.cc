@@ -17,7 +17,7 @@ constexpr std::size_t kShownBytes = 256;  // of a value, or of a step of a path
 
 // --- checks ----------------------------------------------------------------------------------------
 
-// Where a walk stands. It becomes text only when there is something to say.
+// The current position of a walk. It is formatted only when there is something to report.
 struct Place {
   const Place* parent = nullptr;
   char kind = 0;

@@ -1,5 +1,5 @@
-// What the schema says about one place of a document, as far as merging and ownership depend on it. All that
-// this library knows of schemas is here. Pure.
+// The schema of one position in a document, as far as merging and ownership depend on it. All that this
+// library knows of schemas is here. Pure.
 #pragma once
 
 #include <cstdint>
@@ -31,18 +31,18 @@ class Shape {
 
   Shape member(std::string_view name) const;
   Shape element() const;
-  bool is_declared() const { return declared_; }  // a field of a struct, and no entry of a map
+  bool is_declared() const { return declared_; }  // a field of a struct, not an entry of a map
   bool is_refused() const { return refused_; }    // a member that its struct may not have
 
-  // Built-in kinds are structs of Go in Kubernetes, which cannot tell some absent fields from empty ones.
-  // This is the value as they have it. Null: it is absent, or is the same as absent.
+  // In Kubernetes, built-in kinds are Go structs, which cannot distinguish some absent fields from empty
+  // ones. Returns the value as such a struct holds it, or null if it is absent or equivalent to absent.
   const json::Value* as_in_go(const json::Value* value) const;
   // Adds the members that such a struct has even when `value` has not.
   void add_implied(const json::Value& value, std::vector<std::string_view>& names) const;
 
-  // Of a keyed list, in the order of the schema.
+  // The keys of a keyed list, in the order of the schema.
   std::vector<std::string_view> keys() const;
-  // Of a key: the JSON text that stands for it when an element leaves it out. Empty: nothing does.
+  // The JSON text of a key's default, used when an element omits the key. Empty if there is no default.
   std::string_view default_of_key() const;
 
  private:
@@ -55,14 +55,14 @@ class Shape {
 
   // A part without a schema has none of the first four.
   const schema::Field* field_ = nullptr;  // in the schema table
-  const schema::Type* type_ = nullptr;    // of the struct at this place; null: it is no struct
+  const schema::Type* type_ = nullptr;    // of the struct at this place; null: it is not a struct
   const CustomSchemas* custom_ = nullptr;
   const void* node_ = nullptr;  // of a custom schema
   std::uint8_t level_ = 0;      // how many containers of the field lie above this place
   std::uint8_t depth_ = 0;
   bool declared_ = false;
   bool refused_ = false;
-  bool keeps_unknown_ = false;  // a node above this one does
+  bool keeps_unknown_ = false;  // an ancestor node keeps unknown fields
 };
 
 // The parts of a value, with their names as a set of fields writes them (field_set.h).
@@ -94,7 +94,7 @@ class Parts {
 
   char kind_ = 'f';
   std::vector<Part> parts_;
-  std::forward_list<std::string> names_;  // those that are not in the value as they are
+  std::forward_list<std::string> names_;  // names that do not appear verbatim in the value
 };
 
 }  // namespace coxswain::api::apply

@@ -68,7 +68,7 @@ class Program {
   std::shared_ptr<const Compiled> compiled_;
 };
 
-// What `authorizer.group('').resource('pods').check('get')` asks.
+// The authorization question that `authorizer.group('').resource('pods').check('get')` asks.
 struct AccessQuestion {
   std::string_view account_namespace, account_name;  // of a ServiceAccount; empty: the user of the request
   std::string_view path;                             // empty: the question is about a resource

@@ -59,7 +59,7 @@ TypePtr common_type(const TypePtr& a, const TypePtr& b) {
       Type{.kind = a->kind, .key = key, .element = element, .max_size = size});
 }
 
-// What A and B of a signature stand for in one call.
+// The types that A and B of a signature stand for in one call.
 class Parameters {
  public:
   bool bind(const TypePtr& parameter, const TypePtr& argument) {
@@ -450,7 +450,7 @@ Checked Checker::function(Node& node) {
   return {result.type, plus(cost, result.cost)};
 }
 
-// A wrong literal is a mistake of the author, who should hear of it now.
+// An invalid literal is reported at compile time.
 void Checker::check_literal_argument(Node& node) {
   const bool takes_pattern = node.overloads[0]->definition->cost == Cost::kRegex;
   if (!takes_pattern && node.name != "duration" && node.name != "timestamp") return;

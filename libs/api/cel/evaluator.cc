@@ -47,7 +47,7 @@ class Evaluator {
   bool out_of_budget() const { return spent_ > budget_; }
 
  private:
-  // What a macro that makes a list or a map has found so far.
+  // The results so far of a macro that builds a list or a map.
   struct Collected {
     std::vector<Value> items;
     std::vector<Value> keys;

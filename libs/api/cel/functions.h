@@ -10,8 +10,8 @@
 
 namespace coxswain::api::cel {
 
-// What a call costs, by the sizes `a` and `b` of its first two arguments. The same rule serves the estimate,
-// with the largest sizes, and the run, with the real ones.
+// The cost of a call, as a function of the sizes `a` and `b` of its first two arguments. The same rule serves
+// the estimate, with the largest sizes, and the run, with the real ones.
 enum class Cost : std::uint8_t {
   kUnit,
   kScan,        // a / 10
@@ -41,7 +41,7 @@ std::uint64_t times(std::uint64_t a, std::uint64_t b);
 using Arguments = const Value*;
 using Implementation = Value (*)(Machine&, Arguments);
 
-// Makes isIP() of ip(), for example.
+// Turns a parsing function into a predicate, for example ip() into isIP().
 template <Implementation kFunction>
 Value succeeds(Machine& machine, Arguments arguments) {
   return bool_value(!kFunction(machine, arguments).is_error());
@@ -83,7 +83,7 @@ std::span<const Definition> semver_functions();
 std::span<const Definition> format_functions();
 std::span<const Definition> authorizer_functions();
 
-// What several libraries, or a library and the evaluator, share.
+// Helpers that several libraries, or a library and the evaluator, share.
 struct Input;
 Value access_value(Machine& machine, const Input& input, const Type& type);
 Value add(const Value& a, const Value& b);  // numbers or durations of the same kind

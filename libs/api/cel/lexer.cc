@@ -38,7 +38,7 @@ Token number_token(std::string_view text) {
 struct Opening {
   bool is_bytes = false;
   bool is_raw = false;
-  std::string_view quote;  // empty: this is no quoted text
+  std::string_view quote;  // empty: this is not quoted text
   std::size_t size = 0;
 };
 

@@ -1,4 +1,4 @@
-// The words of an expression.
+// Splits an expression into tokens.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ struct Token {
 
 // The first token at `from` or later.
 Token token_at(std::string_view source, std::size_t from);
-// What a kString or kBytes stands for. Nothing when it has a wrong escape.
+// The value of a kString or kBytes token, or nullopt if it has an invalid escape.
 std::optional<std::string> unquote(const Token& token);
 
 }  // namespace coxswain::api::cel

@@ -84,8 +84,8 @@ class Arena {
   std::size_t bytes_ = 0;
 };
 
-// What one expression has spent. The cost that Kubernetes defines misses some work: joining two long lists
-// costs 1. So steps are counted, too, and the larger of the two measures counts.
+// The cost of one expression so far. The cost that Kubernetes defines misses some work: joining two long
+// lists costs 1. So steps are counted, too, and the larger of the two measures counts.
 struct Meter {
   static constexpr std::uint64_t kStepsPerCost = 8;
   static constexpr std::uint64_t kBytesPerStep = 8;

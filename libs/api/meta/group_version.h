@@ -1,5 +1,5 @@
-// An apiVersion is the group and the version of a kind: "apps/v1". That of the core group, whose name is
-// empty, is the version alone: "v1".
+// An apiVersion is the group and the version of a kind: "apps/v1". The apiVersion of the core group, whose
+// name is empty, is the version alone: "v1".
 #pragma once
 
 #include <string>

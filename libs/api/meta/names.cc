@@ -69,7 +69,7 @@ bool is_address(int family, std::string_view text) {
 NameErrors check_dns1123_label(std::string_view text) {
   NameErrors errors;
   if (text.size() > 63) errors.push_back(at_most(63));
-  // A dotted name is told what it is not, as a subdomain would have been fine.
+  // A valid subdomain gets a specific message: it must not contain dots.
   if (!dns_label_form(text)) {
     errors.push_back(subdomain_form(text) ? "must not contain dots" : kLabel);
   }
@@ -98,7 +98,7 @@ NameErrors check_path_segment(std::string_view text) {
   if (text.find('%') != std::string_view::npos) errors.emplace_back("may not contain '%'");
   if (std::any_of(text.begin(), text.end(), [](char c) { return (c >= 0 && c < ' ') || c == 0x7f; }))
     errors.emplace_back("may not contain control characters");
-  // Kubernetes has no limit here. But a name stands in paths and continue tokens, which have one. Events of
+  // Kubernetes has no limit here. But a name appears in paths and continue tokens, which have one. Events of
   // older clients have names of up to 270 bytes.
   constexpr std::size_t kMostBytes = 1024;
   if (text.size() > kMostBytes) errors.push_back(at_most(kMostBytes));

@@ -231,7 +231,8 @@ class DocumentWriter {
   Resources resources_;
 };
 
-// Of all custom kinds in the group and version of `one`. Their document takes much longer to make.
+// The fingerprint of all custom kinds in the group and version of `one`. Their document takes much longer to
+// make.
 std::string fingerprint_of(const Resources& resources, const Resource& one, const CustomSchemas& custom) {
   std::string text(kVersion);
   for (const Resource* resource : resources) {

@@ -1,7 +1,7 @@
 // OpenAPI documents (v2 and v3), made from the served resources of the catalogue. Pure. The documents
 // are large and rarely asked for: make them on demand, keep them compressed or not at all.
 //
-// What clients rely on: kubectl explain follows paths -> x-kubernetes-group-version-kind -> schema;
+// Clients rely on these parts: kubectl explain follows paths -> x-kubernetes-group-version-kind -> schema;
 // kubectl apply looks for the `fieldValidation` and `dryRun` parameters and the patch keys.
 #pragma once
 

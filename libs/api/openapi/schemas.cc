@@ -39,7 +39,7 @@ json::Value scalar_schema(const Field& field, Dialect dialect) {
   return {};
 }
 
-// In v3 a $ref stands alone; what is said beside it goes next to an allOf.
+// In v3 a $ref cannot have siblings, so it is wrapped in an allOf.
 json::Value wrap_reference(json::Value schema, Dialect dialect) {
   if (dialect == Dialect::kV2 || schema.find("$ref") == nullptr) return schema;
   json::Value out = json::Value::object();

@@ -36,7 +36,7 @@ bool parse_pointer(const std::string& text, Path& out) {
   return true;
 }
 
-// An existing element; nullptr when `part` is no index or lies outside.
+// An existing element; nullptr when `part` is not an index or is out of range.
 json::Value* child(json::Value& parent, const std::string& part) {
   if (parent.is_object()) return parent.find(part);
   if (!parent.is_array() || (part.size() > 1 && part[0] == '0')) return nullptr;

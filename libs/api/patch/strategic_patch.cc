@@ -52,7 +52,7 @@ Meta meta_of(const schema::Type* type, std::string_view member) {
   return meta;
 }
 
-// Nulls mean nothing in what is new, and directives are never stored. False: drop the value itself.
+// Nulls have no meaning in new values, and directives are never stored. False: drop the value itself.
 bool clean(json::Value& value) {
   if (value.is_object()) {
     if (value.find(kPatch) != nullptr) return false;
@@ -69,7 +69,7 @@ bool clean(json::Value& value) {
   return true;
 }
 
-// What names an element: its merge key, or all of it when there is none. Empty: it has no merge key.
+// The identity of an element: its merge key, or all of it when there is none. Empty: it has no merge key.
 std::string identity(const json::Value& item, std::string_view key) {
   const json::Value* value = key.empty() ? &item : item.find(key);
   std::string text;
@@ -77,7 +77,7 @@ std::string identity(const json::Value& item, std::string_view key) {
   return text;
 }
 
-// Where the elements of a list stand, by identity. A sorted list: half the memory of a map.
+// The positions of a list's elements, by identity. A sorted list: half the memory of a map.
 class Positions {
  public:
   Positions() = default;
@@ -121,7 +121,7 @@ ApiResult<void> require_keys(const json::Array& items, std::string_view key) {
   return {};
 }
 
-// An element and where it stands in the order of the patch and in that of the server.
+// An element and its position in the order of the patch and in that of the server.
 struct Placed {
   json::Value value;
   std::ptrdiff_t in_patch = -1;

@@ -23,8 +23,8 @@ using schema::Kind;
 using schema::Type;
 
 constexpr int kMaxDepth = 64;  // of messages, embedded objects included
-// What a body may take of memory: an item or a member can be asked for with two bytes. Real objects take less
-// than ten times their size, and small ones may take more.
+// The memory limit for decoding a body, in which two bytes can allocate an item or a member. Real objects
+// take less than ten times their size, and small ones may take more.
 constexpr std::size_t kFreeBytes = 2 * 1024 * 1024;
 constexpr std::size_t kBytesPerByte = 12;
 constexpr std::string_view kMagic("k8s\0", 4);
@@ -173,10 +173,10 @@ bool Decoder::scalar(const WireReader& reader, const WireField& wire, const Fiel
   const bool wants_varint = is_varint_kind(field.kind);
   if (field.kind == Kind::kDouble) {
     if (wire.type != WireType::kFixed64)
-      return fail(reader.offset(), "field " + std::string(field.name) + " is no double");
+      return fail(reader.offset(), "field " + std::string(field.name) + " is not a double");
     const double number = std::bit_cast<double>(wire.varint);
     if (!std::isfinite(number))
-      return fail(reader.offset(), "field " + std::string(field.name) + " is no finite number");
+      return fail(reader.offset(), "field " + std::string(field.name) + " is not a finite number");
     // Whole numbers print without a fraction in JSON.
     const bool whole =
         number < 1e15 && number > -1e15 && number == static_cast<double>(static_cast<long>(number));

@@ -1,5 +1,5 @@
-// What an address is, and whether a text may stand where a host or a file is named. Values that end up in
-// URLs, headers and file names are checked with these, when they are written and again before they are used.
+// Classifies IP addresses, and validates host names and file names. Values that end up in URLs, headers and
+// file names are checked with these, when they are written and again before they are used.
 #pragma once
 
 #include <optional>
@@ -18,12 +18,13 @@ struct AddressTraits {
   bool multicast = false;  // any; link-local multicast, too
   bool reserved = false;   // 0.0.0.0/8 and 240.0.0.0/4, with the broadcast address
 };
-// Nothing when it is no IP address. An IPv4 address in IPv6 form, ::ffff:127.0.0.1, is that IPv4 address.
+// Returns nullopt if `ip` is not an IP address. An IPv4 address in IPv6 form, ::ffff:127.0.0.1, is that IPv4
+// address.
 std::optional<AddressTraits> address_traits(std::string_view ip);
 // Returns the canonical form of an address (10.0.0.1 for ::ffff:10.0.0.1). Other text is returned unchanged.
 std::string canonical_ip(std::string_view ip);
 
-// The text that canonical_ip() makes of an address, and nothing else.
+// Accepts only an address in the form that canonical_ip() returns.
 NameErrors check_canonical_ip(std::string_view text);
 
 // An IP address or a DNS name (any case, underscores allowed): nothing that could end the host in a URL.

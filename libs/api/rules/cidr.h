@@ -19,7 +19,7 @@ struct Cidr {
   std::string to_string() const;  // the first address of the range, and the length
 };
 
-// Nothing when it is no range. 10.0.0.1/8 is one, although 10.0.0.0/8 says the same.
+// Returns nullopt if `text` is not a CIDR. Host bits may be set, as in 10.0.0.1/8.
 std::optional<Cidr> parse_cidr(std::string_view text);
 
 }  // namespace coxswain::api

@@ -182,7 +182,7 @@ std::pair<std::string, std::size_t> words_of(std::string_view text) {
 Result<CronSchedule> parse_cron_schedule(std::string_view text) {
   if (text.empty()) return bad("empty spec string");
   if (text.starts_with("TZ=") || text.starts_with("CRON_TZ=")) {
-    // The field timeZone replaces it, and the rules refuse it. What follows is still checked.
+    // The field timeZone replaces it, and the rules refuse it. The rest of the schedule is still checked.
     const std::size_t space = text.find(' ');
     if (space == std::string_view::npos)
       return bad("invalid schedule format: there is nothing after the time zone");

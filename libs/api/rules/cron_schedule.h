@@ -17,7 +17,7 @@ struct CronSchedule {
   std::uint64_t days = 0;  // of the month
   std::uint64_t months = 0;
   std::uint64_t weekdays = 0;
-  // With days and weekdays that both name something, one of the two is enough.
+  // If both days and weekdays are restricted, a date needs to match only one of them.
   bool any_day = false;
   bool any_weekday = false;
   std::int64_t every_seconds = 0;  // "@every": instead of all others

@@ -22,7 +22,7 @@ struct HostPort {
   std::int32_t port = 0;
 };
 
-// Of containers and sidecars: those that run as long as the Pod.
+// The host ports of containers and sidecars, which run as long as the Pod.
 std::vector<HostPort> host_ports(const core::v1::PodSpec& spec);
 
 // The loadBalancerClass of the built-in provider, whose load balancers are ports of the nodes.

@@ -17,8 +17,8 @@ std::string tagged_image_name(std::string_view reference);
 // The imagePullPolicy of a container that has none: "Always" for the tag "latest", else "IfNotPresent".
 const char* default_pull_policy(std::string_view reference);
 
-// Which of an image's names (as the runtime lists them) says by digest where `reference` came from:
-// "repository@sha256:..."; the first with a digest when none is of that repository, empty without any.
+// Finds the digest of `reference` ("repository@sha256:...") among the names that the runtime lists for an
+// image. Falls back to the first name with a digest if none has that repository, and then to "".
 std::string image_digest(std::string_view reference, const std::vector<std::string>& names);
 
 // Without tag and digest, and always in the same form: "docker.io/library/busybox" for "busybox:1".

@@ -13,8 +13,8 @@
 
 namespace coxswain::api {
 
-// The values that `path` finds in `document`. A missing field is no error. A short path can visit each value
-// very often, so it fails after about `most_steps` visits.
+// The values that `path` finds in `document`. A missing field is not an error. A short path can visit each
+// value very often, so it fails after about `most_steps` visits.
 Result<std::vector<const json::Value*>> find_json_path(std::string_view path, const json::Value& document,
                                                        std::size_t most_steps = SIZE_MAX);
 

@@ -9,7 +9,7 @@
 namespace coxswain::api {
 
 bool term_matches(const core::v1::NodeSelectorTerm& term, const std::string& node, const Labels& labels);
-// The Pod's nodeSelector, and what its node affinity requires.
+// Whether a node matches the Pod's nodeSelector and required node affinity.
 bool node_matches(const Labels& selector, const Box<core::v1::NodeAffinity>& affinity,
                   const std::string& node, const Labels& labels);
 // Whether it would take too long to compare this affinity with every node. Such a pod is never scheduled.

@@ -1,5 +1,5 @@
-// What pods request and what their limits are, as exact amounts: LimitRanges compare them, and ResourceQuotas
-// add them up. Pure.
+// The requests and limits of pods, as exact amounts: LimitRanges compare them, and ResourceQuotas add them
+// up. Pure.
 #pragma once
 
 #include <functional>
@@ -14,13 +14,13 @@ namespace coxswain::api {
 
 using Amounts = std::map<std::string, Quantity, std::less<>>;  // by resource
 
-// {"cpu":"100m"}. What is no amount is left out.
+// Reads a list such as {"cpu":"100m"}. Invalid quantities are skipped.
 Amounts amounts_of(const json::Value* list);
 json::Value to_json(const Amounts& amounts);
 
-// What all containers of a pod have together (pod_sum.h), or what the pod itself says. `list` is "requests"
-// or "limits". With the `status` of the pod, a container that is being resized counts with the larger one of
-// its old and its new amounts.
+// The total of a pod's containers (pod_sum.h), or the pod-level amounts where they are set. `list` is
+// "requests" or "limits". With the `status` of the pod, a container that is being resized counts with the
+// larger one of its old and its new amounts.
 Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status = nullptr);
 // The same with the overhead of the pod. Where there is no limit, overhead does not make one.
 Amounts pod_amounts_with_overhead(const json::Value& spec, std::string_view list,

@@ -1,13 +1,13 @@
-// What a pod needs, out of what its containers need: the formula of KEP-753. A pod needs what its containers
-// and sidecars need together, or what an init container needs while the sidecars before it run, if that is
-// more.
+// Computes a pod's resources from those of its containers, with the formula of KEP-753. A pod needs what its
+// containers and sidecars need together, or what an init container needs while the sidecars before it run, if
+// that is more.
 #pragma once
 
 namespace coxswain::api {
 
 // `Amounts` has add(more), and raise_to_sum(running, more): it becomes at least the sum of both. Each takes
-// as long as `more` is large: a pod may have a thousand containers, and one of them thousands of resources.
-// Init containers come in their order.
+// time proportional to the size of `more`: a pod may have a thousand containers, and one of them thousands of
+// resources. Init containers come in their order.
 template <typename Amounts>
 class PodSum {
  public:

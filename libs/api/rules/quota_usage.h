@@ -1,6 +1,6 @@
-// What objects use of a ResourceQuota. The api-server charges a write with it, and a controller adds it up
-// for all objects of a namespace: both must come to the same numbers. Pure. Source: the Kubernetes
-// documentation, "Resource Quotas".
+// Computes how much of a ResourceQuota an object uses. The api-server charges a write with it, and a
+// controller adds it up for all objects of a namespace: both must come to the same numbers. Pure. Source: the
+// Kubernetes documentation, "Resource Quotas".
 #pragma once
 
 #include <cstdint>
@@ -18,11 +18,12 @@ class QuotaKind {
   QuotaKind(std::string_view group, std::string_view resource);
 
   bool counted() const { return type_ != Type::kNever; }  // all but events
-  // Whether a change of an object can change what it uses. Of other kinds, only the number counts.
+  // Whether a change of an object can change what it uses. For other kinds, only the number counts.
   bool changes() const { return type_ > Type::kPlain; }
   // Whether this name in `hard` of a quota, such as `pods`, limits these objects.
   bool uses(std::string_view name) const;
-  // By these names. A pod that has finished, or should have been gone for long, uses only `count/pods`.
+  // The usage of an object, keyed by these names. A pod that has finished, or should have been gone for long,
+  // uses only `count/pods`.
   Amounts usage(const json::Value& object, std::int64_t now_unix_ms) const;
   // Whether the object is in all scopes of a quota. Without scopes, the quota is for all objects.
   bool in_scopes(const json::Value& quota, const json::Value& object) const;
@@ -39,8 +40,8 @@ class QuotaKind {
   std::string_view other_count_;  // the older name of the same; "": there is none
 };
 
-// From when on quotas no longer count a pod that is being deleted and is still there, for example because its
-// node is lost; 0: it is not being deleted.
+// The time after which quotas no longer count a pod that is being deleted and is still there, for example
+// because its node is lost; 0: it is not being deleted.
 std::int64_t pod_overdue_ms(const json::Value& pod);
 
 }  // namespace coxswain::api

@@ -11,7 +11,8 @@
 namespace coxswain::api {
 namespace {
 
-// What one Pod asks for counts up to here (1 PiB, for example), so that sums over many stay numbers.
+// The requests of one Pod are capped at this value (1 PiB, for example), so that sums over many pods do not
+// overflow.
 constexpr std::int64_t kMost = std::int64_t{1} << 50;
 
 constexpr std::array kAmounts = {&Resources::cpu_milli, &Resources::memory_bytes,
@@ -67,7 +68,7 @@ void Resources::sub(const Resources& other) {
   memory_bytes -= other.memory_bytes;
   ephemeral_bytes -= other.ephemeral_bytes;
   pods -= other.pods;
-  // Users choose the names. One that nothing asks for any more must not stay.
+  // Users choose the names, so a resource that is no longer requested must be removed.
   for (const auto& [name, amount] : other.extended) {
     const auto own = extended.try_emplace(name, 0).first;
     own->second -= amount;

@@ -1,4 +1,4 @@
-// What pods ask for and nodes have, as numbers. Pure.
+// The resource requests of pods and the capacity of nodes, as numbers. Pure.
 #pragma once
 
 #include <cstdint>
@@ -23,10 +23,10 @@ struct Resources {
 Resources parse_resources(const std::map<std::string, std::string>& list);
 // An init container that runs as long as the pod: a sidecar.
 bool is_sidecar(const core::v1::Container& container);
-// What its containers need together (pod_sum.h), plus the overhead of the pod. With pods = 1.
+// The total requests of the containers (pod_sum.h), plus the overhead of the pod. With pods = 1.
 Resources pod_requests(const core::v1::PodSpec& spec);
-// What a pod holds on its node. While it is resized, a container counts with the larger one of its old and
-// its new requests. Requests that the node can never grant do not count.
+// The resources that a pod holds on its node. While it is resized, a container counts with the larger one of
+// its old and its new requests. Requests that the node can never grant do not count.
 Resources held_requests(const core::v1::Pod& pod);
 // As pod_requests(), of the limits. A container without a limit counts as 0, so ask for the limits of each,
 // too.

@@ -1,4 +1,4 @@
-// What the generated API structs are made of besides std types.
+// Helper types for the generated API structs.
 #pragma once
 
 #include <concepts>

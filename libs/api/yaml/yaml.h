@@ -15,7 +15,7 @@ namespace coxswain::yaml {
 
 struct ParseOptions {
   int max_depth = 64;
-  // Nodes after aliases are expanded: what an alias bomb runs into.
+  // The limit on nodes after aliases are expanded. It stops alias bombs.
   std::size_t max_values = 500'000;
   // Where duplicate keys go, as in json::ParseOptions; the last one wins.
   std::vector<std::string>* duplicate_keys = nullptr;
@@ -34,7 +34,7 @@ Result<std::vector<json::Value>> parse_manifests(std::string_view text, const Pa
 // broken at a space after column `width` (0: never). Keys in the order of the value, or sorted.
 std::string write(const json::Value& value, bool sort_keys = false, std::size_t width = 80);
 
-// What an unquoted scalar means. Shared by the parser and by the writer's quoting.
+// Returns the value of an unquoted scalar. Shared by the parser and by the writer's quoting.
 json::Value resolve_scalar(std::string_view text);
 // The same with a tag, in its long form: "tag:yaml.org,2002:int", "!mine".
 Result<json::Value> resolve_tagged(std::string_view tag, std::string_view text);

@@ -1,4 +1,4 @@
-// How `kubectl apply -f` takes a file apart. It looks for separators before YAML does, and a little
+// Splits a file as `kubectl apply -f` does. It looks for separators before YAML does, and a little
 // differently.
 #include <algorithm>
 
@@ -62,7 +62,7 @@ std::size_t end_of_json(std::string_view text) {
   return text.size();
 }
 
-// False when the text is no stream of JSON objects; it may be YAML then.
+// False when the text is not a stream of JSON objects; it may be YAML then.
 bool parse_json_stream(std::string_view text, const ParseOptions& options, std::vector<json::Value>& out) {
   json::ParseOptions json_options;
   json_options.max_depth = options.max_depth;

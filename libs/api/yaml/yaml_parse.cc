@@ -244,7 +244,7 @@ class Parser {
     const std::string problem = parser_.problem == nullptr ? "out of memory" : parser_.problem;
     if (parser_.error != YAML_READER_ERROR)
       return at(parser_.problem_mark.line, parser_.problem_mark.column, problem);
-    // What is no text has an offset only.
+    // An encoding error has only a byte offset.
     const std::string_view before = text_.substr(0, parser_.problem_offset);
     const std::size_t line_start = before.rfind('\n') + 1;  // 0 when there is none
     return at(static_cast<std::size_t>(std::count(before.begin(), before.end(), '\n')),

@@ -1,4 +1,4 @@
-// What scalars mean: the rules of YAML 1.1 as kubectl and kube-apiserver apply them.
+// Resolves scalars by the rules of YAML 1.1 as kubectl and kube-apiserver apply them.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -153,13 +153,13 @@ Result<json::Value> resolve_tagged(std::string_view tag, std::string_view text) 
                  packed.end());
     auto bytes = base64_decode(packed);
     if (!bytes) return make_error(ErrorCode::kInvalidArgument, "!!binary value contains invalid base64 data");
-    // As a JSON string; what is no UTF-8 would be another value there.
+    // The bytes become a JSON string, which cannot hold invalid UTF-8.
     std::string quoted;
     json::write_string(*bytes, quoted);
     if (!json::parse(quoted).ok())
       return make_error(
           ErrorCode::kInvalidArgument,
-          "!!binary data that is no text cannot be used here: write the base64 text without the tag");
+          "!!binary data that is not text cannot be used here: write the base64 text without the tag");
     return json::Value(*std::move(bytes));
   }
   if (!is_one_of(name, {"int", "float", "bool", "null"})) return json::Value(text);

@@ -35,7 +35,8 @@ Character character_at(std::string_view text, std::size_t at) {
   return {code, bytes};
 }
 
-// What may stand in the text as it is. Line separators are left out: they would begin a line.
+// Whether a character may be written without an escape. Line separators are left out: they would begin a
+// line.
 bool is_printable(std::uint32_t code) {
   return code == '\n' || (code >= 0x20 && code < 0x7f) ||
          (code >= 0xa0 && code < 0xfffe && code != 0xfeff && code != 0x2028 && code != 0x2029);
@@ -256,7 +257,7 @@ class Writer {
       }
       write_string(key, indent, true);
       out_ += ':';
-      // Lists stand at their key's own column.
+      // Lists are not indented relative to their key.
       const std::size_t below = child.is_array() ? indent : indent + 2;
       if (is_block(child, below)) {
         new_line(below);

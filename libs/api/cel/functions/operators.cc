@@ -69,7 +69,7 @@ Value join_texts(Machine& machine, Arguments a) {
   return machine.text(std::string(a[0].text()).append(a[1].text()), a[0].kind);
 }
 
-// What tells the items of a set or of a list with keys apart.
+// The value that identifies an item of a set or of a keyed list.
 Value identity_of(Machine& machine, const Value& item, const Type& list) {
   if (list.order == Type::Order::kSet || item.kind != Kind::kMap) return item;
   std::vector<Value> keys;
