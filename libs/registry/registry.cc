@@ -25,7 +25,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Calls from inside: how long they wait, and how often they see whether to stop.
+// The timeout of internal requests, and how often they check for shutdown.
 constexpr std::int64_t kCallTimeoutMs = 30'000;
 constexpr std::int64_t kCallLookMs = 100;
 
@@ -137,7 +137,7 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
       if (made.error().code != ErrorCode::kUnavailable) {
         // A full store, for example: clients can only make room when this server serves them. `endpoints_`
         // tries again.
-        log_warning("cannot make all objects of the system yet", {{"error", why}});
+        log_warning("cannot create all system objects yet", {{"error", why}});
         break;
       }
     } else {

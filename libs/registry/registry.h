@@ -68,7 +68,7 @@ class Registry {
   void set_front_proxy(FrontProxy front_proxy);
 
   // Creates the system namespaces, the Service `kubernetes` and its endpoints if they are missing, and
-  // corrects them if they are wrong. Adds what this release has more to the default roles. Until then,
+  // corrects them if they are wrong. Adds the new rules of this release to the default roles. Until then,
   // requests for objects get 503. Other servers may do the same at the same time. Waits for a store that does
   // not serve yet, and logs the reason every 5 s. kCancelled: `stop` was requested. Call it once.
   Result<void> bootstrap(std::stop_token stop = {});
@@ -82,7 +82,8 @@ class Registry {
   Answer call(const std::string& method, const std::string& target, const std::string& body = {},
               std::stop_token stop = {});
 
-  // What is served. Another catalogue takes effect for the requests that come after it is published.
+  // The catalogue of served kinds. Another catalogue takes effect for the requests that come after it is
+  // published.
   CurrentCatalogue& catalogue();
 
   // Removes events that are older than Options::event_ttl_ms; returns how many. Called from a control thread.

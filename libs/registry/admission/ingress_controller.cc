@@ -1,5 +1,5 @@
-// The ingress controller creates its IngressClass, and the ConfigMap that says whose hosts are whose. A role
-// cannot limit the names of new objects.
+// The ingress controller creates its IngressClass, and the ConfigMap that records the owner of each host. A
+// role cannot limit the names of new objects.
 #include "libs/registry/admission/plugin.h"
 
 namespace coxswain::registry {

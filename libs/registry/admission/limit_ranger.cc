@@ -19,7 +19,7 @@ constexpr const char* kAnnotation = "kubernetes.io/limit-ranger";
 
 // A small request must not make a large object.
 constexpr std::size_t kMostDefaults = 10'000;  // of all containers of a pod
-// Users write both the limits and the pod: what is wrong is only listed up to here.
+// Users write both the limits and the pod: at most this many errors are listed.
 constexpr std::size_t kMostErrors = 100;
 
 // --- defaults --------------------------------------------------------------------------------------
@@ -28,7 +28,7 @@ struct Defaults {
   json::Object requests, limits;
 };
 
-// Those of the last item win.
+// The defaults of the last item win.
 Defaults defaults_of(const json::Value& limit_range) {
   Defaults out;
   for (const json::Value& item : json::list_at_path(limit_range, {"spec", "limits"})) {
@@ -43,7 +43,7 @@ Defaults defaults_of(const json::Value& limit_range) {
   return out;
 }
 
-// What it has added: "cpu, memory"; empty: nothing.
+// Returns the names of the added resources, such as "cpu, memory", or an empty string.
 std::string add_missing(const json::Object& defaults, std::string_view list, json::Value& container) {
   std::set<std::string> added;
   for (const json::Member& amount : defaults) {

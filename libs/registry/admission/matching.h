@@ -1,4 +1,5 @@
-// Which requests a webhook or an admission policy is for: rules, namespaceSelector and objectSelector. Pure.
+// Decides which requests a webhook or an admission policy applies to: rules, namespaceSelector and
+// objectSelector. Pure.
 #pragma once
 
 #include <string_view>
@@ -8,14 +9,14 @@
 
 namespace coxswain::registry {
 
-// The version of the resource in which one of the rules matches; null: none does. That of the request comes
-// first, and with the matchPolicy Equivalent the others count, too. A rule is a RuleWithOperations or a
+// The version of the resource in which one of the rules matches; null: none does. The request's own version
+// comes first, and with the matchPolicy Equivalent the others count, too. A rule is a RuleWithOperations or a
 // NamedRuleWithOperations.
 const CatalogueEntry* match_rules(const json::Array& rules, std::string_view match_policy,
                                   const AdmissionRequest& request);
 
-// Whether the members namespaceSelector and objectSelector of `holder` both match. One that is missing does.
-// 404: the namespace does not exist.
+// Whether the members namespaceSelector and objectSelector of `holder` both match. A missing selector
+// matches. 404: the namespace does not exist.
 api::ApiResult<bool> match_selectors(Surroundings& surroundings, const json::Value& holder,
                                      const AdmissionRequest& request);
 

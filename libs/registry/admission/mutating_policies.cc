@@ -46,7 +46,7 @@ Result<json::Value> applied(const json::Value& configuration, json::Value object
   return object;
 }
 
-// What the mutation with this index makes of the object.
+// Returns the object after the mutation with this index.
 Result<json::Value> mutated(PolicyWork& work, const AdmissionRequest& request, const Invocation& invocation,
                             std::size_t index) {
   PolicyRun run(work, request, *invocation.version, *invocation.compiled, invocation.params);

@@ -41,7 +41,7 @@ std::string refuse(Surroundings&, const Operation& operation) {
     return "this certificate of the name server names no node: use kubeconfig/coxswain-dns-NODE.conf, which "
            "`api-server issue-node NODE` makes";
   if (!concerns_only_node(operation, group->substr(on_node.size())))
-    return "the name server of a node may only lead the queries of that node to itself";
+    return "the name server of a node may only route the queries of that node to itself";
   if (operation.ns == kNamespace && is_of_name_server(operation.object, operation.resource) &&
       (operation.old == nullptr || is_of_name_server(*operation.old, operation.resource)))
     return {};

@@ -15,7 +15,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Those with the names of Kubernetes that a kubelet knows best itself.
+// The labels with Kubernetes prefixes that a kubelet may set itself.
 constexpr std::string_view kKubeletLabels[] = {"kubernetes.io/hostname",
                                                "kubernetes.io/os",
                                                "kubernetes.io/arch",
@@ -169,7 +169,7 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   if (operation.group.empty() && operation.resource == "persistentvolumes" &&
       !ends_own_volume(operation, *node))
     return self + "can only change deleted persistentvolumes on its own disk, and not their spec";
-  // Kubernetes' kubelets write how far they have resized a volume. Those of Coxswain resize none.
+  // Kubernetes' kubelets write how far they have resized a volume. Coxswain's kubelets do not resize volumes.
   if (operation.group.empty() && operation.resource == "persistentvolumeclaims")
     return self + "is not allowed to modify persistentvolumeclaims";
   if (operation.resource == "leases" && (operation.ns != "kube-node-lease" || operation.name != *node))

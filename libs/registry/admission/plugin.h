@@ -36,8 +36,8 @@ struct Question {
 
 using ObjectList = std::vector<std::shared_ptr<const json::Value>>;
 
-// What a plugin can know besides the operation. Objects are parsed once for each of their versions, and not
-// for each write.
+// The information that a plugin can read besides the operation. Objects are parsed once for each of their
+// versions, and not for each write.
 class Surroundings {
  public:
   explicit Surroundings(const Context& c) : context(c) {}
@@ -50,8 +50,8 @@ class Surroundings {
   // as LimitRange: when there are more than 1,000 of them, or more than 1 MiB, the write is refused. Valid
   // until the plugin returns.
   virtual const ObjectList& list(std::string_view group, std::string_view resource, std::string_view ns) = 0;
-  // Shows `look` the first objects of a kind in a namespace, by their names, and returns how many there are
-  // in all. Each is parsed for this call, so call it on a worker.
+  // Calls `look` for the first objects of a kind in a namespace, in name order, and returns how many there
+  // are in all. Each is parsed for this call, so call it on a worker.
   struct Most {
     std::size_t objects = 0;
     std::size_t bytes = 0;
@@ -88,7 +88,7 @@ class Surroundings {
 
 struct AdmissionPlugin {
   std::string_view name;  // the one that Kubernetes has for it, if any
-  int order = 0;          // plugins run from the lowest to the highest; Kubernetes' have its order
+  int order = 0;          // ascending; plugins from Kubernetes keep their upstream order
 
   // Rules of the server. Each function returns why the write is refused (403); empty: it goes on.
   // May change operation.object. It runs a second time when a webhook or a policy has changed the object.

@@ -1,4 +1,4 @@
-// Refuses to resize a pod to more than its node has at all.
+// Refuses to resize a pod to more than its node can allocate.
 #include "libs/api/rules/pod_amounts.h"
 #include "libs/registry/admission/plugin.h"
 

@@ -1,5 +1,5 @@
-// Pods keep to the Pod Security Standard that the labels of their namespace name. Objects with pod templates
-// only get a warning: their pods are refused when a controller creates them.
+// Pods must meet the Pod Security Standard that the labels of their namespace name. Objects with pod
+// templates only get a warning: their pods are refused when a controller creates them.
 #include <algorithm>
 #include <map>
 
@@ -21,7 +21,7 @@ Standards standards_around(Surroundings& surroundings, const Operation& operatio
   return ns == nullptr ? Standards() : pod_standards::standards_of(*ns);
 }
 
-// Empty: the pod keeps to the standard.
+// Empty: the pod meets the standard.
 std::string breach_of(const Standard& standard, const json::Value& pod) {
   const std::vector<pod_standards::Violation> found = pod_standards::violations(standard, pod);
   if (found.empty()) return {};

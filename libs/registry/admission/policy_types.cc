@@ -21,7 +21,7 @@ using api::schema::Resource;
 constexpr std::size_t kMaxKinds = 10;                 // as in Kubernetes
 constexpr std::size_t kMaxWarningBytes = 128 * 1024;  // of all together: the policy must fit into the store
 
-// Those that a rule names without a wildcard.
+// The kinds that a rule names without a wildcard.
 std::vector<const Resource*> kinds_of(const json::Value& spec, const Catalogue& catalogue) {
   std::vector<const Resource*> kinds;
   const json::Array& rules = json::list_at_path(spec, {"matchConstraints", "resourceRules"});

@@ -48,7 +48,7 @@ api::ApiResult<json::Value> checked_body(const AdmissionRequest::Body& body, jso
   return wanted;
 }
 
-// What comes from a webhook passes the same checks as what comes from a client.
+// An object from a webhook passes the same checks as one from a client.
 api::ApiResult<json::Value> checked(const AdmissionRequest& request, const CatalogueEntry& version,
                                     const json::Value& wanted) {
   const std::string text = json::write(wanted);
@@ -121,7 +121,7 @@ bool has_turn(const AdmissionRequest& request, const std::string& key, std::stri
 void end_turn(AdmissionRequest& request, const std::string& key) { request.seen[key] = request.changes; }
 
 const api::schema::Type* type_of_body(const AdmissionRequest::Body& body) {
-  // Those of Services and nodes have the same fields.
+  // The proxy options of Services and nodes have the same fields.
   if (body.kind.ends_with("ProxyOptions"))
     return api::schema::find_type("io.k8s.api.core.v1.PodProxyOptions");
   const std::string_view group = body.group.empty() ? "core" : body.group.substr(0, body.group.find('.'));

@@ -63,7 +63,7 @@ api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEnt
 
 // Whether a webhook or policy that changes objects has a turn in this round. In the second round it has one
 // only with the reinvocationPolicy IfNeeded, and when others have changed the object after its first turn.
-// `key` tells it from all others.
+// `key` identifies the webhook or policy.
 bool has_turn(const AdmissionRequest& request, const std::string& key, std::string_view reinvocation_policy);
 void end_turn(AdmissionRequest& request, const std::string& key);  // after its changes
 

@@ -49,8 +49,8 @@ struct Toleration {
   }
 };
 
-// Those of both lists, without the ones that another one makes superfluous. The cost grows with their number,
-// not with its square.
+// Merges the tolerations of both lists, and drops those that another one covers. The cost grows with their
+// number, not with its square.
 json::Array merge_tolerations(const json::Array& own, const json::Array& of_class) {
   std::vector<std::pair<const json::Value*, Toleration>> all;
   for (const json::Array* list : {&own, &of_class}) {

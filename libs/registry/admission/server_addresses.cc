@@ -12,7 +12,7 @@
 namespace coxswain::registry {
 namespace {
 
-// An external address of a Service, with one of its ports, that both are an api-server's.
+// An external address and port of a Service that are also those of an api-server.
 struct Clash {
   ChosenAddress address;
   std::int64_t port = 0;
@@ -41,8 +41,8 @@ std::vector<Clash> clashes_with(const json::Value& servers, const json::Value& s
 }
 
 // Refuses the address and port of an api-server: a Service that takes them takes the API away from the whole
-// cluster. The Service is judged as it will be, whether its address or its port is new. What it had before
-// may stay, so that it can be repaired step by step.
+// cluster. The Service is judged as it will be, whether its address or its port is new. Values that it had
+// before may stay, so that it can be repaired step by step.
 std::string validate(Surroundings& surroundings, const Operation& operation) {
   const json::Value* old = operation.old;
   const bool service = operation.resource == "services" && operation.group.empty();

@@ -1,4 +1,4 @@
-// Only the api-servers say where the api-servers are.
+// Only the api-servers may write the endpoints of the api-servers.
 //
 // All pods send their requests, with their tokens, to where the endpoints of the Service `default/kubernetes`
 // lead. Others may change the rest of the metadata: the garbage collector takes finalizers off. They may also

@@ -44,7 +44,7 @@ Error invalid_answer(const std::string& why) {
   return make_error(ErrorCode::kInvalidArgument, "received invalid webhook response: " + why);
 }
 
-// The rules that v1 has more than v1beta1.
+// The rules that v1 adds to v1beta1.
 Result<void> check_v1(const Webhook& webhook, const std::string& uid, const json::Value& review,
                       const json::Value& response) {
   if (const std::string got = response.get_string("uid"); got != uid)
@@ -97,7 +97,7 @@ api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, 
       match_rules(json::list_at(settings, "rules"), settings.get_string("matchPolicy"), request);
   if (version == nullptr) return version;
   COX_ASSIGN_OR_RETURN(const bool is_selected, match_selectors(surroundings, settings, request));
-  // The webhook must not be passed by, and must not judge an object that only has the name of its version.
+  // The webhook must not be skipped, and must not receive an object that was not converted to its version.
   const CustomKind* kind = custom_kind(*version->resource);
   if (is_selected && version != request.entry && kind != nullptr && !kind->definition.webhook.is_null() &&
       request.body.kind.empty()) {

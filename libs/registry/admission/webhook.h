@@ -1,5 +1,5 @@
-// What mutating and validating webhooks have in common: whether one is called, what it is sent, and what its
-// answer means. Pure.
+// Code that mutating and validating webhooks share: it matches requests, builds the AdmissionReview, and
+// interprets the response. Pure.
 #pragma once
 
 #include <optional>
@@ -18,7 +18,7 @@ struct Webhook {
   bool is_mutating = false;
 
   std::string name() const { return settings.get_string("name"); }
-  std::string key() const;  // tells it from all other webhooks
+  std::string key() const;  // unique among all webhooks
 };
 
 // The version of the resource in which the webhook gets this request; null: the request is not for it.
@@ -37,7 +37,7 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
                                               const AdmissionRequest& request, const CatalogueEntry& version);
 
 // Reads the AdmissionReview that a webhook has answered. `review_version` and `uid`: those of the request.
-// An error: it is no valid answer.
+// Fails if the response is invalid.
 Result<WebhookVerdict> read_verdict(const Webhook& webhook, const std::string& review_version,
                                     const std::string& uid, const json::Value& review);
 

@@ -35,7 +35,7 @@ bool is_open_to_others(const std::string& group) {
   return group == kMetricsGroup || !is_built_in_group(group);
 }
 
-// Why the Service leads nowhere.
+// The condition that says why the Service is unreachable.
 json::Value condition_of_service(Core& core, const json::Value& reference, const std::string& why) {
   const std::string ns = reference.get_string("namespace"), name = reference.get_string("name");
   const Result<ParsedObjects::Pointer> service =
@@ -62,7 +62,7 @@ Result<json::Value> read_resource_list(const http::ClientOptions& server, const 
     return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
   COX_ASSIGN_OR_RETURN(json::Value list, parse_json(response.body));
   if (list.get_string("kind") != "APIResourceList" && list.find("resources") == nullptr)
-    return make_error(ErrorCode::kIo, "the answer is no APIResourceList");
+    return make_error(ErrorCode::kIo, "the answer is not an APIResourceList");
   return list;
 }
 
@@ -83,7 +83,7 @@ Result<void> ApiServiceWatch::read() {
     const auto before = known_.find(key);
     Known& known = now[key];
     if (before != known_.end()) known = before->second;
-    // What is known of its server stays until the check, so that discovery does not flicker.
+    // The last known state of its server stays until the check, so that discovery does not flicker.
     if (known.object != nullptr && !(spec_of(*known.object) == spec_of(**object))) known.due_ms = 0;
     known.object = *object;
   }

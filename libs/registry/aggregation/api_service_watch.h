@@ -1,5 +1,5 @@
-// Keeps Core::extensions like the APIServices in the store, asks their servers what they serve, and writes
-// the condition Available. Each api-server does this by itself.
+// Keeps Core::extensions in sync with the APIServices in the store, asks their servers what they serve, and
+// writes the condition Available. Each api-server does this by itself.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ class ApiServiceWatch {
   // `core` outlives it.
   ApiServiceWatch(Core& core, OwnCall call);
 
-  // Before the first request is served, and not after start(). It asks no other server.
+  // Call it before the first request is served, and not after start(). It asks no other server.
   Result<void> read();
   void start() { follower_.start(); }
   void stop() { follower_.stop(); }

@@ -10,8 +10,8 @@
 
 namespace coxswain::registry {
 
-// Makes it and the Role for its readers if they are missing, and restores its content. What fails is done by
-// the next call. Does nothing without `ca_pem`.
+// Creates the ConfigMap and the Role for its readers if they are missing, and restores its content. The next
+// call retries anything that failed. Does nothing without `ca_pem`.
 void keep_authentication_map(const std::string& ca_pem, const OwnCall& call, std::stop_token stop);
 
 }  // namespace coxswain::registry

@@ -41,8 +41,8 @@ struct FrontProxy {
 class ExtensionApis {
  public:
   FrontProxy front_proxy;  // constant when the first request is served
-  // Not those of the proxies, which users of pods can hold as long as they like: namespaces are not deleted,
-  // and pods not scaled, while an APIService cannot be reached.
+  // Request slots, separate from those of the proxies, which users of pods can hold as long as they like:
+  // namespaces are not deleted, and pods not scaled, while an APIService cannot be reached.
   UserPlaces places{512, 128};
   NodeReports node_reports;  // for metrics.k8s.io, while no other server serves it
 

@@ -12,7 +12,7 @@ namespace coxswain::registry {
 Result<http::ClientOptions> client_of_extension(Core& core, const json::Value& spec);
 http::Headers identity_headers(const UserInfo& user);
 
-// For a request that is about nothing in the catalogue. True: it is for such a server, and has its handler.
+// Routes a request that matches nothing in the catalogue. True: it is for such a server, and has its handler.
 bool route_to_extension(Call& call, const http::Request& head);
 
 }  // namespace coxswain::registry

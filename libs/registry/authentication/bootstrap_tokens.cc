@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Labels and annotations can have this key, too, so true is no proof.
+// Labels and annotations can have this key, too, so a match proves nothing.
 bool mentions_token_secret(std::string_view stored, std::string_view secret) {
   constexpr std::string_view kKey = R"("token-secret":")";
   const std::size_t size = base64_encode(secret).size();

@@ -1,4 +1,4 @@
-// What a request wants to do, and the rules that allow it: Kubernetes' role-based access control (RBAC).
+// The attributes of a request, and the rules that allow it: Kubernetes' role-based access control (RBAC).
 // Pure.
 #pragma once
 

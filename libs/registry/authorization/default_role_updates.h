@@ -1,8 +1,8 @@
-// What a new release adds to the default ClusterRoles and ClusterRoleBindings that an earlier one has made
-// (Kubernetes: auto-reconciliation). Pure.
+// Updates the default ClusterRoles and ClusterRoleBindings that an earlier release created (Kubernetes:
+// auto-reconciliation). Pure.
 //
-// Rules, subjects, labels and annotations that are missing are added. What users have added or changed stays.
-// An object whose annotation `rbac.authorization.kubernetes.io/autoupdate` is "false" is never changed.
+// Rules, subjects, labels and annotations that are missing are added. Additions and changes by users are
+// kept. An object whose annotation `rbac.authorization.kubernetes.io/autoupdate` is "false" is never changed.
 #pragma once
 
 #include <optional>

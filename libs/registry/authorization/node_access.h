@@ -1,4 +1,4 @@
-// What kubelets may do, as in Kubernetes' Node authorizer: no role gives them more or less. Pure.
+// The permissions of kubelets, as in Kubernetes' Node authorizer: no role gives them more or less. Pure.
 #pragma once
 
 #include <optional>
@@ -15,10 +15,10 @@ std::optional<std::string_view> node_of(const UserInfo& user);
 enum class Permission {
   kRefused,
   kAllowed,
-  kIfRelated,  // allowed if the node has to do with the object: see node_relations.h
+  kIfRelated,  // allowed if the node is related to the object: see node_relations.h
 };
 
-// Of a list or watch.
+// The selectors of a list or watch.
 struct Selectors {
   std::string_view fields, labels;
 };

@@ -60,7 +60,7 @@ bool NodeRelations::find(const Catalogue& catalogue, std::string_view node, cons
 bool NodeRelations::find_volume(const Catalogue& catalogue, std::string_view node, std::string_view name) {
   const json::Value volume = read(store_, "/registry/core/persistentvolumes/" + std::string(name));
   if (api::is_on_disk_of(volume, node)) return true;
-  // The volume says whose it is. A user can write the name of any volume into a claim.
+  // The volume names its claim. A user can write the name of any volume into a claim.
   const std::string ns = volume.get_string_path({"spec", "claimRef", "namespace"});
   const std::string claim = volume.get_string_path({"spec", "claimRef", "name"});
   return !claim.empty() &&

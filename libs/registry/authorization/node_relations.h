@@ -1,5 +1,5 @@
-// Which objects a node has to do with: its pods, what they name, the volumes of their claims, the volumes on
-// its disk, and its VolumeAttachments.
+// Finds the objects that are related to a node: its pods, the objects that they reference, the volumes of
+// their claims, the volumes on its disk, and its VolumeAttachments.
 //
 // Kubernetes keeps a graph of all pods for this, which lags behind the store. Here, each answer comes from
 // the store itself. So writes of pods do no work for it, and each api-server knows a pod as soon as its store
@@ -28,7 +28,7 @@ class NodeRelations {
  public:
   explicit NodeRelations(const store::Store& store) : store_(store), searched_(store) {}
 
-  // Whether the node has to do with the object of `access`. It may search and parse.
+  // Whether the node is related to the object of `access`. It may search and parse.
   bool find(const Catalogue& catalogue, std::string_view node, const Access& access);
   // The same without a search, for I/O threads. False: ask find().
   bool remembers(std::string_view node, const Access& access);

@@ -18,7 +18,7 @@ std::string role_key(std::string_view ns, std::string_view name) {  // "": a Clu
   return std::string(ns) + "/" + std::string(name);
 }
 
-// Of a user ('u') or group ('g') in a namespace; "": in the whole cluster.
+// The key of a user ('u') or group ('g') in a namespace; "": in the whole cluster.
 std::string subject_key(char kind, std::string_view ns, std::string_view name) {
   return std::string(1, kind) + std::string(ns) + "/" + std::string(name);
 }
@@ -72,8 +72,8 @@ void RoleBindings::set(std::string_view resource, std::string_view ns, std::stri
   if (object != nullptr) bindings_.insert_or_assign(key, std::move(binding));
 }
 
-// Calls `visit` with the rules of each role that the user has, until it returns true. Those for the whole
-// cluster come first, and are counted apart: a user who manages a namespace cannot take them from others.
+// Calls `visit` with the rules of each role that the user has, until it returns true. Cluster-wide roles come
+// first, and are counted separately: a user who manages a namespace cannot take them from others.
 template <typename Visit>
 bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Visit& visit) const {
   const std::shared_lock lock(mutex_);

@@ -1,5 +1,5 @@
-// Keeps the RoleBindings of this api-server like those in the store, also when another api-server changes
-// them.
+// Keeps the RoleBindings of this api-server in sync with those in the store, also when another api-server
+// changes them.
 #pragma once
 
 #include "libs/common/base/result.h"

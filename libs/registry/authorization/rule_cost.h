@@ -1,4 +1,4 @@
-// What it costs to compare or to copy a rule. Users write rules, so this work is limited.
+// The cost of comparing or copying a rule. Users write rules, so this work is limited.
 #pragma once
 
 #include <cstddef>

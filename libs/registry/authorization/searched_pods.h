@@ -1,5 +1,5 @@
-// What the pods name that were searched for a node. So each version of a pod is parsed once, also when the
-// node asks again and again for an object that no pod names.
+// Caches the references of the pods that were searched on behalf of a node. So each version of a pod is
+// parsed once, also when the node asks again and again for an object that no pod names.
 //
 // It has no limit of its own, because a user could fill that and bring the parsing back. It grows with the
 // pods in the store, and forgets the others whenever its size has doubled.

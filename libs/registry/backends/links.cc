@@ -23,7 +23,7 @@ constexpr std::pair<std::string_view, std::string_view> kLinks[] = {
     {"object", "data"},     {"object", "usemap"},    {"q", "cite"},          {"script", "src"},
     {"source", "src"},      {"video", "poster"},     {"video", "src"},
 };
-// What is inside of these is text, even if it looks like elements.
+// The content of these elements is text, even if it looks like elements.
 constexpr std::string_view kTextElements[] = {"script", "style", "textarea", "title"};
 
 bool is_link(std::string_view element, std::string_view attribute) {

@@ -1,5 +1,5 @@
-// What a kind adds to the generic resource pipeline. One file per kind in libs/registry/kinds (see
-// kinds/kind.h). A kind without a strategy gets the generic behaviour: static defaults and checks of the
+// The behaviour that a kind adds to the generic resource pipeline. One file per kind in libs/registry/kinds
+// (see kinds/kind.h). A kind without a strategy gets the generic behaviour: static defaults and checks of the
 // schema table, names, metadata.
 //
 // A Strategy is a struct of optional pure functions over documents (json::Value): no clock, no I/O,
@@ -83,7 +83,7 @@ struct Strategy {
   bool deletion_returns_object = false;    // DELETE is answered with the object instead of a Status
   bool orphans_by_default = false;         // a deletion that does not say so keeps what the object owns
 
-  // What does not happen yet although Kubernetes does it, such as "no pods are created". A user who creates
+  // The Kubernetes behaviour that is not implemented yet, such as "no pods are created". A user who creates
   // an object gets a warning that says so. null: Coxswain does what this kind is for.
   const char* missing_effect = nullptr;
 

@@ -1,4 +1,4 @@
-// What server-side apply has to know of the schema of a custom kind. Pure.
+// Adapts the schema of a custom kind for server-side apply. Pure.
 #pragma once
 
 #include "libs/api/apply/kind_schema.h"

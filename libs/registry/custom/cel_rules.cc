@@ -60,7 +60,7 @@ std::string too_costly(const std::string& what, std::uint64_t cost, std::uint64_
          "strings are declared)";
 }
 
-// How a node stands in its schema.
+// The context of a node in its schema.
 struct Scope {
   bool is_root = false;
   std::optional<std::uint64_t> most_values =

@@ -18,7 +18,7 @@ std::string review_version(const Definition& definition) {
   return "apiextensions.k8s.io/v1";
 }
 
-// Why the answer as a whole is no success; empty: it is one.
+// Why the review as a whole failed; empty if it succeeded.
 std::string failure_of(const CustomKind& to, const std::string& uid, const json::Value& review) {
   const std::string version = review_version(to.definition);
   const bool strict = version.ends_with("/v1");

@@ -1,4 +1,4 @@
-// What a conversion webhook is sent, and what its answer means. Pure.
+// Builds the request to a conversion webhook, and interprets its response. Pure.
 #pragma once
 
 #include <string>

@@ -51,7 +51,7 @@ class CustomKind : public api::schema::Resource {
   // An object of this version in the version that is stored, unless that needs the webhook.
   json::Value stored_form(json::Value object) const;
 
-  // Appends what is wrong with an object, or only with its status. `old`: null when it is new.
+  // Appends the validation errors of an object, or only of its status. `old`: null when it is new.
   void check(const json::Value* old, const json::Value& object, bool only_status, api::StatusCauses& out,
              std::vector<std::string>& warnings) const;
 
@@ -70,7 +70,7 @@ class CustomKind : public api::schema::Resource {
 
   const custom::CelRules rules_;
 
-  // What the members of Resource refer to.
+  // The storage that the members of Resource point to.
   const std::string type_name_;
   api::schema::Type type_;  // only apiVersion, kind and metadata: `schema` has the rest
   std::vector<std::string_view> subresources_, field_selectors_;

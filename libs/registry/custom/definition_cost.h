@@ -1,5 +1,5 @@
-// What the schemas of one CustomResourceDefinition have cost so far. The limits hold for the sum over all of
-// its versions, so that a hundred versions cannot take a hundred times the memory and the time of one.
+// The accumulated cost of the schemas of one CustomResourceDefinition. The limits hold for the sum over all
+// of its versions, so that a hundred versions cannot take a hundred times the memory and the time of one.
 #pragma once
 
 #include <cstddef>

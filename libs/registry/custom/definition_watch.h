@@ -1,5 +1,6 @@
-// Keeps the catalogue of this api-server like the CustomResourceDefinitions in the store, also when another
-// api-server changes them. Requests never see how far it lags: they wait for it (request/definition.h).
+// Keeps the catalogue of this api-server in sync with the CustomResourceDefinitions in the store, also when
+// another api-server changes them. Requests never see how far it lags: they wait for it
+// (request/definition.h).
 #pragma once
 
 #include <map>

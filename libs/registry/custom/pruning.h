@@ -1,4 +1,4 @@
-// Brings a custom object into the shape of its schema: unknown fields go, and defaults come. Pure.
+// Prunes the unknown fields of a custom object, and applies the defaults of its schema. Pure.
 #pragma once
 
 #include <cstddef>

@@ -28,8 +28,8 @@ void add_object_members(json::Value& schema, Dialect dialect) {
   properties.set("metadata", std::move(metadata));
 }
 
-// OpenAPI v2 has neither alternatives nor nulls, and its clients refuse fields that are not listed. What it
-// cannot say is left open, so that they accept all that the server does.
+// OpenAPI v2 has neither alternatives nor nulls, and its clients refuse fields that are not listed.
+// Constraints that it cannot express are dropped, so that they accept all that the server does.
 void loosen_for_v2(json::Value& schema) {
   for (const char* key : {"allOf", "oneOf", "anyOf", "not", "default"}) schema.erase(key);
   if (schema.get_bool("nullable") || schema.get_bool(kKeepsUnknown)) {

@@ -5,7 +5,7 @@
 
 namespace coxswain::registry {
 
-// What the OpenAPI documents need to know of the custom kinds among their resources.
+// The functions through which OpenAPI documents read the schemas of custom kinds.
 const api::openapi::CustomSchemas& custom_schemas();
 
 }  // namespace coxswain::registry

@@ -30,7 +30,7 @@ class Pattern {
   std::size_t size() const;
 
  private:
-  const Regex* compiled() const;  // null: the text is no regular expression, and nothing matches
+  const Regex* compiled() const;  // null: the text is not a valid pattern, and nothing matches
 
   const std::string text_;
   mutable std::once_flag once_;
@@ -51,7 +51,7 @@ std::string_view to_string(ValueType type);  // as schemas name it
 
 struct Node;
 
-// What most nodes do not have.
+// Rarely used keywords of a schema node.
 struct Details {
   json::Value default_value;  // null: there is none
   std::string default_text;   // the same as JSON
@@ -90,7 +90,7 @@ struct Node {
   const json::Value* default_value() const;          // null: there is none
 };
 
-// `schema` is a JSONSchemaProps. What is not allowed in it is ignored here: schema_rules.h refuses it.
+// `schema` is a JSONSchemaProps. Keywords that are not allowed are ignored here; schema_rules.h rejects them.
 Node compile(const json::Value& schema);
 
 // apiVersion, kind and metadata: the members that every object has, whatever its schema says.

@@ -108,7 +108,8 @@ class Rules {
     }
   }
 
-  // What an alternative at the root names must be a field. As in Kubernetes, deeper ones are not checked.
+  // A property that an alternative at the root names must also be a field of the schema. As in Kubernetes,
+  // deeper ones are not checked.
   void check_complete(const json::Value& alternative, const Node* node, const Place& field,
                       const Place& place) {
     if (node == nullptr) return errors_.required(field.text(), "because it is defined in " + place.text());

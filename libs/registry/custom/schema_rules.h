@@ -1,5 +1,5 @@
-// Which schemas a CustomResourceDefinition may have, with the messages of Kubernetes. Pure.
-// Source: the Kubernetes documentation, "Specifying a structural schema".
+// Validates the schemas of a CustomResourceDefinition, with the messages of Kubernetes. Pure. Source: the
+// Kubernetes documentation, "Specifying a structural schema".
 #pragma once
 
 #include "libs/api/meta/status.h"

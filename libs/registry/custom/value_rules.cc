@@ -64,7 +64,7 @@ json::Value keys_of(const Node& list, const json::Value& item) {
   return keys;
 }
 
-// What makes an item of a set or a map differ from the others.
+// The text that identifies an item of a list of type set or map.
 std::string identity_of(const Node& list, const json::Value& item) {
   std::string text;
   if (list.list_type == ListType::kMap)

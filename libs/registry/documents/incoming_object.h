@@ -1,5 +1,5 @@
-// How an object is made of what a client sends: bodies and patches are decoded and checked, and get their
-// defaults. Pure.
+// Builds an object from a client's request: decodes and checks bodies and patches, and applies defaults.
+// Pure.
 #pragma once
 
 #include <string>

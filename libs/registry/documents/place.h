@@ -1,5 +1,5 @@
-// Where a walk over a document stands: a list on the C++ stack, which becomes text only when there is
-// something to say. Text made on the way would cost its length at every value, and a client chooses the
+// The current position of a walk over a document: a list on the C++ stack, which becomes text only when there
+// is something to report. Text made on the way would cost its length at every value, and a client chooses the
 // length of keys.
 #pragma once
 

@@ -55,7 +55,7 @@ std::size_t known_default_bytes(const schema::Type& type) {
   return found == known.end() ? default_bytes(type) : found->second;
 }
 
-// What a walk that prunes has seen.
+// The results of a pruning walk.
 struct Pruned {
   std::vector<std::string>& unknown;
   std::size_t default_bytes = 0;
@@ -82,8 +82,8 @@ void prune_at(const schema::Type& type, json::Value& object, const Place& place,
   });
 }
 
-// Texts with more than one spelling are kept in one: times in UTC with "Z", quantities in their canonical
-// form. What cannot be read stays, for the checks to name.
+// Canonicalizes values that have several spellings: times in UTC with "Z", quantities in their canonical
+// form. Invalid values are left for validation to report.
 void canonicalize(schema::Kind kind, json::Value& value) {
   if (kind == schema::Kind::kQuantity) {
     if (!value.is_string() && !value.is_number()) return;
@@ -205,7 +205,7 @@ struct Checked {
 void mismatch(const Checked& at, const json::Value& value, Causes& out) {
   if (out.full()) return out.count_one();
   std::string shown = go_kind(value);
-  // A number that is one, but too large or broken, is shown.
+  // The message shows a number that is too large or not an integer.
   if (value.is_number() && (at.field.kind == schema::Kind::kInt32 || at.field.kind == schema::Kind::kInt64))
     shown += " " + json::write(value);
   const std::string path = at.place.text();
@@ -244,7 +244,7 @@ bool fits(schema::Kind kind, const json::Value& value) {
   }
 }
 
-// Texts that stand for something else.
+// Validates strings that encode other types.
 void check_text(const Checked& at, const json::Value& value, Causes& out) {
   constexpr std::size_t kShownBytes = 256;
   switch (at.field.kind) {

@@ -13,10 +13,10 @@
 
 namespace coxswain::registry {
 
-// The metadata of a stored object, as it is written there. To find it costs nothing of what comes after it.
+// The metadata of a stored object, as it is written there. The text after it is not scanned.
 std::string_view metadata_text(std::string_view text);
 
-// The uid of a stored object, without its parsing.
+// The uid of a stored object, without parsing the object.
 std::string_view uid_text(std::string_view text);
 
 class Selectable {

@@ -31,7 +31,7 @@ bool needs_label(const api::Requirement& requirement) {
   return requirement.op != Op::kNotIn && requirement.op != Op::kNotExists;
 }
 
-// What all of them ask together. They have the same key and operator, and sorted values.
+// Merges requirements with the same key and operator into one. Their values must be sorted.
 api::Requirement combine(std::span<api::Requirement> same) {
   if (same.size() == 1) return std::move(same[0]);
   api::Requirement one = combine(same.first(same.size() / 2));

@@ -1,5 +1,5 @@
-// metadata.managedFields in the bytes of a stored object. The list stands right behind the resourceVersion,
-// and stays text on the write path (decision 0024). Pure.
+// metadata.managedFields in the bytes of a stored object. The list directly follows the resourceVersion, and
+// stays text on the write path (decision 0024). Pure.
 #pragma once
 
 #include <cstddef>

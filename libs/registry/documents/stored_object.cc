@@ -168,7 +168,8 @@ api::ApiResult<json::Value> decode_stored(std::string_view bytes) {
   options.max_depth = 256;
   Result<json::Value> value = json::parse(bytes, options);
   if (!value.ok()) return api::internal_error("a stored object cannot be read: " + value.error().message);
-  if (!value->is_object()) return api::internal_error("a stored object cannot be read: it is no JSON object");
+  if (!value->is_object())
+    return api::internal_error("a stored object cannot be read: it is not a JSON object");
   return std::move(*value);
 }
 

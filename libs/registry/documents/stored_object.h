@@ -43,7 +43,7 @@ api::ApiResult<json::Value> decode_stored(const store::Entry& entry);
 // The last check before a commit, whatever way an object came: more than json::kMaxObjectDepth levels are
 // refused (400), as readers could not take them.
 api::ApiResult<void> check_depth(const store::Txn& txn);
-// What is stored as its group and version serve it.
+// Converts a stored object to the form in which this group and version serve it.
 json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored);
 // Whether served_form() would not change it.
 bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,

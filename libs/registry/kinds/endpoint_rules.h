@@ -1,4 +1,4 @@
-// What Endpoints and EndpointSlices have in common.
+// Rules that Endpoints and EndpointSlices have in common.
 #pragma once
 
 #include <cstddef>

@@ -17,7 +17,8 @@ inline const json::Value& status_of(const json::Value& object) { return part_of(
 // A number in `section` ("spec", "status").
 std::int64_t number_in(const json::Value& object, const char* section, const char* key);
 
-// The member `key` of `object`. What is left out counts as `{}`: only what has no default is then missing.
+// The member `key` of `object`. A missing member is created as `{}`, so that its fields can get their
+// defaults.
 json::Value& object_in(json::Value& object, const char* key);
 // A new object has no status yet. The zero values that clients expect are added later.
 void clear_status(const Context&, json::Value& object);

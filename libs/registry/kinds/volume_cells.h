@@ -1,4 +1,4 @@
-// What `kubectl get` prints of PersistentVolumes and PersistentVolumeClaims alike.
+// The `kubectl get` columns that PersistentVolumes and PersistentVolumeClaims share.
 #pragma once
 
 #include <string>

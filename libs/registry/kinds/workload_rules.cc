@@ -107,7 +107,7 @@ void warn_of_name(const Context& context, const json::Value& object) {
       join(wrong, " ") + "]");
 }
 
-// Said once, when the template is written: not at every later change of scale.
+// Warns once, when the template is written: not at every later change of scale.
 void warn_of_template(const Context& context, const json::Value* old, const json::Value& object) {
   const json::Value* before = old == nullptr ? nullptr : old->find_path({"spec", "template"});
   const json::Value* now = object.find_path({"spec", "template"});

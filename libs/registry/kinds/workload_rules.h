@@ -1,4 +1,4 @@
-// What the kinds with a pod template and a selector have in common.
+// Rules that the kinds with a pod template and a selector have in common.
 #pragma once
 
 #include "libs/api/rules/selector.h"
@@ -12,7 +12,7 @@ void default_pods(json::Value& object);
 // The same, and spec.replicas.
 void default_workload(json::Value& object);
 
-// What Kubernetes calls a kind in its messages about a selector and about a template.
+// The names that Kubernetes uses for a kind in its messages about a selector and about a template.
 struct WorkloadNames {
   const char* of_selector;    // "deployment"
   const char* of_template;    // "ReplicaSet"

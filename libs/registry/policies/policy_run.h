@@ -13,8 +13,8 @@
 
 namespace coxswain::registry {
 
-// What all expressions of one plugin share. On a thread that serves many clients they get a small budget.
-// When it is spent, the request starts again on a worker, and all further results mean nothing.
+// The state that all expressions of one plugin share. On a thread that serves many clients they get a small
+// budget. When it is spent, the request starts again on a worker, and all further results mean nothing.
 struct PolicyWork {
   explicit PolicyWork(Surroundings& s) : surroundings(s) {}
   Surroundings& surroundings;
@@ -41,7 +41,7 @@ class PolicyRun {
   PolicyRun(const PolicyRun&) = delete;  // the inputs refer to its members
   PolicyRun& operator=(const PolicyRun&) = delete;
 
-  // Whether all match conditions hold. One that is false wins over the errors of the others.
+  // Whether all match conditions hold. A false condition takes precedence over the errors of the others.
   Result<bool> matches();
 
   // The expressions from now on share this budget, and the values of the policy's variables.

@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 
 void handle_get(const CallPtr& call) {
-  // What is here is new enough (freshness.h), and the latest of it is answered.
+  // The local data is fresh enough (freshness.h), so the response has its latest version.
   if (const std::string_view text = call->request().query_value("resourceVersion"); !text.empty()) {
     const std::optional<std::int64_t> revision = parse_int64(text);
     if (!revision || *revision < 0)

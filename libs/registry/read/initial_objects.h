@@ -18,9 +18,9 @@ class InitialObjects {
   InitialObjects() = default;  // of a watch that shows none
   explicit InitialObjects(store::Revision began_at) : began_at_(began_at), ended_(false) {}
 
-  // Where to go on reading: behind this key.
+  // The key after which reading continues.
   const std::string& after() const { return after_; }
-  // Whether this is what was there when the watch began. If not, events will tell.
+  // Whether the entry is unchanged since the watch began. Otherwise an event reports it.
   bool shows(const store::Entry& entry) const { return entry.mod_revision <= began_at_; }
   // Everything up to `key` has been looked at, as it was at `revision`.
   void read(std::string_view key, store::Revision revision) {
@@ -37,7 +37,7 @@ class InitialObjects {
 
   // Whether the client was told of `before`, which an event at `revision` has replaced or deleted.
   bool has_shown(const store::Entry& before, store::Revision revision) const {
-    if (began_at_ == 0 || before.mod_revision > began_at_) return true;  // an event has told it
+    if (began_at_ == 0 || before.mod_revision > began_at_) return true;  // an event has reported it
     const auto part =
         std::lower_bound(parts_.begin(), parts_.end(), before.key,
                          [](const Part& each, std::string_view key) { return each.last_key < key; });
@@ -45,7 +45,7 @@ class InitialObjects {
   }
   // Whether a client that has all events up to `revision` knows all that was there then.
   bool complete_at(store::Revision revision) const { return ended_ && revision >= ended_at_; }
-  // All events up to `revision` were sent: what was left out has been told by now.
+  // All events up to `revision` were sent: they have covered the skipped objects.
   void caught_up(store::Revision revision) {
     if (began_at_ != 0 && complete_at(revision)) *this = InitialObjects();
   }

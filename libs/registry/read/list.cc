@@ -15,7 +15,7 @@
 namespace coxswain::registry {
 namespace {
 
-// A page ends behind about so many bytes, whatever its limit is: its client reads it as a whole, and the
+// A page ends after about this many bytes, whatever its limit is: its client reads it as a whole, and the
 // trees that it makes of it may take 20 times as much.
 constexpr std::size_t kPageBytes = 4 * 1024 * 1024;
 

@@ -226,7 +226,7 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
   const bool json_ok = accept.empty() || accept.find("json") != std::string_view::npos ||
                        accept.find("*/*") != std::string_view::npos;
   if (path != "/openapi/v2" && path != "/openapi/v3" && path.rfind("/openapi/v3/", 0) != 0) return false;
-  // What Go clients ask for: old kubectl validates manifests with it.
+  // Go clients ask for protobuf: old kubectl validates manifests with it.
   const bool protobuf =
       path == "/openapi/v2" && accept.find("proto-openapi.spec.v2") != std::string_view::npos;
   if (!protobuf && !json_ok) {

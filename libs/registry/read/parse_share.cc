@@ -31,9 +31,9 @@ void ParseShares::parsed(const std::string& user, std::int64_t began_ms, std::in
     share.next_ms.erase(share.order.extract(share.order.begin()).value().second);
   std::int64_t& next_ms = share.next_ms[user];
   share.order.erase({next_ms, user});
-  // Those that wait now, and this one.
+  // The users that wait now, and this one.
   const auto users = static_cast<std::int64_t>(share.order.size()) + 1;
-  // What one watch took is never forgotten because another one was done at once.
+  // A quick watch must not shorten the delay that another watch has caused.
   next_ms = std::max(next_ms, ended_ms + took_ms * (kParts * users - 1));
   share.order.insert({next_ms, user});
 }

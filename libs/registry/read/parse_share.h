@@ -20,7 +20,7 @@
 
 namespace coxswain::registry {
 
-// What one watch has parsed in its turn, whether or not its client gets anything of it.
+// How much one watch has parsed in its turn, whether or not it was sent to the client.
 struct ParsedInTurn {
   static constexpr std::size_t kObjects = 16;
   static constexpr std::size_t kBytes = 256 * 1024;

@@ -64,13 +64,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool first_row = true;
   bool raw = false;    // it sends stored bytes
   bool cuts = false;   // it sends the metadata in them
-  bool parses = true;  // it has to expect that it must parse much of what it reads next
+  bool parses = true;  // its next read probably needs much parsing
   bool yaml = false;   // a stream of YAML documents
   bool over = false;
   bool waiting_for_client = false;
   bool has_turn = false;  // pump() is called when this watch is due again
 
-  // Of custom kinds.
+  // Only for custom kinds.
   std::shared_ptr<std::function<void()>> on_retired;
   bool retired = false;     // its definition has changed or is gone: it ends after the events up to then
   bool converts = false;    // objects of other versions go to the conversion webhook first
@@ -80,7 +80,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   ~Watch() { call->core.metrics.watchers.fetch_sub(1, std::memory_order_relaxed); }
 
-  // Recent objects have what selectors look at as their attachment. What comes from the disk is parsed.
+  // Recent objects carry their labels and fields as an attachment. Objects from the disk are parsed.
   bool passes(const store::Entry& entry) {
     if (!exact_key.empty() && entry.key != exact_key) return false;
     if (selection.everything()) return true;
@@ -130,7 +130,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     out.push_back(http::Chunk::of(text.append(kSuffix)));
   }
 
-  // What cannot be read is told as an error: the watch goes on for the other objects.
+  // An unreadable object is sent as an ERROR event: the watch goes on for the other objects.
   void frame_stored(std::string_view type, api::ApiResult<json::Value> object,
                     std::vector<http::Chunk>& out) {
     if (!object.ok()) return frame_object("ERROR", object.error().to_json(), out);
@@ -303,8 +303,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return {};
   }
 
-  // False: there are no more events. What comes while these are sent waits for the next turn, so that it does
-  // not cost a write of its own.
+  // False: there are no more events. Events that arrive while these are sent wait for the next turn, so that
+  // they do not cost an extra write.
   Result<bool> read_events(std::vector<http::Chunk>& out) {
     store::WatchBatch batch;
     if (converted_batch) {
@@ -539,9 +539,9 @@ void repeat_shared_revision(Watch& watch) {
   watch.repeats = watch.revision;
 }
 
-// What is there when the watch begins. A few objects whose stored bytes are sent go out as soon as the watch
-// has its thread. Many of them, and all other forms, follow when their client has room for them: nothing of
-// the store is kept for it until then.
+// Prepares the initial objects of the watch. A few objects whose stored bytes are sent go out as soon as the
+// watch has its thread. Many of them, and all other forms, follow when their client has room for them:
+// nothing of the store is kept for it until then.
 api::ApiResult<void> take_snapshot(Watch& watch) {
   const bool few = !watch.exact_key.empty() || !watch.selection.everything() ||
                    watch.call->core.store.count(watch.prefix) <= static_cast<std::int64_t>(kMaxBatch);

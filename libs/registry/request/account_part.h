@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// This payer gets nothing more when so much of `total` is taken.
+// The usage of `total` at which this payer gets nothing more.
 template <typename Number>
 Number usable_part(Number total, std::string_view payer) {
   return payer.starts_with(kAccountUserPrefix) ? total - total / 4 : total;

@@ -35,7 +35,7 @@ json::Value options_in_query(const schema::Type& type, const Call& call) {
     const schema::Field* field = type.find(key);
     if (field == nullptr || !is_option(*field)) continue;
     if (field->kind == schema::Kind::kBool) {
-      // Of several values any may be the one that takes effect, so one that is true is shown.
+      // Any of several values may take effect, so one that is true is shown.
       if (value != "false" && value != "0") out.set(key, true);
     } else if (field->container != schema::Container::kList) {
       if (out.find(key) == nullptr) out.set(key, utf8_repaired(value));

@@ -1,6 +1,6 @@
-// A step of a request: webhooks and admission policies see requests to subresources that are no plain writes
+// A step of a request: webhooks and admission policies see requests to subresources that are not plain writes
 // of an object. These are connections, such as pods/exec, and the creation of a Binding, an Eviction or a
-// TokenRequest. What they change is put into the request, so its handler need not know of them.
+// TokenRequest. Their changes are put into the request, so its handler need not know of them.
 #pragma once
 
 #include "libs/registry/request/call.h"

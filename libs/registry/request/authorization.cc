@@ -40,8 +40,8 @@ Access access_to(const RequestInfo& info, std::string_view name) {
           .name = name};
 }
 
-// A WebSocket begins with a GET. Roles that only allow to read must not give commands in containers.
-// Kubelets run them, too.
+// A WebSocket begins with a GET, but read-only roles must not allow commands in containers.
+// `nodes/proxy` can run such commands, too.
 bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
   if (info.group.empty() && info.resource == "nodes" && info.subresource == "proxy")
     return !http::find_header(head.headers, "Upgrade").empty();

@@ -11,8 +11,8 @@ namespace coxswain::registry {
 // 403. A step of the request chain: only the headers are here.
 api::ApiResult<void> authorize(Call& call, const http::Request& head);
 
-// The step after when_fresh(). A node may read most kinds only when it has to do with the object, and the
-// store must be fresh to tell. Calls `go_on`, at once or on the connection's thread, or answers 403.
+// The step after when_fresh(). A node may read most kinds only when it is related to the object, and the
+// store must be fresh to decide that. Calls `go_on`, at once or on the connection's thread, or answers 403.
 void when_related(const CallPtr& call, void (*go_on)(const CallPtr&));
 
 bool is_administrator(const UserInfo& user);

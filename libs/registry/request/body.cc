@@ -5,7 +5,7 @@
 namespace coxswain::registry {
 
 std::size_t max_body_bytes(const Call& call) {
-  constexpr std::size_t kOptions = 64 * 1024;  // what reads and deletes may carry
+  constexpr std::size_t kOptions = 64 * 1024;  // the body limit of reads and deletions
   if (call.user.name.empty()) return 1024;     // health and version have no use for any
   const std::string& verb = call.info.verb;
   const bool carries_object = verb == "create" || verb == "update" || verb == "patch";

@@ -21,7 +21,7 @@ struct Conversion : std::enable_shared_from_this<Conversion> {
   std::size_t next = 0;
   std::size_t made_bytes = 0;
 
-  // Of the review that is open.
+  // The state of the review in flight.
   std::string uid;
   std::vector<std::size_t> places;
   json::Array objects;

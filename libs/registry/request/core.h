@@ -1,5 +1,5 @@
-// What all requests share: the store, the clock, the catalogue, threads and counters.
-// Internal to libs/registry; users see registry.h.
+// The state that all requests share: the store, the clock, the catalogue, threads and counters. Internal to
+// libs/registry; users see registry.h.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
 // The one exit of the API: every answer leaves through these functions, watches and other streams included.
-// What concerns all answers belongs here, such as their metrics. tools/tidy finds other exits.
+// Code that concerns all answers belongs here, such as their metrics. tools/tidy finds other exits.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 // A step of a request: decides on which thread it is handled, and when it is its user's turn.
 //
-// I/O threads answer what costs next to nothing: stored bytes as they are, and small objects. What has to
-// parse more waits for a worker, where users take turns, so that one of them cannot hold up the others.
+// I/O threads answer cheap requests: stored bytes as they are, and small objects. A request that has to parse
+// more waits for a worker, where users take turns, so that one of them cannot hold up the others.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 namespace coxswain::registry {
 
-// 429: what a user gets whose requests find no room.
+// The 429 response for a user whose requests do not fit into the queue.
 api::Status too_many_waiting();
 
 // When the headers are here: 429 when the body would have to wait for a worker, and so many of this user's

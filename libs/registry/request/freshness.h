@@ -22,10 +22,10 @@ struct Freshness {
 // that the verb will refuse need nothing. Pure.
 Freshness freshness_of(const RequestInfo& info, const http::Request& request);
 
-// Calls `go_on` as soon as what is here is fresh enough: at once, on this thread, when it is, else on the
-// connection's thread. Answers instead when that cannot be: 503 when the store cannot tell, 504 when a
-// revision does not come within 3 s (Kubernetes' bound). A watch from such a revision goes on, and ends with
-// 410. Does nothing when the client has gone meanwhile.
+// Calls `go_on` as soon as the local data is fresh enough: at once, on this thread, when it is, else on the
+// connection's thread. Answers instead when that is not possible: 503 when the store cannot confirm
+// freshness, 504 when a revision does not come within 3 s (Kubernetes' bound). A watch from such a revision
+// goes on, and ends with 410. Does nothing when the client has gone meanwhile.
 void when_fresh(const CallPtr& call, void (*go_on)(const CallPtr&));
 
 }  // namespace coxswain::registry

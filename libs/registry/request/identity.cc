@@ -58,8 +58,8 @@ std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view to
   return TokenUser{*std::move(user), {}};
 }
 
-// What the user must be allowed to impersonate. A ServiceAccount belongs to a namespace, and its name says
-// which.
+// The permission that is needed to impersonate this user. A ServiceAccount belongs to a namespace, and its
+// name says which.
 Access impersonation_of(std::string_view user) {
   if (!user.starts_with(kAccountUserPrefix))
     return {.verb = "impersonate", .resource = "users", .name = user};

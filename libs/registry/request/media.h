@@ -10,7 +10,8 @@ namespace coxswain::registry {
 enum class BodyType { kJson, kYaml, kProtobuf };
 // From Content-Type; absent means JSON. nullopt: unsupported (415).
 std::optional<BodyType> body_type(std::string_view content_type);
-// What a browser sends to another site without asking it: the types of HTML forms, or none.
+// Whether a browser sends this content type to another site without a CORS preflight: the types of HTML
+// forms, or none.
 bool is_form_type(std::string_view content_type);
 
 enum class PatchType { kJson, kMerge, kStrategic, kApply };

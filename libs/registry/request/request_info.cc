@@ -10,7 +10,7 @@ namespace {
 
 using std::string_view_literals::operator""sv;  // a comparison with a char* measures it each time
 
-// False: a part is no UTF-8. It can become the name of an object, which is stored as JSON.
+// False: a part is not valid UTF-8. It can become the name of an object, which is stored as JSON.
 bool split_path(std::string_view path, std::vector<std::string>& out) {
   while (!path.empty() && path.front() == '/') path.remove_prefix(1);
   while (!path.empty() && path.back() == '/') path.remove_suffix(1);
@@ -33,7 +33,7 @@ bool split_path(std::string_view path, std::vector<std::string>& out) {
   return true;
 }
 
-// What follows the first `count` parts of a path.
+// The rest of a path after its first `count` parts.
 std::string_view path_behind(std::string_view path, std::size_t count) {
   std::size_t at = path.find_first_not_of('/');
   for (std::size_t i = 0; i < count && at != std::string_view::npos; ++i) at = path.find('/', at + 1);
@@ -47,7 +47,7 @@ std::string verb_of(const http::Request& request, const RequestInfo& info, bool 
   if (method == "PATCH"sv) return "patch";
   if (method == "DELETE"sv) return info.name.empty() ? "deletecollection" : "delete";
   if (method == "HEAD"sv && info.subresource == "proxy"sv) return "get";
-  // HEAD is none of Kubernetes' verbs, and a list or watch without an answer would cost its client nothing.
+  // HEAD is not a Kubernetes verb, and a list or watch without an answer would cost its client nothing.
   if (method != "GET"sv) return to_lower(method);
   if (watch_path) return "watch";
   if (!info.name.empty()) return "get";

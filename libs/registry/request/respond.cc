@@ -23,7 +23,7 @@ http::Response make_response(const Call& call, const api::Status& status) {
   return response;
 }
 
-// What the answer shows of an object; null: the object itself.
+// The function that converts an object for the response; null: the object itself.
 auto view_of(const Call& call) { return call.subresource == nullptr ? nullptr : call.subresource->present; }
 
 }  // namespace

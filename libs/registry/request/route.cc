@@ -40,7 +40,7 @@ api::ApiResult<void> find_target(Call& call) {
   return {};
 }
 
-// What all objects have.
+// The standard verbs and their handlers.
 constexpr Subresource::Verb kVerbs[] = {
     {"get", handle_get},       {"list", handle_list},
     {"watch", handle_watch},   {"create", handle_create},

@@ -13,11 +13,12 @@ namespace coxswain::registry {
 
 class SlowUsers {
  public:
-  // Of processor time: what is not counted, one request that is slow, and all of them in a window.
+  // CPU time thresholds: below the first, a request is not counted; the second limits one request, and the
+  // third all requests in a window.
   static constexpr std::int64_t kLittleUs = 500, kSlowUs = 5'000, kMostUs = 20'000;
   static constexpr std::int64_t kWindowMs = 100, kMemoryMs = 10'000;
 
-  // A request of that user took so much.
+  // Records the CPU time of one request of this user.
   void add(const std::string& user, std::int64_t took_us, std::int64_t now_ms);
   bool contains(const std::string& user, std::int64_t now_ms);
 

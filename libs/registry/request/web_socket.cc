@@ -12,7 +12,7 @@ namespace {
 
 using http::websocket::Opcode;
 
-// What becomes one message.
+// How the stream is split into messages.
 enum class Messages {
   kEvents,     // each event of a watch, as text
   kBytes,      // each piece of a log, as it is

@@ -25,7 +25,7 @@ WorkerPool::WorkerPool(int threads, FairQueue::Limits limits)
       system_(shared_among(threads_wanted_ + 1, limits)) {}
 
 void WorkerPool::stop() {
-  // What waits may own calls: not to end under the lock.
+  // Queued tasks may own calls, so they must not be destroyed under the lock.
   FairQueue ordinary(FairQueue::Limits{}), urgent(FairQueue::Limits{});
   {
     const std::lock_guard lock(mutex_);

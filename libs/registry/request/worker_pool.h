@@ -1,5 +1,5 @@
 // Threads for work that would hold up an I/O thread: parsing more than a little, or anything slow. Users take
-// turns. What the cluster cannot work without (leases, node status, administrators) has a thread of its own.
+// turns. Critical requests (leases, node status, administrators) have a thread of their own.
 #pragma once
 
 #include <condition_variable>
@@ -24,7 +24,7 @@ class WorkerPool {
   bool has_room(Lane lane, const std::string& user);
   // False when there is no more room for this user: answer 429. Threads start with the first task.
   bool submit(Lane lane, const std::string& user, std::function<void()> task);
-  // Drops what is queued, waits for what runs; from then on submit() is false. Once, or from one thread.
+  // Drops queued tasks and waits for running ones; from then on submit() is false. Once, or from one thread.
   void stop();
   static bool runs_this_thread();
 

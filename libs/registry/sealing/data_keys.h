@@ -11,7 +11,7 @@
 
 namespace coxswain::registry::sealing {
 
-// Of one version of the ring. It never changes.
+// The keys of one version of the ring. Immutable.
 struct DataKeys {
   store::EntryPtr row;  // null: the store has no ring yet
   KeyRing ring;         // empty when there is no row, or it is damaged
@@ -26,7 +26,7 @@ struct DataKeys {
 
   // Replaces the value by a sealed one. Needs a row.
   Result<void> seal(store::Op& op) const;
-  // Of a sealed entry. kCompacted: the ring does not have its key any more. Otherwise kCorruption.
+  // Decrypts a sealed entry. kCompacted: the ring does not have its key any more. Otherwise kCorruption.
   Result<PlainValue> open(const store::Entry& entry) const;
 };
 using DataKeysPtr = std::shared_ptr<const DataKeys>;

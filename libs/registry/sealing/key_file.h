@@ -11,7 +11,7 @@
 namespace coxswain::registry::sealing {
 
 struct MasterKey {
-  std::string id;  // follows from the key, and is no secret
+  std::string id;  // derived from the key; not secret
   pki::CipherKey key;
 };
 // At least one key. Errors never quote the text.

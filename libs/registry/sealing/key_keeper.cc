@@ -12,7 +12,7 @@ namespace coxswain::registry::sealing {
 namespace {
 
 constexpr std::int64_t kLookSoonMs = 50, kLookAgainMs = 1'000, kLookIdleMs = 60'000;
-// Of the transactions that are sent at once. The writes of clients wait behind them.
+// Limits for the transactions that are sent at once. The writes of clients wait behind them.
 constexpr std::size_t kBatchValues = 100, kBatchValueBytes = 256u << 10;
 constexpr int kRingAttempts = 5;
 
@@ -32,7 +32,7 @@ Result<T> await_store(const std::stop_token& stop, const Ask& ask) {
   });
   std::unique_lock lock(pending->mutex);
   if (!pending->arrived.wait(lock, stop, [&] { return pending->result.has_value(); }))
-    return make_error(ErrorCode::kCancelled, "stopped while the store had no answer yet");
+    return make_error(ErrorCode::kCancelled, "stopped while waiting for the store");
   return *std::move(pending->result);
 }
 
@@ -190,14 +190,14 @@ Result<PrefixFollower::Next> KeyKeeper::look(const std::stop_token& stop) {
   const bool passes =
       wait_ms.error().code == ErrorCode::kUnavailable || wait_ms.error().code == ErrorCode::kCancelled;
   if (!passes && throttle_.due("error"))
-    log_warning("cannot look after the keys of Secrets", {{"error", wait_ms.error().message}});
+    log_warning("cannot maintain the encryption keys for Secrets", {{"error", wait_ms.error().message}});
   return PrefixFollower::Next{0, kLookAgainMs};
 }
 
 Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   const Result<std::vector<std::string>> masters = refresh();
   if (!store_.stats().serving) {
-    // What waits was not done. Later writes pass their own check of the store first.
+    // The waiting writes were not executed. Later writes pass their own check of the store first.
     if (serving_since_ms_)
       decided_(make_error(ErrorCode::kUnavailable, "the store does not accept requests"));
     return 5 * kLookSoonMs;

@@ -1,5 +1,5 @@
-// Looks after the key ring: makes the first one when all api-servers can read it, rotates it, and rewrites
-// the values that do not have its newest key. All that it does follows from the store, so any api-server can
+// Maintains the key ring: makes the first one when all api-servers can read it, rotates it, and rewrites the
+// values that do not have its newest key. All that it does follows from the store, so any api-server can
 // continue after a crash.
 #pragma once
 

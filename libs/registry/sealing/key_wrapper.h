@@ -17,8 +17,7 @@ class KeyWrapper {
   // Where the master keys are, for messages.
   virtual std::string place() const = 0;
 
-  // Looks which master keys there are now, and returns their ids: at least one. The first is for new data
-  // keys.
+  // Reloads the master keys, and returns their ids: at least one. The first is for new data keys.
   virtual Result<std::vector<std::string>> refresh() = 0;
   // The cluster depends on this master key, or is about to: it must survive a power loss from now on.
   virtual Result<void> keep(const std::string& id) = 0;

@@ -56,7 +56,7 @@ class OpeningWatcher : public store::Watcher {
       auto plain = std::make_shared<store::Event>(*event);
       Result<void> opened = opener.open(plain->entry);
       if (opened.ok()) opened = opener.open(plain->previous);
-      // To repeat the watch cannot help. Its client lists again, and that works or tells the reason.
+      // To repeat the watch cannot help. Its client lists again, and that works or reports the reason.
       if (!opened.ok()) return failed_.emplace(make_error(ErrorCode::kCompacted, opened.error().message));
       event = std::move(plain);
     }

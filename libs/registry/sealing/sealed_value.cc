@@ -41,7 +41,7 @@ Result<PlainValue> open_value(const pki::CipherKey& data_key, std::string_view s
       plain.bytes, pki::decrypt(data_key, context_of(value, store_key), value.substr(kSealedHeaderBytes)));
   plain.splice_at = get_big64(value.substr(kSealedMark.size() + 8));
   if (plain.splice_at != store::kNoSplice && plain.splice_at > plain.bytes.size())
-    return make_error(ErrorCode::kCorruption, "the place of its revision is outside of it");
+    return make_error(ErrorCode::kCorruption, "the revision offset is beyond the end of the decrypted value");
   return plain;
 }
 

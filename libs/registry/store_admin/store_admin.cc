@@ -58,7 +58,7 @@ json::Value members_json(const store::GroupStatus& status) {
   return members;
 }
 
-// What this member is in its group.
+// The role of this member in its group.
 const char* own_role(const store::GroupStatus& status) {
   if (status.leader == status.member) return "leader";
   for (const store::MemberView& view : status.members) {
@@ -164,7 +164,8 @@ api::Status status_of_change(const Error& error, const std::string& id) {
 
 using Answer = std::function<void(const CallPtr&)>;
 
-// The store answers on its own thread, and perhaps too late: what comes first is sent, from the connection's.
+// The store answers on its own thread, and perhaps too late: the first result is sent, from the connection's
+// thread.
 std::function<void(Answer)> answer_later(const CallPtr& call) {
   auto once = std::make_shared<std::atomic<bool>>(false);
   call->exchange->post(kPatienceMs, [weak = std::weak_ptr<Call>(call), once] {

@@ -47,9 +47,11 @@ void run_task(const CallPtr& call, std::function<void(const TaskPtr&)> body) {
       [task] { task->cancel(); });
 }
 
-Error gave_up() { return make_error(ErrorCode::kCancelled, "the client is gone, or the server stops"); }
+Error gave_up() {
+  return make_error(ErrorCode::kCancelled, "the client is gone, or the server is shutting down");
+}
 
-// Until this member has what was acknowledged anywhere; `?local=true` asks for what it has.
+// Waits until this member has all acknowledged writes; `?local=true` skips the wait.
 Result<void> catch_up(const Task& task) {
   if (query_bool(task.call->request(), "local")) return {};
   const auto done = std::make_shared<std::promise<Result<void>>>();
@@ -63,8 +65,8 @@ Result<void> catch_up(const Task& task) {
       "no quorum has answered; try again, or add local=true to read this member's data, which may be stale");
 }
 
-// What is alive as of `revision` (0: now). The engine follows the state that is read from: it may need a
-// moment.
+// Opens the live entries as of `revision` (0: now). The engine follows the state that is read from: it may
+// need a moment.
 Result<std::unique_ptr<store::LiveEntries>> open_state(const Task& task, store::Revision revision) {
   COX_RETURN_IF_ERROR(catch_up(task));
   const store::Revision now = task.core().store.revision();

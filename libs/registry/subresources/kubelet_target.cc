@@ -70,7 +70,7 @@ api::ApiResult<http::ClientOptions> kubelet_client_of(const json::Value& node, c
     }
   }
   if (refused.empty()) return api::internal_error("node " + name + " has no address yet");
-  return api::internal_error("node " + name + " has no address where its kubelet may be asked" + refused);
+  return api::internal_error("node " + name + " has no usable address for its kubelet" + refused);
 }
 
 }  // namespace coxswain::registry

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::int64_t kAnswerMs = 30'000;  // of a kubelet
 
-// Of the request and of the answer: what both ends need to agree on a protocol.
+// The request and response headers that both ends need to agree on a protocol.
 constexpr std::array<std::string_view, 6> kPassedHeaders = {"Upgrade",
                                                             "X-Stream-Protocol-Version",
                                                             "Sec-WebSocket-Key",

@@ -1,5 +1,5 @@
-// For the subresources that a kubelet answers, such as pods/log: which container is meant, where its kubelet
-// is, and what its refusals mean.
+// For the subresources that a kubelet answers, such as pods/log: chooses the container, finds its kubelet,
+// and translates the kubelet's errors.
 #pragma once
 
 #include <string>

@@ -40,7 +40,7 @@ struct Subresource {
   // The fields that an apply to it can own, with all that is below them (libs/api/apply/field_set.h); empty:
   // all.
   std::string_view writes;
-  // What the answer shows of the stored object; null: the object itself.
+  // Converts the stored object for the response; null: the object itself.
   json::Value (*present)(const api::schema::Resource& resource, const json::Value& served) = nullptr;
   // The other way: puts into `object` what a webhook has changed in the result of `present`.
   void (*take_over)(const api::schema::Resource& resource, const json::Value& presented,
@@ -53,7 +53,7 @@ const Subresource* find_subresource(std::string_view resource, std::string_view 
 // Null: it does not have this verb.
 Call::Handler find_handler(const Subresource& subresource, std::string_view verb);
 
-// What discovery says of it.
+// Describes a subresource for discovery.
 api::openapi::SubresourceInfo describe_subresource(const api::schema::Resource& resource,
                                                    std::string_view name);
 

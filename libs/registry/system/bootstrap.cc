@@ -60,7 +60,7 @@ void leave_out_extras(const OwnCall& call, const std::string& target, json::Valu
   object["metadata"].set("resourceVersion", written->get_string_path({"metadata", "resourceVersion"}));
 }
 
-// Puts right what would keep pods from the API. The rest of the Service belongs to its users, unless it
+// Repairs the fields that pods need to reach the API. The rest of the Service belongs to its users, unless it
 // leaves no room for that.
 Result<void> repair_service(const OwnCall& call, const json::Value& service_at_first,
                             const Ipv4Range& service_range, std::stop_token stop) {
@@ -93,7 +93,7 @@ std::string target_of(const std::string& collection, const json::Value& object) 
   return collection + "/" + object.get_string_path({"metadata", "name"});
 }
 
-// Unless it is there: then the result is the object as it is stored.
+// Creates the object; if it exists, returns the stored one.
 Result<std::string> make_object(const OwnCall& call, const std::string& collection, const json::Value& object,
                                 std::stop_token stop) {
   const std::string target = target_of(collection, object);
@@ -142,7 +142,7 @@ Result<void> update_object(const OwnCall& call, const std::string& collection, c
   }
   Error error = error_of("cannot bring " + target + " up to date", refused);
   if (error.code == ErrorCode::kUnavailable) return error;
-  log_warning("a default object stays as it is", {{"error", error.message}});
+  log_warning("cannot update a default object; keeping the stored version", {{"error", error.message}});
   return {};
 }
 
@@ -191,7 +191,7 @@ std::string collection_of(const api::schema::Resource& resource) {
 }  // namespace
 
 std::vector<std::string> vital_keys() {
-  // Of nodes and elections. Those in other namespaces could fill the last room.
+  // The Leases of nodes and of leader elections. Leases in other namespaces could fill the remaining space.
   std::vector<std::string> keys = {"/registry/coordination.k8s.io/leases/kube-node-lease/",
                                    "/registry/coordination.k8s.io/leases/kube-system/",
                                    std::string(kServerLeasePrefix),

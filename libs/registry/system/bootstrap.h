@@ -1,5 +1,6 @@
-// What every cluster has from its first moment: the system objects of its kinds (Strategy::system_objects),
-// the ServiceCIDR `kubernetes`, and the Service `kubernetes`, through which pods reach the API.
+// Creates the objects that every cluster starts with: the system objects of its kinds
+// (Strategy::system_objects), the ServiceCIDR `kubernetes`, and the Service `kubernetes`, through which pods
+// reach the API.
 #pragma once
 
 #include <stop_token>

@@ -17,7 +17,7 @@ namespace coxswain::registry {
 
 class PrefixFollower {
  public:
-  // When the next look follows.
+  // When to read the keys again.
   struct Next {
     std::int64_t earliest_ms = 0;     // after a change
     std::int64_t latest_ms = 60'000;  // without a change

@@ -208,7 +208,7 @@ Result<store::TxnResult> ServerEndpoints::commit(store::Txn txn, std::stop_token
   });
   std::unique_lock lock(pending->mutex);
   if (!pending->arrived.wait(lock, stop, [&] { return pending->result.has_value(); })) {
-    return make_error(ErrorCode::kCancelled, "stopped while the store had no answer yet");
+    return make_error(ErrorCode::kCancelled, "stopped while waiting for the store");
   }
   return std::move(*pending->result);
 }

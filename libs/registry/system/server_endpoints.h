@@ -27,7 +27,7 @@ class ServerEndpoints {
  public:
   struct Settings {
     ServerAddress self;
-    // Whether others may share the store. If not, there are no leases: what leads elsewhere is left over from
+    // Whether others may share the store. If not, there are no leases: any other endpoint is left over from
     // an earlier start.
     bool shared = false;
     // Makes the Service and the system namespaces, each unless it is there.

@@ -21,7 +21,7 @@ namespace coxswain::registry {
 inline constexpr std::int64_t kServerLeaseTtlMs = 15'000;
 inline constexpr std::int64_t kServerLeaseRenewMs = 10'000;
 inline constexpr std::string_view kServerLeasePrefix = "/coxswain/masterleases/";
-// What leads pods to the API, in the store.
+// The store keys of the objects through which pods reach the API.
 inline constexpr std::string_view kServerObjectKeys[] = {
     "/registry/core/services/default/kubernetes", "/registry/core/endpoints/default/kubernetes",
     "/registry/discovery.k8s.io/endpointslices/default/kubernetes"};
@@ -39,16 +39,16 @@ struct ServerLease {
   store::Revision renewed = 0;  // the revision of its last renewal: moves with each one
 };
 
-// What one observer remembers from look to look.
+// Remembers the leases of the api-servers between checks.
 class ServerLeases {
  public:
   struct Outcome {
     std::vector<ServerAddress> live;   // sorted; the observer always among them
-    std::vector<ServerLease> expired;  // to be removed, unless they move before
+    std::vector<ServerLease> expired;  // to be removed, unless they are renewed first
     std::int64_t next_expiry_ms = 0;   // when the next one may expire; 0: none
   };
-  // After a time without looks nothing is known of what moved meanwhile: every lease gets its whole time
-  // again. So does one that is seen first.
+  // After a gap between checks, renewals may have been missed, so every lease gets its full duration again.
+  // So does a lease that is seen for the first time.
   Outcome look(const ServerAddress& observer, const std::vector<ServerLease>& leases, std::int64_t now_ms);
 
  private:

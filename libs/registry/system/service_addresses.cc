@@ -79,7 +79,7 @@ void drop_cluster_ip(json::Value& spec) {
   for (const char* key : {"clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"}) spec.erase(key);
 }
 
-// What a cluster of one family cannot give.
+// Rejects IP family settings that a single-stack cluster cannot provide.
 void check_families(const json::Value& spec, Causes& out) {
   std::size_t index = 0;
   for (const json::Value& family : json::list_at(spec, "ipFamilies")) {
@@ -134,8 +134,8 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
                          const ClaimTaken& taken, Causes& out) {
   json::Value& spec = service["spec"];
   if (!uses_cluster_ip(spec.get_string("type", "ClusterIP"))) {
-    // What the type before left behind goes, and so does what an earlier release accepted. What was asked for
-    // stays, for the validation to refuse.
+    // Drops an address that is left over from the previous type, or that an earlier release accepted. A newly
+    // requested address stays, so that validation rejects it.
     const std::string asked = spec.get_string("clusterIP");
     const bool was_there = old != nullptr && (uses_cluster_ip(old->get_string_path({"spec", "type"})) ||
                                               asked == old->get_string_path({"spec", "clusterIP"}));
@@ -232,8 +232,8 @@ class NodePorts {
     mine_.insert(claim);
     return true;
   }
-  // One that the Service neither has nor had: another port or the health check may keep it. 0: the range is
-  // full.
+  // Takes a port that the Service neither has nor had: another port or the health check may keep it. 0: the
+  // range is full.
   std::int64_t take_any(const std::string& protocol) {
     std::int64_t& tried = tried_[protocol];
     while (tried < count_) {

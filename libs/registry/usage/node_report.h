@@ -1,4 +1,5 @@
-// What a kubelet says that its node and its pods use, and the objects of metrics.k8s.io that show it. Pure.
+// The resource usage that a kubelet reports for its node and its pods, and the objects of metrics.k8s.io that
+// show it. Pure.
 //
 // A node may lie. So its report is searched only for the pods that the store says are on it, and nothing of
 // it is passed on but numbers and the names of containers.

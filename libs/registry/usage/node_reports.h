@@ -22,7 +22,7 @@ struct NodeReport;
 // Thread-safe.
 class NodeReports {
  public:
-  // How long a request should wait for kubelets. One that was slower the last time is not waited for.
+  // How long a request should wait for kubelets. A kubelet that was slower the last time is not waited for.
   static constexpr std::int64_t kPatienceMs = 3'000;
 
   UserPlaces places{4'096, 32};  // of the requests that wait for kubelets
@@ -38,7 +38,7 @@ class NodeReports {
   struct Known {
     std::shared_ptr<const NodeReport> report;
     std::int64_t report_ms = 0;
-    std::int64_t next_ms = 0;  // from when on it may be asked again
+    std::int64_t next_ms = 0;  // when it may be asked again
     bool is_asked = false;     // it is in a queue, or a thread waits for it
     bool is_slow = false;
     bool has_failed = false;

@@ -1,4 +1,4 @@
-// Where a pod wants to be: node affinity, pod (anti-)affinity, topology spread.
+// Validates the placement rules of a pod: node affinity, pod (anti-)affinity, topology spread.
 #include "libs/registry/validation/pod_parts.h"
 
 namespace coxswain::registry {
@@ -178,7 +178,7 @@ void validate_spread_keys(const json::Value& constraint, const std::string& path
   }
 }
 
-// What makes a constraint one of a kind.
+// The key that must be unique among the constraints.
 std::string identity(const json::Value& constraint) {
   return "{" + constraint.get_string("topologyKey") + ", " + constraint.get_string("whenUnsatisfiable") + "}";
 }

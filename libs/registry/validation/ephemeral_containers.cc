@@ -1,4 +1,4 @@
-// Ephemeral containers, which are added to a pod that runs: what each may have.
+// Validates ephemeral containers, which are added to a running pod.
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/registry/validation/pod_parts.h"

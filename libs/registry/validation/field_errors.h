@@ -1,4 +1,4 @@
-// Collects what is wrong with an object as StatusCauses, in Kubernetes' message forms.
+// Collects the validation errors of an object as StatusCauses, in Kubernetes' message forms.
 #pragma once
 
 #include <cstdint>

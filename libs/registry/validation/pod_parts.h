@@ -18,7 +18,7 @@ namespace coxswain::registry {
 // Volumes without errors, by name; the values live in the pod's spec.
 using Volumes = std::map<std::string, const json::Value*>;
 
-// What the checks of one container need to know of its pod.
+// The pod-level facts that the checks of one container need.
 struct PodScope {
   Volumes volumes;
   std::set<std::string> claims;  // names of spec.resourceClaims

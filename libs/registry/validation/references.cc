@@ -11,7 +11,7 @@ constexpr std::size_t kMaxPathBytes = 4096;  // PATH_MAX
 
 using Words = std::initializer_list<std::string_view>;
 
-// What the downward API knows at all; the uses below allow fewer.
+// All fields that the downward API supports; the uses below allow fewer.
 constexpr std::string_view kKnownFields[] = {
     "metadata.annotations", "metadata.labels", "metadata.name",      "metadata.namespace",
     "metadata.uid",         "spec.nodeName",   "spec.restartPolicy", "spec.serviceAccountName",

@@ -16,7 +16,7 @@ bool extended(const std::string& name) {
   return !native(name) && !starts_with(name, "requests.") &&
          api::check_qualified_name("requests." + name).empty();
 }
-// Objects are counted, and so is what has no name of Kubernetes' own.
+// Object counts and extended resources must be integers.
 bool is_counted(const std::string& name) {
   for (const char* other :
        {"pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",
@@ -64,7 +64,7 @@ void validate_amounts(const json::Value* amounts, const std::string& path, Field
   }
 }
 
-// What is asked for must fit the limit; what cannot be shared must equal it.
+// A request must not exceed its limit, and must equal it for resources that cannot be overcommitted.
 void compare(const json::Value* requests, const json::Value* limits, const std::string& path,
              FieldErrors& errors) {
   if (requests == nullptr || !requests->is_object()) return;

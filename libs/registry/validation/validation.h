@@ -72,7 +72,7 @@ void validate_csi_driver_name(const std::string& name, const std::string& path, 
 void validate_persistent_volume(const json::Value& spec, const std::string& name, bool is_inline,
                                 const std::string& path, FieldErrors& errors);
 
-// An address that can be someone's: not unspecified, loopback or link-local.
+// An address that can belong to a host: not unspecified, loopback or link-local.
 void validate_non_special_ip(const std::string& ip, const std::string& path, FieldErrors& errors);
 void validate_cidr(const std::string& cidr, const std::string& path, FieldErrors& errors);
 

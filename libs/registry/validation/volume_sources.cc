@@ -1,4 +1,4 @@
-// What each kind of volume source must say.
+// Validates the fields of each kind of volume source.
 #include <algorithm>
 
 #include "libs/api/meta/quantity.h"

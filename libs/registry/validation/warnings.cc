@@ -1,4 +1,4 @@
-// What is allowed in a pod, but hardly meant.
+// Warns about pod settings that are valid but probably mistakes.
 #include <map>
 
 #include "libs/registry/validation/pod_parts.h"

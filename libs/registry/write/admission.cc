@@ -26,7 +26,8 @@ constexpr std::size_t kMostListed = 1000;
 constexpr std::size_t kMostListedMiB = 1;
 constexpr std::size_t kMostConfiguredMiB = 4;  // of kAdmissionGroup, whose objects only administrators write
 
-// What is remembered of the call of a webhook. A failure that is not the webhook's ends the request.
+// Converts the result of a webhook call to the form that is remembered. A failure that is not the webhook's
+// ends the request.
 json::Value answer_of(Result<json::Value> result) {
   json::Value answer = json::Value::object();
   if (result.ok()) {
@@ -41,7 +42,7 @@ json::Value answer_of(Result<json::Value> result) {
   return answer;
 }
 
-// What a plugin sees during one attempt. An object does not change meanwhile.
+// A plugin's view of other objects during one attempt. An object does not change meanwhile.
 class View : public Surroundings {
  public:
   View(Attempt& attempt, const Context& context) : Surroundings(context), attempt_(attempt) {}
@@ -149,7 +150,7 @@ class View : public Surroundings {
          }});
   }
 
-  // What went wrong when an object was read: no plugin may take it for an object that does not exist.
+  // The error from reading an object: no plugin may mistake it for an object that does not exist.
   const api::ApiResult<void>& failed() const { return failed_; }
 
  private:

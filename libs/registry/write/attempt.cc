@@ -10,7 +10,7 @@
 namespace coxswain::registry {
 namespace {
 
-// The errors of a write tell something about the stored object: a patch can test a value or copy it to a
+// The errors of a write reveal something about the stored object: a patch can test a value or copy it to a
 // place that an error quotes, and a conflict names the UID. Nodes are the only users that may write what they
 // may not read, and admission refuses them too late for this.
 api::ApiResult<void> check_may_read_old(const Attempt& attempt) {

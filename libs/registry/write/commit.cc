@@ -99,7 +99,7 @@ Outcome plan_create(Attempt& attempt) {
   return std::optional<Written>();
 }
 
-// The watches are told the object as it was at last.
+// Watches receive the final state of the object.
 Outcome plan_removal(Attempt& attempt) {
   Operation& operation = attempt.operation;
   Encoded encoded = encode(storage_form(attempt, operation.object));
@@ -113,8 +113,8 @@ Outcome plan_removal(Attempt& attempt) {
   return std::optional<Written>();
 }
 
-// Whether `stored` says the same as what is stored now, perhaps in another order. New times of managers
-// are no change.
+// Whether `stored` says the same as what is stored now, perhaps in another order. New timestamps in
+// managedFields do not count as a change.
 api::ApiResult<bool> changes_nothing(Attempt& attempt, const Encoded& encoded, const json::Value& stored) {
   if (attempt.managers.changed) return false;
   if (same_content(encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) return true;
@@ -168,7 +168,7 @@ Outcome plan_commit(Attempt& attempt) {
                     : attempt.operation.action == Action::kCreate ? plan_create(attempt)
                                                                   : plan_update(attempt);
   if (!outcome.ok() || *outcome) return outcome;
-  // What an earlier version of the server took can still be deleted.
+  // An object that an earlier release accepted can still be deleted.
   if (attempt.operation.action != Action::kDelete) COX_RETURN_IF_ERROR(check_depth(attempt.txn));
   relieve_store_thread(attempt);
   // Last, so that the two above need not look through the list. Labels are counted from the end of the text.

@@ -77,7 +77,7 @@ void restore_metadata(const json::Value& old, json::Value& object) {
   metadata.erase("selfLink");
 }
 
-// The status subresource: everything but status, labels, annotations and finalizers stays. Of a custom
+// The status subresource: everything but status, labels, annotations and finalizers stays. For a custom
 // object, all metadata stays.
 json::Value status_update(const json::Value& old, const json::Value& object, bool is_custom) {
   json::Value result = old;

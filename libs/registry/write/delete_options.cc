@@ -21,7 +21,7 @@ api::Status invalid_propagation(const std::string& value, const std::string& why
 
 api::ApiResult<void> check_options(DeleteOptions& options) {
   if (options.grace_period_seconds && *options.grace_period_seconds < 0) {
-    // Kubernetes treats a negative period as "at once, but politely".
+    // Kubernetes treats a negative period as one second.
     options.grace_period_seconds = 1;
   }
   if (!options.propagation.empty() && options.propagation != "Orphan" &&

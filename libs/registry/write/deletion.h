@@ -17,7 +17,7 @@ bool advances_deletion(const json::Value& before, const json::Value& now);
 // If the object goes with this write, and its kind has a successor for it, that one takes its place.
 api::ApiResult<void> put_successor(Attempt& attempt);
 
-// Whether a marked object has lost its last reason to stay.
+// Whether nothing blocks the removal of a terminating object any more.
 bool nothing_holds(const Strategy& strategy, const json::Value& object);
 
 }  // namespace coxswain::registry

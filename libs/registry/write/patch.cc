@@ -29,7 +29,7 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
       attempt.resource(), object, std::move(duplicates), validation, &attempt.call.warnings,
       kMaxDefaultBytesWithStatus);  // the object has its status, which daemons have written into it
   if (settled.ok()) return {};
-  // What comes out of a patch is judged as the patch's fault: 422, not the 400 of a bad body.
+  // An invalid result is blamed on the patch: 422, not the 400 of a bad body.
   Causes causes;
   causes.push_back(
       {"FieldValueInvalid",

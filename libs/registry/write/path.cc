@@ -23,7 +23,7 @@ namespace {
 
 constexpr int kAttempts = 32;  // retries after a conflict with another writer
 
-// What follows from a change: a new generation, and the end of an object that only waited for this change.
+// Increments the generation, and removes a terminating object when nothing blocks its deletion any more.
 api::ApiResult<void> complete(Attempt& attempt) {
   if (attempt.operation.action != Action::kUpdate) return {};
   count_generation(attempt);

@@ -35,14 +35,15 @@ struct Written {
   bool removed = false;
 };
 
-// What is different for each verb and subresource.
+// The parts of a write that differ between verbs and subresources.
 struct Write {
   Action action = Action::kUpdate;
   Rules rules = Rules::kObject;
   std::string ns;
   std::string name;
   bool dry_run = false;
-  // The first step: makes `operation.object` of what is asked for and, unless it is new, what is stored.
+  // The first step: builds `operation.object` from the request and, unless the object is new, from its stored
+  // version.
   std::function<api::ApiResult<void>(Attempt&)> decode;
   // Called once, on any thread. It must not take long, because that may be the thread of the store.
   std::function<void(api::ApiResult<Written>)> done;

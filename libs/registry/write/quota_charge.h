@@ -1,4 +1,4 @@
-// What a write does to the ResourceQuotas of its namespace. Pure.
+// Computes how a write changes the ResourceQuotas of its namespace. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,9 @@ struct QuotaCharge {
 
 class CountedWrite {
  public:
-  // `before`: null for a new object. `after`: null for an object that goes. Both must live as long. `strict`:
-  // the write is refused when it uses too much; deletions and changes of a status never are.
+  // `before`: null for a new object. `after`: null for an object that is removed. Both must outlive this
+  // object. `strict`: the write is refused when it uses too much; deletions and changes of a status never
+  // are.
   CountedWrite(api::QuotaKind kind, const json::Value* before, const json::Value* after, bool strict,
                std::int64_t now_unix_ms);
   QuotaCharge charge(const json::Value& quota) const;

@@ -13,7 +13,8 @@ namespace coxswain::registry {
 struct Remembered {
   int attempt = 0;
 
-  // Of a new object. They stay the same, so that a question of a plugin about the object does, too.
+  // The generated values of a new object. They stay the same in all attempts, and so do the questions of
+  // plugins about the object.
   std::string uid;
   std::string name_suffix;  // of a generated name
 

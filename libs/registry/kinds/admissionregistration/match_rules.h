@@ -1,4 +1,4 @@
-// The rules for a RuleWithOperations, with which webhooks and admission policies say what they are for.
+// The rules for a RuleWithOperations, with which webhooks and admission policies select requests.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// MutatingAdmissionPolicyBindings: where a policy holds, and with which parameters.
+// MutatingAdmissionPolicyBindings: where a policy applies, and with which parameters.
 #include "libs/registry/kinds/admissionregistration/policy_rules.h"
 
 namespace coxswain::registry {

@@ -1,4 +1,4 @@
-// ValidatingAdmissionPolicyBindings: where a policy holds, and what happens when it is violated.
+// ValidatingAdmissionPolicyBindings: where a policy applies, and what happens when it is violated.
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/kinds/admissionregistration/policy_rules.h"

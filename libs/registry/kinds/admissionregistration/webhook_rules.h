@@ -1,4 +1,4 @@
-// What MutatingWebhookConfigurations and ValidatingWebhookConfigurations have in common.
+// Rules that MutatingWebhookConfigurations and ValidatingWebhookConfigurations have in common.
 #pragma once
 
 #include "libs/registry/kinds/kind.h"

@@ -1,4 +1,4 @@
-// ControllerRevisions: what StatefulSets and DaemonSets looked like before.
+// ControllerRevisions: the revision history of StatefulSets and DaemonSets.
 #include "libs/api/meta/group_version.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/kinds/kind.h"

@@ -146,7 +146,7 @@ void validate_create(const Context& context, const json::Value& object, Causes& 
   validate_spec(spec_of(object), true, errors);
 }
 
-// What may not change.
+// The immutable part of the spec.
 json::Value fixed_part(const json::Value& object) {
   json::Value spec = spec_of(object);
   for (const char* member : {"replicas", "template", "updateStrategy", "minReadySeconds", "ordinals",

@@ -11,7 +11,7 @@ void default_object(json::Value& object) {
   if (spec.is_object() && spec.find("minReplicas") == nullptr) spec.set("minReplicas", 1);
 }
 
-// What a request may not change stays as it is stored, also where it is in annotations.
+// Restores the stored annotations that represent fields which the request may not change.
 template <std::size_t kNames>
 void keep(const char* const (&names)[kNames], const json::Value* old, json::Value& object) {
   const json::Value* before = old == nullptr ? nullptr : old->find_path({"metadata", "annotations"});

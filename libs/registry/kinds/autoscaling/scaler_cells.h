@@ -1,4 +1,4 @@
-// What `kubectl get` prints of HorizontalPodAutoscalers.
+// The `kubectl get` columns of HorizontalPodAutoscalers.
 #pragma once
 
 #include <string_view>

@@ -200,7 +200,7 @@ void validate_replicas(const json::Value& spec, FieldErrors& errors) {
     errors.invalid("spec.maxReplicas", most, "must be greater than or equal to `minReplicas`");
 }
 
-// What an object already has may stay.
+// A reference that the stored object already has stays valid.
 References target_references(const json::Value* old, const json::Value& spec) {
   const json::Value* before = old == nullptr ? nullptr : object_at(spec_of(*old), "scaleTargetRef");
   const json::Value* now = object_at(spec, "scaleTargetRef");

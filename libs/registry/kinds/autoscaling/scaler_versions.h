@@ -1,6 +1,6 @@
 // HorizontalPodAutoscalers have one stored form (autoscaling/v2), and two that are served. autoscaling/v1 has
-// fields for processor time only. What has no field there is in annotations, as in Kubernetes, so that a
-// client of v1 that writes back what it has read loses nothing.
+// fields for processor time only. All other values are in annotations, as in Kubernetes, so that a client of
+// v1 that writes back what it has read loses nothing.
 #pragma once
 
 #include "libs/common/json/json.h"

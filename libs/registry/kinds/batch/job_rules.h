@@ -1,4 +1,4 @@
-// What a Job and the template of a CronJob have in common.
+// Rules that a Job and the template of a CronJob have in common.
 #pragma once
 
 #include "libs/registry/kinds/kind.h"

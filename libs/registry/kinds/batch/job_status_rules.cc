@@ -169,7 +169,7 @@ void check_success(const Change& change) {
   }
 }
 
-// What only goes in one direction.
+// Refuses a status update that undoes the progress of a Job.
 void check_history(const Change& change) {
   for (const char* type : {"Failed", "Complete", "FailureTarget"}) {
     if (has_job_condition(change.old_job, type) && !has_job_condition(change.job, type)) {

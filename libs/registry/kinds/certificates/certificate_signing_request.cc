@@ -7,7 +7,8 @@
 namespace coxswain::registry {
 namespace {
 
-// The server writes the name and the groups of the user who asks. What a client says about that is dropped.
+// The server writes the name and the groups of the user who asks. Values that the client sends for them are
+// dropped.
 void prepare_create(const Context& context, json::Value& object) {
   clear_status(context, object);
   json::Value& spec = object_in(object, "spec");

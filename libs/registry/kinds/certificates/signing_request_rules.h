@@ -8,7 +8,7 @@ namespace coxswain::registry {
 
 enum class RequestPart : std::uint8_t { kNone, kApproval, kCertificate };
 
-// What the request may write of `status`; everything else stays.
+// Keeps only the changes to the part of `status` that the request may write.
 void prepare_request_change(const Context& context, RequestPart part, const json::Value& old,
                             json::Value& object);
 void validate_request_change(RequestPart part, const json::Value& old, const json::Value& object,

@@ -9,7 +9,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Of one list. Defaults copy a list twice, so a longer one is refused without them.
+// The most resources in one list. Defaults copy a list twice, so a longer one is refused without them.
 constexpr std::size_t kMostResources = 10'000;
 
 std::size_t count_resources(const json::Value& item, const char* member) {
@@ -26,7 +26,7 @@ void add_missing(const json::Value* from, json::Value& to) {
   }
 }
 
-// What a container gets if it says nothing follows from the limits.
+// Derives the defaults for containers from the limits.
 void default_item(json::Value& item) {
   for (const char* member : {"max", "min", "default"}) {
     if (count_resources(item, member) > kMostResources) return;

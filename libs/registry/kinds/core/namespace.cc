@@ -44,11 +44,11 @@ std::vector<json::Value> system_objects() {
 
 void on_terminating(const Context&, json::Value& object) { object["status"].set("phase", "Terminating"); }
 
-// What the cluster cannot be without.
+// Protects the namespaces that the cluster needs.
 const char* forbids_deletion(const json::Value& object) {
   const std::string name = object.get_string_path({"metadata", "name"});
-  // Kubernetes lets kube-node-lease go. But then all nodes are lost for as long as something in it has a
-  // finalizer.
+  // Kubernetes allows deleting kube-node-lease. But then all nodes are lost for as long as something in it
+  // has a finalizer.
   const bool immortal =
       name == "default" || name == "kube-system" || name == "kube-public" || name == "kube-node-lease";
   return immortal ? "this namespace may not be deleted" : nullptr;

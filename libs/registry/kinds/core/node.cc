@@ -118,8 +118,8 @@ const json::Array& addresses_of(const json::Value& node) {
   return list_at_path(node, {"status", "addresses"});
 }
 
-// Others look for the kubelet at these addresses, with rights of their own. What was stored before this rule
-// may stay; `old` null: a new Node.
+// Others look for the kubelet at these addresses, with rights of their own. Addresses that were stored before
+// this rule may stay; `old` null: a new Node.
 void validate_addresses(const json::Value* old, const json::Value& node, FieldErrors& errors) {
   std::set<std::string> known;
   if (old != nullptr) {

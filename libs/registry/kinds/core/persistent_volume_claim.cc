@@ -118,7 +118,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
 
 // --- status ----------------------------------------------------------------------------------------
 
-// Claims have room, and may have other things that a storage counts.
+// Validates a resource name of a claim, which may count storage or other resources.
 bool validate_resource(const std::string& name, const std::string& path, FieldErrors& errors) {
   const api::NameErrors wrong = api::check_qualified_name(name);
   errors.invalid_each(path, name, wrong);

@@ -164,8 +164,8 @@ bool has_condition(const json::Value& object, std::string_view type) {
   return false;
 }
 
-// The first init container that is not through names the pod's state. Empty: all are through. `sidecars`
-// gets the restarts of those that go on beside the pod.
+// The first init container that has not finished determines the pod's state. Empty: all have finished.
+// `sidecars` gets the restarts of those that keep running with the pod.
 std::string count_init(const json::Value& object, Counts& counts, Counts& sidecars) {
   const std::set<std::string> names = sidecars_of(object);
   std::size_t index = 0;

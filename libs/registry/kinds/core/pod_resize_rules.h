@@ -1,4 +1,5 @@
-// What may change through the subresource resize of a pod: CPU and memory, and how containers are resized.
+// Validates the resize subresource of a pod, which may change CPU, memory and the resize policy of
+// containers.
 #pragma once
 
 #include "libs/registry/validation/field_errors.h"

@@ -23,7 +23,7 @@ bool same_count(const json::Value& before, const json::Value& now, const char* l
   return false;
 }
 
-// False: nothing after it is worth saying.
+// Returns false if validation should stop here.
 bool validate_deadline(const json::Value& before, const json::Value& now, FieldErrors& errors) {
   const std::optional<std::int64_t> old = int_at(before, "activeDeadlineSeconds");
   const std::optional<std::int64_t> next = int_at(now, "activeDeadlineSeconds");

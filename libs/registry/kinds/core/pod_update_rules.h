@@ -1,4 +1,4 @@
-// What may change in a pod that exists: its spec, its ephemeral containers, and its status.
+// Validates updates of a pod: its spec, its ephemeral containers, and its status.
 #pragma once
 
 #include "libs/registry/validation/field_errors.h"

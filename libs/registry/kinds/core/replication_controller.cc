@@ -1,4 +1,4 @@
-// ReplicationControllers: what ReplicaSets were before. Their selector is a map of labels.
+// ReplicationControllers: the predecessor of ReplicaSets. Their selector is a map of labels.
 #include "libs/registry/kinds/pod_template.h"
 #include "libs/registry/kinds/workload_rules.h"
 

@@ -129,8 +129,7 @@ void validate_status(const Context& context, const json::Value& old, const json:
   validate_service_status(object, errors);
 }
 
-// All pods reach the API through the Service `default/kubernetes`. What users have added to its metadata
-// goes.
+// All pods reach the API through the Service `default/kubernetes`. Metadata that users have added is dropped.
 json::Value successor(const json::Value& deleted) {
   if (deleted.get_string_path({"metadata", "namespace"}) != "default" ||
       deleted.get_string_path({"metadata", "name"}) != "kubernetes")

@@ -1,4 +1,4 @@
-// What a Service may be, once its addresses are allocated, and what may change in it.
+// Validates new and updated Services, after their addresses are allocated.
 #pragma once
 
 #include "libs/registry/validation/field_errors.h"

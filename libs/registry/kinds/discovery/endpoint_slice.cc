@@ -99,7 +99,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   check(&old, object, errors);
 }
 
-// Ports are TCP unless they say otherwise, and have a name, be it empty.
+// Ports are TCP unless they say otherwise, and always have a name, even an empty one.
 void default_object(json::Value& object) {
   json::Value* ports = object.find("ports");
   if (ports == nullptr || !ports->is_array()) return;

@@ -38,7 +38,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
   }
 }
 
-// A range stays. One of the other family may be added.
+// An existing range is immutable. A range of the other IP family may be added.
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   const json::Array& before = list_at(spec_of(old), "cidrs");

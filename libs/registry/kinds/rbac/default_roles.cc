@@ -29,7 +29,7 @@ constexpr Line kLines[] = {
     {"cluster-admin", "*", "*", "*"},
     {"cluster-admin", "*", "", "*"},
 
-    // Of every user.
+    // Roles for every user.
     {"system:discovery", "get", "",
      "/livez,/readyz,/healthz,/version,/version/,/openapi,/openapi/*,/api,/api/*,/apis,/apis/*"},
     {"system:public-info-viewer", "get", "", "/livez,/readyz,/healthz,/version,/version/"},
@@ -41,7 +41,7 @@ constexpr Line kLines[] = {
     {"system:monitoring", "get", "",
      "/metrics,/metrics/slis,/livez,/readyz,/healthz,/livez/*,/readyz/*,/healthz/*"},
 
-    // Of users of a namespace.
+    // Roles for users of a namespace.
     {"system:aggregate-to-view", kRead, "core",
      "pods,pods/log,pods/status,replicationcontrollers,replicationcontrollers/scale,replicationcontrollers/"
      "status,"
@@ -85,7 +85,7 @@ constexpr Line kLines[] = {
     {"system:aggregate-to-admin", "create", "authorization.k8s.io", "localsubjectaccessreviews"},
     {"system:aggregate-to-admin", kReadWrite, "rbac.authorization.k8s.io", "roles,rolebindings"},
 
-    // Of kubelets: see authorization/node_access.cc, which allows less.
+    // The role for kubelets: see authorization/node_access.cc, which allows less.
     {"system:node", "create", "authentication.k8s.io", "tokenreviews"},
     {"system:node", "create", "authorization.k8s.io", "subjectaccessreviews,localsubjectaccessreviews"},
     {"system:node", kRead, "core", "services,pods,secrets,configmaps"},
@@ -108,7 +108,8 @@ constexpr Line kLines[] = {
     {"system:node", "list,watch", "networking.k8s.io", "networkpolicies,ipaddresses"},
     {"system:node", "list,watch", "core", "namespaces"},
 
-    // Of machines that join. The controller-manager approves the requests of users with the last two roles.
+    // Roles for machines that join. The controller-manager approves the requests of users with the last two
+    // roles.
     {"system:node-bootstrapper", "create,get,list,watch", "certificates.k8s.io",
      "certificatesigningrequests"},
     {kNewNodeRole, "create", "certificates.k8s.io", "certificatesigningrequests/nodeclient"},

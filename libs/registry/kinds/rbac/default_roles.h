@@ -10,7 +10,7 @@ namespace coxswain::registry {
 
 std::vector<json::Value> default_cluster_roles();
 std::vector<json::Value> default_cluster_role_bindings();
-// Those of the ClusterRole `system:node`.
+// The rules of the ClusterRole `system:node`.
 std::vector<PolicyRule> node_rules();
 
 }  // namespace coxswain::registry

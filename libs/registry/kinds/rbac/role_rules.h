@@ -1,4 +1,4 @@
-// What Roles and ClusterRoles have in common, and their bindings.
+// Rules that Roles and ClusterRoles share, and rules for their bindings.
 #pragma once
 
 #include "libs/registry/kinds/kind.h"

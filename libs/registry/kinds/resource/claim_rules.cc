@@ -47,7 +47,7 @@ void validate_toleration(const json::Value& toleration, const std::string& path,
   if (!effect.empty()) errors.one_of(path + ".effect", effect, {"NoExecute", "NoSchedule", "None"});
 }
 
-// What `exactly` and each element of `firstAvailable` have in common.
+// Validates the fields that `exactly` and each element of `firstAvailable` have in common.
 void validate_wanted(const json::Value& request, const std::string& path, FieldErrors& errors) {
   const std::string name = request.get_string("deviceClassName");
   if (name.empty())

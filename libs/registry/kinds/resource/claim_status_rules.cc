@@ -14,7 +14,7 @@ constexpr std::size_t kMostAddresses = 16;
 constexpr std::size_t kMostInterfaceBytes = 256;
 constexpr std::size_t kMostHardwareBytes = 128;
 
-// What tells the devices of a claim apart.
+// The id that is unique to each device of a claim.
 std::string device_id(const json::Value& device) {
   std::string id =
       device.get_string("driver") + "/" + device.get_string("pool") + "/" + device.get_string("device");
@@ -139,7 +139,7 @@ void validate_users(const json::Value& old, const json::Value& object, FieldErro
 
 }  // namespace
 
-// What is known of devices that the claim no longer has is forgotten.
+// Drops the status of devices that the claim no longer has.
 void prepare_claim_status(const Context&, const json::Value& old, json::Value& object) {
   json::Value* devices = object.find_path({"status", "devices"});
   if (devices == nullptr || !devices->is_array()) return;

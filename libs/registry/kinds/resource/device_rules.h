@@ -1,4 +1,4 @@
-// What the kinds of resource.k8s.io have in common: how devices are named, chosen and configured.
+// Rules that the kinds of resource.k8s.io have in common: how devices are named, chosen and configured.
 //
 // Expressions in CEL are not compiled here, so one that is wrong is noticed by the scheduler only.
 #pragma once

@@ -228,7 +228,8 @@ void rules(const json::Value& object, FieldErrors& errors) {
   validate_unique(sets, "name", at, errors);
 }
 
-// Taints get the time at which they were added. What Kubernetes 1.36 has only as an experiment is left out.
+// Taints get the time at which they were added. Fields that are only experimental in Kubernetes 1.36 are
+// dropped.
 void prepare(const Context& context, json::Value& object) {
   json::Value* devices = object.find_path({"spec", "devices"});
   if (devices == nullptr || !devices->is_array()) return;

@@ -20,7 +20,7 @@ std::vector<json::Value> system_objects() {
                        "For pods that the cluster needs, and that can move to another node.")};
 }
 
-// Why the class is none of the system's; empty: it is one.
+// Why the class is not a system class; empty: it is one.
 std::string why_not_of_system(const std::string& name, const json::Value& object) {
   for (const json::Value& known : system_objects()) {
     if (known.get_string_path({"metadata", "name"}) != name) continue;
@@ -69,7 +69,7 @@ void claims(const json::Value& object, std::vector<std::string>& out) {
   if (object.get_bool("globalDefault")) out.emplace_back(kGlobalDefaultClaim);
 }
 
-// It stays 1, as in Kubernetes: no change of a class is a new wish.
+// The generation stays 1, as in Kubernetes: updates of a class do not increment it.
 void prepare_create(const Context&, json::Value& object) { object["metadata"].set("generation", 1); }
 
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {

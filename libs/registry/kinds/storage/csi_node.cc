@@ -39,7 +39,7 @@ json::Value fixed_part(json::Value driver) {
   return driver;
 }
 
-// A driver may come and go, and not change.
+// A driver may be added or removed, but not changed.
 void validate_update(const Context&, const json::Value& old, const json::Value& object, Causes& out) {
   FieldErrors errors(out);
   rules(object, errors);

@@ -1,4 +1,4 @@
-// What StorageClasses and VolumeAttributesClasses have in common: a driver, and settings for it.
+// Rules that StorageClasses and VolumeAttributesClasses have in common: a driver, and settings for it.
 #pragma once
 
 #include "libs/registry/kinds/kind.h"

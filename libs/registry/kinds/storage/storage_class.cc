@@ -13,7 +13,7 @@ void default_object(json::Value& object) {
   if (object.find("volumeBindingMode") == nullptr) object.set("volumeBindingMode", "Immediate");
 }
 
-// Returns what the term says, in one spelling.
+// Returns the term in a canonical form.
 std::string validate_term(const json::Value& term, const std::string& path, FieldErrors& errors) {
   std::set<std::pair<std::string, std::set<std::string>>> said;
   TextSet keys;

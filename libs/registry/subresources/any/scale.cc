@@ -76,7 +76,7 @@ api::Status invalid_scale(const Attempt& attempt, std::string message) {
   return api::invalid({"autoscaling", "Scale"}, attempt.operation.name, std::move(causes));
 }
 
-// What the request makes of the Scale as it is now.
+// Applies the request to the current Scale.
 api::ApiResult<json::Value> wanted_scale(Call& call, std::optional<PatchType> type,
                                          const json::Value& current) {
   constexpr std::string_view kScale = "io.k8s.api.autoscaling.v1.Scale";
