@@ -203,7 +203,7 @@ def test_misuse_is_refused(s):
         (["--store=etcd://192.0.2.1:2379"], "plain text"),
         (["--store=consul://a"], "--store must be"),
         (["--store=etcd://127.0.0.1:1", "--etcd-prefix=x"], "--etcd-prefix"),
-        (["--store=etcd://127.0.0.1:1", "--etcd-certfile=/a"], "belong together"),
+        (["--store=etcd://127.0.0.1:1", "--etcd-certfile=/a"], "must be set together"),
         (["--store=etcd://127.0.0.1:1", "--etcd-cafile=/nowhere"], "/nowhere"),
         (["--etcd-cafile=/a"], "require --store=etcd://"),
         (["--store=etcd://127.0.0.1:1", "--initial-cluster=1=127.0.0.1:1", "--member-id=1"], "built-in store"),

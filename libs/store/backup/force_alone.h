@@ -36,8 +36,9 @@ class ForceAlone {
   const std::string& cluster() const { return identity_.cluster; }
   std::int64_t keys() const { return keys_; }
   Revision revision() const { return applied_.revision; }
-  // Of the last entry of the log. The member with the highest term, and then the highest index, has the most
-  // acknowledged writes. The revision does not tell this: it also counts entries that were never committed.
+  // The position of the last entry of the log. The member with the highest term, and then the highest index,
+  // has the most acknowledged writes. The revision does not show this: it also counts entries that were never
+  // committed.
   std::uint64_t last_term() const { return applied_.term; }
   std::uint64_t last_index() const { return applied_.index; }
   std::vector<MemberRecord> others() const;  // the other members, without removed ones

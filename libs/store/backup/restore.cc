@@ -135,7 +135,7 @@ Result<void> Restore::Work::prepare() {
 
 Result<void> Restore::Work::begin(const SnapshotHeader& header) {
   if (header.revision > std::numeric_limits<Revision>::max() - options.bump_revision)
-    return make_error(ErrorCode::kInvalidArgument, "the revision cannot be bumped by so much");
+    return make_error(ErrorCode::kInvalidArgument, "the revision cannot be bumped by that much");
   COX_RETURN_IF_ERROR(check_format(env, dir));
   COX_ASSIGN_OR_RETURN(std::shared_ptr<Engine> engine, open_rocksdb_engine(dir + "/state"));
   state.emplace(std::move(engine), header.revision);

@@ -1,5 +1,5 @@
-// What `force-alone` takes from the member that is left (force_alone.h). It opens no directory of its own, so
-// the simulation runs the same code.
+// Reads the data that `force-alone` takes from the surviving member (force_alone.h). It opens no directory of
+// its own, so the simulation runs the same code.
 #pragma once
 
 #include <cstdint>

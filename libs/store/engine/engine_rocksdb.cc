@@ -257,7 +257,7 @@ class RocksEngine : public Engine {
     return std::unique_lock(mutex_);
   }
   // Ends compactions permanently, so that closing need not wait for a reclaim(). DisableManualCompaction() is
-  // no alternative: after an error it waits forever, because it does not wake a compaction that waits for
+  // not an alternative: after an error it waits forever, because it does not wake a compaction that waits for
   // another one.
   void end_compactions() {
     const std::shared_lock lock(mutex_);

@@ -53,7 +53,7 @@ class FaultEnv : public Env {
   Result<std::vector<std::string>> list(const std::string& dir) override;
   Result<void> make_dir(const std::string& dir) override;
   Result<void> remove(const std::string& path) override;
-  // Of a directory, too, if `to` has nothing in it: all of its files move at once, or none.
+  // Also renames a directory, if `to` is empty: all of its files move at once, or none.
   Result<void> rename(const std::string& from, const std::string& to) override;
   Result<void> sync_dir(const std::string& dir) override;
   Result<std::unique_ptr<File>> open_dir(const std::string& dir) override;

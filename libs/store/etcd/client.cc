@@ -181,8 +181,7 @@ std::optional<std::int64_t> Client::oldest_call_ms() const {
 void Client::check_times(std::int64_t now_ms) {
   const auto silent = [](const char* what) { return make_error(ErrorCode::kUnavailable, what); };
   if (!connected_) {
-    if (now_ms - opened_ms_ >= options_.connect_timeout_ms)
-      close(silent("it cannot be connected to in time"));
+    if (now_ms - opened_ms_ >= options_.connect_timeout_ms) close(silent("the connection attempt timed out"));
     return;
   }
   const auto oldest = oldest_call_ms();

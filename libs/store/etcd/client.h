@@ -46,7 +46,7 @@ class Client {
   void cancel(StreamId stream);      // neither of its functions is called again
   void drop(Error why);              // ends the connection at the end of this step
   void shut(const Error& why);       // ends the connection now; step() must not be called any more
-  void settled() { failures_ = 0; }  // tells that this endpoint works
+  void settled() { failures_ = 0; }  // records that this endpoint works
 
  private:
   struct Call {

@@ -108,7 +108,7 @@ Result<std::string> EtcdStore::ask_wait(std::string_view path, std::string reque
     const std::lock_guard lock(mutex_);
     if (stopping_) return closing();
     if (mail_.asks.size() >= kMaxAsks)
-      return make_error(ErrorCode::kResourceExhausted, "too many writes and old reads wait for etcd");
+      return make_error(ErrorCode::kResourceExhausted, "too many writes and old reads are waiting for etcd");
     mail_.asks.push_back({std::string(path), std::move(request), now_ms() + options_.write_timeout_ms,
                           [promise, first = std::move(first)](Result<std::string> result) {
                             if (first) first(result);
@@ -230,7 +230,7 @@ void EtcdStore::barrier(BarrierDone done) {
       return;
     }
   }
-  done(make_error(ErrorCode::kUnavailable, "too many reads wait for etcd, or the store is closing"));
+  done(make_error(ErrorCode::kUnavailable, "too many reads are waiting for etcd, or the store is closing"));
 }
 
 Revision EtcdStore::revision() const { return copy_.state().snapshot().revision; }
@@ -331,13 +331,13 @@ Result<std::unique_ptr<Store>> open_etcd_store(EtcdStoreOptions options) {
   const auto refuse = [](const std::string& why) { return make_error(ErrorCode::kInvalidArgument, why); };
   if (options.endpoints.empty()) return refuse("no etcd endpoint is given");
   if (options.certificate_path.empty() != options.key_path.empty())
-    return refuse("--etcd-certfile and --etcd-keyfile belong together");
+    return refuse("--etcd-certfile and --etcd-keyfile must be set together");
   const std::string& prefix = options.prefix;
   if (prefix.size() < 2 || prefix.front() != '/' || prefix.back() == '/' ||
       prefix.find('\0') != std::string::npos)
     return refuse("--etcd-prefix must begin with / and end with something else, like /coxswain");
   const bool tls = !options.ca_path.empty() || !options.certificate_path.empty();
-  if (tls && options.plain) return refuse("etcd+plain:// and --etcd-*file exclude each other");
+  if (tls && options.plain) return refuse("etcd+plain:// and --etcd-*file are mutually exclusive");
   for (const EtcdEndpoint& endpoint : options.endpoints) {
     if (tls || options.plain || etcd::is_loopback(endpoint.host)) continue;
     return refuse("etcd at " + to_string(endpoint) +

@@ -239,7 +239,7 @@ TEST_CASE("certificates that do not fit: one line says why and what to do") {
   CHECK(says(refusal(missing, ErrorCode::kInvalidArgument), "private key /nowhere/key: No such file"));
   EtcdStoreOptions half = good;
   half.key_path = "";
-  CHECK(says(refusal(half, ErrorCode::kInvalidArgument), "belong together"));
+  CHECK(says(refusal(half, ErrorCode::kInvalidArgument), "must be set together"));
 
   EtcdStoreOptions plain = good;
   plain.ca_path = plain.certificate_path = plain.key_path = "";

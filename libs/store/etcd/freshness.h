@@ -24,7 +24,7 @@ class Freshness {
   enum class Ours { kCertain, kSoon, kAfterReplay };
   // `then` runs in reached() or expire().
   void wait(Revision revision, Ours ours, std::int64_t now_ms, std::int64_t deadline_ms, Then then);
-  // Tells that the copy has reached this revision.
+  // Records that the copy has reached this revision.
   void reached(Revision applied);
   // Reads that have waited until their deadline get kUnavailable.
   void expire(std::int64_t now_ms);

@@ -16,7 +16,8 @@ using TxnId = std::string;
 inline constexpr std::size_t kTxnIdBytes = 16;
 TxnId make_txn_id(std::uint64_t process, std::uint64_t number);
 
-// What is stored below PREFIX/data/KEY: a value without its revision, which is not known when it is written.
+// The record that is stored below PREFIX/data/KEY: a value without its revision, which is not known when it
+// is written.
 struct Envelope {
   TxnId id;
   std::size_t splice_at = kNoSplice;

@@ -1,6 +1,6 @@
 // The few messages of etcd's v3 API that the store needs (etcd's rpc.proto and kv.proto; the names are
-// theirs), as protobuf. What is decoded was sent by others: anything malformed is kCorruption, fields that
-// are not known are skipped, and nothing recurses.
+// theirs), as protobuf. Decoded input is untrusted: anything malformed is kCorruption, fields that are not
+// known are skipped, and nothing recurses.
 #pragma once
 
 #include <cstdint>

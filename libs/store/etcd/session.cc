@@ -110,7 +110,7 @@ Result<void> EtcdStore::accept_format(const RangeResponse& answer) {
   COX_RETURN_IF_ERROR(etcd::check_format(answer.kvs.front().value));
   if (copy_.loaded()) {
     const std::string restart = ": if you intended this, restart this process";
-    if (answer.header.cluster_id != cluster_) return refuse("this is another etcd than before" + restart);
+    if (answer.header.cluster_id != cluster_) return refuse("this is not the same etcd as before" + restart);
     if (answer.kvs.front().value != format_ || answer.kvs.front().create_revision != copy_.base())
       return refuse("the keys below " + options_.prefix + " were deleted and created again" + restart);
     if (answer.header.revision < copy_.applied())

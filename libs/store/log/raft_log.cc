@@ -49,7 +49,7 @@ std::string entry_head(const raft::Entry& entry) {
   return out;
 }
 
-// What follows the kind.
+// Reads the part of an entry record that follows its kind.
 std::optional<raft::Entry> read_entry(WireReader& reader) {
   raft::Entry entry;
   entry.index = reader.varint();

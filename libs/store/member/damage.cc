@@ -1,4 +1,4 @@
-// What a member does when its state differs from that of the others, or from what it has applied
+// Handles a member whose state differs from that of the others, or from what it has applied
 // (docs/decisions/0012).
 #include <utility>
 

@@ -1,5 +1,5 @@
-// What a member does between writes: it looks for room on the disk, flushes the engine, shortens the log,
-// compacts old revisions and deletes their rows. upkeep.h decides when.
+// The maintenance that a member does between writes: it looks for room on the disk, flushes the engine,
+// shortens the log, compacts old revisions and deletes their rows. upkeep.h decides when.
 #include <algorithm>
 #include <utility>
 
@@ -130,7 +130,7 @@ Result<void> Member::rebuild_engine() {
   COX_RETURN_IF_ERROR(store());
   COX_CHECK(applied.index == applied_.index && applied.revision == applied_.revision);
   if (applied.content != applied_.content)
-    report_corruption("the log leads to another state than the one in memory");
+    report_corruption("replaying the log gives a state that differs from the one in memory");
   applied_.swept = applied.swept;
   writer_.start(applied.index, copied);
   history_->set_whole(true);

@@ -79,8 +79,8 @@ struct MemberOptions {
   CheckOptions checks;
 };
 
-// What a member asks of its driver. The member calls these functions from inside its own, so they must not
-// call the member.
+// The interface that a member needs from its driver. The member calls these functions from inside its own, so
+// they must not call the member.
 class MemberHost {
  public:
   virtual ~MemberHost() = default;
@@ -155,7 +155,8 @@ class Member : private raft::LogReader {
   void report_corruption(const std::string& what);
   // Some member is short of room: history is kept for a few seconds only.
   void set_short(bool is_short) { upkeep_.set_short(is_short); }
-  // The disk of this member is short, or copies a state: it keeps no log for other members.
+  // Set while the disk is nearly full or a snapshot is being copied. The member then keeps no log for other
+  // members.
   void set_needs_room(bool needs_room) { needs_room_ = needs_room; }
   // For how many bytes of old versions this member has room. 0: it does not matter.
   void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }

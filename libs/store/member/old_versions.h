@@ -17,7 +17,7 @@ class OldVersions {
   // Records that a write has superseded a version of `bytes` bytes.
   void add(std::uint64_t bytes) { bytes_ += bytes; }
   // To be called after each group of writes. Returns the revision up to which history is to be compacted, so
-  // that about half of `most_bytes` is left; 0: it is not too much. What is newer than `kept_ms` stays in any
+  // that about half of `most_bytes` is left; 0: it is not too much. Versions newer than `kept_ms` stay in any
   // case, for clients that watch or read page by page.
   Revision excess(Revision revision, Revision compacted, std::uint64_t most_bytes, std::int64_t kept_ms,
                   std::int64_t now_ms);

@@ -1,4 +1,4 @@
-// What a member does about the history of its data (group_history.h).
+// Tracks the history that a member's data belongs to (group_history.h).
 #include <utility>
 
 #include "libs/store/member/member.h"

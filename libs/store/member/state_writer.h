@@ -30,7 +30,7 @@ class StateWriter {
   bool behind() const { return behind_; }
   void set_behind() { behind_ = true; }
 
-  // A power cut cannot take the entries up to this one from the engine.
+  // The engine has stored the entries up to this index durably.
   raft::Index durable_index() const { return durable_index_; }
   void set_durable(raft::Index index) { durable_index_ = index; }
 

@@ -39,7 +39,8 @@ class CopyCheck {
   void heard(const DataLife* who, std::int64_t now_ms);
 
   bool takes_part() const;
-  // What to tell the operator; empty: nothing.
+  // A message that tells the operator why this member does not take part; empty if there is nothing to
+  // report.
   std::string why_not() const;
 
  private:

@@ -63,7 +63,7 @@ class OwnHistory {
   bool applied_ = false;
 };
 
-// What a member with `own` history does with a message.
+// How a member with `own` history handles a message.
 enum class Verdict {
   kTake,
   kRefuseVote,  // it answers, and does not vote for the sender

@@ -115,8 +115,8 @@ void MemberCare::tell_members() {
 
 // A removed member's vote may be needed until it has left the configuration. It may never learn from a leader
 // that it has left. In that case the other members tell it when it connects to them. If it learns it first,
-// it stays and tells them, because they may lose their leader before they know. Those that know refuse its
-// message.
+// it stays and tells them, because they may lose their leader before they know. Members that already know
+// refuse its message.
 void MemberCare::notice_removal() {
   const MemberRecord* own = list_->find(options_.self.id);
   const bool wanted = own != nullptr && own->role == MemberRole::kRemoved;

@@ -1,5 +1,5 @@
-// What this process knows about the other members. The replica fills it from the state, and the transport
-// uses it to decide which members may connect. Any thread.
+// This process's view of the other members. The replica fills it from the state, and the transport uses it to
+// decide which members may connect. Any thread.
 #pragma once
 
 #include <cstdint>

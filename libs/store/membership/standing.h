@@ -29,8 +29,8 @@ struct Standing {
   std::map<raft::MemberId, HistoryMark> histories;  // of the data of the other members
   raft::MemberId claimed_by = raft::kNoMember;      // a member of another cluster that claims this one
   std::uint64_t claimed_objects = 0;                // the number of objects in that cluster; 0: not reported
-  // That cluster began with the same flags, and this one does not know the member. So it was added to an
-  // earlier group whose first members have lost their disks.
+  // The claiming cluster began with the same flags, and this one does not know the member. So it was added to
+  // an earlier group whose first members have lost their disks.
   bool claimed_by_earlier_group = false;
   std::string silence;  // why this member refuses connections with other members
 

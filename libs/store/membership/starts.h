@@ -48,7 +48,8 @@ struct Start {
   bool operator==(const Start&) const = default;
 };
 
-// What a member reports in the handshake about its data directory, its current start and its release.
+// The facts that a member reports in the handshake about its data directory, its current start and its
+// release.
 struct DataLife {
   std::uint64_t data_id = 0;
   Start start;
@@ -115,9 +116,9 @@ class Starts {
   // Takes the answer of member `by` to the introduction of this one. Any thread.
   void answered(std::uint64_t by, const Result<void>& outcome);
   // Notes which directory a member has, on the disk when this returns. kOtherDirectory: the member had
-  // another directory before, and may have lost acknowledged writes. This is no error if the group has not
-  // `begun`, or if the state `confirms` the new directory. The directory of a mere caller is only compared.
-  // Any thread.
+  // another directory before, and may have lost acknowledged writes. This is not an error if the group has
+  // not `begun`, or if the state `confirms` the new directory. The directory of a mere caller is only
+  // compared. Any thread.
   Result<void> know(std::uint64_t member, std::uint64_t data_id, Contact contact, bool begun, bool confirms);
   // Compares what a member reports with what is known of its directory, and records it on disk. kOldCopy: a
   // later start of that directory is known. Any thread.

@@ -66,7 +66,7 @@ class History {
   // what to do), kIo.
   Result<Applied> load(State* state) const;
 
-  // Tells whether the engine has all its rows. While it is being rebuilt, reads of old revisions get
+  // Sets whether the engine has all its rows. While it is being rebuilt, reads of old revisions get
   // kUnavailable. Call it on the replica's thread.
   void set_whole(bool whole);
 

@@ -66,12 +66,13 @@ Result<std::unique_ptr<Door>> Door::open(const std::string& address, std::uint16
   if (::bind(listener, found->ai_addr, found->ai_addrlen) != 0 || ::listen(listener, kBacklog) != 0) {
     const int reason = errno;
     ::close(listener);
-    return make_error(ErrorCode::kUnavailable,
-                      "cannot listen for other members on " + where + ": " + std::strerror(reason) +
-                          (reason == EADDRNOTAVAIL ? "; the other members reach this one at an address that "
-                                                     "this machine does not have: say where "
-                                                     "to listen with --peer-bind-address"
-                                                   : "; stop what uses it or choose another"));
+    return make_error(
+        ErrorCode::kUnavailable,
+        "cannot listen for other members on " + where + ": " + std::strerror(reason) +
+            (reason == EADDRNOTAVAIL ? "; the other members reach this one at an address that "
+                                       "this machine does not have: say where "
+                                       "to listen with --peer-bind-address"
+                                     : "; stop the program that uses it, or choose another port"));
   }
   sockaddr_storage bound{};
   socklen_t size = sizeof bound;

@@ -1,4 +1,4 @@
-// What two members say and decide when one of them connects (handshake.h). It has no sockets, so the
+// The decisions that two members make during their handshake (handshake.h). It has no sockets, so the
 // simulation runs the same code as the transport (tls_transport.h). Any thread.
 #pragma once
 

@@ -93,7 +93,7 @@ class MemberMail::Sender {
   // cost seconds for each attempt.
   void add_address(const PeerAddress& at, std::uint64_t process) {
     const std::lock_guard lock(mutex_);
-    // A machine that hangs keeps its connections. What is sent to an earlier process there is lost.
+    // A machine that hangs keeps its connections. Anything sent to an earlier process there is lost.
     if (process_ != 0 && process != 0 && process != process_) held_.shut();
     next_ = at;
     if (at == at_) return;

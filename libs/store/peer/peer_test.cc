@@ -508,8 +508,8 @@ TEST_CASE("a client that breaks the protocol is disconnected, and nothing of it 
       {frame(""), "an empty message"},
       {damaged, "a frame was damaged"},
       {std::string("\xff\xff\xff\xff____", 8), "a frame of 4294967295 bytes"},
-      {frame(raft::encode_message(heartbeat(3, 1))), "names another sender"},
-      {frame(raft::encode_message(heartbeat(2, 3))), "names another sender"},
+      {frame(raft::encode_message(heartbeat(3, 1))), "names a sender or receiver"},
+      {frame(raft::encode_message(heartbeat(2, 3))), "names a sender or receiver"},
       {frame(raft::encode_message(state_message(2, 1))), "a snapshot came over the connection"},
   };
   for (const auto& [bytes, words] : mail) {

@@ -109,12 +109,12 @@ Result<void> StatesComing::enter(const Offer& offer, std::int64_t patience_ms,
   const auto until = SteadyClock::now() + std::chrono::milliseconds(patience_ms);
   for (;;) {
     if (rank(offer) < newest_)
-      return make_error(ErrorCode::kUnavailable, "this member already receives a later state");
+      return make_error(ErrorCode::kUnavailable, "this member is already receiving a newer snapshot");
     newest_ = rank(offer);
     if (stop_ == nullptr) return {};
     stop_();
     if (changed_.wait_until(*lock, until) == std::cv_status::timeout && stop_ != nullptr)
-      return make_error(ErrorCode::kUnavailable, "this member still receives an earlier state");
+      return make_error(ErrorCode::kUnavailable, "this member is still receiving an older snapshot");
   }
 }
 

@@ -242,7 +242,7 @@ class Peers : public TlsPeers {
   const PeerTls files_;
   std::mutex mutex_;
   tls::Context context_;  // guarded by mutex_, as is what follows
-  std::string stamp_;     // of the files that context_ is of
+  std::string stamp_;     // of the files that context_ was built from
   Clock::time_point look_again_;
 };
 

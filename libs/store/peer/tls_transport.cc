@@ -86,7 +86,7 @@ class TlsTransportImpl : public TlsTransport {
     Held held;
     std::atomic<bool> done{false};
     std::thread thread;
-    // Under `mutex_`, of a connection that came in:
+    // For incoming connections; guarded by `mutex_`:
     std::string address;                // of an unidentified client; empty: a member
     MemberId member = raft::kNoMember;  // set when the client is identified
   };
@@ -255,7 +255,7 @@ bool TlsTransportImpl::make_room(const std::string& address) {
     return static_cast<std::size_t>(std::count_if(works_.begin(), works_.end(), own)) < kMostOwn;
   }
   stop_oldest(kMostStrangersOfAddress, [&address](const Work& work) { return work.address == address; });
-  // Those that were told to stop take a moment.
+  // Threads that were told to stop take a moment to end.
   return stop_oldest(kMostStrangers, [](const Work& work) { return !work.address.empty(); }) <
          2 * kMostStrangers;
 }
@@ -418,7 +418,7 @@ Result<Hello> TlsTransportImpl::greet(TlsStream& stream) {
                      "it is still starting, and may have data (if it has failed, start it again)");
       COX_RETURN_IF_ERROR(stream.write(frame(encode_welcome(wait, hello->version, options_.version))));
     }
-    return make_error(ErrorCode::kUnavailable, "this member does not speak with other members yet");
+    return make_error(ErrorCode::kUnavailable, "this member does not accept peer connections yet");
   }
   const Result<void> welcome = hello.ok() ? check(*hello, stream) : Result<void>(hello.error());
   DataLife life = options_.life;
@@ -450,7 +450,7 @@ Result<raft::Message> TlsTransportImpl::message_of(const Hello& hello, std::stri
   COX_ASSIGN_OR_RETURN(raft::Message message, raft::decode_message(bytes));
   if (message.from != hello.from || message.to != options_.id)
     return make_error(ErrorCode::kPermissionDenied,
-                      "a message names another sender or receiver than its connection");
+                      "a message names a sender or receiver that does not match its connection");
   message.history = hello.history;
   return message;
 }

@@ -85,8 +85,7 @@ Result<Configuration> plan_change(const Configuration& now, const std::vector<Ch
     add(&seen, change.id);
     apply(change, now, &next);
   }
-  if (next == now)
-    return make_error(ErrorCode::kInvalidArgument, "the members are already as this change would make them");
+  if (next == now) return make_error(ErrorCode::kInvalidArgument, "the group already has this membership");
   if (next.voters.empty()) return make_error(ErrorCode::kInvalidArgument, "no voter would be left");
   if (next.members().size() > kMaxMembers)
     return make_error(ErrorCode::kInvalidArgument,

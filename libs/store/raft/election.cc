@@ -58,7 +58,8 @@ void Raft::start_election(Role role, bool transfer) {
     question.to = id;
     send(question);
   }
-  // Count the own vote, which is enough for a single voter. It is durable before anything depends on it.
+  // Count this member's own vote, which is enough for a single voter. It is durable before anything depends
+  // on it.
   Message own;
   own.kind = pre_vote ? MessageKind::kPreVoteReply : MessageKind::kVoteReply;
   own.from = options_.id;

@@ -11,7 +11,7 @@
 
 namespace coxswain::store::raft {
 
-// What the member has stored, as of the last Ready that was advanced. The core only reads it.
+// The log that the member has stored, as of the last Ready that was advanced. The core only reads it.
 class LogReader {
  public:
   virtual ~LogReader() = default;
@@ -63,7 +63,7 @@ class Log {
   void commit_to(Index index);
   void restore(const Snapshot& snapshot);
 
-  // What the member must make durable, and what it may apply once that is done.
+  // The entries that the member must make durable, and those that it may apply afterwards.
   const std::vector<Entry>& unstable() const { return unstable_; }
   const std::optional<Snapshot>& unstable_snapshot() const { return snapshot_; }
   std::vector<Entry> next_committed(std::size_t max_bytes) const;

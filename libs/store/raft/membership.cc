@@ -38,7 +38,7 @@ void Raft::sync_progress() {
 void Raft::switch_configuration(const Configuration& next) {
   configuration_ = next;
   if (role_ != Role::kLeader) return;
-  // §4.2.2: a leader that is no voter any more leads until the change is committed, and not longer.
+  // §4.2.2: a leader that is no longer a voter leads until the change is committed, and not longer.
   sync_progress();
   if (!configuration_.is_voter(options_.id)) {
     broadcast_append();  // tells the remaining members that it is committed

@@ -1,5 +1,5 @@
-// What a leader knows about one follower (§3.5, §10.2.1): how far its log matches, which messages are in
-// flight, and how fast to send.
+// The leader's replication state for one follower (§3.5, §10.2.1): how far its log matches, which messages
+// are in flight, and how fast to send.
 #pragma once
 
 #include <cstddef>

@@ -38,7 +38,7 @@ struct Options {
   bool heeds_commits = true;
 };
 
-// What the member knows when it starts.
+// The state with which the member starts.
 struct Start {
   HardState hard_state;
   Index applied = 0;

@@ -104,7 +104,7 @@ void Raft::send_heartbeat(MemberId to, std::uint64_t context) {
   send(std::move(m));
 }
 
-// §3.6.2: only entries of the own term are committed by counting; those before them follow.
+// §3.6.2: only entries of the leader's own term are committed by counting; those before them follow.
 bool Raft::maybe_commit() {
   const auto reached = [this](MemberId id) -> Index {
     if (id == options_.id) return log_.durable();

@@ -361,7 +361,7 @@ bool Play::network(const Words& words) {
   return true;
 }
 
-// What a member is asked to do.
+// Runs the script commands that ask a member to act.
 bool Play::ask(const Words& words) {
   const std::string& command = words[0];
   static const std::set<std::string> commands = {"campaign", "tick", "propose", "change",

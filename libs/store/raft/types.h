@@ -31,7 +31,7 @@ struct Entry {
 
 std::size_t payload_bytes(const Entry& entry);
 
-// What must survive a crash besides the entries (§3.8). `commit` may be lost: it is learnt again.
+// The state that must survive a crash besides the entries (§3.8). `commit` may be lost: it is learnt again.
 struct HardState {
   Term term = 0;
   MemberId vote = kNoMember;  // in `term`

@@ -1,4 +1,4 @@
-// What the operator asks of a replica (libs/store/admin.h), and what the leader does about it.
+// Handles the operator's requests to a replica (libs/store/admin.h), including the leader's part in them.
 #include <algorithm>
 #include <iterator>
 

@@ -1,4 +1,4 @@
-// Reads: from what this member has applied, on any thread.
+// Serves reads from the state that this member has applied, on any thread.
 #include "libs/store/replica/replica.h"
 #include "libs/store/watch/recent.h"
 

@@ -235,7 +235,7 @@ void Replica::barrier(BarrierDone done) {
     } else if (!why_withheld_.empty()) {
       why = why_withheld_;
     } else if (mail_.barriers.size() >= kBarriers) {
-      why = "too many reads wait; try again";
+      why = "too many reads are waiting; try again";
     } else if (stopping_) {
       why = "the store is closing";
     } else {

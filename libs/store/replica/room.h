@@ -60,7 +60,7 @@ struct RoomFound {
 // `before` is the previous result. It adds hysteresis, so that the result does not flap.
 RoomFound find_room(const RoomFigures& figures, const RoomLimits& limits, Room before);
 
-// What a transaction would do to the data.
+// The effect that a transaction would have on the size of the data.
 struct Weight {
   std::int64_t growth = 0;      // in bytes; negative: it makes room
   std::uint64_t put_bytes = 0;  // all that it writes

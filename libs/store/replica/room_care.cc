@@ -1,4 +1,5 @@
-// What a replica does when room is short: it refuses what adds data, tells the other members, and makes room.
+// Handles a shortage of space: the replica refuses writes that add data, tells the other members, and frees
+// space.
 #include "libs/store/replica/replica.h"
 
 namespace coxswain::store {

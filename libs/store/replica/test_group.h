@@ -232,7 +232,7 @@ class Cluster {
     move(id);
     return fd;
   }
-  // What a port scan does, or a health check: the member refuses the connection and says so.
+  // Connects like a port scan or a health check: the member refuses the connection and says so.
   void connect_as_stranger(std::uint64_t id) {
     sockaddr_in at{};
     at.sin_family = AF_INET;
