@@ -34,7 +34,7 @@ struct ServedKinds {
   // "metrics.k8s.io/v1beta1".
   std::vector<std::string> unknown;
 
-  // Adds what an APIGroupDiscoveryList says.
+  // Adds the kinds of an APIGroupDiscoveryList.
   void add(const json::Value& document);
 };
 
@@ -43,9 +43,9 @@ ApiResult<ServedKinds> discover(ApiClient& client);
 // Whether a 404 is about the kind or its version, and says nothing about an object.
 bool is_kind_not_served(const api::Status& status);
 
-// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. An
-// error when the server cannot tell all of them: a caller that acts when nothing is left must not act on half
-// a list.
+// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. An error
+// when the server cannot list all of them: a caller that acts when nothing is left must not act on half a
+// list.
 ApiResult<std::vector<ServedKind>> discover_deletable(ApiClient& client);
 
 }  // namespace coxswain::client

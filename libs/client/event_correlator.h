@@ -11,7 +11,7 @@
 
 namespace coxswain::client {
 
-// What to do about one event; pure. The rules of Kubernetes' own recorder, whose numbers users know from
+// Decides how to record one event; pure. The rules of Kubernetes' own recorder, whose numbers users know from
 // `kubectl describe` ("x5 over 3m"):
 //   1. the tenth different message of one source, object, type and reason, each within 10 minutes of the one
 //      before, and all that follow, become one "(combined from similar events)" Event;

@@ -63,7 +63,7 @@ class EventRecorder {
   void record_as(const std::string& component, EventRecord event);
 
  private:
-  class Impl;  // few files need what it is made of
+  class Impl;  // keeps the implementation out of this header
   const std::unique_ptr<Impl> impl_;
 };
 

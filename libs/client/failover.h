@@ -33,7 +33,7 @@ struct FailoverOptions {
 std::shared_ptr<http::AsyncClient> make_failover_client(std::vector<ApiServer> servers,
                                                         FailoverOptions options = {});
 
-// What the result of one attempt means for the server and for the request. Pure.
+// Decides what the result of one attempt means for the server and for the request. Pure.
 struct Judgement {
   enum class Server { kGood, kNotReady, kGone };
   Server server = Server::kGood;

@@ -13,7 +13,7 @@
 // generated struct or a slim one with the same constants, `metadata.{namespace_,name,resourceVersion}` and
 // from_json.
 //
-// The templates only convert types. What works on untyped objects is compiled once (informer.cc,
+// The templates only convert types. The code that works on untyped objects is compiled once (informer.cc,
 // object_cache.cc).
 #pragma once
 
@@ -100,7 +100,7 @@ class InformerCore : private ReflectorSink {
     Pointer object;
     std::string key;
   };
-  // What it must know of the type of its objects.
+  // The operations that depend on the type of the objects.
   struct Type {
     ResourceInfo resource;
     std::function<Decoded(const json::Value& value)> decode;
@@ -119,8 +119,8 @@ class InformerCore : private ReflectorSink {
 
   const Type type_;
   std::vector<CoreHandler> handlers_;  // constant after start
-  bool replacing_ = false;             // of the reflector's calls only
-  TextSet seen_;                       // of the reflector's calls only
+  bool replacing_ = false;             // used only in the reflector's calls
+  TextSet seen_;                       // used only in the reflector's calls
   std::atomic<bool> synced_{false};
   Reflector reflector_;  // last: it calls this object until it is destroyed
 };
@@ -156,8 +156,8 @@ class Informer : public InformerCore {
   const Lister<T> lister_;
 };
 
-// One informer for each view of a kind, shared by the whole process. A view is a type with options: who asks
-// for some of the ConfigMaps does not change what others see of them.
+// One informer for each view of a kind, shared by the whole process. A view is a type with options: a caller
+// that asks for some of the ConfigMaps does not change what others see of them.
 class InformerSet {
  public:
   explicit InformerSet(ApiClient& client);

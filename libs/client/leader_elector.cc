@@ -59,7 +59,7 @@ class AttemptTransport final : public http::AsyncClient {
     http::ClientRequest limited = request;
     limited.timeout_ms = std::min(until_ms_ - clock_.now_ms(), call_ms_);
     if (limited.timeout_ms <= 0)
-      return make_error(ErrorCode::kDeadlineExceeded, "the renew deadline is over");
+      return make_error(ErrorCode::kDeadlineExceeded, "the renew deadline has passed");
     return transport_.send(limited, stop_);
   }
   Result<http::ClientResponse> stream(const http::ClientRequest& request, OnHeaders on_headers,

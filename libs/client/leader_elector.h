@@ -38,7 +38,7 @@ struct LeaderElectionOptions {
   std::int64_t retry_period_ms = 1'500;
 };
 
-// As they are written on a command line.
+// The election settings as they are written on a command line.
 struct LeaderElectionFlags {
   bool elect = true;
   std::string lease_duration = "10s";

@@ -1,4 +1,4 @@
-// What libs/common/base/precompiled.h is for all files, for those that use the API. It has headers that
+// The precompiled header for files that use the API (see libs/common/base/precompiled.h). It has headers that
 // rarely change, because all these files are compiled again when one of them does.
 #pragma once
 

@@ -89,7 +89,7 @@ class Reflector::Impl {
   }
 
   void take_page(ApiResult<ListPage> page) {
-    // An interrupted list must not make what was not reached yet look deleted.
+    // An interrupted list must not make the unread objects look deleted.
     if (!page.ok()) return end_turn(std::move(page).error());
     for (const json::Value& item : page->items) sink_.upsert(item);
     if (!page->continue_token.empty()) return list(std::move(page->continue_token));
@@ -187,7 +187,7 @@ class Reflector::Impl {
   http::CallLoop* loop_ = nullptr;  // since start()
   std::stop_source stop_;
   const std::shared_ptr<std::binary_semaphore> stopped_ = std::make_shared<std::binary_semaphore>(0);
-  // Of the loop's thread only:
+  // Used only by the loop's thread:
   const std::unique_ptr<Random> random_;
   std::string resource_version_;   // "" means: list first
   bool progressed_ = false;        // something arrived in this turn

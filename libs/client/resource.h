@@ -1,4 +1,4 @@
-// What a client must know of a kind to address it, and the identity of one object.
+// The information that a client needs to address a kind, and the identity of one object.
 #pragma once
 
 #include <functional>

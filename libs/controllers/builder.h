@@ -29,7 +29,7 @@ concept Adopts = requires(const Owner& owner) {
   owner.spec.selector->matchLabels;
 };
 
-// What owns() must know of the owners.
+// The information that owns() needs about the owners' type.
 struct OwnerType {
   client::ResourceInfo resource;
   std::string (*key)(const void* owner);

@@ -1,4 +1,4 @@
-// Deletes an object because of what an informer has shown of it.
+// Deletes an object only if it is unchanged since an informer showed it.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
-// What the Job controller reads of a pod, besides what all controllers do (pod_view.h). Only pods that belong
-// to a Job have it: the rest of the cluster's pods need no memory for it.
+// The pod fields that the Job controller reads in addition to those in pod_view.h. Only pods that belong to a
+// Job have it: the rest of the cluster's pods need no memory for it.
 #pragma once
 
 #include <cstdint>

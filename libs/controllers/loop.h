@@ -1,4 +1,4 @@
-// What a controller is given, and how the process runs it.
+// The dependencies of a controller, and the interface through which the process runs it.
 #pragma once
 
 #include <memory>
@@ -66,7 +66,7 @@ class ControllerLoop : public ControllerLoopCore {
 // Makes one Loop of two, for a file that has several controllers.
 std::unique_ptr<Loop> together(std::unique_ptr<Loop> first, std::unique_ptr<Loop> second);
 
-// Already gone, or as it should be: not an error for a level-triggered loop.
+// Treats NotFound as success: an object that is already gone is not an error for a level-triggered loop.
 ReconcileResult ignore_not_found(const api::Status& status);
 
 }  // namespace coxswain::controllers

@@ -1,4 +1,4 @@
-// A node, for those that tell clients where to reach it.
+// A view of a Node, for controllers that publish its address.
 #pragma once
 
 #include <string>

@@ -32,7 +32,7 @@ class OwnWrites {
   TextMap<Write> writes_;  // guarded by mutex_
 };
 
-// Versions grow with each write. 0: it is no version.
+// Versions grow with each write. 0: it is not a valid version.
 std::int64_t version_number(const std::string& resource_version);
 
 }  // namespace coxswain::controllers

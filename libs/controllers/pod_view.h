@@ -1,5 +1,5 @@
-// What controllers read of a Pod. With 20,000 pods, the other fields would take most of the memory of the
-// process. Use it with Informer<PodView>.
+// The Pod fields that controllers read. With 20,000 pods, the other fields would take most of the memory of
+// the process. Use it with Informer<PodView>.
 #pragma once
 
 #include <cstdint>
@@ -47,7 +47,7 @@ struct PodView : client::PodKind {
   std::int32_t restarts = 0;        // the most of any container
   std::int64_t deletion_cost = 0;   // controller.kubernetes.io/pod-deletion-cost
   bool disrupted = false;           // evicted by the cluster: condition DisruptionTarget
-  std::int64_t overdue_ms = 0;      // from when on quotas no longer count it (api/rules/quota_usage.h)
+  std::int64_t overdue_ms = 0;      // when quotas stop counting it (api/rules/quota_usage.h)
   bool mirror = false;              // a node has made it, with labels of its own choice
   bool has_finalizers = false;
   bool waits_for_finalizers = false;  // only finalizers keep it, so deleting it again changes nothing

@@ -24,7 +24,8 @@ namespace coxswain::controllers {
 // The label of pods that says from which revision they were made.
 inline constexpr std::string_view kRevisionLabel = "controller-revision-hash";
 
-// What controllers keep of a ControllerRevision: not its template, which users can make large.
+// The ControllerRevision fields that controllers cache. The template is left out, because users can make it
+// large.
 struct RevisionView {
   static constexpr std::string_view kGroup = "apps";
   static constexpr std::string_view kVersion = "v1";
@@ -46,7 +47,7 @@ inline bool inactive(const RevisionView& revision) { return revision.metadata.de
 std::vector<std::string> owner_of_changed(const client::ResourceInfo& owner,
                                           const client::Change<RevisionView>& change);
 
-// What a ControllerRevision stores: the patch of its owner that brings the template back. Clients written in
+// The data of a ControllerRevision: the patch of its owner that brings the template back. Clients written in
 // Go compare it with what they would write themselves, byte by byte, so it has their order and their zero
 // values.
 json::Value template_patch(const api::core::v1::PodTemplateSpec& pod_template);

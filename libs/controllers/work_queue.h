@@ -44,7 +44,7 @@ class WorkQueue {
   bool idle() const;         // nothing due, processing or delayed
 
  private:
-  class Impl;  // few files need what it is made of
+  class Impl;  // keeps the implementation out of this header
   const std::unique_ptr<Impl> impl_;
 };
 

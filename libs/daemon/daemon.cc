@@ -96,7 +96,7 @@ int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Da
   LogLevel level = LogLevel::kInfo;
   if (!parse_log_level(options.log_level, &level)) {
     return fail(options,
-                make_error(ErrorCode::kInvalidArgument, "--log-level is debug, info, warning or error"));
+                make_error(ErrorCode::kInvalidArgument, "--log-level must be debug, info, warning or error"));
   }
   set_log_level(level);
   Daemon daemon;

@@ -1,4 +1,4 @@
-// What every daemon does around its own work: signals, /healthz and /metrics, log level, exit code.
+// The setup that all daemons share: signals, /healthz and /metrics, log level, exit code.
 //
 //   return run_daemon({.name = "scheduler", .healthz_bind_address = "127.0.0.1:10259"},
 //                     [&](Daemon& daemon) { ...; return Result<void>(); });
@@ -25,7 +25,8 @@ struct DaemonOptions {
 // Thread-safe.
 class Daemon {
  public:
-  // While it lives, what was added is asked. Keep it no longer than what the function refers to.
+  // Keeps a health check or metrics callback registered. It must not outlive anything that the callback
+  // refers to.
   class [[nodiscard]] Registration {
    public:
     Registration(Daemon& daemon, std::uint64_t id) : daemon_(&daemon), id_(id) {}

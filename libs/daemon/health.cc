@@ -110,9 +110,9 @@ Result<std::shared_ptr<void>> serve_socket(const Daemon& daemon, const std::stri
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.empty() || path.size() >= sizeof(address.sun_path))
-    return make_error(ErrorCode::kInvalidArgument, "the path of a socket has 1 to " +
+    return make_error(ErrorCode::kInvalidArgument, "the socket path '" + path + "' must have 1 to " +
                                                        std::to_string(sizeof(address.sun_path) - 1) +
-                                                       " characters, unlike '" + path + "'");
+                                                       " characters");
   std::memcpy(address.sun_path, path.data(), path.size());
   const int listener = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   ::unlink(path.c_str());  // that of an earlier process

@@ -11,8 +11,8 @@
 
 namespace coxswain {
 
-// Serves until it is destroyed. A place that cannot be had (another program has the port) is a warning and is
-// tried again every few seconds: a daemon does its work without it.
+// Serves until it is destroyed. If an address is unavailable (another program has the port), it logs a
+// warning and retries every few seconds: a daemon does its work without it.
 class HealthServer {
  public:
   // `places`, separated by commas: ADDRESS:PORT, and unix:PATH for a socket that only the daemon's own user
@@ -25,7 +25,7 @@ class HealthServer {
   void try_again(std::stop_token stop);
 
   Daemon& daemon_;
-  std::vector<std::string> missing_;  // the places that are still to be had; of the thread, once it runs
+  std::vector<std::string> missing_;            // addresses not yet bound; owned by the thread once it runs
   std::vector<std::shared_ptr<void>> serving_;  // likewise
   std::jthread retry_;                          // last: it ends before what it uses
 };

@@ -25,7 +25,7 @@ class FieldReader {
  public:
   explicit FieldReader(std::string_view bytes) : wire_(bytes) {}
 
-  // False: that was all, or it is malformed; ok() tells.
+  // Returns false at the end of the message or if it is malformed; ok() distinguishes the two.
   bool next() {
     number_ = 0;
     bytes_ = {};

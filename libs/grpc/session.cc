@@ -1,4 +1,4 @@
-// HTTP/2 by nghttp2, gRPC's use of it by hand.
+// nghttp2 handles HTTP/2; this file implements the gRPC protocol on top of it.
 #include <nghttp2/nghttp2.h>
 
 #include <array>
@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::uint32_t kStreamWindow = 4u << 20;
 constexpr std::int32_t kConnectionWindow = 16 << 20;
-// Of one call, or of calls that have ended. A byte can repeat a header of 4 KiB, which is then checked again.
+// Limits the header bytes of one call, or of calls that have ended. A byte can repeat a header of 4 KiB,
+// which is then checked again.
 constexpr std::size_t kMostHeaderBytes = 64u << 10;
 
 struct Stream {
@@ -158,7 +159,7 @@ class Session : public GrpcSession {
     Result<void> read = stream->reader.append({reinterpret_cast<const char*>(data), size});
     while (auto message = stream->reader.next())
       me->events_.push_back({GrpcEvent::Type::kMessage, id, *std::move(message), {}});
-    // What follows a whole message may be the head of one that is too long.
+    // The bytes after a whole message may be the head of one that is too long.
     if (read.ok()) read = stream->reader.append({});
     me->buffered_ += stream->reader.buffered() - before;
     if (!read.ok()) {

@@ -39,8 +39,8 @@ class ByteBudget {
   std::array<Part, kRanks> parts_;  // by rank; guarded by mutex_
 };
 
-// What one request or one answer holds. The first kFree bytes of each are not counted: many small ones cost
-// nothing, and their sum is bounded because the number of connections is.
+// The memory that one request or one answer holds. The first kFree bytes of each are not counted: many small
+// ones cost nothing, and their sum is bounded because the number of connections is.
 class HeldBytes {
  public:
   static constexpr std::size_t kFree = 16 * 1024;

@@ -197,7 +197,7 @@ class CallLoop::Impl {
     }
   }
 
-  // Those that are due now; what they post runs after the sockets had their turn.
+  // Runs the tasks that are due; tasks that they post run after the sockets have had their turn.
   void run_due_tasks() {
     std::vector<Task> due;
     {
@@ -215,7 +215,7 @@ class CallLoop::Impl {
   std::atomic<bool> stopping_{false};
   std::mutex mutex_;
   std::multimap<std::int64_t, Task> tasks_;  // guarded by mutex_; by the time when they are due
-  // Of the thread only:
+  // Used only by the loop's thread:
   std::unordered_map<CURL*, Call> calls_;
   std::deque<CURL*> waiting_;  // calls that libcurl does not have yet
   std::size_t connecting_ = 0;

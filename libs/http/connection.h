@@ -26,7 +26,7 @@
 
 namespace coxswain::http {
 
-// What all connections of a server share. Thread-safe.
+// The state that all connections of a server share. Thread-safe.
 struct Shared {
   Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
          PayerOf name_payer = nullptr);
@@ -43,7 +43,7 @@ struct Shared {
 
 struct Timer;  // see exchange.cc
 
-// What all connections of one I/O thread share.
+// The state that all connections of one I/O thread share.
 struct IoLoop {
   explicit IoLoop(Shared& s);
   Shared& shared;

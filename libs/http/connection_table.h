@@ -40,7 +40,7 @@ class ConnectionGroups {
 
  private:
   struct Line {
-    std::list<std::pair<std::uint64_t, ConnectionId>> connections;  // (when it was heard of, which one)
+    std::list<std::pair<std::uint64_t, ConnectionId>> connections;  // (last activity, connection)
   };
   struct Member {
     std::string owner;

@@ -1,4 +1,4 @@
-// What the clients over libcurl share: where a handle connects to, whom it trusts, and what its errors mean.
+// Code that the libcurl clients share: the target of a handle, its TLS settings, and error translation.
 #pragma once
 
 #include <stop_token>

@@ -13,7 +13,7 @@ class IoThread {
  public:
   explicit IoThread(boost::asio::io_context& io);
   void start(std::function<void()> sweep);
-  // Runs `last` on the thread, then what that has queued. Waits until the thread has ended.
+  // Runs `last` on the thread, then the tasks that it has queued. Waits until the thread has ended.
   void stop(std::function<void()> last);
 
  private:

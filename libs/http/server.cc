@@ -243,8 +243,8 @@ class ServerImpl final : public Server {
     socket.set_option(tcp::no_delay(true), error);
     const int on = 1;
     setsockopt(socket.native_handle(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-    // Without this limit the kernel takes up to 4 MiB for each connection. What is on its way to the client
-    // has no limit.
+    // Without this limit the kernel takes up to 4 MiB for each connection. Data in flight to the client has
+    // no limit.
     setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kLeastUnsentBytes,
                sizeof(kLeastUnsentBytes));
     const auto remote = socket.remote_endpoint(error);

@@ -5,7 +5,7 @@
 //   1. the gate, when its headers have arrived: it may refuse the request before any of its body is read;
 //   2. the handler, when its body has arrived: it answers at once, or keeps the Exchange and answers from
 //      any thread.
-// What either of them throws costs that request and nothing else.
+// If either of them throws, only that request fails.
 #pragma once
 
 #include <cstdint>
@@ -104,7 +104,7 @@ class Exchange {
 
 using Handler = std::function<void(std::shared_ptr<Exchange>)>;
 
-// What the gate says to a request of which only the headers are here.
+// The gate's decision about a request, based on its headers alone.
 struct Verdict {
   std::optional<Response> refusal;                            // sent at once; the body is not read
   std::size_t max_body_bytes = static_cast<std::size_t>(-1);  // of this request, where the server allows more
@@ -126,8 +126,8 @@ struct ServerOptions {
   int io_threads = 2;
   std::size_t max_body_bytes = 3 * 1024 * 1024;  // 413 above (Kubernetes' limit)
   std::size_t max_header_bytes = 64 * 1024;      // 431 above
-  // At most, and never so many that they take the file descriptors of the rest of the process. When there are
-  // no more, a stranger loses its place: see connection_table.h.
+  // The connection limit; it is lowered to leave file descriptors for the rest of the process. At the limit,
+  // a stranger loses its place: see connection_table.h.
   std::size_t max_connections = 20000;
   // Bytes of requests that are here and not answered yet, and of answers that their clients do not read.
   // byte_budget.h says which part of them a payer gets.

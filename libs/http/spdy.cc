@@ -42,8 +42,8 @@ std::string control_frame(Type type, std::string_view payload) {
   return out.append(payload);
 }
 
-// What both sides know before the first header. The specification lists these words with their lengths, and
-// then a text.
+// The compression dictionary that both sides start with. The specification lists these words with their
+// lengths, and then a text.
 std::string make_dictionary() {
   std::string out;
   for (const std::string& word : split(
@@ -226,7 +226,7 @@ Result<void> Session::open_stream(std::string_view payload, bool last, const OnE
   constexpr std::size_t kFixedBytes = 10;  // its number, that of another stream, priority
   if (payload.size() < kFixedBytes) return broken("a frame is too short");
   const StreamId stream = number_at(payload, 0) & 0x7fffffff;
-  if (stream % 2 == 0 || stream <= newest_) return broken("a new stream has a number that it cannot have");
+  if (stream % 2 == 0 || stream <= newest_) return broken("a new stream has an invalid id");
   newest_ = stream;
   COX_ASSIGN_OR_RETURN(const std::string block, packing_->unpack(payload.substr(kFixedBytes)));
   COX_ASSIGN_OR_RETURN(Headers headers, parse_headers(block));

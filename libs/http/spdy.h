@@ -41,8 +41,8 @@ class Session {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  // What has to be sent back, such as the confirmation of a stream, is appended to `answer`. After an error,
-  // the connection has to end. The memory that a client can take here is bounded by kMostHeadBytes.
+  // Data that has to be sent back, such as the confirmation of a stream, is appended to `answer`. After an
+  // error, the connection has to end. The memory that a client can take here is bounded by kMostHeadBytes.
   Result<void> feed(std::string_view bytes, const OnEvent& on_event, std::string& answer);
 
   // For a session that is the client's side, which reads frames in the same way. Returns the frame that opens

@@ -153,7 +153,7 @@ Result<void> FrameReader::check_head() const {
     case Opcode::kPing:
     case Opcode::kPong:
       if (!head_.final || head_.payload_bytes > kMaxControlBytes)
-        return make_error(ErrorCode::kInvalidArgument, "a control frame is too long or in pieces");
+        return make_error(ErrorCode::kInvalidArgument, "a control frame is too long or fragmented");
       return {};
     default:
       return make_error(ErrorCode::kInvalidArgument, "unknown opcode");
@@ -166,7 +166,7 @@ void FrameReader::finish_frame(const OnControl& on_control) {
   in_message_ = !head_.final;
 }
 
-// What arrives next of the payload.
+// Unmasks the next bytes of the payload.
 std::string FrameReader::unmask(std::string_view bytes) const {
   std::string out(bytes);
   for (std::size_t i = 0; i < out.size(); ++i)

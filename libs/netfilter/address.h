@@ -1,4 +1,4 @@
-// How packet rules call IPv4 addresses and ranges.
+// Short names for IPv4 addresses and ranges in packet rules.
 #pragma once
 
 #include "libs/common/base/ipv4.h"

@@ -93,7 +93,7 @@ Result<std::size_t> forget(std::uint8_t family, const std::function<bool(const F
     COX_ASSIGN_OR_RETURN(const std::vector<Refusal> refusals, socket.send(messages));
     for (const Refusal& refusal : refusals) {
       if (refusal.error == ENOENT) continue;  // it ended meanwhile
-      return make_error(ErrorCode::kIo, std::string("cannot make conntrack forget a flow: ") +
+      return make_error(ErrorCode::kIo, std::string("cannot delete a conntrack entry: ") +
                                             std::strerror(refusal.error) + " " + refusal.message);
     }
   }

@@ -24,9 +24,9 @@ struct Flow {
 
 // Forgets the flows of IPv4 for which `stale` holds, and returns how many those were.
 Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale);
-// Also those of IPv6.
+// The same, including IPv6 flows.
 Result<std::size_t> forget_flows_with_ipv6(const std::function<bool(const Flow&)>& stale);
-// Only those of UDP. (TCP connections end by themselves.)
+// The same, for UDP flows only. (TCP connections end by themselves.)
 Result<std::size_t> forget_udp_flows(const std::function<bool(const Flow&)>& stale);
 
 }  // namespace coxswain::netfilter

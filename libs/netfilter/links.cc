@@ -17,7 +17,7 @@
 namespace coxswain::netfilter {
 namespace {
 
-// The numbers of these messages have the order of this machine.
+// These messages use host byte order.
 std::optional<std::uint32_t> number(const AttributeReader& attributes, std::uint16_t type) {
   const auto value = attributes.find(type);
   std::uint32_t out = 0;

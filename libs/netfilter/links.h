@@ -37,7 +37,8 @@ class Links {
   // The bridge gives frames for this address to that port, also when it has not heard from it for long.
   // Without it, they would go to all ports.
   Result<void> pin_to_port(std::uint32_t port, const std::string& hardware_address);
-  // The kernel asks no more for this address, and believes no other answer.
+  // Adds a permanent neighbour entry: the kernel stops resolving this address, and ignores other replies for
+  // it.
   Result<void> pin(std::uint32_t bridge, const Neighbour& neighbour);
   Result<void> unpin(std::uint32_t bridge, Address address);
 

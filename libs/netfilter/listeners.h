@@ -17,7 +17,8 @@ struct Listener {
   auto operator<=>(const Listener&) const = default;
 };
 
-// Those of TCP and UDP in this network namespace that IPv4 clients can reach. It takes some milliseconds.
+// The TCP and UDP listeners in this network namespace that IPv4 clients can reach. It takes some
+// milliseconds.
 std::set<Listener> read_listeners();
 
 // Whether a program gets what is sent to `place`, whose address is one of this machine.

@@ -18,7 +18,7 @@ Failure describe(const std::string& table, const Transaction& commands,
   const Refusal& first = refusals.front();
   if (first.error == EPERM)
     return make_error(ErrorCode::kPermissionDenied,
-                      "no right to change nftables: root or CAP_NET_ADMIN is needed");
+                      "no permission to change nftables: root or CAP_NET_ADMIN is needed");
   const auto is_command = [&](const Refusal& refusal) {
     return refusal.sequence > 0 && refusal.sequence <= commands.size();
   };

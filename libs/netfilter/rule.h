@@ -23,7 +23,7 @@ enum class PacketField {
   kDestinationAddress,
   kSourcePort,  // TCP, UDP and SCTP
   kDestinationPort,
-  // Of Ethernet, in tables of bridges. The hardware addresses have 6 bytes and take two registers.
+  // Ethernet fields, for bridge tables. The hardware addresses have 6 bytes and take two registers.
   kSender,
   kReceiverGroup,  // the first 5 bytes of the receiver
   kArpSender,

@@ -13,7 +13,7 @@
 
 namespace coxswain::netfilter {
 
-// What the kernel said about one message of a request.
+// The kernel's error for one message of a request.
 struct Refusal {
   std::uint32_t sequence = 0;
   int error = 0;        // an errno

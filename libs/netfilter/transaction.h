@@ -13,7 +13,7 @@ namespace coxswain::netfilter {
 
 enum class Family { kIpv4, kBridge };  // what a table is for
 
-// What keys and values of sets are made of. Each part takes one register, and a hardware address two.
+// The components of the keys and values of sets. Each part takes one register, and a hardware address two.
 enum class Part {
   kAddress,
   kProtocol,

@@ -229,7 +229,7 @@ def test_contexts_and_kubeconfigs(s):
     file = s.home / "file"
     file.write_text("text")
     done = run(s, "get", "pods", environment={"KUBECONFIG": str(file)})
-    check(str(file) in done.stderr and "no kubeconfig" in done.stderr, f"a file that is no kubeconfig: {done.stderr}")
+    check(str(file) in done.stderr and "not a kubeconfig" in done.stderr, f"a file that is not a kubeconfig: {done.stderr}")
 
 
 class Pods(http.server.BaseHTTPRequestHandler):

@@ -5,7 +5,7 @@
 
 namespace coxswain {
 
-// What counts as one address: an IPv6 client has a whole /64 to choose from.
+// Groups the addresses that count as one client: an IPv6 client has a whole /64 to choose from.
 std::string address_group(const std::string& ip);
 
 }  // namespace coxswain

@@ -115,7 +115,7 @@ namespace {
 constexpr std::int64_t kFirstTimeMs = -62'135'596'800'000;
 constexpr std::int64_t kLastTimeMs = 253'402'300'799'999;
 
-// Reads numbers with a fixed count of digits. Signs and spaces are no digits, as in Go.
+// Reads numbers with a fixed count of digits. Signs and spaces are not digits, as in Go.
 class TimeReader {
  public:
   explicit TimeReader(std::string_view text) : rest_(text) {}

@@ -32,7 +32,7 @@ std::atomic<bool> reason_complete{false};
 std::array<char, 1024> reason_text{};
 std::atomic<pid_t> reporter{0};  // the thread that writes the report
 
-// What runs in a signal handler may not allocate or lock: this is a line of bounded length on the stack.
+// Code in a signal handler may not allocate or lock: this is a line of bounded length on the stack.
 class Line {
  public:
   void add(std::string_view text) {

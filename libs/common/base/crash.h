@@ -16,7 +16,7 @@ namespace coxswain {
 // only.
 void install_crash_report(std::string_view program);
 
-// What the report gives as the reason; the first call counts. False when no report is installed.
+// Sets the reason in the crash report; the first call counts. False when no report is installed.
 bool note_crash_reason(std::string_view reason);
 
 }  // namespace coxswain

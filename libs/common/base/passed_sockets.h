@@ -14,13 +14,13 @@ namespace coxswain {
 
 class PassedSockets {
  public:
-  // Those of this process.
+  // The sockets that were passed to this process.
   static PassedSockets& of_process();
   explicit PassedSockets(std::vector<int> descriptors) : left_(std::move(descriptors)) {}
 
-  // The one that listens at this address and port; -1: there is none. The caller owns it from then on.
-  // Several processes may have been given the same socket, and one of them has the use of it, until it closes
-  // it or ends: kUnavailable for the others.
+  // Returns the socket that listens at this address and port; -1: there is none. The caller owns it from then
+  // on. Several processes may have been given the same socket, and one of them uses it until it closes it or
+  // ends: kUnavailable for the others.
   Result<int> take(const std::string& ip, std::uint16_t port);
 
  private:

@@ -15,8 +15,8 @@
 
 namespace coxswain {
 
-// What went wrong, in a form that code may branch on. API errors that clients see are
-// api::Status (libs/api/meta/status.h); this is the vocabulary below that layer.
+// The kind of an error, in a form that code may branch on. API errors that clients see are api::Status
+// (libs/api/meta/status.h); this is the vocabulary below that layer.
 enum class ErrorCode {
   kInvalidArgument,    // the caller's input is wrong; retrying does not help
   kNotFound,           // no such thing

@@ -1,4 +1,4 @@
-// Runs a program of the machine that is the only way to something, such as iptables.
+// Runs an external program, such as iptables, for tasks that have no other interface.
 #pragma once
 
 #include <vector>

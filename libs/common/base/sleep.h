@@ -1,4 +1,4 @@
-// A wait that a request to stop ends.
+// A sleep that a stop request interrupts.
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,7 @@
 
 namespace coxswain {
 
-// Waits for so long. False: `stop` was requested, and the wait ended early.
+// Waits for `ms` milliseconds. False: `stop` was requested, and the wait ended early.
 bool sleep_for_ms(std::int64_t ms, std::stop_token stop);
 
 }  // namespace coxswain

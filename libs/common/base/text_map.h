@@ -24,7 +24,7 @@ template <typename Value>
 using TextMap = std::unordered_map<std::string, Value, TextHash, std::equal_to<>>;
 using TextSet = std::unordered_set<std::string, TextHash, std::equal_to<>>;
 
-// The texts belong to others, and must live longer than the container.
+// These containers do not own their keys, which must outlive them.
 template <typename Value>
 using TextViewMap = std::unordered_map<std::string_view, Value, TextHash, std::equal_to<>>;
 using TextViewSet = std::unordered_set<std::string_view, TextHash, std::equal_to<>>;

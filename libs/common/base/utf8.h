@@ -7,7 +7,7 @@
 
 namespace coxswain {
 
-// How many bytes the character at the start of `text` has; 0: there is none, as the text is empty or no
+// The length in bytes of the first character of `text`; 0 if the text is empty or does not start with valid
 // UTF-8.
 inline std::size_t utf8_character(std::string_view text) {
   if (text.empty()) return 0;

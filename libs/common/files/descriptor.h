@@ -1,4 +1,4 @@
-// An open file or folder, closed in the end; and how to open one without leaving a folder.
+// Owns a file descriptor, and opens paths without escaping from a folder.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What a folder takes on its disk.
+// Measures the disk usage of a folder.
 #pragma once
 
 #include <cstdint>

@@ -108,8 +108,8 @@ Result<void> unmount_below(const std::string& folder) {
   for (int round = 0; round < kUnmountRounds; ++round) {
     COX_ASSIGN_OR_RETURN(std::vector<std::string> points, mounts_below(folder));
     if (points.empty()) return {};
-    // The outer one first: whether an unmount reaches other copies is a matter of the mount around it. Those
-    // below go with it, and are not there any more when it is their turn.
+    // Outer mounts come first, because the parent mount decides whether an unmount propagates. Nested mounts
+    // go with it, and are already gone when their turn comes.
     std::sort(points.begin(), points.end());
     bool progress = false;
     for (const std::string& point : points) {

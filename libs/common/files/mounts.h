@@ -1,5 +1,5 @@
-// What is mounted below a folder. Paths are compared in the kernel's own spelling: links, "//", a slash at
-// the end and spaces make no difference.
+// Finds and removes the mounts below a folder. Paths are compared in the kernel's own spelling: links, "//",
+// a slash at the end and spaces make no difference.
 #pragma once
 
 #include <string>

@@ -13,7 +13,7 @@
 
 namespace coxswain {
 
-// Call it before the process has threads. False where neither root nor user namespaces are to be had.
+// Call it before the process has threads. False where neither root nor user namespaces are available.
 inline bool own_mounts() {
   static const bool done = [] {
     const std::string user = std::to_string(::getuid()), group = std::to_string(::getgid());

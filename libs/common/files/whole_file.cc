@@ -31,7 +31,7 @@ bool write_whole(const std::string& path, const std::string& bytes, int mode, bo
   return ::close(file.release()) == 0;  // some file systems only say now that the disk is full
 }
 
-// The names of its files are on the disk then.
+// Makes the directory entry of `path` durable.
 void sync_folder_of(const std::string& path) {
   const std::string parent = std::filesystem::path(path).parent_path();
   const Descriptor folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -82,7 +82,7 @@ Result<void> write_file_atomic(const std::string& path, const std::string& bytes
 Result<void> sync_file(const std::string& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file) return make_error(ErrorCode::kNotFound, "cannot read " + path + ": " + std::strerror(errno));
-  // A file system that cannot be written, or has no disk, has nothing to bring there.
+  // A read-only or diskless file system has nothing to sync.
   if (::fsync(file.get()) != 0 && errno != EROFS && errno != EINVAL)
     return make_error(ErrorCode::kIo, "cannot write " + path + " to the disk: " + std::strerror(errno));
   sync_folder_of(path);

@@ -47,10 +47,10 @@ class CommandLine {
   Option add_flag(const std::string& name, bool& target, const std::string& help);
   Option get_option(const std::string& name);
   void set_version_flag(const std::string& name, const std::string& version);
-  // The flags of the program may stand behind the name of the subcommand, too.
+  // The flags of the program may follow the name of the subcommand, too.
   CommandLine add_subcommand(const std::string& name, const std::string& help);
 
-  // The exit code of a program that has nothing more to do: it has printed the help, or what is wrong.
+  // Returns an exit code if the program should exit, because it has printed the help or a usage error.
   std::optional<int> parse(int argc, char** argv);
   bool parsed() const;  // whether this subcommand was given
 

@@ -146,7 +146,7 @@ class Value {
 
  private:
   void destroy() noexcept;           // a string, an array or an object
-  void take(Value& other) noexcept;  // moves its content here, where nothing is that must be destroyed
+  void take(Value& other) noexcept;  // moves `other` into this value, which must own nothing
 
   Type type_ = Type::kNull;
   union {

@@ -72,7 +72,7 @@ Result<std::vector<File>> read_files(const std::vector<std::string>& paths, bool
       YAML::Node root = YAML::Load(*text);
       if (root.IsMap()) files.push_back({path, root});
       if (root.IsScalar() || root.IsSequence() || (root.IsNull() && must_exist))
-        return make_error(ErrorCode::kInvalidArgument, path + " is no kubeconfig");
+        return make_error(ErrorCode::kInvalidArgument, path + " is not a kubeconfig");
     } catch (const YAML::Exception& error) {
       return make_error(ErrorCode::kInvalidArgument,
                         path + ":" + std::to_string(error.mark.line + 1) + ": " + error.msg);

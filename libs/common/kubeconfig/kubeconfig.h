@@ -21,8 +21,8 @@ struct Config {
   bool insecure_skip_verify = false;
 };
 
-// `path` empty: $KUBECONFIG (files separated by ':', the first that says a thing wins), then
-// ~/.kube/config. `context` empty: current-context. Relative paths inside are relative to the file.
+// `path` empty: $KUBECONFIG (files separated by ':', the first that sets a value wins), then ~/.kube/config.
+// `context` empty: current-context. Relative paths inside are relative to the file.
 Result<Config> load(const std::string& path = {}, const std::string& context = {});
 
 // YAML with everything inline, for one cluster, user and context.

@@ -104,7 +104,7 @@ TEST_CASE("errors name the file and why it cannot be used") {
   const std::string unreadable = dir.file("file", "x: y") + "/admin.conf";
   CHECK(said(unreadable).find(unreadable) != std::string::npos);
   const std::string text = dir.file("text", "no kubeconfig at all");
-  CHECK(said(text) == text + " is no kubeconfig");
+  CHECK(said(text) == text + " is not a kubeconfig");
   const std::string other = dir.file("pod.yaml", "kind: Pod");
   CHECK(said(other).find(other + ": ") == 0);
 }

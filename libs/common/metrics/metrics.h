@@ -1,4 +1,4 @@
-// Prometheus' text format (exposition format 0.0.4), and what every process tells of itself.
+// Prometheus' text format (exposition format 0.0.4), and the metrics that every process reports.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ void sample(std::string& out, std::string_view name, std::string_view labels, st
 // The same in thousandths: times are kept in ms and shown in seconds.
 void sample_thousandths(std::string& out, std::string_view name, std::string_view labels, std::int64_t value);
 
-// What process() shows as certificate_days_left{name="..."} from then on. Any thread.
+// Sets the value that process() shows as certificate_days_left{name="..."}. Any thread.
 void set_certificate_days_left(const std::string& name, std::int64_t days);
 
 // process_resident_memory_bytes and the like, read from /proc/self.

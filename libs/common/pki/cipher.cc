@@ -86,7 +86,7 @@ Result<std::string> decrypt(const CipherKey& key, std::string_view context, std:
     return openssl_failed("cannot decrypt");
   if (finish_gcm(state.get())) return text;
   ERR_clear_error();  // TLS on this thread would take it for an error of its own
-  return make_error(ErrorCode::kCorruption, "the encrypted text was changed, or has another key");
+  return make_error(ErrorCode::kCorruption, "the ciphertext was changed, or was encrypted with another key");
 }
 
 }  // namespace coxswain::pki

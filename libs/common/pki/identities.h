@@ -8,8 +8,8 @@ namespace coxswain::pki {
 inline constexpr const char* kKubeletClientUser = "kube-apiserver-kubelet-client";
 inline constexpr const char* kKubeletClientGroup = "coxswain:kubelet-clients";
 
-// The api-server as a client of the servers of APIServices, which believe it who the user is. An api-server
-// refuses it, too.
+// The api-server as a client of the servers of APIServices, which trust it to identify the user. An
+// api-server refuses it, too.
 inline constexpr const char* kFrontProxyUser = "front-proxy-client";
 
 // A kubelet, as client and as server: this and the node's name, in this group.

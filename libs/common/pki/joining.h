@@ -1,5 +1,5 @@
-// What a machine that joins a cluster, the api-server and the approver of its requests agree on (decision
-// 0031).
+// Names and formats that a machine that joins a cluster, the api-server and the approver of its requests
+// agree on (decision 0031).
 #pragma once
 
 #include <string>
@@ -31,7 +31,7 @@ struct PinnedCa {
   std::string pem;
   std::string hash;  // "sha256:HEX" of the public key, as kubeadm writes it
 };
-// Of the first certificate only: the hash says nothing about others that follow it.
+// Hashes the first certificate only: the hash says nothing about others that follow it.
 Result<PinnedCa> pin_ca(const std::string& pem);
 
 // A certificate request in PEM for the subject and the DNS names. Makes the key if the file does not exist.
@@ -41,7 +41,8 @@ struct RequestedKey {
   std::string hash;  // as that of PinnedCa
   std::vector<std::string> dns_names;
 };
-// What requested_names() of signer.h does not tell. kInvalidArgument: the request cannot be read.
+// Describes the key of a request; requested_names() in signer.h returns its names. kInvalidArgument: the
+// request cannot be read.
 Result<RequestedKey> requested_key(const std::string& pem);
 
 }  // namespace coxswain::pki

@@ -1,4 +1,4 @@
-// What the source files of this folder share of their work with OpenSSL.
+// OpenSSL helpers that the source files of this folder share.
 #pragma once
 
 #include <openssl/bio.h>

@@ -22,8 +22,8 @@ struct KeyPair {
 struct CertificateRequest {
   std::string common_name;
   std::vector<std::string> organizations;
-  std::vector<std::string> dns_names;     // kInvalidArgument when one is no DNS name
-  std::vector<std::string> ip_addresses;  // kInvalidArgument when one is no IP address
+  std::vector<std::string> dns_names;     // kInvalidArgument when one is not a DNS name
+  std::vector<std::string> ip_addresses;  // kInvalidArgument when one is not an IP address
   bool server = false;                    // extended key usage serverAuth
   bool client = false;                    // clientAuth
 };

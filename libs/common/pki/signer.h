@@ -22,7 +22,7 @@ struct RequestedNames {
 // alternative names of other kinds.
 Result<RequestedNames> requested_names(const std::string& pem);
 
-// What a certificate may be used for, and when.
+// The usages and the validity period of a certificate.
 struct Grant {
   bool server = false, client = false, digital_signature = false, key_encipherment = false;
   std::int64_t start_unix_ms = 0;

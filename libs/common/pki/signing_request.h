@@ -1,5 +1,5 @@
-// Certificates and requests for them that users send: whether they can be read. The messages are those of
-// Kubernetes, as far as they do not come from its library.
+// Validates the certificates and certificate requests that users send. The messages are those of Kubernetes,
+// as far as they do not come from its library.
 #pragma once
 
 #include <string>

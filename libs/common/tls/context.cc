@@ -18,8 +18,7 @@ Error cannot_use(const char* what, const std::string& path) {
 // Before a client has shown a certificate it chooses among these. Others cost the server several times as
 // much. Every client of Kubernetes has at least one of the groups.
 bool limit_algorithms(SSL_CTX* context) {
-  // With TLS 1.2, too, only what encrypts and authenticates in one step (TLS 1.3 has nothing else), and a key
-  // for each connection.
+  // For TLS 1.2, too, allow only AEAD ciphers (TLS 1.3 has no others) with ephemeral keys.
   return SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20") == 1 &&
          SSL_CTX_set1_groups_list(context, "X25519:P-256") == 1;
 }

@@ -29,7 +29,7 @@ Result<void> use_certificate(ssl_ctx_st* context, const std::string& certificate
                              const std::string& key_path);
 Result<void> trust(ssl_ctx_st* context, const std::string& ca_path);
 
-// Of the last call of this thread that failed, which is then forgotten.
+// Returns and clears this thread's last OpenSSL error.
 std::string openssl_error(const char* unknown = "unknown error");
 
 // The common names (NID_commonName) or organizations (NID_organizationName) of the subject of a certificate.
