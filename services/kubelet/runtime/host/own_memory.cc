@@ -2,15 +2,22 @@
 
 #include <fcntl.h>
 #include <linux/capability.h>
+#include <poll.h>
+#include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <set>
+#include <system_error>
+#include <thread>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/descriptor.h"
@@ -80,6 +87,65 @@ Result<void> limit_files(const Descriptor& root, const OwnMemory& memory) {
   return error;
 }
 
+Error cannot_enter(int error) {
+  return make_error(ErrorCode::kIo,
+                    std::string("cannot read the mounts of the container: ") + std::strerror(error));
+}
+
+// Returns no descriptor if the process has ended. Its first thread can end before the others, and then shows
+// no namespace.
+Result<Descriptor> open_mount_namespace(pid_t process, const std::string& proc) {
+  constexpr int kSearches = 50, kPauseMs = 10;
+  const Descriptor alive(static_cast<int>(::syscall(SYS_pidfd_open, process, 0)));
+  for (int search = 0; search < kSearches; ++search) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator thread(proc + "/task", error), end; thread != end;
+         thread.increment(error)) {
+      Descriptor mounts(::open((thread->path() / "ns/mnt").c_str(), O_RDONLY | O_CLOEXEC));
+      if (mounts) return mounts;
+      if (errno != ENOENT && errno != ESRCH && errno != EACCES) return cannot_enter(errno);
+    }
+    if (error && error.value() != ENOENT && error.value() != ESRCH) return cannot_enter(error.value());
+    pollfd ended{alive.get(), POLLIN, 0};
+    if (!alive || ::poll(&ended, 1, kPauseMs) > 0) return Descriptor();
+  }
+  // The kernel also says EACCES for a thread that has just ended. The first thread stays visible.
+  if (::access((proc + "/ns/mnt").c_str(), F_OK) != 0 && errno == EACCES) return cannot_enter(EACCES);
+  return make_error(ErrorCode::kResourceExhausted, "its threads end before its mounts can be checked");
+}
+
+struct ContainerMounts {
+  Descriptor root;
+  std::string mountinfo;
+};
+
+// After chroot(), /proc/PID/root and /proc/PID/mountinfo hide the other mounts of a container, which its
+// program can still reach through open folders. A thread that enters the namespace sees all of them.
+Result<ContainerMounts> read_mounts(const Descriptor& mount_namespace) {
+  ContainerMounts out;
+  Descriptor table;
+  int error = 0;
+  const auto enter = [&] {
+    const Descriptor self(::open("/proc/thread-self", O_PATH | O_DIRECTORY | O_CLOEXEC));
+    if (self && ::unshare(CLONE_FS) == 0 && ::setns(mount_namespace.get(), CLONE_NEWNS) == 0)
+      out.root = Descriptor(::open("/", O_PATH | O_DIRECTORY | O_CLOEXEC));
+    if (out.root) table = Descriptor(::openat(self.get(), "mountinfo", O_RDONLY | O_CLOEXEC));
+    error = errno;
+  };
+  try {
+    std::thread(enter).join();
+  } catch (const std::system_error& no_thread) {
+    error = no_thread.code().value();
+  }
+  if (!table) return cannot_enter(error);
+  for (char part[4096];;) {
+    const ssize_t size = ::read(table.get(), part, sizeof part);
+    if (size < 0) return cannot_enter(errno);
+    if (size == 0) return out;
+    out.mountinfo.append(part, static_cast<std::size_t>(size));
+  }
+}
+
 }  // namespace
 
 Result<std::vector<OwnMemory>> own_memory(std::string_view container_mounts, std::string_view node_mounts) {
@@ -99,14 +165,12 @@ Result<std::vector<OwnMemory>> own_memory(std::string_view container_mounts, std
 
 Result<void> limit_own_files(pid_t process) {
   const std::string proc = "/proc/" + std::to_string(process);
-  const auto of_container = read_file(proc + "/mountinfo");
-  if (!of_container.ok()) return {};  // it has ended
+  COX_ASSIGN_OR_RETURN(const Descriptor mount_namespace, open_mount_namespace(process, proc));
+  if (!mount_namespace || may_mount(proc)) return {};
+  COX_ASSIGN_OR_RETURN(const ContainerMounts mounts, read_mounts(mount_namespace));
   COX_ASSIGN_OR_RETURN(const std::string of_node, read_file("/proc/self/mountinfo"));
-  COX_ASSIGN_OR_RETURN(const std::vector<OwnMemory> found, own_memory(*of_container, of_node));
-  if (found.empty() || may_mount(proc)) return {};
-  const Descriptor root(::open((proc + "/root").c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (!root) return {};
-  for (const OwnMemory& memory : found) COX_RETURN_IF_ERROR(limit_files(root, memory));
+  COX_ASSIGN_OR_RETURN(const std::vector<OwnMemory> found, own_memory(mounts.mountinfo, of_node));
+  for (const OwnMemory& memory : found) COX_RETURN_IF_ERROR(limit_files(mounts.root, memory));
   return {};
 }
 

@@ -26,8 +26,8 @@ struct OwnMemory {
 Result<std::vector<OwnMemory>> own_memory(std::string_view container_mounts, std::string_view node_mounts);
 
 // Limits the number of files in them. `process` is the first one of the container. kResourceExhausted: there
-// are more already, and the container has to be ended. Nothing happens when the container may mount file
-// systems itself.
+// are more already or the program evades the check, and the container has to be ended. Nothing happens when
+// the container may mount file systems itself.
 Result<void> limit_own_files(pid_t process);
 
 }  // namespace coxswain::kubelet

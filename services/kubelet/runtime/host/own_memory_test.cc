@@ -9,12 +9,15 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <filesystem>
+#include <thread>
 
 #include "libs/common/files/own_mounts.h"
+#include "libs/common/files/whole_file.h"
 
 using namespace coxswain;
 using namespace coxswain::kubelet;
@@ -23,7 +26,8 @@ namespace {
 
 // A process with a file system in memory that no other process has mounted, as containers have.
 struct Container {
-  Container(const std::string& folder, int files, bool privileged) {
+  Container(
+      const std::string& folder, int files, bool privileged, void (*hide)() = [] {}) {
     int ends[2];
     REQUIRE(::pipe2(ends, O_CLOEXEC) == 0);
     process = ::fork();
@@ -34,6 +38,7 @@ struct Container {
       for (int i = 0; i < files; ++i) ::mkdir((folder + "/" + std::to_string(i)).c_str(), 0700);
       if (!privileged) ::prctl(PR_CAPBSET_DROP, CAP_SYS_ADMIN, 0, 0, 0);
       (void)!::write(ends[1], mounted ? "y" : "n", 1);
+      hide();
       for (;;) ::pause();
     }
     ::close(ends[1]);
@@ -50,6 +55,15 @@ struct Container {
   Container& operator=(const Container&) = delete;
   pid_t process = 0;
 };
+
+void change_root() { (void)!::chroot("/usr"); }
+
+void end_first_thread() {
+  const std::jthread other([] {
+    for (;;) ::pause();
+  });
+  ::syscall(SYS_exit, 0);
+}
 
 }  // namespace
 
@@ -82,6 +96,26 @@ TEST_CASE("a container can have few files in the memory that only it has") {
     CHECK(now.f_blocks * now.f_frsize == 64 << 20);
   }
   CHECK(limit_own_files(1 << 30).ok());  // it has ended
+  std::filesystem::remove(folder);
+}
+
+TEST_CASE("a container cannot hide its mounts from the limit") {
+  if (!own_mounts()) {
+    WARN("SKIPPED: this process may not mount anything");
+    return;
+  }
+  std::string folder = (std::filesystem::temp_directory_path() / "coxswain-hidden-XXXXXX").string();
+  REQUIRE(::mkdtemp(folder.data()) != nullptr);
+  for (const auto hide : {change_root, end_first_thread}) {
+#ifdef __SANITIZE_THREAD__
+    if (hide == end_first_thread) continue;  // TSan allows no new thread after fork()
+#endif
+    const Container container(folder, 600, false, hide);
+    const std::string mountinfo = "/proc/" + std::to_string(container.process) + "/mountinfo";
+    while (read_file(mountinfo).value_or("").find(folder) != std::string::npos) ::usleep(1000);
+    const Result<void> limited = limit_own_files(container.process);
+    CHECK_THAT(limited.ok() ? "" : limited.error().message, Catch::Contains("more than 512 files"));
+  }
   std::filesystem::remove(folder);
 }
 
