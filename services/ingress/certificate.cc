@@ -82,7 +82,7 @@ Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std:
   for (const PemBlock& block : pem_blocks(key_pem)) {
     if (!block.name.ends_with("PRIVATE KEY")) continue;
     const auto* bytes = reinterpret_cast<const unsigned char*>(block.der.data());
-    if (block.der.size() <= kLongestKey)
+    if (block.der.size() <= kLongestKey && tls::is_cheap_private_key(block.der))
       out->key.reset(d2i_AutoPrivateKey(nullptr, &bytes, static_cast<long>(block.der.size())));
     break;
   }

@@ -15,6 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   may_read_certificates(text, true);
   may_read_certificates(text, false);
+  is_cheap_private_key(text);
   if (!has_cheap_key(text)) return 0;
   const unsigned char* at = data;
   X509* const certificate = d2i_X509(nullptr, &at, static_cast<long>(size));

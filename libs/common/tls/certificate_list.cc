@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <string>
 
 namespace coxswain::tls {
 namespace {
@@ -53,7 +54,8 @@ class Reader {
   bool ok_ = true;
 };
 
-constexpr char kInteger = 0x02, kSequence = 0x30, kVersion = static_cast<char>(0xa0);
+constexpr char kInteger = 0x02, kOctets = 0x04, kSequence = 0x30;
+constexpr char kVersion = static_cast<char>(0xa0), kCurve = kVersion, kPublicKey = static_cast<char>(0xa1);
 
 // How the algorithm of a key begins: its identifier, and for elliptic curves the identifier of the curve.
 constexpr std::array kKeys = {
@@ -66,10 +68,24 @@ constexpr std::array kKeys = {
     "\x06\x03\x2b\x65\x71"sv,                                                          // Ed448
 };
 
-bool is_cheap(std::string_view key) {
-  const std::string_view algorithm = Reader(key).element(kSequence);
+constexpr std::string_view kEllipticKey = "\x06\x07\x2a\x86\x48\xce\x3d\x02\x01";
+
+bool is_cheap_algorithm(std::string_view algorithm) {
   return std::any_of(kKeys.begin(), kKeys.end(),
                      [algorithm](std::string_view known) { return algorithm.starts_with(known); });
+}
+
+bool is_cheap(std::string_view key) { return is_cheap_algorithm(Reader(key).element(kSequence)); }
+
+// The key can have a curve of its own, even when the PKCS #8 around it names one.
+bool is_cheap_elliptic_key(std::string_view key) {
+  Reader fields(Reader(key).element(kSequence));
+  fields.element(kInteger);  // version
+  fields.element(kOctets);   // the secret
+  if (fields.next_is(kCurve) && !is_cheap_algorithm(std::string(kEllipticKey).append(fields.element(kCurve))))
+    return false;
+  if (fields.next_is(kPublicKey)) fields.element(kPublicKey);
+  return fields.ok() && fields.at_end();
 }
 
 }  // namespace
@@ -89,6 +105,19 @@ bool asks_with_cheap_key(std::string_view request) {
   fields.element(kInteger);   // version
   fields.element(kSequence);  // subject
   return is_cheap(fields.element(kSequence));
+}
+
+bool is_cheap_private_key(std::string_view key) {
+  Reader fields(Reader(key).element(kSequence));
+  fields.element(kInteger);  // version
+  if (fields.next_is(kOctets)) return is_cheap_elliptic_key(key);
+  if (fields.next_is(kSequence)) {
+    const std::string_view algorithm = fields.element(kSequence);
+    return is_cheap_algorithm(algorithm) &&
+           (!algorithm.starts_with(kEllipticKey) || is_cheap_elliptic_key(fields.element(kOctets)));
+  }
+  for (int i = 0; i < 8; ++i) fields.element(kInteger);  // an RSA key has eight numbers, and a DSA key five
+  return fields.ok() && fields.at_end();
 }
 
 bool may_read_certificates(std::string_view message, bool tls_1_3) {

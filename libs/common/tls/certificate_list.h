@@ -18,5 +18,7 @@ bool may_read_certificates(std::string_view message, bool tls_1_3);
 bool has_cheap_key(std::string_view certificate);
 // The same for a request for a certificate (PKCS #10).
 bool asks_with_cheap_key(std::string_view request);
+// The same for a private key (PKCS #8, PKCS #1 or SEC 1). OpenSSL needs a second to decode a large DSA key.
+bool is_cheap_private_key(std::string_view key);
 
 }  // namespace coxswain::tls

@@ -320,3 +320,34 @@ TEST_CASE("the first message of a client is short, and so are its lists") {
     CHECK(server.cost_ms < 10);
   }
 }
+
+TEST_CASE("private keys that are cheap to decode") {
+  const auto check = [](const Key& key, bool is_cheap) {
+    for (const auto write : {i2d_PrivateKey_bio, i2d_PKCS8PrivateKeyInfo_bio}) {
+      const std::shared_ptr<BIO> out(BIO_new(BIO_s_mem()), BIO_free);
+      REQUIRE(write(out.get(), key.get()) == 1);
+      char* bytes = nullptr;
+      const auto size = static_cast<std::size_t>(BIO_get_mem_data(out.get(), &bytes));
+      CHECK(is_cheap_private_key({bytes, size}) == is_cheap);
+      CHECK_FALSE(is_cheap_private_key({bytes, size - 1}));
+    }
+  };
+  for (const char* kind : {"RSA", "P-256", "P-384", "P-521", "ED25519"}) check(make_key(kind), true);
+  check(make_key("P-224"), false);
+  const Key spelled_out = make_key("P-256");
+  REQUIRE(EVP_PKEY_set_utf8_string_param(spelled_out.get(), "encoding", "explicit") == 1);
+  check(spelled_out, false);
+
+  const auto tagged = [](char tag, const std::string& content) {
+    return std::string{tag, static_cast<char>(content.size())} + content;
+  };
+  const std::string one = tagged(2, "\x01"), dsa = tagged(6, "\x2a\x86\x48\xce\x38\x04\x01"),
+                    p256 = tagged(6, "\x2a\x86\x48\xce\x3d\x02\x01") +
+                           tagged(6, "\x2a\x86\x48\xce\x3d\x03\x01\x07");
+  const auto is_cheap_inside = [&](const std::string& algorithm, const std::string& key) {
+    return is_cheap_private_key(tagged(0x30, one + tagged(0x30, algorithm) + tagged(4, key)));
+  };
+  CHECK_FALSE(is_cheap_inside(dsa, one));
+  CHECK(is_cheap_inside(p256, tagged(0x30, one + tagged(4, "k"))));
+  CHECK_FALSE(is_cheap_inside(p256, tagged(0x30, one + tagged(4, "k") + tagged('\xa0', tagged(0x30, one)))));
+}
