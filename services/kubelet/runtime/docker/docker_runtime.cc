@@ -17,6 +17,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
+#include "services/kubelet/runtime/docker/abandoned_commands.h"
 #include "services/kubelet/runtime/docker/container_list.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
@@ -247,9 +248,15 @@ class DockerRuntime : public Runtime {
                    ProcessStreams& client) override {
     COX_ASSIGN_OR_RETURN(const EngineReads::Limit limited, limit_reads(id));
     std::string exec_id;
-    COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
-    COX_RETURN_IF_ERROR(pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
-    return exit_code(exec_id);
+    const auto run = [&]() -> Result<int> {
+      COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
+      COX_RETURN_IF_ERROR(
+          pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
+      return exit_code(exec_id);
+    };
+    Result<int> ended = run();
+    if (!exec_id.empty() && !has_ended(exec_id)) abandon({id, exec_id});
+    return ended;
   }
 
   Result<void> attach(const std::string& id, ProcessStreams& client) override {
@@ -547,6 +554,25 @@ class DockerRuntime : public Runtime {
     }
   }
 
+  bool has_ended(const std::string& exec_id) const {
+    const auto state = client_.call("GET", "/exec/" + exec_id + "/json", nullptr, kEndExecTimeoutMs);
+    return state.ok() ? !state->get_bool("Running") && has_begun(*state)
+                      : state.error().code == ErrorCode::kNotFound;
+  }
+
+  void abandon(AbandonedCommand command) {
+    std::unique_lock lock(abandoned_mutex_);
+    abandoned_.push_back(std::move(command));
+    if (abandoned_.size() <= kMostAbandonedCommands) return;
+    std::erase_if(abandoned_, [this](const AbandonedCommand& one) { return has_ended(one.exec_id); });
+    const std::optional<AbandonedCommand> surplus = take_surplus(abandoned_);
+    lock.unlock();
+    if (!surplus) return;
+    log_warning("killing a command of kubectl exec, because too many run without a client",
+                {{"container", surplus->container}});
+    end_exec(surplus->container, surplus->exec_id);
+  }
+
   bool take_turn(const std::string& container) {
     const std::lock_guard lock(mutex_);
     return beginning_.insert(container).second;
@@ -668,6 +694,8 @@ class DockerRuntime : public Runtime {
   std::string pause_image_;  // its id, because its name may come to mean another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_
   std::set<std::string> beginning_;  // containers in which a client's command begins; guarded by mutex_
+  std::mutex abandoned_mutex_;
+  std::vector<AbandonedCommand> abandoned_;  // guarded by abandoned_mutex_
 };
 
 }  // namespace
