@@ -25,6 +25,9 @@ constexpr std::array<std::string_view, 1> kOverWebSocket = {"SPDY/3.1+portforwar
 constexpr std::size_t kMostSentBytes = 256 * 1024;     // of the client, that wait for this thread
 constexpr std::size_t kMostUnsentBytes = 1024 * 1024;  // to all programs in the pod
 constexpr std::size_t kMostConnections = 256;          // of one client
+// When the node has so many, each client can still have a few.
+constexpr std::size_t kMostNodeConnections = 1024, kLeastConnections = 8;
+constexpr std::size_t kMostIdBytes = 64;
 constexpr int kGoneCheckMs = 1'000;
 
 }  // namespace
@@ -79,6 +82,10 @@ void PortForward::end(Connection& connection, const std::string& error) {
   send(std::move(last));
 }
 
+bool PortForward::may_add_connection() const {
+  return connections_.size() < (*of_node_ < kMostNodeConnections ? kMostConnections : kLeastConnections);
+}
+
 void PortForward::open_stream(const spdy::Event& event, const Connect& connect) {
   const std::string_view type = http::find_header(event.headers, "streamtype");
   const auto port = parse_int64(http::find_header(event.headers, "port"));
@@ -89,15 +96,16 @@ void PortForward::open_stream(const spdy::Event& event, const Connect& connect) 
   auto found = std::find_if(connections_.begin(), connections_.end(),
                             [&](const Connection& connection) { return connection.id == id; });
   const bool is_new = found == connections_.end();
-  if ((!is_data && type != "error") || !port || *port < 1 || *port > 65535 ||
-      (is_new && connections_.size() >= kMostConnections) ||
-      (!is_new && (is_data ? found->data : found->error) != 0)) {
+  if ((!is_data && type != "error") || !port || *port < 1 || *port > 65535 || id.size() > kMostIdBytes ||
+      (is_new && !may_add_connection()) || (!is_new && (is_data ? found->data : found->error) != 0)) {
     send(spdy::reset_frame(event.stream));
     return;
   }
   if (is_new) {
     connections_.emplace_back().id = id;
     found = std::prev(connections_.end());
+    ++*of_node_;
+    found->counted.reset(of_node_);
   }
   (is_data ? found->data : found->error) = event.stream;
   found->port = static_cast<std::uint16_t>(*port);
@@ -193,19 +201,23 @@ void PortForward::wait() {
     if ((waits[i].revents & (POLLIN | POLLHUP | POLLERR)) != 0) read_from_pod(connections_[i]);
 }
 
-void PortForward::run(const Connect& connect) {
+void PortForward::run(const Connect& connect, std::atomic<std::size_t>& of_node) {
+  of_node_ = &of_node;
   http::allow_pauses(*exchange_, http::kLongestPauseMs);
   http::upgrade(*exchange_, headers_, [sent = sent_](std::string_view bytes) { return sent->push(bytes); });
   while (!client_->token().stop_requested()) {
     std::size_t unsent_bytes = 0;
     for (Connection& connection : connections_) {
       if (connection.socket) write_to_pod(connection);
+      // Otherwise each connection would keep the memory of its largest burst.
+      if (connection.unsent.capacity() > 4 * connection.unsent.size()) connection.unsent.shrink_to_fit();
       unsent_bytes += connection.unsent.size();
     }
     std::erase_if(connections_, [](const Connection& connection) { return connection.over; });
     if (unsent_bytes < kMostUnsentBytes) read(connect);
     if (!client_->token().stop_requested()) wait();
   }
+  connections_.clear();
   exchange_->end();
 }
 

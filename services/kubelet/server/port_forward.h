@@ -1,6 +1,7 @@
 // One `kubectl port-forward`: any number of connections to programs in a pod, over the one of its client.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -23,10 +24,14 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
   // kInvalidArgument, kPermissionDenied: the client asks for no protocol that is supported here.
   static Result<std::shared_ptr<PortForward>> make(std::shared_ptr<http::Exchange> exchange);
   // Answers 101, and passes bytes until the client leaves. In a thread of its own.
-  void run(const Connect& connect);
+  // `of_node` counts the connections of all sessions.
+  void run(const Connect& connect, std::atomic<std::size_t>& of_node);
   void leave();  // any thread
 
  private:
+  struct CountDown {
+    void operator()(std::atomic<std::size_t>* count) const { --*count; }
+  };
   // The client opens two streams for each connection, and gives both the same id.
   struct Connection {
     std::string id;
@@ -36,6 +41,7 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
     std::string unsent;         // to the pod
     bool client_ended = false;  // it sends no more
     bool over = false;
+    std::unique_ptr<std::atomic<std::size_t>, CountDown> counted;
   };
 
   PortForward(std::shared_ptr<http::Exchange> exchange, http::Headers headers, bool over_web_socket,
@@ -48,6 +54,7 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
   void read_from_pod(Connection& connection);
   void write_to_pod(Connection& connection);
   void wait();
+  bool may_add_connection() const;
 
   const std::shared_ptr<http::Exchange> exchange_;
   const std::shared_ptr<http::BlockingStream> client_;
@@ -57,6 +64,7 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
   http::websocket::FrameReader frames_;
   http::spdy::Session session_;
   std::vector<Connection> connections_;
+  std::atomic<std::size_t>* of_node_ = nullptr;
 };
 
 }  // namespace coxswain::kubelet

@@ -180,10 +180,11 @@ class ServerImpl : public KubeletServer {
       if (!any.ok()) return answer_error(*exchange, any.error());
       // Asked again for each connection: when the container has ended, the kernel gives the number of its
       // process to another one, perhaps in the network of the node.
-      session.run([this, ns, pod](std::uint16_t port) -> Result<Descriptor> {
+      const auto connect = [this, ns, pod](std::uint16_t port) -> Result<Descriptor> {
         COX_ASSIGN_OR_RETURN(const ObservedContainer now, find_any_running(ns, pod));
         return connect_inside(static_cast<pid_t>(now.process), port);
-      });
+      };
+      session.run(connect, forwarded_connections_);
     });
   }
 
@@ -278,6 +279,7 @@ class ServerImpl : public KubeletServer {
 
   PodManager& pods_;
   Runtime& runtime_;
+  std::atomic<std::size_t> forwarded_connections_ = 0;
   std::stop_source stop_;
   LogTurns searches_{kSearchesAtOnce};
   StreamThreads streams_;

@@ -18,6 +18,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/pki/pki.h"
 #include "libs/http/client.h"
+#include "libs/http/spdy.h"
 #include "libs/http/tunnel.h"
 #include "services/kubelet/pods/fake_pod_api.h"
 #include "services/kubelet/runtime/fake_runtime.h"
@@ -242,4 +243,46 @@ TEST_CASE("server: a client uses the streams of a command") {
   CHECK(open("/exec/default/db/c?command=cat").response.status == 400);  // it asks for no stream
   CHECK(open("/exec/default/other/c?command=cat&output=1").response.status == 404);
   CHECK(open("/portForward/default/db").response.status == 403);  // another protocol
+}
+
+TEST_CASE("server: port-forward limits the ids and the number of connections") {
+  SharedManualClock clock;
+  FakeRuntime runtime(clock);
+  Served served(runtime);
+  runtime.add_image("app:1");
+  auto pod = std::make_shared<v1::Pod>();
+  api::from_json(
+      *json::parse(R"({"metadata":{"name":"web","namespace":"default","uid":"uid-2"},)"
+                   R"("spec":{"containers":[{"name":"c","image":"app:1","command":["sleep","1000"]}]}})"),
+      *pod);
+  served.pods.set_network_ready(true, "");
+  served.pods.set_pod(pod);
+  for (int i = 0; i < 6'000 && served.cluster.status("uid-2").phase != "Running"; ++i) ::usleep(5'000);
+  std::vector<std::unique_ptr<http::Tunnel>> sessions;
+  // Asks for 300 connections in a new session, and returns how many are accepted.
+  const auto accepted = [&](const std::string& id) {
+    http::ClientRequest request = get("/portForward/default/web");
+    request.headers = {{"Connection", "Upgrade"},
+                       {"Upgrade", "SPDY/3.1"},
+                       {"X-Stream-Protocol-Version", "portforward.k8s.io"}};
+    sessions.push_back(
+        http::open_tunnel(served.options_of(kApiServer, "system:masters"), request).value().tunnel);
+    REQUIRE(sessions.back() != nullptr);
+    http::spdy::Session client;
+    std::string unsent, answer;
+    for (unsigned stream = 1; stream < 600; stream += 2)
+      unsent += client.request_stream(
+          stream, {{"streamtype", "error"}, {"port", "80"}, {"requestid", id + std::to_string(stream)}});
+    while (!unsent.empty()) unsent.erase(0, sessions.back()->write(unsent).value());
+    const auto is_reset = [&](unsigned stream) {
+      return answer.find(http::spdy::reset_frame(stream)) != std::string::npos;
+    };
+    while (!is_reset(599) && sessions.back()->read(answer) != http::Tunnel::Outcome::kEnd) ::usleep(100);
+    int count = 0;
+    for (unsigned stream = 1; stream < 600; stream += 2) count += !is_reset(stream);
+    return count;
+  };
+  CHECK(accepted(std::string(64, 'x')) == 0);
+  for (int session = 0; session < 4; ++session) CHECK(accepted("") == 256);
+  CHECK(accepted("") == 8);
 }
