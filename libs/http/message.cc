@@ -63,4 +63,10 @@ Chunk Chunk::of(std::string text) {
   return {std::move(owner), bytes};
 }
 
+bool is_true(std::string_view value) { return value != "0" && !iequals(value, "false"); }
+
+bool query_bool(const Request& request, std::string_view key) {
+  return request.has_query(key) && is_true(request.query_value(key));
+}
+
 }  // namespace coxswain::http

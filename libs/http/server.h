@@ -46,6 +46,11 @@ struct Request {
   bool has_query(std::string_view key) const;
 };
 
+// Reads a boolean parameter as Kubernetes does: every value is true except "0" and "false", in any case.
+// Python's client sends "True" and "False", and a bare `?watch` has an empty value.
+bool is_true(std::string_view value);
+bool query_bool(const Request& request, std::string_view key);  // false if the parameter is absent
+
 // A piece of an answer: owned by `owner`, valid as long as it lives. Stored bytes go to the socket
 // without a copy.
 struct Chunk {

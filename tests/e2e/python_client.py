@@ -6,7 +6,7 @@ Run by flows/g_clients.py with KUBECONFIG and IMAGE set; uses the distribution's
 import os
 import threading
 
-from kubernetes import client, config, dynamic, utils, watch
+from kubernetes import client, config, dynamic, stream, utils, watch
 
 NS = "python-client"
 IMAGE = os.environ["IMAGE"]
@@ -72,7 +72,11 @@ def workload(core, apps):
     expect(scaled.spec.replicas == 2, "the scale subresource")
     pod = core.list_namespaced_pod(NS, label_selector="app=web").items[0]
     expect(pod.spec.containers[0].resources.limits is None, "resources is always there")
-    core.read_namespaced_pod_log(ready[0], NS)
+    core.read_namespaced_pod_log(ready[0], NS, previous=False)
+    refused(400, "BadRequest", lambda: core.read_namespaced_pod_log(ready[0], NS, previous=True))
+    said = stream.stream(client.CoreV1Api().connect_get_namespaced_pod_exec, ready[0], NS, command=["echo", "hello"],
+                         stdin=False, stdout=True, stderr=True, tty=False)
+    expect(said == "hello\n", f"a command in the pod: {said!r}")
     service = core.create_namespaced_service(NS, {"metadata": {"name": "web"}, "spec": {
         "type": "NodePort", "selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": 8080}]}})
     expect(service.spec.ports[0].node_port and service.status.load_balancer is not None, "a NodePort Service")

@@ -36,7 +36,7 @@ json::Value options_in_query(const schema::Type& type, const Call& call) {
     if (field == nullptr || !is_option(*field)) continue;
     if (field->kind == schema::Kind::kBool) {
       // Any of several values may take effect, so one that is true is shown.
-      if (value != "false" && value != "0") out.set(key, true);
+      if (http::is_true(value)) out.set(key, true);
     } else if (field->container != schema::Container::kList) {
       if (out.find(key) == nullptr) out.set(key, utf8_repaired(value));
     } else if (field->kind == schema::Kind::kString) {

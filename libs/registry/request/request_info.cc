@@ -64,12 +64,6 @@ bool is_subresource_of_namespaces(const Catalogue& catalogue, std::string_view n
 
 }  // namespace
 
-bool query_bool(const http::Request& request, std::string_view key) {
-  if (!request.has_query(key)) return false;
-  const std::string_view value = request.query_value(key);
-  return value != "false"sv && value != "0"sv;
-}
-
 RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& request) {
   RequestInfo info;
   std::vector<std::string> parts;

@@ -27,7 +27,4 @@ struct RequestInfo {
 // `is_resource` is false for anything else, malformed escapes included.
 RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& request);
 
-// "true", "1", "" -> true (a bare `?watch`), as Kubernetes reads booleans in queries.
-bool query_bool(const http::Request& request, std::string_view key);
-
 }  // namespace coxswain::registry

@@ -22,3 +22,11 @@ TEST_CASE("the catalogue of the request says what is a subresource of a namespac
   CHECK(of_list.ns == "a");
   CHECK(of_list.name.empty());
 }
+
+TEST_CASE("booleans in a query are read as Kubernetes reads them") {
+  const auto verb = [](const std::string& query) {
+    return parse_request_info(*Catalogue::built_in(), make_request("GET", "/api/v1/pods?" + query)).verb;
+  };
+  for (const char* query : {"watch", "watch=1", "watch=true", "watch=True"}) CHECK(verb(query) == "watch");
+  for (const char* query : {"", "watch=0", "watch=false", "watch=False"}) CHECK(verb(query) == "list");
+}

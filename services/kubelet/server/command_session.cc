@@ -20,11 +20,8 @@ constexpr std::int64_t kOpenMs = 30'000;            // for the client's streams
 }  // namespace
 
 Result<ProcessStreams::Wanted> parse_wanted_streams(const http::Request& request) {
-  const auto flag = [&](const char* name) {
-    const std::string_view value = request.query_value(name);
-    return value == "1" || value == "true";
-  };
-  ProcessStreams::Wanted out{flag("input"), flag("output"), flag("error"), flag("tty")};
+  ProcessStreams::Wanted out{query_bool(request, "input"), query_bool(request, "output"),
+                             query_bool(request, "error"), query_bool(request, "tty")};
   out.errors = out.errors && !out.terminal;
   if (!out.input && !out.output && !out.errors)
     return make_error(ErrorCode::kInvalidArgument, "you must specify at least 1 of stdin, stdout, stderr");

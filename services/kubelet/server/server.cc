@@ -300,13 +300,9 @@ Result<std::int64_t> number(const http::Request& request, const char* name) {
 
 Result<LogQuery> parse_log_query(const http::Request& request, std::int64_t now_unix_ms) {
   LogQuery out;
-  const auto flag = [&](const char* name) {
-    const auto v = request.query_value(name);
-    return v == "true" || v == "1";
-  };
-  out.options.follow = flag("follow");
-  out.options.timestamps = flag("timestamps");
-  out.previous = flag("previous");
+  out.options.follow = query_bool(request, "follow");
+  out.options.timestamps = query_bool(request, "timestamps");
+  out.previous = query_bool(request, "previous");
   if (request.has_query("tailLines")) {
     COX_ASSIGN_OR_RETURN(out.options.tail, number(request, "tailLines"));
   }

@@ -27,6 +27,7 @@ def test_a_command_in_a_container(c):
     c.wait_ready(NS, None, 1)
     done = c.kubectl("exec", "web", "-c", "web", *N, "--", "sh", "-c", "echo out; echo err >&2; exit 3", ok=False)
     check(done.returncode == 3 and done.stdout == "out\n" and "err\n" in done.stderr, f"streams and exit code: {done}")
+    check(c.kubectl("exec", "web", "-c", "web", *N, "--", "echo", "true") == "true\n", "arguments arrive unchanged")
     large = "x" * 3_000_000 + "\n"
     check(c.kubectl("exec", "-i", "web", "-c", "web", *N, "--", "cat", stdin=large) == large, "all input comes back")
     check(c.kubectl("exec", "-i", "web", "-c", "web", *N, "--", "wc", "-c", stdin="12345").strip() == "5", "the program reads the end")
