@@ -41,6 +41,11 @@ function(coxswain_precompile target)
   endif()
 endfunction()
 
+# For the folder of a program that mostly waits or runs briefly: its own code is optimised less, which saves a quarter of the compile time.
+macro(coxswain_optimise_less)
+  add_compile_options($<$<CONFIG:Release>:-O1>)
+endmacro()
+
 function(coxswain_library name)
   cmake_parse_arguments(ARG "" "" "SRCS;DEPS;PRIVATE_DEPS" ${ARGN})
   add_library(cox_${name} STATIC ${ARG_SRCS})
@@ -109,8 +114,6 @@ function(coxswain_test name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} cox_test_main Threads::Threads)
   coxswain_precompile(${name} cox_test_main)
-  # Most of what the compiler does for a test is to optimise its checks.
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
   add_test(NAME ${name} COMMAND ${ARG_WRAPPER} $<TARGET_FILE:${name}> ${ARG_ARGS} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   if(NOT ARG_TIMEOUT)
@@ -155,6 +158,7 @@ if(COXSWAIN_TESTS)
   add_library(cox_test_main STATIC ${PROJECT_SOURCE_DIR}/cmake/test_main.cc ${PROJECT_SOURCE_DIR}/cmake/precompiled_test.cc)
   target_include_directories(cox_test_main PRIVATE ${PROJECT_SOURCE_DIR})
   target_precompile_headers(cox_test_main PRIVATE <cmake/precompiled_test.h>)
-  set_source_files_properties(${PROJECT_SOURCE_DIR}/cmake/test_main.cc PROPERTIES
-    COMPILE_OPTIONS $<$<CONFIG:Release>:-O1> SKIP_PRECOMPILE_HEADERS ON)
+  set_source_files_properties(${PROJECT_SOURCE_DIR}/cmake/test_main.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  # Optimising the checks of a test would double its compile time. The libraries under test are still optimised.
+  target_compile_options(cox_test_main PUBLIC $<$<CONFIG:Release>:-O0>)
 endif()

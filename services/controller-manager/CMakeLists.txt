@@ -1,3 +1,4 @@
+coxswain_optimise_less()
 coxswain_list(controllers controllers/*.cc)
 file(GLOB controllers_tests CONFIGURE_DEPENDS *_test.cc controllers/*_test.cc)
 coxswain_library(controller_manager SRCS controllers.cc ${controllers} DEPS cox_controllers cox_pki PRIVATE_DEPS cox_files)

@@ -1,4 +1,5 @@
 add_subdirectory(${PROJECT_SOURCE_DIR}/docker/pause ${PROJECT_BINARY_DIR}/docker/pause)
+coxswain_optimise_less()
 
 # Decisions without I/O.
 coxswain_folder(kubelet_core core TEST kubelet_core_test

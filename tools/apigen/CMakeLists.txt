@@ -1,3 +1,4 @@
+coxswain_optimise_less()
 add_library(apigen_load STATIC load.cc)
 target_include_directories(apigen_load PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(apigen_load PUBLIC cox_json cox_base PRIVATE yaml-cpp)

@@ -160,7 +160,7 @@ class TypesWriter {
     const std::string head =
         "// Generated from api/openapi.yaml by tools/apigen. Do not edit.\n#include \"api/types/" + stem +
         ".h\"\n#include \"libs/api/types/codec_runtime.h\"\n\nnamespace coxswain::api::" + ns + " {\n\n";
-    const int parts = stem == "core_v1" ? 4 : 1;
+    const int parts = stem == "core_v1" ? 9 : stem == "resource_v1" ? 2 : 1;
     for (int part = 0; part < parts; ++part) {
       std::string body = head;
       for (std::size_t i = 0; i < order.size(); ++i) {

@@ -3,8 +3,9 @@ set(APIGEN_OUTPUT ${PROJECT_BINARY_DIR}/generated)
 set(APIGEN_GROUPS
   admission_v1 admissionregistration_v1 apidiscovery_v2 apiextensions_v1 apiregistration_v1 apps_v1
   authentication_v1 authorization_v1 autoscaling_v1 autoscaling_v2 batch_v1 certificates_v1
-  coordination_v1 core_v1 core_v1_1 core_v1_2 core_v1_3 discovery_v1 events_v1 flowcontrol_v1 meta_v1
-  metrics_v1beta1 networking_v1 node_v1 policy_v1 rbac_v1 resource_v1 scheduling_v1 storage_v1)
+  coordination_v1 core_v1 core_v1_1 core_v1_2 core_v1_3 core_v1_4 core_v1_5 core_v1_6 core_v1_7 core_v1_8
+  discovery_v1 events_v1 flowcontrol_v1 meta_v1
+  metrics_v1beta1 networking_v1 node_v1 policy_v1 rbac_v1 resource_v1 resource_v1_1 scheduling_v1 storage_v1)
 set(APIGEN_SOURCES)
 set(APIGEN_HEADERS)  # Ninja must know them, so that what includes them is compiled after they have changed.
 foreach(group IN LISTS APIGEN_GROUPS)
