@@ -3,7 +3,7 @@ set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 REQUIRED)          # headers only: Asio, Beast
 find_package(OpenSSL 3.0 REQUIRED)
-find_package(RocksDB CONFIG REQUIRED)      # RocksDB::rocksdb-shared
+find_package(RocksDB CONFIG REQUIRED)      # cox_rocksdb, below
 find_package(yaml-cpp REQUIRED)            # yaml-cpp
 find_package(fmt REQUIRED)                 # fmt::fmt
 find_package(CURL REQUIRED)                # CURL::libcurl
@@ -15,3 +15,9 @@ pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)    # PkgConfig::N
 pkg_check_modules(LIBYAML REQUIRED IMPORTED_TARGET yaml-0.1)    # PkgConfig::LIBYAML
 pkg_check_modules(RE2 REQUIRED re2)        # RE2_LINK_LIBRARIES; its -pthread would not fit the precompiled headers
 find_package(spdlog REQUIRED)              # spdlog::spdlog (compiled library)
+
+# RocksDB is linked statically, without the parts that we do not use (decision 0040). Its own target would add gflags.
+add_library(cox_rocksdb INTERFACE)
+get_target_property(rocksdb_archive RocksDB::rocksdb LOCATION)
+target_link_libraries(cox_rocksdb INTERFACE ${rocksdb_archive} snappy lz4 zstd bz2 ZLIB::ZLIB)
+target_link_options(cox_rocksdb INTERFACE LINKER:--exclude-libs=librocksdb.a,--gc-sections)

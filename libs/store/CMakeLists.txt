@@ -35,7 +35,7 @@ coxswain_library(store
        replica/admin.cc membership/identity.cc replica/replica.cc replica/reads.cc membership/replace.cc
        replica/room.cc replica/room_care.cc replica/room_keeper.cc
   DEPS cox_store_member cox_store_peer cox_base
-  PRIVATE_DEPS cox_files RocksDB::rocksdb-shared)
+  PRIVATE_DEPS cox_files cox_rocksdb)
 
 # In an external etcd.
 coxswain_library(store_etcd
@@ -57,7 +57,7 @@ coxswain_library(store_testing
   SRCS model/model_store.cc conformance/etcd_server.cc conformance/group_store.cc conformance/stores.cc
        env/fault_files.cc
   DEPS cox_store cox_store_etcd cox_store_faults cox_store_peer cox_pki
-  PRIVATE_DEPS RocksDB::rocksdb-shared)
+  PRIVATE_DEPS cox_rocksdb)
 
 coxswain_test(store_unit_test SRCS mvcc/checks_test.cc mvcc/history_test.cc mvcc/index_test.cc mvcc/scrub_test.cc
   mvcc/sessions_test.cc membership/copy_check_test.cc membership/group_history_test.cc member/incarnation_test.cc membership/levels_test.cc membership/members_test.cc member/old_versions_test.cc member/upkeep_test.cc member/proposals_test.cc replica/room_test.cc membership/starts_test.cc
@@ -82,7 +82,7 @@ coxswain_test(store_etcd_test SRCS etcd/etcd_store_test.cc etcd/etcd_faults_test
   TIMEOUT 300 WRAPPER ${PROJECT_SOURCE_DIR}/tests/with-etcd)
 coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc engine/compaction_test.cc
   engine/engine_test.cc replica/local_test.cc
-  DEPS cox_store_testing RocksDB::rocksdb-shared TIMEOUT 300)
+  DEPS cox_store_testing cox_rocksdb TIMEOUT 300)
 
 coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc membership/replace_test.cc
   DEPS cox_files cox_store_restore cox_store_testing)
