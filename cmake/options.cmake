@@ -26,7 +26,7 @@ if(COXSWAIN_CCACHE)
   set(CMAKE_C_COMPILER_LAUNCHER ${COXSWAIN_CCACHE})
 endif()
 
-add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer)
+add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer -fno-plt)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-maybe-uninitialized)  # GCC 12 is wrong about std::optional at -O2
   if(COXSWAIN_UNITS)

@@ -116,19 +116,15 @@ class SchemaWriter {
   void write_type(std::size_t index) {
     const Schema& schema = catalogue_.schemas[index];
     const std::string id = std::to_string(index);
-    std::vector<std::size_t> order(schema.fields.size());
-    for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
-    std::sort(order.begin(), order.end(),
-              [&](std::size_t a, std::size_t b) { return schema.fields[a].name < schema.fields[b].name; });
     if (!schema.fields.empty()) {
       fields_ += "constinit const Field kFields" + id + "[] = {\n";
       for (const Field& field : schema.fields) write_field(field);
-      fields_ += "};\nconstexpr std::uint16_t kByName" + id + "[] = {";
-      for (const std::size_t i : order) fields_ += std::to_string(i) + ", ";
+      fields_ += "};\nconstexpr std::uint8_t kTags" + id + "[] = {";
+      for (const Field& field : schema.fields) fields_ += "field_tag(" + quote(field.name) + "), ";
       fields_ += "};\n";
     }
     types_ += "  {.name = " + quote(schema.name) + ", .description = " + quote(schema.description);
-    if (!schema.fields.empty()) types_ += ", .fields = kFields" + id + ", .by_name = kByName" + id;
+    if (!schema.fields.empty()) types_ += ", .fields = kFields" + id + ", .tags = kTags" + id;
     if (schema.map_atomic) types_ += ", .map_atomic = true";
     types_ += "},\n";
   }

@@ -9,12 +9,10 @@ namespace {
 
 // {name, value, labels{}, list[name] merge, prims merge, atomic, inner retainKeys}
 const schema::Type* thing() {
-  static constexpr std::uint16_t kItemOrder[] = {0, 1, 2};
   static schema::Field item_fields[3];
-  static schema::Type item{"Item", "", item_fields, kItemOrder, false};
+  static schema::Type item{"Item", "", item_fields};
   static schema::Field fields[6];
-  static constexpr std::uint16_t kOrder[] = {0, 1, 2, 3, 4, 5};
-  static schema::Type type{"Thing", "", fields, kOrder, false};
+  static schema::Type type{"Thing", "", fields};
   static const bool once = [] {
     item_fields[0].name = "name";
     item_fields[1].name = "nested";

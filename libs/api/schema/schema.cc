@@ -6,13 +6,10 @@ namespace coxswain::api::schema {
 
 const Field* Type::find(std::string_view json_name) const {
   if (json_name.empty()) return nullptr;
-  // Every write looks up each of its members several times. The search compares only first letters, which
-  // needs no calls, and few fields have the same one.
-  const char letter = json_name.front();
-  auto at = std::partition_point(by_name.begin(), by_name.end(),
-                                 [&](std::uint16_t i) { return fields[i].name.front() < letter; });
-  for (; at != by_name.end() && fields[*at].name.front() == letter; ++at) {
-    if (fields[*at].name == json_name) return &fields[*at];
+  // Every write looks up each of its members several times. All tags of a type fit into one cache line.
+  const std::uint8_t tag = field_tag(json_name);
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    if ((tags.empty() || tags[i] == tag) && fields[i].name == json_name) return &fields[i];
   }
   return nullptr;
 }

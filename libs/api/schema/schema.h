@@ -66,14 +66,20 @@ struct Field {
   std::string_view feature_gate;  // fields behind a gate that is not GA; empty: none
 };
 
+// A hash of a field's name, which must not be empty.
+constexpr std::uint8_t field_tag(std::string_view name) {
+  return static_cast<std::uint8_t>(name.size() * 29 + name.front() * 7u + name.back());
+}
+
 struct Type {
   std::string_view name;  // OpenAPI definition name, "io.k8s.api.core.v1.PodSpec"
   std::string_view description;
-  std::span<const Field> fields;           // in declaration order
-  std::span<const std::uint16_t> by_name;  // indexes into `fields`, sorted by name
+  std::span<const Field> fields;  // in declaration order
+  // The tag of each of `fields`, so that find() need not read them. Small types may leave it out.
+  std::span<const std::uint8_t> tags;
   bool map_atomic = false;
 
-  const Field* find(std::string_view json_name) const;  // binary search; nullptr: no such field
+  const Field* find(std::string_view json_name) const;  // nullptr: no such field
 };
 
 struct PrinterColumn {

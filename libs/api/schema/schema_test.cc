@@ -45,7 +45,7 @@ TEST_CASE("types are sorted by name, found by it, and index their own fields") {
     INFO(type.name);
     if (i > 0) CHECK(types[i - 1]->name < type.name);
     CHECK(find_type(type.name) == &type);
-    REQUIRE(type.by_name.size() == type.fields.size());
+    REQUIRE(type.tags.size() == type.fields.size());
     for (const Field& field : type.fields) CHECK(type.find(field.name) == &field);
     for (const char* other : {"no such field", "", "\xff"}) CHECK(type.find(other) == nullptr);
   }

@@ -16,15 +16,13 @@ namespace schema = api::schema;
 struct ShirtKind {
   const std::string group = "example.com";
   const std::array<schema::Field, 1> spec_fields{{{.name = "color"}}};
-  const std::array<std::uint16_t, 1> spec_names{0};
-  const schema::Type spec{.name = "com.example.v1.ShirtSpec", .fields = spec_fields, .by_name = spec_names};
+  const schema::Type spec{.name = "com.example.v1.ShirtSpec", .fields = spec_fields};
   const std::array<schema::Field, 2> fields{
       {{.name = "metadata",
         .kind = schema::Kind::kStruct,
         .type = schema::find_type("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")},
        {.name = "spec", .kind = schema::Kind::kStruct, .type = &spec}}};
-  const std::array<std::uint16_t, 2> names{0, 1};
-  const schema::Type type{.name = "com.example.v1.Shirt", .fields = fields, .by_name = names};
+  const schema::Type type{.name = "com.example.v1.Shirt", .fields = fields};
   const std::array<std::string_view, 5> verbs{"create", "delete", "get", "list", "patch"};
   const schema::Resource resource{.group = group,
                                   .version = "v1",

@@ -66,8 +66,7 @@ api::schema::Type object_type(std::string_view name) {
       {.name = "apiVersion"},
       {.name = "kind"},
       {.name = "metadata", .kind = api::schema::Kind::kStruct, .type = &custom::metadata_type()}};
-  static constexpr std::uint16_t kByName[] = {0, 1, 2};
-  return {.name = name, .fields = fields, .by_name = kByName};
+  return {.name = name, .fields = fields};
 }
 
 // It recommends the best version that is not deprecated, if that one is newer.
