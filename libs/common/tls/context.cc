@@ -19,7 +19,11 @@ Error cannot_use(const char* what, const std::string& path) {
 // much. Every client of Kubernetes has at least one of the groups.
 bool limit_algorithms(SSL_CTX* context) {
   // For TLS 1.2, too, allow only AEAD ciphers (TLS 1.3 has no others) with ephemeral keys.
-  return SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20") == 1 &&
+  // AES-128 comes first, as in Kubernetes, because it is faster. Clients without AES hardware get ChaCha20.
+  SSL_CTX_set_options(context, SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_PRIORITIZE_CHACHA);
+  return SSL_CTX_set_ciphersuites(
+             context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256") == 1 &&
+         SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20") == 1 &&
          SSL_CTX_set1_groups_list(context, "X25519:P-256") == 1;
 }
 
