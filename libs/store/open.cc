@@ -140,11 +140,13 @@ Result<void> check_is_no_member(Env& env, const std::string& dir) {
 // The only voter becomes the leader at once. But its directory may be an old copy from the time when it was
 // the only member, or it may have lost its disk. Then the other members connect to it within moments, and it
 // stops. It must not serve until they have had time for that: it would answer with old data, and acknowledge
-// writes that are then lost.
-void listen_for_others(const Store& store, std::int64_t patience_ms) {
+// writes that are then lost. That time begins only when the transport accepts their connections.
+void listen_for_others(const Store& store, const TlsTransport& transport, std::int64_t patience_ms) {
   constexpr std::int64_t kStepMs = 10;
-  for (std::int64_t ms = 0; ms < patience_ms && store.stats().serving; ms += kStepMs)
+  for (std::int64_t open_ms = 0; open_ms < patience_ms && store.stats().serving;) {
     std::this_thread::sleep_for(std::chrono::milliseconds(kStepMs));
+    open_ms = transport.checks_for_copy() ? 0 : open_ms + kStepMs;
+  }
 }
 
 // Finds out which member this is, before anything else is written.
@@ -428,7 +430,8 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
     if (founder.id != identity.member) replica.founders.insert(founder.id);
   replica.founding_ms = options.founding_timeout_ms;
   replica.on_event = options.local.on_event;
-  replica.on_members = [peers = transport.get()](const std::vector<MemberRecord>& records) {
+  TlsTransport* const peers = transport.get();
+  replica.on_members = [peers](const std::vector<MemberRecord>& records) {
     peers->set_peers(addresses(records));
   };
   replica.on_removed = options.on_removed;
@@ -440,7 +443,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   auto store = open_and_trim(std::move(replica));
   if (!store.ok()) return with_way_out(std::move(store).error(), options);
   note_accepted(env, options.local.dir, *starts);
-  listen_for_others(**store, kListeningTimeouts * options.election_timeout_ms);
+  listen_for_others(**store, *peers, kListeningTimeouts * options.election_timeout_ms);
   return store;
 }
 

@@ -71,6 +71,25 @@ def test_an_image_of_the_only_voter(one, two, three):
         equal(count(member, "new-"), 20, "everything that was acknowledged")
 
 
+@with_members(1, 2, 3)
+def test_a_copy_of_the_only_voter_from_before_its_address_changed(one, two, three):
+    """It refuses connections while it looks for its original at the old address, so the others cannot stop it yet."""
+    one.flags[-1] = f"1=127.0.0.1:{free_port()}"
+    launch(one)
+    one.stop()
+    copy_of(one, "backup")
+    one.flags[-1] = f"1={one.peer}"
+    launch(one)
+    add(one, two, three)
+    promote(one, two, three)
+    put_maps(two, "new", 20)
+    one.stop(signal.SIGKILL)
+    put_back(one, "backup")
+    one.launch()
+    wait_until("the copy is ready or refused", 60, lambda: one.well() or "an old copy" in one.log.read_text())
+    serves_nothing(one)
+
+
 @with_members(1, 2)
 def test_a_copy_from_before_the_group(one, two):
     flags, one.flags = one.flags, []

@@ -62,9 +62,13 @@ class TlsTransportImpl : public TlsTransport {
       receiver_ = &receiver;
     }
     if (!thread_.joinable()) thread_ = std::thread([this] { accept_all(); });
-    if (options_.own_patience_ms == 0 || !begin("", [this](Work& work) { check_copy(work.held); })) speak();
+    ++copy_checks_;
+    if (options_.own_patience_ms != 0 && begin("", [this](Work& work) { check_copy(work.held); })) return {};
+    speak();
+    --copy_checks_;
     return {};
   }
+  bool checks_for_copy() const override { return copy_checks_ > 0; }
   void stop() override;
   void set_peers(const std::map<MemberId, PeerAddress>& peers) override;
 
@@ -133,7 +137,8 @@ class TlsTransportImpl : public TlsTransport {
   std::unique_ptr<Door> door_;
   std::map<MemberId, PeerAddress> wanted_;
 
-  std::mutex mutex_;  // guards the rest
+  std::atomic<int> copy_checks_ = 0;  // the number that are running
+  std::mutex mutex_;                  // guards the rest
   Receiver* receiver_ = nullptr;
   bool stopping_ = false;
   bool speaks_ = false;
@@ -323,6 +328,7 @@ void TlsTransportImpl::check_copy(Held& held) {
   while (ask_next(check, places, held))
     if (std::string why = check.why_not(); why != told) options_.on_silence(told = std::move(why));
   if (check.takes_part()) speak();
+  --copy_checks_;
 }
 
 // The silence at an earlier address may only have meant that this machine had no network yet. So a member
@@ -337,7 +343,9 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
   for (const auto& [text, at] : places) questions.push_back({text, options_.own_patience_ms / 4});
   CopyCheck check(options_.life, std::move(questions));
   Held held;
+  ++copy_checks_;
   while (ask_next(check, places, held)) continue;
+  --copy_checks_;
   lock.lock();
   if (stopping_) return make_error(ErrorCode::kUnavailable, "this member stops");
   if (original_.empty() && check.takes_part()) {
