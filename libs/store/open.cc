@@ -159,8 +159,10 @@ Result<Identity> settle_identity(Env& env, const GroupStoreOptions& options) {
   COX_ASSIGN_OR_RETURN(Identity identity, plan_identity(options, system_random().next() | 1));
   // A single member gets a random cluster id. No other member has to derive the same id, and a later group at
   // this address, such as a restored one, gets a different id.
-  if (!options.join && options.members.size() == 1 && options.cluster_id.empty())
-    identity.cluster = make_uuid(system_random());
+  if (!options.join && options.members.size() == 1 && options.cluster_id.empty()) {
+    COX_ASSIGN_OR_RETURN(const std::string store_id, read_store_id(env, options.local.dir));
+    identity.cluster = cluster_id_of_store(store_id, make_uuid(system_random()));
+  }
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(options.local.dir));
   const bool alone_before = std::find(names.begin(), names.end(), "FORMAT") != names.end();
   if (alone_before && (options.join || options.members.size() != 1 || options.member_id != 1)) {

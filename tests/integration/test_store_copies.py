@@ -94,13 +94,14 @@ def test_a_copy_of_the_only_voter_from_before_its_address_changed(one, two, thre
 def test_a_copy_from_before_the_group(one, two):
     flags, one.flags = one.flags, []
     launch(one)
-    put_maps(one, "old", 5)
+    put_maps(one, "old", 80)
     one.stop()
     copy_of(one, "backup")
     one.flags = flags
     launch(one)
     add(one, two)
     promote(one, two)
+    equal(two.call("DELETE", MAPS).status, 200, "the group gets fewer objects than the copy has")
     put_maps(two, "new", 20)
     one.stop(signal.SIGKILL)
     put_back(one, "backup")

@@ -81,8 +81,11 @@ Hello make_hello(const PeerOptions& options, raft::MemberId to, Purpose purpose,
 Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
   // The caller may look for another member: one that has replaced this one has another id.
   const bool same_id = hello.cluster == options.cluster;
+  // A copy from before the caller's group is older than that group, however many objects each of them has.
+  const bool is_earlier_copy = !same_id && began_with_same_store(options.cluster, hello.cluster);
+  const std::uint64_t objects = is_earlier_copy ? 0 : hello.objects;  // see has_less()
   if (is_settled(hello.history) && (!same_id || histories_differ(options.history(), hello.history)))
-    options.on_claim(hello.from, hello.objects, same_id);
+    options.on_claim(hello.from, objects, same_id);
   if (!same_id && options.has_left(hello.cluster, hello.history)) {
     return make_error(kRemovedMember,
                       "it belongs to cluster " + hello.cluster + ", which was given up: member " +
@@ -102,7 +105,7 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
               "one: delete the data of the other one, then coxctl store member add. Only if none does, "
               "because members were restored with different ids: restore all with the same --cluster-id");
     }
-    const bool has_data = is_settled(own) && !options.yields(hello.objects);
+    const bool has_data = is_settled(own) && !options.yields(objects);
     return make_error(
         has_data ? kOtherHistory : ErrorCode::kPermissionDenied,
         "it belongs to cluster " + hello.cluster + ", this is a member of cluster " + options.cluster +

@@ -94,6 +94,12 @@ Result<void> upgrade_log(Env& env, const std::string& root, std::size_t segment_
   return write_format(env, root);
 }
 
+constexpr std::size_t kHalfUuid = 18;
+
+bool is_uuid(const std::string& id) {
+  return id.size() == 2 * kHalfUuid && id.find_first_not_of("0123456789abcdef-") == std::string::npos;
+}
+
 }  // namespace
 
 std::string lock_beside(const std::string& dir) {
@@ -150,7 +156,7 @@ Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife&
 }
 
 Result<void> check_log_is_own(Env& env, const std::string& dir) {
-  COX_ASSIGN_OR_RETURN(const std::string own, read_note(env, dir, "ID"));
+  COX_ASSIGN_OR_RETURN(const std::string own, read_store_id(env, dir));
   if (own.empty()) return {};
   const std::string log = log_dir(dir);
   COX_ASSIGN_OR_RETURN(const std::string there, read_note(env, log, "ID"));
@@ -168,12 +174,24 @@ Result<void> check_log_is_own(Env& env, const std::string& dir) {
 
 // The log gets the id first, because a store with an id refuses a log without one.
 Result<void> tie_log_to_store(Env& env, const std::string& dir) {
-  COX_ASSIGN_OR_RETURN(const std::string own, read_note(env, dir, "ID"));
+  COX_ASSIGN_OR_RETURN(const std::string own, read_store_id(env, dir));
   if (!own.empty()) return {};
   COX_ASSIGN_OR_RETURN(const std::string there, read_note(env, log_dir(dir), "ID"));
   const std::string id = there.empty() ? make_uuid(system_random()) : there;
   COX_RETURN_IF_ERROR(write_note(env, log_dir(dir), "ID", id));
   return write_note(env, dir, "ID", id);
+}
+
+Result<std::string> read_store_id(Env& env, const std::string& dir) { return read_note(env, dir, "ID"); }
+
+std::string cluster_id_of_store(const std::string& store_id, std::string random_uuid) {
+  if (is_uuid(store_id)) random_uuid.replace(0, kHalfUuid, store_id, 0, kHalfUuid);
+  return random_uuid;
+}
+
+bool began_with_same_store(const std::string& cluster, const std::string& other_cluster) {
+  return is_uuid(cluster) && is_uuid(other_cluster) &&
+         other_cluster.starts_with(cluster.substr(0, kHalfUuid));
 }
 
 Result<void> note_restored_group(Env& env, const std::string& dir) {

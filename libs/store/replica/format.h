@@ -42,6 +42,12 @@ Result<void> check_log_is_own(Env& env, const std::string& dir);
 // Gives the store and its log a common id, unless they have one. Call it when the log was accepted. It can be
 // repeated after a crash.
 Result<void> tie_log_to_store(Env& env, const std::string& dir);
+Result<std::string> read_store_id(Env& env, const std::string& dir);  // empty: it has none yet
+
+// When an api-server that was alone begins a group, the first half of the cluster id comes from the id of its
+// store, and the rest is random. So a copy of that store recognises the group that the original has become.
+std::string cluster_id_of_store(const std::string& store_id, std::string random_uuid);
+bool began_with_same_store(const std::string& cluster, const std::string& other_cluster);
 
 // Writes and reads the file RESTORED.
 Result<void> note_restored_group(Env& env, const std::string& dir);
