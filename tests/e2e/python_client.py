@@ -44,6 +44,16 @@ def configuration(core):
         NS, {"metadata": {"name": "BAD"}, "spec": {"containers": []}}))
 
 
+def port_forward(pod):
+    forward = stream.portforward(client.CoreV1Api().connect_get_namespaced_pod_portforward, pod, NS, ports="9,8080")
+    web = forward.socket(8080)
+    web.setblocking(True)
+    web.sendall(b"GET / HTTP/1.0\r\n\r\n")
+    answer = b"".join(iter(lambda: web.recv(4096), b""))
+    expect(answer.startswith(b"HTTP/1."), f"an answer through port-forward: {answer}")
+    expect("error forwarding port 9" in (forward.error(9) or ""), "the error of a closed port")
+
+
 def workload(core, apps):
     seen, ready, running = [], [], threading.Event()
 
@@ -77,6 +87,7 @@ def workload(core, apps):
     said = stream.stream(client.CoreV1Api().connect_get_namespaced_pod_exec, ready[0], NS, command=["echo", "hello"],
                          stdin=False, stdout=True, stderr=True, tty=False)
     expect(said == "hello\n", f"a command in the pod: {said!r}")
+    port_forward(ready[0])
     service = core.create_namespaced_service(NS, {"metadata": {"name": "web"}, "spec": {
         "type": "NodePort", "selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": 8080}]}})
     expect(service.spec.ports[0].node_port and service.status.load_balancer is not None, "a NodePort Service")

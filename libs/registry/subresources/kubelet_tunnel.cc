@@ -37,8 +37,8 @@ std::string passed_query(const http::Request& request, PassedParameters paramete
   for (const auto& [key, value] : request.query) {
     for (const auto& [theirs, ours] : parameters) {
       if (key != theirs) continue;
-      // All other parameters are flags, which kubelets want as "1" or "0".
-      const std::string passed = key == "command" ? value : query_bool(request, key) ? "1" : "0";
+      const bool is_flag = key != "command" && key != "ports";  // kubelets want flags as "1" or "0"
+      const std::string passed = !is_flag ? value : http::is_true(value) ? "1" : "0";
       out += (out.empty() ? "?" : "&") + std::string(ours) + "=" + url_encode(passed);
     }
   }

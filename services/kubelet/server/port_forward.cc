@@ -21,7 +21,8 @@ namespace spdy = http::spdy;
 namespace websocket = http::websocket;
 
 constexpr std::string_view kProtocol = "portforward.k8s.io";
-constexpr std::array<std::string_view, 1> kOverWebSocket = {"SPDY/3.1+portforward.k8s.io"};
+constexpr std::string_view kTunnelledSpdy = "SPDY/3.1+portforward.k8s.io";
+constexpr std::array<std::string_view, 3> kOverWebSocket = {kTunnelledSpdy, "v4.channel.k8s.io", ""};
 constexpr std::size_t kMostSentBytes = 256 * 1024;     // of the client, that wait for this thread
 constexpr std::size_t kMostUnsentBytes = 1024 * 1024;  // to all programs in the pod
 constexpr std::size_t kMostConnections = 256;          // of one client
@@ -29,6 +30,23 @@ constexpr std::size_t kMostConnections = 256;          // of one client
 constexpr std::size_t kMostNodeConnections = 1024, kLeastConnections = 8;
 constexpr std::size_t kMostIdBytes = 64;
 constexpr int kGoneCheckMs = 1'000;
+
+Result<std::vector<std::uint16_t>> ports_in_query(const http::Request& request) {
+  const Error wrong =
+      make_error(ErrorCode::kInvalidArgument, "the query parameter \"ports\" must have 1 to " +
+                                                  std::to_string(kLeastConnections) + " port numbers");
+  std::vector<std::uint16_t> ports;
+  for (const auto& [name, value] : request.query) {
+    if (name != "port") continue;
+    for (const std::string& text : split(value, ',')) {
+      const std::int64_t port = parse_int64(text).value_or(0);
+      if (port < 1 || port > 65535 || ports.size() == kLeastConnections) return wrong;
+      ports.push_back(static_cast<std::uint16_t>(port));
+    }
+  }
+  if (ports.empty()) return wrong;
+  return ports;
+}
 
 }  // namespace
 
@@ -44,9 +62,13 @@ Result<std::shared_ptr<PortForward>> PortForward::make(std::shared_ptr<http::Exc
   const http::Request& request = exchange->request();
   const bool over_web_socket = websocket::is_upgrade(request);
   http::Headers headers;
+  std::vector<std::uint16_t> ports;
   if (over_web_socket) {
     COX_ASSIGN_OR_RETURN(websocket::Handshake handshake, websocket::accept(request, kOverWebSocket));
     headers = std::move(handshake.headers);
+    if (handshake.protocol != kTunnelledSpdy) {
+      COX_ASSIGN_OR_RETURN(ports, ports_in_query(request));
+    }
   } else {
     COX_ASSIGN_OR_RETURN(headers, accept_spdy(request, kProtocol));
   }
@@ -56,6 +78,7 @@ Result<std::shared_ptr<PortForward>> PortForward::make(std::shared_ptr<http::Exc
   };
   const std::shared_ptr<PortForward> made(
       new PortForward(std::move(exchange), std::move(headers), over_web_socket, std::move(sent)));
+  made->channel_ports_ = std::move(ports);
   made->exchange_->on_closed([weak = std::weak_ptr(made)] {
     if (const auto alive = weak.lock()) alive->leave();
   });
@@ -73,13 +96,42 @@ bool PortForward::send(std::string bytes) {
   return client_->push(std::move(bytes));
 }
 
+void PortForward::send_data(spdy::StreamId stream, std::string_view bytes, bool last) {
+  if (channel_ports_.empty())
+    send(spdy::data_frame(stream, bytes, last));
+  else if (!bytes.empty())
+    send(std::string(1, static_cast<char>(stream - 1)).append(bytes));
+}
+
+// The first message of each channel is its port, with the low byte first.
+void PortForward::open_channels(const Connect& connect) {
+  spdy::StreamId stream = 0;
+  for (const std::uint16_t port : channel_ports_) {
+    const std::string id = std::to_string(stream);
+    for (const char* type : {"data", "error"}) {
+      send_data(++stream, std::string{static_cast<char>(port), static_cast<char>(port >> 8)});
+      const http::Headers headers = {{"streamtype", type}, {"port", std::to_string(port)}, {"requestid", id}};
+      take({.kind = spdy::Event::Kind::kOpened, .stream = stream, .headers = headers}, connect);
+    }
+  }
+}
+
+// The first byte of a message is the number of its channel.
+void PortForward::take_from_channel(std::string_view piece, bool begins, const Connect& connect) {
+  if (begins) arriving_ = 0;
+  if (piece.empty()) return;
+  if (arriving_ == 0) {
+    arriving_ = static_cast<unsigned char>(piece.front()) + 1u;
+    piece.remove_prefix(1);
+  }
+  take({.stream = arriving_, .bytes = piece}, connect);
+}
+
 void PortForward::end(Connection& connection, const std::string& error) {
   if (std::exchange(connection.over, true)) return;
   connection.socket = Descriptor();
-  std::string last;
-  if (connection.error != 0) last += spdy::data_frame(connection.error, error, true);
-  if (connection.data != 0) last += spdy::data_frame(connection.data, {}, true);
-  send(std::move(last));
+  if (connection.error != 0) send_data(connection.error, error, true);
+  if (connection.data != 0) send_data(connection.data, {}, true);
 }
 
 bool PortForward::may_add_connection() const {
@@ -150,7 +202,10 @@ void PortForward::read(const Connect& connect) {
           if (opcode == websocket::Opcode::kPing)
             control += websocket::frame_head(websocket::Opcode::kPong, payload.size()) + payload;
         },
-        [&](std::string_view piece, bool) { feed(piece); });
+        [&](std::string_view piece, bool begins) {
+          if (channel_ports_.empty()) return feed(piece);
+          take_from_channel(piece, begins, connect);
+        });
     is_well = is_well && fed.ok();
   } else {
     feed(bytes);
@@ -163,7 +218,7 @@ void PortForward::read_from_pod(Connection& connection) {
   char buffer[32 * 1024];
   const ssize_t count = ::recv(connection.socket.get(), buffer, sizeof buffer, 0);
   if (count > 0) {
-    send(spdy::data_frame(connection.data, {buffer, static_cast<std::size_t>(count)}));
+    send_data(connection.data, {buffer, static_cast<std::size_t>(count)});
   } else if (count == 0) {
     end(connection);
   } else if (errno != EAGAIN && errno != EINTR) {
@@ -205,6 +260,7 @@ void PortForward::run(const Connect& connect, std::atomic<std::size_t>& of_node)
   of_node_ = &of_node;
   http::allow_pauses(*exchange_, http::kLongestPauseMs);
   http::upgrade(*exchange_, headers_, [sent = sent_](std::string_view bytes) { return sent->push(bytes); });
+  open_channels(connect);
   while (!client_->token().stop_requested()) {
     std::size_t unsent_bytes = 0;
     for (Connection& connection : connections_) {
@@ -214,6 +270,10 @@ void PortForward::run(const Connect& connect, std::atomic<std::size_t>& of_node)
       unsent_bytes += connection.unsent.size();
     }
     std::erase_if(connections_, [](const Connection& connection) { return connection.over; });
+    if (!channel_ports_.empty() && connections_.empty()) {  // such a client cannot open more
+      client_->push(websocket::close_frame(1000));
+      break;
+    }
     if (unsent_bytes < kMostUnsentBytes) read(connect);
     if (!client_->token().stop_requested()) wait();
   }

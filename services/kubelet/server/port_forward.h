@@ -47,6 +47,9 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
   PortForward(std::shared_ptr<http::Exchange> exchange, http::Headers headers, bool over_web_socket,
               std::shared_ptr<ByteQueue> sent);
   bool send(std::string bytes);
+  void send_data(http::spdy::StreamId stream, std::string_view bytes, bool last = false);
+  void open_channels(const Connect& connect);
+  void take_from_channel(std::string_view piece, bool begins, const Connect& connect);
   void read(const Connect& connect);
   void take(const http::spdy::Event& event, const Connect& connect);
   void open_stream(const http::spdy::Event& event, const Connect& connect);
@@ -59,11 +62,15 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
   const std::shared_ptr<http::Exchange> exchange_;
   const std::shared_ptr<http::BlockingStream> client_;
   const http::Headers headers_;  // of the answer 101
-  const bool over_web_socket_;   // SPDY's bytes are in messages of a WebSocket
+  const bool over_web_socket_;   // all bytes are in messages of a WebSocket
   const std::shared_ptr<ByteQueue> sent_;
   http::websocket::FrameReader frames_;
   http::spdy::Session session_;
   std::vector<Connection> connections_;
+  // Client libraries speak no SPDY. They name their ports in the query, and each port has two channels of the
+  // WebSocket. Channel N is treated as stream N + 1. Empty: the client speaks SPDY.
+  std::vector<std::uint16_t> channel_ports_;
+  http::spdy::StreamId arriving_ = 0;  // the stream of the current message
   std::atomic<std::size_t>* of_node_ = nullptr;
 };
 

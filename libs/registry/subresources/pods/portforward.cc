@@ -5,7 +5,7 @@
 namespace coxswain::registry {
 namespace {
 
-void handle(const CallPtr& call) { open_kubelet_tunnel(call, "/portForward", false, {}); }
+void handle(const CallPtr& call) { open_kubelet_tunnel(call, "/portForward", false, {{"ports", "port"}}); }
 
 }  // namespace
 
