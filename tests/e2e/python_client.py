@@ -54,6 +54,14 @@ def port_forward(pod):
     expect("error forwarding port 9" in (forward.error(9) or ""), "the error of a closed port")
 
 
+def terminal_size(pod):
+    shell = stream.stream(client.CoreV1Api().connect_get_namespaced_pod_exec, pod, NS, stdin=True, stdout=True, tty=True,
+                          command=["sh", "-c", "until stty size | grep '33 99'; do sleep 0.1; done"], _preload_content=False)
+    shell.write_channel(4, '{"width":99,"height":33}')  # in lower case, as the JavaScript client sends it
+    shell.run_forever(timeout=20)
+    expect("33 99" in shell.read_all(), "the size of the terminal")
+
+
 def workload(core, apps):
     seen, ready, running = [], [], threading.Event()
 
@@ -88,6 +96,7 @@ def workload(core, apps):
                          stdin=False, stdout=True, stderr=True, tty=False)
     expect(said == "hello\n", f"a command in the pod: {said!r}")
     port_forward(ready[0])
+    terminal_size(ready[0])
     service = core.create_namespaced_service(NS, {"metadata": {"name": "web"}, "spec": {
         "type": "NodePort", "selector": {"app": "web"}, "ports": [{"port": 80, "targetPort": 8080}]}})
     expect(service.spec.ports[0].node_port and service.status.load_balancer is not None, "a NodePort Service")

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libs/common/base/clock.h"
+#include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "libs/http/pauses.h"
 #include "libs/http/upgrade.h"
@@ -98,8 +99,9 @@ void CommandSession::take_size(std::string_view bytes) {
     const std::size_t begin = size_text_.rfind('{', end);
     const Result<json::Value> size = json::parse(
         std::string_view(size_text_).substr(begin == std::string::npos ? 0 : begin, end + 1 - begin));
-    const auto side = [&](const char* name) {
-      return static_cast<int>(std::clamp<std::int64_t>(size->get_int(name), 0, 0xffff));
+    const auto side = [&](const char* name) {  // the JavaScript client writes the names in lower case
+      return static_cast<int>(
+          std::clamp<std::int64_t>(size->get_int(name, size->get_int(to_lower(name))), 0, 0xffff));
     };
     if (size.ok()) input_.size = TerminalSize{side("Width"), side("Height")};
     size_text_.erase(0, end + 1);
