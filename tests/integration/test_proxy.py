@@ -57,7 +57,7 @@ def test_requests_and_answers_pass(s):
     _, proxy = start_kubelet(s)
     for method in ("GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"):
         got = s.call(method, f"{proxy}/a%2Fb//c/?dryRun=x&q=1%262", "text").json()
-        equal((got["method"], got["path"], got["body"]), (method, "/a%2Fb//c/?dryRun=x&q=1%262", "text"), "the request")
+        equal((got["method"], got["path"], got["body"]), (method, "/a/b//c/?dryRun=x&q=1%262", "text"), "the request")
         equal({"content-type", "accept"} & got["headers"].keys(), set(), "headers that the client has not sent")
     equal(s.call("HEAD", f"{proxy}/").status, 200, "HEAD")
     equal(s.call("POST", proxy).json()["path"], "/", "POST without a path")

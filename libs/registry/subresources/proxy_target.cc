@@ -38,6 +38,17 @@ api::ApiResult<std::vector<std::string>> addresses_of_machine() {
   return out;
 }
 
+// Generated clients encode the slashes of the path, and Kubernetes decodes them.
+std::string with_plain_slashes(std::string_view path) {
+  std::string out;
+  while (!path.empty()) {
+    const bool is_slash = path.starts_with("%2F") || path.starts_with("%2f");
+    out += is_slash ? '/' : path.front();
+    path.remove_prefix(is_slash ? 3 : 1);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::optional<ProxyName> split_proxy_name(std::string_view text) {
@@ -94,7 +105,7 @@ void relay_to(const CallPtr& call, FindServer find) {
     }
     Backend backend;
     COX_ASSIGN_OR_RETURN(backend.server, find(asked, *named));
-    backend.path = info.proxy_path;
+    backend.path = with_plain_slashes(info.proxy_path);
     // Not the text of the request: the names have been found, so they are safe in a header and in HTML.
     backend.prefix = "/api/v1/" + (info.ns.empty() ? "" : "namespaces/" + info.ns + "/") + info.resource +
                      "/" + info.name + "/proxy";
