@@ -162,6 +162,14 @@ TEST_CASE("deletion options are checked") {
   }
 }
 
+TEST_CASE("orphanDependents also works in the query") {
+  Cluster cluster;
+  cluster.json("POST", kMaps, 201, map_named("m"));
+  cluster.json("DELETE", kMaps + "/m?orphanDependents=True&propagationPolicy=Background", 422);
+  cluster.send("DELETE", kMaps + "/m?orphanDependents=True");
+  CHECK(json::write(cluster.json("GET", kMaps + "/m", 200)["metadata"]["finalizers"]) == R"(["orphan"])");
+}
+
 TEST_CASE("collections are deleted by selector, with finalizers, policies and preconditions") {
   Cluster cluster;
   cluster.json("POST", kMaps, 201, map_named("a", R"({"x":"1"})"));

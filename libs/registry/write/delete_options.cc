@@ -19,6 +19,15 @@ api::Status invalid_propagation(const std::string& value, const std::string& why
   return invalid_options(std::move(causes));
 }
 
+// orphanDependents is the older form of propagationPolicy.
+api::ApiResult<void> set_orphan_dependents(bool orphan, DeleteOptions& options) {
+  if (!options.propagation.empty())
+    return invalid_propagation(options.propagation,
+                               "orphanDependents and deletionPropagation cannot be both set");
+  options.propagation = orphan ? "Orphan" : "Background";
+  return {};
+}
+
 api::ApiResult<void> check_options(DeleteOptions& options) {
   if (options.grace_period_seconds && *options.grace_period_seconds < 0) {
     // Kubernetes treats a negative period as one second.
@@ -52,13 +61,8 @@ api::ApiResult<void> read_delete_options(const json::Value& body, DeleteOptions&
     options.grace_period_seconds = grace->as_int();
   options.propagation = body.get_string("propagationPolicy");
   const json::Value* orphan = body.find("orphanDependents");
-  if (orphan != nullptr && orphan->is_bool()) {
-    if (!options.propagation.empty()) {
-      return invalid_propagation(options.propagation,
-                                 "orphanDependents and deletionPropagation cannot be both set");
-    }
-    options.propagation = orphan->as_bool() ? "Orphan" : "Background";
-  }
+  if (orphan != nullptr && orphan->is_bool())
+    COX_RETURN_IF_ERROR(set_orphan_dependents(orphan->as_bool(), options));
   COX_RETURN_IF_ERROR(check_options(options));
   options.precondition_uid = body.get_string_path({"preconditions", "uid"});
   options.precondition_revision = body.get_string_path({"preconditions", "resourceVersion"});
@@ -83,7 +87,11 @@ api::ApiResult<DeleteOptions> parse_delete_options(const Call& call) {
     if (!parsed) return api::bad_request("gracePeriodSeconds must be an integer");
     options.grace_period_seconds = *parsed;
   }
-  if (options.propagation.empty()) options.propagation = request.query_value("propagationPolicy");
+  if (options.propagation.empty()) {
+    options.propagation = request.query_value("propagationPolicy");
+    if (request.has_query("orphanDependents"))
+      COX_RETURN_IF_ERROR(set_orphan_dependents(query_bool(request, "orphanDependents"), options));
+  }
   COX_RETURN_IF_ERROR(check_options(options));
   options.dry_run = options.dry_run || call.dry_run;
   return options;
