@@ -170,6 +170,22 @@ TEST_CASE("orphanDependents also works in the query") {
   CHECK(json::write(cluster.json("GET", kMaps + "/m", 200)["metadata"]["finalizers"]) == R"(["orphan"])");
 }
 
+TEST_CASE("base64 may have line breaks, and null in a map is an empty string") {
+  Cluster cluster;
+  const std::string secrets = "/api/v1/namespaces/default/secrets";
+  json::Value made =
+      cluster.json("POST", secrets, 201,
+                   R"({"metadata":{"name":"s"},"data":{"a":"YW\r\nJj\n","b":null},"stringData":{"c":null}})");
+  CHECK(json::write(made["data"]) == R"({"a":"YWJj","b":"","c":""})");
+  // In a patch, null still removes a key, also from a map that does not exist yet.
+  const std::string type = GENERATE("merge", "strategic-merge");
+  json::Value patched = cluster.json("PATCH", secrets + "/s", 200,
+                                     R"({"metadata":{"labels":{"x":null,"y":"1"}},"data":{"b":null}})",
+                                     "application/" + type + "-patch+json");
+  CHECK(json::write(patched["data"]) == R"({"a":"YWJj","c":""})");
+  CHECK(json::write(patched["metadata"]["labels"]) == R"({"y":"1"})");
+}
+
 TEST_CASE("collections are deleted by selector, with finalizers, policies and preconditions") {
   Cluster cluster;
   cluster.json("POST", kMaps, 201, map_named("a", R"({"x":"1"})"));

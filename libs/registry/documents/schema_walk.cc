@@ -19,9 +19,9 @@ bool holds_schema(const schema::Field& field, const json::Value& value) {
   return field.kind == schema::Kind::kAny && field.type != nullptr && value.is_object();
 }
 
-// Calls `visit(element, place)` for each value of a field that holds structs.
+// Calls `visit(element, place)` for each value of a field.
 template <typename Value, typename Visit>
-void for_each_struct(const schema::Field& field, Value& value, const Place& place, const Visit& visit) {
+void for_each_value(const schema::Field& field, Value& value, const Place& place, const Visit& visit) {
   if (field.container == schema::Container::kOne) return visit(value, place);
   if (field.container == schema::Container::kList && value.is_array()) {
     std::size_t index = 0;
@@ -61,6 +61,15 @@ struct Pruned {
   std::size_t default_bytes = 0;
 };
 
+// Go's decoder reads null in a map as an empty string, and skips line breaks in base64.
+void decode_text_as_go(const schema::Field& field, json::Value& value) {
+  for_each_value(field, value, Place{}, [&](json::Value& text, const Place&) {
+    if (text.is_null() && field.container == schema::Container::kMap) text = "";
+    if (text.is_string() && field.kind == schema::Kind::kBytes)
+      std::erase_if(text.as_string(), [](char c) { return c == '\n' || c == '\r'; });
+  });
+}
+
 void prune_at(const schema::Type& type, json::Value& object, const Place& place, Pruned& seen) {
   if (!object.is_object()) return;
   seen.default_bytes += known_default_bytes(type);
@@ -73,10 +82,12 @@ void prune_at(const schema::Type& type, json::Value& object, const Place& place,
       return true;
     }
     if (member.second.is_null()) return true;
+    if (field->kind == schema::Kind::kString || field->kind == schema::Kind::kBytes)
+      decode_text_as_go(*field, member.second);
     if ((field->kind == schema::Kind::kStruct && field->type != nullptr) ||
         holds_schema(*field, member.second)) {
-      for_each_struct(*field, member.second, place.member(member.first),
-                      [&](json::Value& item, const Place& at) { prune_at(*field->type, item, at, seen); });
+      for_each_value(*field, member.second, place.member(member.first),
+                     [&](json::Value& item, const Place& at) { prune_at(*field->type, item, at, seen); });
     }
     return false;
   });
@@ -138,8 +149,8 @@ void defaults_at(const schema::Type& type, json::Value& object) {
     }
     if (value != nullptr && has_spellings(field.kind)) canonicalize_all(field, *value);
     if (value == nullptr || field.kind != schema::Kind::kStruct || field.type == nullptr) continue;
-    for_each_struct(field, *value, Place{},
-                    [&](json::Value& item, const Place&) { defaults_at(*field.type, item); });
+    for_each_value(field, *value, Place{},
+                   [&](json::Value& item, const Place&) { defaults_at(*field.type, item); });
   }
 }
 
