@@ -43,6 +43,7 @@ ByteQueue::Taken ByteQueue::take() {
     [[maybe_unused]] const ssize_t read = ::read(event_.get(), &count, sizeof count);
     out.bytes = std::exchange(bytes_, {});
     out.closed = closed_;
+    if (closed_) wake();
     has_room_again = std::exchange(full_, false);
   }
   if (has_room_again && on_room) on_room();

@@ -36,5 +36,5 @@ TEST_CASE("byte queue: its reader sees what is new, and its writer when there is
   const ByteQueue::Taken last = queue->take();
   CHECK(last.bytes == "end");
   CHECK(last.closed);
-  CHECK_FALSE(readable(*queue));
+  CHECK(readable(*queue));
 }

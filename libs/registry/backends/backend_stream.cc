@@ -63,8 +63,8 @@ void run_backend_stream(const CallPtr& call, UserPlaces::Place place,
   const auto leave = [weak = std::weak_ptr(stream)] {
     const auto alive = weak.lock();
     if (alive == nullptr) return;
-    if (alive->sent != nullptr) alive->sent->close();
     alive->cancel();
+    if (alive->sent != nullptr) alive->sent->close();
   };
   call->exchange->on_closed(leave);
   call->core.log_threads.run([stream, place = std::move(place), speak = std::move(speak)] { speak(*stream); },
