@@ -30,6 +30,8 @@ namespace {
 constexpr std::size_t kDeviceField = 2, kRootField = 3,
                       kPointField = 4;  // of a line of mountinfo; see proc(5)
 
+constexpr std::size_t kMostMountinfoBytes = 16 << 20;
+
 struct MountLine {
   std::string device, root, point, type;
   std::vector<std::string> options;  // of the file system
@@ -140,6 +142,9 @@ Result<ContainerMounts> read_mounts(const Descriptor& mount_namespace) {
   if (!table) return cannot_enter(error);
   for (char part[4096];;) {
     const ssize_t size = ::read(table.get(), part, sizeof part);
+    // A program can move its mounts below thousands of nested folders.
+    if (out.mountinfo.size() > kMostMountinfoBytes || (size < 0 && errno == ENOMEM))
+      return make_error(ErrorCode::kResourceExhausted, "the paths of its mounts are too long to check");
     if (size < 0) return cannot_enter(errno);
     if (size == 0) return out;
     out.mountinfo.append(part, static_cast<std::size_t>(size));

@@ -38,7 +38,7 @@ struct Container {
       for (int i = 0; i < files; ++i) ::mkdir((folder + "/" + std::to_string(i)).c_str(), 0700);
       if (!privileged) ::prctl(PR_CAPBSET_DROP, CAP_SYS_ADMIN, 0, 0, 0);
       (void)!::write(ends[1], mounted ? "y" : "n", 1);
-      hide();
+      if (mounted && ::chdir(folder.c_str()) == 0) hide();
       for (;;) ::pause();
     }
     ::close(ends[1]);
@@ -55,6 +55,16 @@ struct Container {
   Container& operator=(const Container&) = delete;
   pid_t process = 0;
 };
+
+// Each of these mounts takes 1 MB in mountinfo, where a space has four characters.
+void mount_deep_inside() {
+  const std::string name(255, ' ');
+  for (int level = 0; level < 1000; ++level)
+    if (::mkdir(name.c_str(), 0700) != 0 || ::chdir(name.c_str()) != 0) ::_exit(1);
+  ::mkdir("m", 0700);
+  for (int i = 0; i < 20; ++i) ::mount("tmpfs", "m", "tmpfs", MS_RDONLY, nullptr);
+  ::raise(SIGSTOP);
+}
 
 void change_root() { (void)!::chroot("/usr"); }
 
@@ -116,6 +126,10 @@ TEST_CASE("a container cannot hide its mounts from the limit") {
     const Result<void> limited = limit_own_files(container.process);
     CHECK_THAT(limited.ok() ? "" : limited.error().message, Catch::Contains("more than 512 files"));
   }
+  const Container deep(folder, 0, false, mount_deep_inside);
+  ::waitpid(deep.process, nullptr, WUNTRACED);
+  const Result<void> limited = limit_own_files(deep.process);
+  CHECK_THAT(limited.ok() ? "" : limited.error().message, Catch::Contains("too long"));
   std::filesystem::remove(folder);
 }
 
