@@ -17,12 +17,12 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/json/string_list.h"
 #include "libs/common/log/log.h"
-#include "services/kubelet/runtime/docker/abandoned_commands.h"
 #include "services/kubelet/runtime/docker/container_list.h"
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/docker_streams.h"
 #include "services/kubelet/runtime/docker/engine_reads.h"
+#include "services/kubelet/runtime/docker/open_commands.h"
 #include "services/kubelet/runtime/host/end_process.h"
 #include "services/kubelet/runtime/host/image_mount.h"
 #include "services/kubelet/runtime/host/own_memory.h"
@@ -248,15 +248,9 @@ class DockerRuntime : public Runtime {
                    ProcessStreams& client) override {
     COX_ASSIGN_OR_RETURN(const EngineReads::Limit limited, limit_reads(id));
     std::string exec_id;
-    const auto run = [&]() -> Result<int> {
-      COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
-      COX_RETURN_IF_ERROR(
-          pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
-      return exit_code(exec_id);
-    };
-    Result<int> ended = run();
-    if (!exec_id.empty() && !has_ended(exec_id)) abandon({id, exec_id});
-    return ended;
+    COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
+    COX_RETURN_IF_ERROR(pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
+    return exit_code(exec_id);
   }
 
   Result<void> attach(const std::string& id, ProcessStreams& client) override {
@@ -555,22 +549,24 @@ class DockerRuntime : public Runtime {
   }
 
   bool has_ended(const std::string& exec_id) const {
-    const auto state = client_.call("GET", "/exec/" + exec_id + "/json", nullptr, kEndExecTimeoutMs);
+    constexpr std::int64_t kTimeoutMs =
+        250;  // a command that hangs in another container must not hold up this one
+    const auto state = client_.call("GET", "/exec/" + exec_id + "/json", nullptr, kTimeoutMs);
     return state.ok() ? !state->get_bool("Running") && has_begun(*state)
                       : state.error().code == ErrorCode::kNotFound;
   }
 
-  void abandon(AbandonedCommand command) {
-    std::unique_lock lock(abandoned_mutex_);
-    abandoned_.push_back(std::move(command));
-    if (abandoned_.size() <= kMostAbandonedCommands) return;
-    std::erase_if(abandoned_, [this](const AbandonedCommand& one) { return has_ended(one.exec_id); });
-    const std::optional<AbandonedCommand> surplus = take_surplus(abandoned_);
+  Result<void> find_room_for_command(const std::string& container) {
+    std::unique_lock lock(mutex_);
+    std::vector<std::string> ended = open_commands_.next_to_check(container);
     lock.unlock();
-    if (!surplus) return;
-    log_warning("killing a command of kubectl exec, because too many run without a client",
-                {{"container", surplus->container}});
-    end_exec(surplus->container, surplus->exec_id);
+    std::erase_if(ended, [this](const std::string& exec_id) { return !has_ended(exec_id); });
+    lock.lock();
+    for (const std::string& exec_id : ended) open_commands_.remove(exec_id);
+    if (open_commands_.has_room(container)) return {};
+    return make_error(ErrorCode::kResourceExhausted,
+                      "too many earlier commands are still running in this container or on its node: "
+                      "try again when they have ended, or delete their pod");
   }
 
   bool take_turn(const std::string& container) {
@@ -598,7 +594,12 @@ class DockerRuntime : public Runtime {
     }
     const Turn turn{*this, container};
     COX_RETURN_IF_ERROR(earlier_command_has_begun(container));
+    COX_RETURN_IF_ERROR(find_room_for_command(container));
     COX_ASSIGN_OR_RETURN(exec_id, make_command(container, command, client.wanted()));
+    {
+      const std::lock_guard lock(mutex_);
+      open_commands_.add(container, exec_id);
+    }
     http::ClientRequest request;
     request.method = "POST";
     request.target = "/exec/" + exec_id + "/start";
@@ -694,8 +695,7 @@ class DockerRuntime : public Runtime {
   std::string pause_image_;  // its id, because its name may come to mean another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_
   std::set<std::string> beginning_;  // containers in which a client's command begins; guarded by mutex_
-  std::mutex abandoned_mutex_;
-  std::vector<AbandonedCommand> abandoned_;  // guarded by abandoned_mutex_
+  OpenCommands open_commands_;       // guarded by mutex_
 };
 
 }  // namespace
