@@ -112,6 +112,25 @@ def test_a_copy_from_before_the_group(one, two):
         one.stop(signal.SIGKILL)
 
 
+@with_members(1, 2)
+def test_a_copy_of_the_only_voter_from_before_force_alone(one, two):
+    one.flags[-1] = f"1={one.peer}"
+    launch(one)
+    put_maps(one, "old", 80)
+    one.stop()
+    copy_of(one, "backup")
+    coxctl(one, "store", "member", "force-alone", "--yes", "--data-dir", one.data)
+    launch(one)
+    add(one, two)
+    promote(one, two)
+    equal(two.call("DELETE", MAPS).status, 200, "the group gets fewer objects than the copy has")
+    one.stop(signal.SIGKILL)
+    put_back(one, "backup")
+    one.launch()
+    says(one, "which was given up")
+    serves_nothing(one)
+
+
 def newest_segment(s):
     return max((s.data / "store/raft").glob("*.wal"))
 
