@@ -19,7 +19,7 @@ std::string number_text(const json::Value& object, std::string_view key) {
   return object.find(key) == nullptr ? "-" : std::to_string(object.get_int(key));
 }
 
-void ask(MemberReport& report, const ConnectTo& connect) {
+void ask(MemberReport& report, const std::string& cluster, const ConnectTo& connect) {
   if (report.endpoint.empty()) {
     report.error = "it has not reported the address of its api-server yet";
     return;
@@ -34,6 +34,10 @@ void ask(MemberReport& report, const ConnectTo& connect) {
     report.error = status.error().message;
   else if (status->get_string("member") != report.record.get_string("id"))
     report.error = "member " + status->get_string("member") + " answers there";
+  else if (status->get_string("clusterId") != cluster)
+    report.error =
+        "an api-server with the data of another cluster answers there. If its machine was set back, stop it: "
+        "this cluster does not get the writes of its clients";
   else
     report.status = *std::move(status);
 }
@@ -143,9 +147,11 @@ client::ApiResult<StoreMembers> ask_members(client::ApiClient& api, const std::s
     }
     group.members.push_back(std::move(report));
   }
+  const std::string cluster = group.first.get_string("clusterId");
   std::vector<std::jthread> asking;
   for (MemberReport& report : group.members)
-    if (!report.reachable()) asking.emplace_back([&report, &connect] { ask(report, connect); });
+    if (!report.reachable())
+      asking.emplace_back([&report, &cluster, &connect] { ask(report, cluster, connect); });
   asking.clear();  // waits
   return group;
 }

@@ -84,6 +84,12 @@ TEST_CASE("another member at an address is not taken for the one that should be 
   CHECK(group.members[1].error == "member 7 answers there");
 }
 
+TEST_CASE("an api-server with the right member id and other data is not taken for the member") {
+  json::Value alone = *json::parse(status(2, "leader", 94));
+  alone.set("clusterId", "");
+  CHECK_THAT(ask(json::write(alone)).members[1].error, Catch::Contains("the data of another cluster"));
+}
+
 TEST_CASE("the problems of a member are reported as text and as JSON") {
   cli::StoreMembers group = ask(status(2, "learner", 94));
   json::Value& ill = group.members[1].status;
