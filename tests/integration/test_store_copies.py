@@ -112,23 +112,18 @@ def test_a_copy_from_before_the_group(one, two):
         one.stop(signal.SIGKILL)
 
 
-@with_members(1, 2)
-def test_a_copy_of_the_only_voter_from_before_force_alone(one, two):
-    one.flags[-1] = f"1={one.peer}"
-    launch(one)
-    put_maps(one, "old", 80)
-    one.stop()
-    copy_of(one, "backup")
-    coxctl(one, "store", "member", "force-alone", "--yes", "--data-dir", one.data)
-    launch(one)
-    add(one, two)
-    promote(one, two)
-    equal(two.call("DELETE", MAPS).status, 200, "the group gets fewer objects than the copy has")
-    one.stop(signal.SIGKILL)
-    put_back(one, "backup")
-    one.launch()
-    says(one, "which was given up")
-    serves_nothing(one)
+@with_members(1, 2, 3)
+def test_a_copy_that_was_forced_alone_does_not_stop_the_originals(one, two, three):
+    """As when an upgrade is tried on a copy. It keeps calling the members that its flags name."""
+    launch(one, two, three)
+    put_maps(three, "old", 5)
+    three.stop()
+    coxctl(three, "store", "member", "force-alone", "--yes", "--data-dir", three.data)
+    three.flags[-1] = three.flags[-1].replace(three.peer, f"127.0.0.1:{free_port()}")
+    launch(three)
+    for member in (one, two):
+        wait_until("the copy has called", 20, lambda: "was ended: it belongs to cluster" in member.log.read_text())
+        put_maps(member, f"by-{member.id}", 5)
 
 
 def newest_segment(s):

@@ -109,12 +109,6 @@ Result<std::string> ForceAlone::own_address() const {
                                                 " can be reached by other members");
 }
 
-std::string ForceAlone::as_former_cluster() const {
-  OwnHistory history;
-  history.applied(state_.snapshot().index);
-  return former_cluster_text(identity_.cluster, history.mark());
-}
-
 Result<Restored> ForceAlone::write(const std::string& to) const {
   drop_held_space(posix_env(), dir_);
   RestoreOptions options;
@@ -125,7 +119,7 @@ Result<Restored> ForceAlone::write(const std::string& to) const {
   options.removed = removed_beside_survivor(identity_.member, address, identity_.instead_of, records_,
                                             applied_.configuration);
   options.members = {{options.member_id, std::move(address)}};
-  options.cluster_id = cluster_id_after(as_former_cluster(), make_uuid(system_random()));
+  options.cluster_id = make_uuid(system_random());
   COX_ASSIGN_OR_RETURN(const auto restore, Restore::open(std::move(options)));
   SnapshotEncoder encoder;
   SnapshotHeader header;
@@ -161,9 +155,11 @@ Result<ForcedAlone> ForceAlone::finish() {
   ForcedAlone out;
   out.kept = free_name_beside(dir_);
   COX_ASSIGN_OR_RETURN(out.restored, write(out.kept));
+  OwnHistory history;
+  history.applied(state_.snapshot().index);
   // The members of a cluster that an earlier run has given up may still come back, too.
   COX_ASSIGN_OR_RETURN(std::vector<std::string> former, read_former_clusters(posix_env(), dir_));
-  former.insert(former.begin(), as_former_cluster());
+  former.insert(former.begin(), former_cluster_text(identity_.cluster, history.mark()));
   COX_RETURN_IF_ERROR(note_former_clusters(posix_env(), out.kept, former));
   COX_RETURN_IF_ERROR(give_to_owner_of(out.kept, dir_));
   COX_RETURN_IF_ERROR(swap_directories(dir_, out.kept));

@@ -49,7 +49,6 @@ class ForceAlone {
   ForceAlone(std::string dir, Identity identity) : dir_(std::move(dir)), identity_(std::move(identity)) {}
   Result<void> read();
   Result<std::string> own_address() const;
-  std::string as_former_cluster() const;
   Result<Restored> write(const std::string& to) const;
 
   const std::string dir_;

@@ -94,14 +94,6 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
                           kMoveStoreAway + ", and add it again. If that command was a mistake: stop member " +
                           std::to_string(options.id) + ", keep its directory, and restart the old members");
   }
-  if (!same_id && is_successor(hello.cluster, former_cluster_text(options.cluster, options.history()))) {
-    const std::string why = "it belongs to cluster " + options.cluster + ", which was given up for cluster " +
-                            hello.cluster +
-                            " (coxctl store member force-alone). Is its data directory an old copy? To add "
-                            "it to the new cluster, " +
-                            kMoveStoreAway;
-    options.on_answer(hello.from, make_error(kRemovedMember, why));
-  }
   if (!same_id) {
     // If this member has data, the other one may have begun an empty cluster because it did not know of it.
     const HistoryMark own = options.history();

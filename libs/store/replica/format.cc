@@ -194,16 +194,6 @@ bool began_with_same_store(const std::string& cluster, const std::string& other_
          other_cluster.starts_with(cluster.substr(0, kHalfUuid));
 }
 
-std::string cluster_id_after(const std::string& former, std::string random_uuid) {
-  constexpr std::size_t kDigits = 12;  // the last group of a UUID
-  return random_uuid.replace(random_uuid.size() - kDigits, kDigits, to_string(hash_bytes(former)), 0,
-                             kDigits);
-}
-
-bool is_successor(const std::string& cluster, const std::string& former) {
-  return is_uuid(cluster) && cluster_id_after(former, cluster) == cluster;
-}
-
 Result<void> note_restored_group(Env& env, const std::string& dir) {
   return write_note(env, dir, "RESTORED", "The first members of this group began with a snapshot.");
 }

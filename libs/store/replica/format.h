@@ -48,10 +48,6 @@ Result<std::string> read_store_id(Env& env, const std::string& dir);  // empty: 
 // store, and the rest is random. So a copy of that store recognises the group that the original has become.
 std::string cluster_id_of_store(const std::string& store_id, std::string random_uuid);
 bool began_with_same_store(const std::string& cluster, const std::string& other_cluster);
-// After force-alone, the new cluster id ends with a hash of the former_cluster_text(). So a member of the
-// former cluster recognises its successor even if it calls no other member.
-std::string cluster_id_after(const std::string& former, std::string random_uuid);
-bool is_successor(const std::string& cluster, const std::string& former);
 
 // Writes and reads the file RESTORED.
 Result<void> note_restored_group(Env& env, const std::string& dir);
