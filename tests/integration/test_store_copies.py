@@ -90,6 +90,28 @@ def test_a_copy_of_the_only_voter_from_before_its_address_changed(one, two, thre
     serves_nothing(one)
 
 
+@with_members(1, 2, 3)
+def test_a_copy_of_the_only_voter_from_before_it_was_replaced(one, two, three):
+    all_members, one.flags[-1] = one.flags[-1], f"1={one.peer}"
+    launch(one)
+    one.stop()
+    copy_of(one, "backup")
+    launch(one)
+    add(one, two, three)
+    promote(one, two, three)
+    one.stop()
+    wait_until("the others take writes", 30, lambda: two.put_map("new", {}).status in (201, 409))
+    coxctl(two, "store", "member", "replace", "1", "--yes", "--data-dir", one.data)
+    one.flags[-1] = all_members
+    launch(one)
+    one.stop(signal.SIGKILL)
+    put_back(one, "backup")
+    one.flags[-1] = f"1={one.peer}"
+    one.launch()
+    says(one, "its data directory is an old copy")
+    serves_nothing(one)
+
+
 @with_members(1, 2)
 def test_a_copy_from_before_the_group(one, two):
     flags, one.flags = one.flags, []

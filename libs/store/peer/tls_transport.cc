@@ -446,6 +446,11 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
     return make_error(ErrorCode::kPermissionDenied, "its certificate is not that of member " +
                                                         std::to_string(hello.from) +
                                                         ": give every member its own");
+  // The caller looks for another member of this group, which may have replaced this one. An old copy of the
+  // only voter knows no member to ask, so it calls back.
+  if (hello.to != options_.id && hello.cluster == options_.cluster && is_settled(hello.history) &&
+      hello.history == options_.history())
+    learn_address(hello);
   COX_RETURN_IF_ERROR(check_cluster(options_, hello));
   COX_RETURN_IF_ERROR(check_copy_again({hello.host, hello.port}));
   // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
