@@ -250,7 +250,9 @@ class DockerRuntime : public Runtime {
     std::string exec_id;
     COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
     COX_RETURN_IF_ERROR(pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
-    return exit_code(exec_id);
+    Result<int> code = exit_code(exec_id);
+    if (has_ended(exec_id)) close_command(exec_id);
+    return code;
   }
 
   Result<void> attach(const std::string& id, ProcessStreams& client) override {
@@ -556,6 +558,11 @@ class DockerRuntime : public Runtime {
                       : state.error().code == ErrorCode::kNotFound;
   }
 
+  void close_command(const std::string& exec_id) {
+    const std::lock_guard lock(mutex_);
+    open_commands_.remove(exec_id);
+  }
+
   Result<void> find_room_for_command(const std::string& container) {
     std::unique_lock lock(mutex_);
     std::vector<std::string> ended = open_commands_.next_to_check(container);
@@ -616,6 +623,8 @@ class DockerRuntime : public Runtime {
     if (engine.ok() || engine.error().code == ErrorCode::kDeadlineExceeded) {
       const std::lock_guard lock(mutex_);
       not_begun_[container] = exec_id;
+    } else {
+      close_command(exec_id);
     }
     return engine.ok() ? gone : engine.error();
   }
