@@ -18,6 +18,10 @@ find_package(spdlog REQUIRED)              # spdlog::spdlog (compiled library)
 
 # RocksDB is linked statically, without the parts that we do not use (decision 0040). Its own target would add gflags.
 add_library(cox_rocksdb INTERFACE)
-get_target_property(rocksdb_archive RocksDB::rocksdb LOCATION)
-target_link_libraries(cox_rocksdb INTERFACE ${rocksdb_archive} snappy lz4 zstd bz2 ZLIB::ZLIB)
-target_link_options(cox_rocksdb INTERFACE LINKER:--exclude-libs=librocksdb.a,--gc-sections)
+if(COXSWAIN_SANITIZE)  # the suppressions for TSan recognise RocksDB by the name of its shared library
+  target_link_libraries(cox_rocksdb INTERFACE RocksDB::rocksdb-shared)
+else()
+  get_target_property(rocksdb_archive RocksDB::rocksdb LOCATION)
+  target_link_libraries(cox_rocksdb INTERFACE ${rocksdb_archive} snappy lz4 zstd bz2 ZLIB::ZLIB)
+  target_link_options(cox_rocksdb INTERFACE LINKER:--exclude-libs=librocksdb.a,--gc-sections)
+endif()
