@@ -159,6 +159,6 @@ if(COXSWAIN_TESTS)
   target_include_directories(cox_test_main PRIVATE ${PROJECT_SOURCE_DIR})
   target_precompile_headers(cox_test_main PRIVATE <cmake/precompiled_test.h>)
   set_source_files_properties(${PROJECT_SOURCE_DIR}/cmake/test_main.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-  # Optimising the checks of a test would double its compile time. The libraries under test are still optimised.
+  # Optimising the checks of a test takes much of its compile time. The libraries under test are still optimised.
   target_compile_options(cox_test_main PUBLIC $<$<CONFIG:Release>:-O0>)
 endif()

@@ -551,8 +551,8 @@ class DockerRuntime : public Runtime {
   }
 
   bool has_ended(const std::string& exec_id) const {
-    constexpr std::int64_t kTimeoutMs =
-        250;  // a command that hangs in another container must not hold up this one
+    // A command that hangs in another container must not hold up this one.
+    constexpr std::int64_t kTimeoutMs = 250;
     const auto state = client_.call("GET", "/exec/" + exec_id + "/json", nullptr, kTimeoutMs);
     return state.ok() ? !state->get_bool("Running") && has_begun(*state)
                       : state.error().code == ErrorCode::kNotFound;
