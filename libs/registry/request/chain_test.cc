@@ -309,8 +309,14 @@ TEST_CASE("a user whose small request took long is remembered for a while") {
   slow.add("a", SlowUsers::kSlowUs, 1'000);
   CHECK(slow.contains("a", 1'000));
   CHECK_FALSE(slow.contains("b", 1'000));
-  CHECK(slow.contains("a", 1'000 + SlowUsers::kMemoryMs - 1));
-  CHECK_FALSE(slow.contains("a", 1'000 + SlowUsers::kMemoryMs));
+  CHECK(slow.contains("a", 1'099));
+  CHECK_FALSE(slow.contains("a", 1'100));
+  // A slower request is remembered for longer, also when a short penalty follows.
+  slow.add("a", 2'000'000, 2'000);
+  slow.add("b", SlowUsers::kSlowUs, 2'000);
+  slow.add("a", SlowUsers::kSlowUs, 3'000);
+  CHECK(slow.contains("a", 2'000 + SlowUsers::kMemoryMs - 1));
+  CHECK_FALSE(slow.contains("a", 2'000 + SlowUsers::kMemoryMs));
   // Many requests that are hardly slow count together, if they come within a short time.
   constexpr std::int64_t kEachUs = 2'000, kEnough = SlowUsers::kMostUs / kEachUs;
   for (int i = 1; i < kEnough; ++i) slow.add("many", kEachUs, 20'000);

@@ -1,6 +1,12 @@
 #include "libs/registry/request/slow_users.h"
 
+#include <algorithm>
+
 namespace coxswain::registry {
+
+// A user stays on the workers for this many times the time that it took. On a virtual machine, even a cheap
+// request sometimes seems to take milliseconds, so a long fixed time would keep every busy user there.
+constexpr std::int64_t kPenaltyFactor = 20;
 
 void SlowUsers::add(const std::string& user, std::int64_t took_us, std::int64_t now_ms) {
   const std::lock_guard lock(mutex_);
@@ -11,8 +17,10 @@ void SlowUsers::add(const std::string& user, std::int64_t took_us, std::int64_t 
   if (use.window_ends_ms <= now_ms) use = {now_ms + kWindowMs, 0, use.slow_until_ms};
   use.took_us += took_us;
   if (took_us < kSlowUs && use.took_us < kMostUs) return;
-  use.slow_until_ms = now_ms + kMemoryMs;
-  last_until_ms_.store(use.slow_until_ms, std::memory_order_relaxed);
+  const std::int64_t until_ms = now_ms + std::min(kMemoryMs, use.took_us * kPenaltyFactor / 1000);
+  use.slow_until_ms = std::max(use.slow_until_ms, until_ms);
+  last_until_ms_.store(std::max(last_until_ms_.load(std::memory_order_relaxed), until_ms),
+                       std::memory_order_relaxed);
 }
 
 bool SlowUsers::contains(const std::string& user, std::int64_t now_ms) {

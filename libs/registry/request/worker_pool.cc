@@ -45,12 +45,14 @@ bool WorkerPool::has_room(Lane lane, const std::string& user) {
 }
 
 bool WorkerPool::submit(Lane lane, const std::string& user, std::function<void()> task) {
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   if (stopping_) return false;
   if (!(lane == Lane::kSystem ? system_ : ordinary_).push(user, std::move(task))) return false;
   while (static_cast<int>(threads_.size()) <= threads_wanted_)
     threads_.emplace_back([this, system_only = threads_.empty()] { run(system_only); });
-  (lane == Lane::kSystem && system_thread_idle_ ? wake_system_ : wake_).notify_one();
+  std::condition_variable& wake = lane == Lane::kSystem && system_thread_idle_ ? wake_system_ : wake_;
+  lock.unlock();  // otherwise the worker would wake up only to wait for the lock
+  wake.notify_one();
   return true;
 }
 
