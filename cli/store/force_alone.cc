@@ -16,6 +16,12 @@ void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
       "term, and among those the one with the highest index.\n\n",
       static_cast<unsigned long long>(alone.last_term()),
       static_cast<unsigned long long>(alone.last_index()));
+  if (!alone.warning().empty()) {
+    sayf(
+        "WARNING: %s.\nThis directory may lack writes that its member has acknowledged. Use a newer one if "
+        "you have one.\n\n",
+        alone.warning().c_str());
+  }
   sayf(
       "It can continue alone, as a new cluster. The consequences:\n"
       "  - Every acknowledged write that this member has not received is lost. There is no list of these "

@@ -30,14 +30,15 @@ void ask(MemberReport& report, const std::string& cluster, const ConnectTo& conn
     return;
   }
   auto status = (*api)->raw("GET", "/store/v1/status");
+  report.other_cluster = status.ok() && status->get_string("clusterId") != cluster;
   if (!status.ok())
     report.error = status.error().message;
-  else if (status->get_string("member") != report.record.get_string("id"))
-    report.error = "member " + status->get_string("member") + " answers there";
-  else if (status->get_string("clusterId") != cluster)
+  else if (report.other_cluster)
     report.error =
         "an api-server with the data of another cluster answers there. If its machine was set back, stop it: "
         "this cluster does not get the writes of its clients";
+  else if (status->get_string("member") != report.record.get_string("id"))
+    report.error = "member " + status->get_string("member") + " answers there";
   else
     report.status = *std::move(status);
 }
@@ -74,7 +75,7 @@ struct Health {
 };
 
 Health health_of(const MemberReport& report) {
-  if (!report.reachable()) return {"unreachable", report.error};
+  if (!report.reachable()) return {report.other_cluster ? "other-cluster" : "unreachable", report.error};
   const json::Value& status = report.status;
   if (status.get_bool("readOnly")) return {"read-only", status.get_string("readOnlyReason")};
   if (!status.get_bool("serving")) return {"not-serving", status.get_string("notServingReason")};

@@ -13,10 +13,11 @@ namespace coxswain::cli {
 
 // The status of one member, as the first member sees it and as the member itself reports it.
 struct MemberReport {
-  json::Value record;    // from the member list of the first member: id, name, role, ...
-  std::string endpoint;  // the URL of its api-server; "": unknown
-  json::Value status;    // its answer to GET /store/v1/status; null when it did not answer
-  std::string error;     // why it did not answer
+  json::Value record;          // from the member list of the first member: id, name, role, ...
+  std::string endpoint;        // the URL of its api-server; "": unknown
+  json::Value status;          // its answer to GET /store/v1/status; null when it did not answer
+  std::string error;           // why it did not answer
+  bool other_cluster = false;  // an api-server with other data answers at its address
   bool reachable() const { return status.is_object(); }
 };
 

@@ -88,6 +88,7 @@ TEST_CASE("an api-server with the right member id and other data is not taken fo
   json::Value alone = *json::parse(status(2, "leader", 94));
   alone.set("clusterId", "");
   CHECK_THAT(ask(json::write(alone)).members[1].error, Catch::Contains("the data of another cluster"));
+  CHECK_THAT(cli::status_table(ask(json::write(alone))), Catch::Contains("member 2: other-cluster: "));
 }
 
 TEST_CASE("the problems of a member are reported as text and as JSON") {

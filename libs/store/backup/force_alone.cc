@@ -9,6 +9,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/files/owner.h"
+#include "libs/common/files/whole_file.h"
 #include "libs/store/backup/survivor.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
@@ -17,6 +18,7 @@
 #include "libs/store/membership/levels.h"
 #include "libs/store/membership/members.h"
 #include "libs/store/membership/replace.h"
+#include "libs/store/membership/starts.h"
 #include "libs/store/replica/format.h"
 
 namespace coxswain::store {
@@ -45,6 +47,21 @@ Result<void> swap_directories(const std::string& a, const std::string& b) {
   }
   const std::string parent = std::filesystem::path(a).parent_path().string();
   return posix_env().sync_dir(parent.empty() ? "." : parent);
+}
+
+// Says why the directory or its log is known to be an old copy; empty if that is not known.
+std::string why_old_copy(const std::string& dir) {
+  const auto text_of = [](const std::string& path) {
+    const Result<std::string> text = read_file(path);
+    return text.ok() ? *text : std::string();
+  };
+  const Result<OwnLife> life = decode_life(text_of(dir + "/LIFE"));
+  if (!life.ok()) return "";
+  if (life->refused_by != 0)
+    return "member " + std::to_string(life->refused_by) + " has refused this directory as an old copy";
+  const Result<StartCounts> log = decode_starts(text_of(log_dir(dir) + "/STARTS"));
+  if ((log.ok() ? log->self : 0) >= life->log_starts) return "";
+  return log_dir(dir) + " is an old copy of the log, or has lost its file STARTS";
 }
 
 }  // namespace
@@ -83,6 +100,8 @@ Result<void> ForceAlone::read() {
   options.spare_segments = MemberOptions().spare_log_segments;  // else they would be removed
   COX_RETURN_IF_ERROR(prepare_log(env, dir_, format, options.segment_bytes, engine));
   COX_ASSIGN_OR_RETURN(applied_, read_survivor(engine, options, &state_));
+  COX_ASSIGN_OR_RETURN(warning_, History(engine).refusal());
+  if (warning_.empty()) warning_ = why_old_copy(dir_);
   const State::Snapshot now = state_.snapshot();
   const Level level = group_level(now.index, kFirstLevel);
   if (level > this_release().level) return newer_level_error(level, this_release().level);

@@ -42,6 +42,9 @@ class ForceAlone {
   std::uint64_t last_term() const { return applied_.term; }
   std::uint64_t last_index() const { return applied_.index; }
   std::vector<MemberRecord> others() const;  // the other members, without removed ones
+  // Why this directory may lack writes that its own member has acknowledged; empty if there is no sign of
+  // that. It is not an error, because an old copy may be all that is left.
+  const std::string& warning() const { return warning_; }
 
   Result<ForcedAlone> finish();  // once
 
@@ -58,6 +61,7 @@ class ForceAlone {
   Applied applied_;
   std::vector<MemberRecord> records_;
   std::int64_t keys_ = 0;
+  std::string warning_;
 };
 
 }  // namespace coxswain::store

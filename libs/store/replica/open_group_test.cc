@@ -555,7 +555,7 @@ TEST_CASE("a copy of a running member that the leader has recognised does not st
   const auto again = open_group_store(cluster.of_three(copied));
   REQUIRE_FALSE(again.ok());
   CHECK(again.error().message.find("an old copy?") != std::string::npos);
-  CHECK(ForceAlone::open(cluster.dir(copied)).ok());
+  CHECK_THAT((*ForceAlone::open(cluster.dir(copied)))->warning(), Catch::Contains("old copy"));
 }
 
 TEST_CASE("a leader that has lost its quorum still recognises a copy of a running member", "[open-group]") {
@@ -694,6 +694,9 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     const auto opened = open_group_store(cluster.of_three(3));
     REQUIRE(!opened.ok());
     CHECK(opened.error().message.find("is an old copy of the log") != std::string::npos);
+    CHECK_THAT((*ForceAlone::open(cluster.dir(3)))->warning(), Catch::Contains("is an old copy of the log"));
+    cluster.close(2);
+    CHECK((*ForceAlone::open(cluster.dir(2)))->warning().empty());
   }
   SECTION("a copy of its log from a release that did not count starts there") {
     cluster.close(3);
