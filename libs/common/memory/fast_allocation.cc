@@ -41,8 +41,9 @@ void free_own_cache(void* cache) {
 }  // namespace
 
 void use_fast_allocation() {
-  // The programs have few threads, and memory matters more than lock contention.
-  ::mallopt(M_ARENA_MAX, 2);
+  // With fewer arenas, the I/O threads and the store's thread wait for each other. With glibc's default, a
+  // large machine would keep much unused memory.
+  ::mallopt(M_ARENA_MAX, 8);
   ::mallopt(M_TRIM_THRESHOLD, 1 << 20);
   // With the default of 128 KiB, memory for a group of writes would be mapped and unmapped each time.
   ::mallopt(M_MMAP_THRESHOLD, 1 << 20);

@@ -110,11 +110,14 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   }
 
   void commit(const std::shared_ptr<Attempt>& attempt) {
-    call->core.store.txn(std::move(attempt->txn),
-                         [self = shared_from_this(), attempt](Result<store::TxnResult> result) {
-                           // On the store's thread an exception would end the process.
-                           contain("answer to a write", [&] { self->finish(attempt, std::move(result)); });
-                         });
+    call->core.store.txn(std::move(attempt->txn), [self = shared_from_this(), attempt = attempt](
+                                                      Result<store::TxnResult> result) mutable {
+      // On the store's thread an exception would end the process.
+      contain("answer to a write", [&] { self->finish(attempt, std::move(result)); });
+      // The thread that answers should free them: it has allocated them.
+      attempt.reset();
+      self.reset();
+    });
   }
 
   void finish(const std::shared_ptr<Attempt>& attempt, Result<store::TxnResult> result) {
@@ -137,13 +140,13 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     go_on_in_turn(call, [self = shared_from_this()] { self->run(); });
   }
 
-  // On the store's thread: stored bytes go out at once. A table or YAML has to be made of them elsewhere, and
-  // it also takes time to write a large object that was deleted.
+  // The store's thread has all other writes to serve, so the answer is made where the request was handled.
+  // But stored bytes do not wait for a worker: only a table, YAML, or a large object that was deleted.
   void answer(const std::shared_ptr<Attempt>& attempt, Written written) {
     constexpr std::size_t kLarge = 32 * 1024;
     const bool is_text =
         written.entry != nullptr || attempt->current == nullptr || attempt->current->value.size() < kLarge;
-    if (answers_stored_bytes(*call) && is_text) return write.done(std::move(written));
+    if (call->on_worker && answers_stored_bytes(*call) && is_text) return write.done(std::move(written));
     const auto shared = std::make_shared<Written>(std::move(written));
     go_on_in_turn(call,
                   [self = shared_from_this(), attempt, shared] { self->write.done(std::move(*shared)); });

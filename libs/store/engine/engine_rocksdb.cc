@@ -93,6 +93,8 @@ void keep_many_runs(rocksdb::ColumnFamilyOptions* options) {
 rocksdb::ColumnFamilyOptions family_options(Family family, const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::ColumnFamilyOptions options;
   options.write_buffer_size = family == Family::kVersions ? 8u << 20 : 2u << 20;
+  // malloc would map each block of the default size, and the kernel would clear its pages again and again.
+  options.arena_block_size = 128u << 10;
   options.max_write_buffer_number = 4;
   options.compression = rocksdb::kLZ4Compression;
   rocksdb::BlockBasedTableOptions table;

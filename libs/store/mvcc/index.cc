@@ -231,7 +231,17 @@ std::int64_t Index::rank(std::string_view key) const {
   return before + static_cast<std::int64_t>(leaf_position(*node, key));
 }
 
+bool Index::contains_prefix(std::string_view prefix) const {
+  bool found = false;
+  scan(prefix, [&](const EntryPtr& first) {
+    found = has_prefix(first->key, prefix);
+    return false;
+  });
+  return found;
+}
+
 std::int64_t Index::count_prefix(std::string_view prefix) const {
+  if (!contains_prefix(prefix)) return 0;
   const std::string end = prefix_end(prefix);
   return (end.empty() ? size() : rank(end)) - rank(prefix);
 }

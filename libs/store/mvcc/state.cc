@@ -110,6 +110,7 @@ std::string range_start(const RangeRequest& request) {
 
 void read_range(const Index& index, const Overlay& overlay, const RangeRequest& request,
                 RangeResult* result) {
+  if (overlay.empty() && !index.contains_prefix(request.prefix)) return;
   const std::string from = range_start(request);
   const std::string end = prefix_end(request.prefix);
   const auto in_range = [&](std::string_view key) { return key >= from && has_prefix(key, request.prefix); };

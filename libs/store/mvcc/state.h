@@ -7,6 +7,7 @@
 #include <mutex>
 #include <vector>
 
+#include "libs/common/threads/brief_mutex.h"
 #include "libs/store/mvcc/command.h"
 #include "libs/store/mvcc/index.h"
 #include "libs/store/mvcc/state_hash.h"
@@ -60,7 +61,7 @@ class State {
   EntryPtr find(std::string_view key, Revision* revision, Revision* compacted) const;
 
  private:
-  mutable std::mutex mutex_;  // the writer reads without it, writes with it; readers hold it
+  mutable BriefMutex mutex_;  // the writer reads without it, writes with it; readers hold it
   Index index_;
   Revision revision_ = 0;
   Revision compacted_ = 0;
