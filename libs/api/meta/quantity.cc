@@ -42,7 +42,7 @@ bool parse_suffix(std::string_view text, Suffix& out) {
                                        {"M", 6},  {"G", 9},  {"T", 12}, {"P", 15}, {"E", 18}};
   static constexpr Named kBinary[] = {{"Ki", 1}, {"Mi", 2}, {"Gi", 3}, {"Ti", 4}, {"Pi", 5}, {"Ei", 6}};
   for (const Named& named : kDecimal) {
-    if (named.text == text) {
+    if (named.text.size() == text.size() && (text.empty() || named.text[0] == text[0])) {
       out.exponent10 = named.exponent;
       return true;
     }
@@ -87,7 +87,8 @@ Wide to_nanos(const std::string& digits, int point, int exponent1024) {
     sticky = sticky || digits[i] != '0';
   }
   const Wide scale = static_cast<Wide>(1) << (10 * exponent1024);
-  if (whole > INT64_MAX / scale) return kLimit;
+  if (whole > INT64_MAX >> (10 * exponent1024)) return kLimit;
+  if (!has_fraction) return std::min(whole * scale * kNano, kLimit);
   const Wide scaled = fraction * scale;  // < 2^120
   Wide nanos = whole * scale * kNano + scaled / kNano;
   if (scaled % kNano != 0 || sticky) ++nanos;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "libs/common/base/same_name.h"
+
 namespace coxswain::api::schema {
 
 const Field* Type::find(std::string_view json_name) const {
@@ -9,7 +11,7 @@ const Field* Type::find(std::string_view json_name) const {
   // Every write looks up each of its members several times. All tags of a type fit into one cache line.
   const std::uint8_t tag = field_tag(json_name);
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    if ((tags.empty() || tags[i] == tag) && fields[i].name == json_name) return &fields[i];
+    if ((tags.empty() || tags[i] == tag) && same_name(fields[i].name, json_name)) return &fields[i];
   }
   return nullptr;
 }

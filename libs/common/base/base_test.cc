@@ -4,6 +4,7 @@
 #include "libs/common/base/address_group.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/host_port.h"
+#include "libs/common/base/same_name.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 
@@ -166,4 +167,14 @@ TEST_CASE("an IPv6 client is its network") {
   CHECK(address_group("2001:db8::1") == address_group("2001:db8::ffff:2"));
   CHECK(address_group("2001:db8::1") != address_group("2001:db8:0:1::1"));
   CHECK(address_group("::ffff:10.0.0.1") != address_group("::ffff:10.0.0.2"));
+}
+
+TEST_CASE("names differ if their sizes or any of their bytes do") {
+  for (std::size_t size = 0; size <= 20; ++size) {
+    const std::string name(size, 'a');
+    CHECK(same_name(name, std::string(name)));
+    CHECK_FALSE(same_name(name, name + "a"));
+    for (std::size_t at = 0; at < size; ++at)
+      CHECK_FALSE(same_name(name, std::string(name).replace(at, 1, "b")));
+  }
 }

@@ -11,6 +11,7 @@
 #include "rapidjson/reader.h"
 #include "rapidjson/writer.h"
 
+#include "libs/common/base/same_name.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/base/utf8.h"
 #include "libs/common/json/escapes.h"
@@ -107,20 +108,14 @@ Value* Object::find(std::string_view key) {
     return slot == nullptr ? nullptr : &members_[*slot].second;
   }
   for (Member& member : members_) {
-    // Most keys of the same size differ in their first letter, and to compare it needs no call.
-    const std::string& name = member.first;
-    if (name.size() == key.size() && (key.empty() || name.front() == key.front()) && name == key)
-      return &member.second;
+    if (same_name(member.first, key)) return &member.second;
   }
   return nullptr;
 }
 
 const Value* Object::find(std::string_view key) const { return const_cast<Object*>(this)->find(key); }
 
-Value& Object::set(std::string_view key, Value value) {
-  if (Value* found = find(key)) return *found = std::move(value);
-  return append(std::string(key), std::move(value));
-}
+Value& Object::set(std::string_view key, Value value) { return (*this)[key] = std::move(value); }
 
 Value& Object::operator[](std::string_view key) {
   if (Value* found = find(key)) return *found;
@@ -128,7 +123,9 @@ Value& Object::operator[](std::string_view key) {
 }
 
 Value& Object::append(std::string key, Value value) {
-  members_.push_back(Member{std::move(key), std::move(value)});
+  Member& member = members_.emplace_back();  // a temporary Member would move both parts twice
+  member.first = std::move(key);
+  if (!value.is_null()) member.second = std::move(value);
   if (Index* index = index_.load(std::memory_order_relaxed)) {
     if (index->full())
       drop_index();  // the next search makes a larger one
@@ -323,10 +320,7 @@ Value* Value::find_path(std::initializer_list<std::string_view> path) {
   return const_cast<Value*>(static_cast<const Value*>(this)->find_path(path));
 }
 
-Value& Value::set(std::string_view key, Value value) {
-  if (is_null()) *this = Object();
-  return as_object().set(key, std::move(value));
-}
+Value& Value::set(std::string_view key, Value value) { return (*this)[key] = std::move(value); }
 
 Value& Value::operator[](std::string_view key) {
   if (is_null()) *this = Object();
@@ -517,7 +511,7 @@ class Builder {
       return false;
     }
     if (!count()) return false;
-    stack_.push_back(Frame{std::move(value), {}});
+    stack_.emplace_back().value = std::move(value);
     return true;
   }
 
@@ -551,7 +545,7 @@ class Builder {
         options_.duplicate_keys->push_back(path());
       *before = std::move(value);
     } else {
-      object.append(std::move(frame.key), std::move(value));
+      object.append(std::move(frame.key), Value()) = std::move(value);
     }
     return true;
   }

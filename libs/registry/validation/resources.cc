@@ -18,6 +18,7 @@ bool extended(const std::string& name) {
 }
 // Object counts and extended resources must be integers.
 bool is_counted(const std::string& name) {
+  if (name == "cpu" || name == "memory") return false;
   for (const char* other :
        {"pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",
         "persistentvolumeclaims", "services.nodeports", "services.loadbalancers"}) {
@@ -30,6 +31,7 @@ bool for_containers(const std::string& name) {
   return name == "cpu" || name == "memory" || name == "ephemeral-storage" || huge_pages(name);
 }
 bool standard(const std::string& name) {
+  if (for_containers(name)) return true;
   for (const char* other :
        {"storage", "pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "configmaps",
         "persistentvolumeclaims", "services.nodeports", "services.loadbalancers", "requests.cpu",
@@ -37,7 +39,7 @@ bool standard(const std::string& name) {
         "limits.ephemeral-storage"}) {
     if (name == other) return true;
   }
-  return for_containers(name) || starts_with(name, "requests.hugepages-");
+  return starts_with(name, "requests.hugepages-");
 }
 
 Result<api::Quantity> parse(const json::Value& value) {
@@ -46,7 +48,6 @@ Result<api::Quantity> parse(const json::Value& value) {
 
 void validate_pages(const std::string& name, const api::Quantity& amount, const std::string& path,
                     FieldErrors& errors) {
-  if (!huge_pages(name)) return;
   const auto page = api::Quantity::parse(name.substr(std::string_view("hugepages-").size()));
   if (page.ok() && page->value() > 0 && amount.value() % page->value() == 0) return;
   errors.invalid(path, amount.to_string(),
@@ -59,6 +60,7 @@ void validate_amounts(const json::Value* amounts, const std::string& path, Field
     const std::string at = keyed(path, amount.first);
     validate_container_resource_name(amount.first, at, errors);
     validate_quantity(amount.first, amount.second, at, errors);
+    if (!huge_pages(amount.first)) continue;
     if (const auto quantity = parse(amount.second); quantity.ok())
       validate_pages(amount.first, *quantity, at, errors);
   }

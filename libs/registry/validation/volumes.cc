@@ -6,8 +6,8 @@ namespace {
 
 // In the order in which Kubernetes looks: the second source it meets is the one too many.
 struct Source {
-  const char* name;  // the member
-  const char* path;  // where a second source is reported
+  std::string_view name;  // the member
+  const char* path;       // where a second source is reported
 };
 constexpr Source kSources[] = {{"emptyDir", "emptyDir"},
                                {"hostPath", "hostPath"},
@@ -48,7 +48,7 @@ void validate_sources(const json::Value& volume, const std::string& path, FieldE
     if (++sources > 1)
       errors.forbidden(path + "." + source.path, "may not specify more than 1 volume type");
     else
-      validate_volume_source(source.name, *value, path + "." + source.name, errors);
+      validate_volume_source(source.name, *value, (path + ".").append(source.name), errors);
   }
   if (sources == 0) errors.required(path, "must specify a volume type");
 }
