@@ -3,6 +3,7 @@ project(coxswain VERSION 0.1.0 LANGUAGES C CXX)
 
 include(cmake/options.cmake)
 include(cmake/dependencies.cmake)
+include(cmake/layout.cmake)
 include(cmake/functions.cmake)
 include(cmake/units.cmake)
 

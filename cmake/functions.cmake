@@ -51,6 +51,7 @@ function(coxswain_library name)
   add_library(cox_${name} STATIC ${ARG_SRCS})
   target_include_directories(cox_${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
   target_link_libraries(cox_${name} PUBLIC ${ARG_DEPS} PRIVATE ${ARG_PRIVATE_DEPS} Threads::Threads)
+  coxswain_keep_functions_whole(cox_${name})
   coxswain_precompile(cox_${name})
 endfunction()
 

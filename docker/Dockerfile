@@ -11,11 +11,12 @@ ARG PROGRAMS=compile
 COPY docker/install-packages tools/dev/packages-build.txt /tmp/setup/
 RUN [ "$PROGRAMS" != compile ] || /tmp/setup/install-packages /tmp/setup/packages-build.txt
 COPY . /src
+# GNU strip would damage the api-server (decision 0042), so the linker leaves out its debug information.
 RUN if [ "$PROGRAMS" = compile ]; then \
-      cmake -S /src -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCOXSWAIN_TESTS=OFF && \
+      cmake -S /src -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DCOXSWAIN_TESTS=OFF -DCMAKE_EXE_LINKER_FLAGS=-Wl,-S && \
       ninja -C /build api-server scheduler controller-manager kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress \
         coxctl coxswain-supervisor && \
-      strip /build/bin/*; \
+      find /build/bin -type f ! -name api-server -exec strip {} +; \
     else mkdir /build && cp -r "/src/$PROGRAMS" /build/bin; fi
 
 FROM $BASE AS control-plane

@@ -7,7 +7,8 @@ add_test(NAME tidy COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/tid
 add_test(NAME tidy_self_test COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.py)
 add_test(NAME licences_self_test COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/licences_test.py)
 add_test(NAME units_self_test COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/cmake/units_test.py)
-set_tests_properties(units_self_test tidy tidy_self_test licences_self_test PROPERTIES LABELS unit)
+add_test(NAME layout_self_test COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/cmake/layout_test.py)
+set_tests_properties(layout_self_test units_self_test tidy tidy_self_test licences_self_test PROPERTIES LABELS unit)
 
 # The licences of the libraries that the programs link. Skipped when no program is built.
 set(programs)

@@ -1,0 +1,67 @@
+#!/usr/bin/env python3
+"""Rearranges the code of a linked program by a profile (decision 0042).
+
+usage: layout.py BOLT PROGRAM TRAINING
+
+The program is replaced only if the rearranged one passes the training, too. Otherwise it stays as the linker has made it.
+"""
+import collections
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+LEAST_BRANCHES = 100  # a function that takes fewer branches in the training is not worth moving
+UNTOUCHED = re.compile(r"_Z+NK?(7rocksdb|8coxswain5store)")  # the store keeps the code that its own tests have run
+
+
+def run(*command):
+    return subprocess.run(command, check=True, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=900).stdout
+
+
+def movable_functions(symbols):
+    """The functions in the output of nm that BOLT may rewrite. It does not fully support those that GCC has split."""
+    rows = [row for row in map(str.split, symbols.splitlines()) if len(row) == 3 and row[1] in "tTW"]
+    split = {name.split(".cold")[0] for _, _, name in rows if ".cold" in name}
+    # One function can have several names.
+    fixed = {address for address, _, name in rows if name.split(".cold")[0] in split or UNTOUCHED.match(name)}
+    return {name for _, _, name in rows} - {name for address, _, name in rows if address in fixed}
+
+
+def busy_part(profile, movable):
+    """The lines of a profile that concern only busy, movable functions. BOLT rewrites no function that has no line."""
+    rows = [line.split() for line in profile.splitlines()]  # kind, function and offset of both ends; mispredictions; count
+    branches = collections.Counter()
+    for row in rows:
+        branches[row[1]] += int(row[7])
+        if row[4] != row[1]:
+            branches[row[4]] += int(row[7])
+    busy = {name for name, count in branches.items() if count >= LEAST_BRANCHES and name.split("/")[0] in movable}
+    return "".join(" ".join(row) + "\n" for row in rows if row[1] in busy and row[4] in busy)
+
+
+def lay_out(bolt, program, training):
+    with tempfile.TemporaryDirectory(dir=program.parent.parent, prefix="layout-") as folder:
+        counting, profile, result = (pathlib.Path(folder, name) for name in ("counting", "profile", "result"))
+        run(bolt, program, "-o", counting, "-instrument", f"-instrumentation-file={profile}")
+        run(sys.executable, training, counting)
+        profile.write_text(busy_part(profile.read_text(), movable_functions(run("nm", program))))
+        run(bolt, program, "-o", result, f"-data={profile}", "-lite", "-reorder-blocks=ext-tsp", "-reorder-functions=cdsort",
+            "-split-functions", "-split-all-cold", "-no-huge-pages", "-update-debug-sections")
+        run(sys.executable, training, result)
+        result.chmod(program.stat().st_mode)
+        os.replace(result, program)
+
+
+def main(bolt, program, training):
+    try:
+        lay_out(os.path.realpath(bolt), pathlib.Path(program).resolve(), training)  # BOLT finds its library by its own path
+    except (OSError, subprocess.SubprocessError) as error:
+        print(f"warning: {program} was not rearranged, so it is somewhat slower. To skip this step, run cmake with "
+              f"-DCOXSWAIN_LAYOUT=OFF.\n{error}\n{str(getattr(error, 'output', ''))[-2000:]}")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+"""Runs an api-server on loopback with the everyday requests of a cluster, and checks the answers. The build uses this to find the
+code that runs most often (decision 0042).
+
+usage: training.py API_SERVER
+"""
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import socket
+import ssl
+import subprocess
+import sys
+import tempfile
+import time
+
+CLIENTS, ROUNDS = 4, 40
+CORE = "/api/v1/namespaces/default"
+
+
+def pod_spec(number):
+    container = {"name": "web", "image": "example.com/shop/web:1.0", "env": [{"name": "GREETING", "value": "hello " * 40}],
+                 "resources": {"requests": {"cpu": "250m", "memory": "128Mi"}}}
+    if number % 4:
+        return {"containers": [container]}
+    container.update(ports=[{"containerPort": 80}], readinessProbe={"httpGet": {"port": 80}},
+                     volumeMounts=[{"name": "settings", "mountPath": "/etc/web"}])
+    return {"containers": [container], "nodeName": "node", "volumes": [{"name": "settings", "configMap": {"name": "web"}}]}
+
+
+def objects(number):
+    """Pairs of the path of a collection and an object without metadata."""
+    yield CORE + "/pods", {"apiVersion": "v1", "kind": "Pod", "spec": pod_spec(number)}
+    yield CORE + "/configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "data": {"text": "some words " * 100}}
+    yield "/apis/coordination.k8s.io/v1/namespaces/default/leases", {
+        "apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "spec": {"renewTime": "2026-01-01T00:00:00.000000Z"}}
+
+
+class Client:
+    def __init__(self, data, port, token=None):
+        context = ssl.create_default_context(cafile=f"{data}/pki/ca.crt")
+        self.headers = {"Accept": "application/json"}
+        if token:
+            self.headers["Authorization"] = "Bearer " + token
+        else:
+            context.load_cert_chain(f"{data}/pki/admin-client.crt", f"{data}/pki/admin-client.key")
+        self.connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=60)
+
+    def open(self, method, path, body=None, form="json"):
+        self.connection.request(method, path, body and json.dumps(body), {**self.headers, "Content-Type": "application/" + form})
+        answer = self.connection.getresponse()
+        if answer.status >= 300:
+            raise OSError(f"{method} {path}: {answer.status} {answer.read()}")
+        return answer
+
+    def call(self, *request):
+        return json.load(self.open(*request))
+
+
+def change(client, collection, wanted, stored):
+    path = f"{collection}/{stored['metadata']['name']}"
+    stored["metadata"]["labels"]["changed"] = "once"
+    client.call("PUT", path, stored)
+    client.call("PATCH", path, {"metadata": {"labels": {"changed": "twice"}}}, "merge-patch+json")
+    client.call("PATCH", path + "?fieldManager=training", wanted, "apply-patch+yaml")
+    if wanted["kind"] == "Pod":
+        client.call("PATCH", path + "/status", {"status": {"phase": "Running"}}, "strategic-merge-patch+json")
+    assert client.call("GET", collection + "?labelSelector=changed%3Dtwice")["items"]
+    assert client.call("GET", collection + "?limit=20")["items"]
+    client.call("DELETE", path + "?gracePeriodSeconds=0")
+
+
+def work(client, prefix):
+    for number in range(ROUNDS):
+        name = f"{prefix}-{number}"
+        for collection, wanted in objects(number):
+            wanted["metadata"] = {"name": name, "labels": {"app": "web"}}
+            stored = client.call("POST", collection, wanted)
+            assert client.call("GET", f"{collection}/{name}") == stored
+            if number % 5 == 0:
+                change(client, collection, wanted, stored)
+
+
+def watch(answer):
+    added = 0
+    while added < CLIENTS * ROUNDS:
+        added += json.loads(answer.readline())["type"] == "ADDED"
+    answer.close()
+
+
+def editor_token(admin):
+    for name in ("default", "editor"):
+        with contextlib.suppress(OSError):  # it may exist
+            admin.call("POST", CORE + "/serviceaccounts", {"metadata": {"name": name}})
+    admin.call("POST", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", {
+        "metadata": {"name": "editor"}, "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"kind": "ServiceAccount", "name": "editor", "namespace": "default"}]})
+    return admin.call("POST", CORE + "/serviceaccounts/editor/token", {"spec": {}})["status"]["token"]
+
+
+def wait_until_answered(server, request):
+    deadline = time.monotonic() + 60
+    while True:
+        try:
+            return request().read()
+        except OSError:
+            if server.poll() is not None or time.monotonic() > deadline:
+                raise
+            time.sleep(0.1)
+
+
+def train(server, data, port):
+    wait_until_answered(server, lambda: Client(data, port).open("GET", "/readyz"))
+    token = editor_token(Client(data, port))
+    wait_until_answered(server, lambda: Client(data, port, token).open("GET", CORE + "/pods"))
+    with concurrent.futures.ThreadPoolExecutor(CLIENTS + 2) as pool:
+        tasks = [pool.submit(watch, Client(data, port).open("GET", CORE + "/pods?watch=true" + selector))
+                 for selector in ("", "&fieldSelector=metadata.namespace%3Ddefault")]
+        tasks += [pool.submit(work, Client(data, port, token if i % 2 else None), f"web-{i}") for i in range(CLIENTS)]
+        for task in tasks:
+            task.result()
+
+
+def main(program):
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
+    with tempfile.TemporaryDirectory() as data, subprocess.Popen(
+            [program, "--data-dir", data, "--secure-port", str(port), "--bind-address", "127.0.0.1",
+             "--advertise-address", "127.0.0.1"]) as server:
+        try:
+            train(server, data, port)
+            server.terminate()
+            return server.wait(120)
+        finally:
+            server.kill()
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1]))
