@@ -154,12 +154,13 @@ function(coxswain_fuzz name)
   add_dependencies(coxswain_unit_tests ${name})
 endfunction()
 
-# The Catch2 main, compiled once.
+# What all tests share: their precompiled header, and Debian's build of Catch2 with its main().
 if(COXSWAIN_TESTS)
-  add_library(cox_test_main STATIC ${PROJECT_SOURCE_DIR}/cmake/test_main.cc ${PROJECT_SOURCE_DIR}/cmake/precompiled_test.cc)
+  add_library(cox_test_main STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled_test.cc)
   target_include_directories(cox_test_main PRIVATE ${PROJECT_SOURCE_DIR})
   target_precompile_headers(cox_test_main PRIVATE <cmake/precompiled_test.h>)
-  set_source_files_properties(${PROJECT_SOURCE_DIR}/cmake/test_main.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  find_library(COXSWAIN_CATCH2 Catch2WithMain REQUIRED)
+  target_link_libraries(cox_test_main PUBLIC ${COXSWAIN_CATCH2})
   # Optimising the checks of a test takes much of its compile time. The libraries under test are still optimised.
   target_compile_options(cox_test_main PUBLIC $<$<CONFIG:Release>:-O0>)
 endif()
