@@ -5,7 +5,6 @@ usage: layout.py BOLT PROGRAM TRAINING
 
 The program is replaced only if the rearranged one passes the training, too. Otherwise it stays as the linker has made it.
 """
-import collections
 import os
 import pathlib
 import re
@@ -13,7 +12,6 @@ import subprocess
 import sys
 import tempfile
 
-LEAST_BRANCHES = 100  # a function that takes fewer branches in the training is not worth moving
 UNTOUCHED = re.compile(r"_Z+NK?(7rocksdb|8coxswain5store)")  # the store keeps the code that its own tests have run
 
 
@@ -30,16 +28,10 @@ def movable_functions(symbols):
     return {name for _, _, name in rows} - {name for address, _, name in rows if address in fixed}
 
 
-def busy_part(profile, movable):
-    """The lines of a profile that concern only busy, movable functions. BOLT rewrites no function that has no line."""
+def movable_part(profile, movable):
+    """The lines of a profile that concern only movable functions. BOLT rewrites no function that has no line."""
     rows = [line.split() for line in profile.splitlines()]  # kind, function and offset of both ends; mispredictions; count
-    branches = collections.Counter()
-    for row in rows:
-        branches[row[1]] += int(row[7])
-        if row[4] != row[1]:
-            branches[row[4]] += int(row[7])
-    busy = {name for name, count in branches.items() if count >= LEAST_BRANCHES and name.split("/")[0] in movable}
-    return "".join(" ".join(row) + "\n" for row in rows if row[1] in busy and row[4] in busy)
+    return "".join(" ".join(row) + "\n" for row in rows if all(row[end].split("/")[0] in movable for end in (1, 4)))
 
 
 def lay_out(bolt, program, training):
@@ -47,7 +39,7 @@ def lay_out(bolt, program, training):
         counting, profile, result = (pathlib.Path(folder, name) for name in ("counting", "profile", "result"))
         run(bolt, program, "-o", counting, "-instrument", f"-instrumentation-file={profile}")
         run(sys.executable, training, counting)
-        profile.write_text(busy_part(profile.read_text(), movable_functions(run("nm", program))))
+        profile.write_text(movable_part(profile.read_text(), movable_functions(run("nm", program))))
         run(bolt, program, "-o", result, f"-data={profile}", "-lite", "-reorder-blocks=ext-tsp", "-reorder-functions=cdsort",
             "-split-functions", "-split-all-cold", "-no-huge-pages", "-update-debug-sections")
         run(sys.executable, training, result)

@@ -28,10 +28,10 @@ class Layout(unittest.TestCase):
     def test_split_functions_and_the_store_stay(self):
         self.assertEqual(layout.movable_functions(SYMBOLS), {"plain"})
 
-    def test_only_busy_movable_functions_are_in_the_profile(self):
+    def test_only_movable_functions_are_in_the_profile(self):
         kept = "1 a 4 1 a 8 0 500\n1 a 9 1 local/1 0 0 500\n"
-        others = "1 a c 1 fixed 0 0 500\n1 fixed 4 1 fixed 8 0 500\n1 rare 4 1 rare 8 0 1\n"
-        self.assertEqual(layout.busy_part(kept + others, {"a", "local", "rare"}), kept)
+        others = "1 a c 1 fixed 0 0 500\n1 fixed 4 1 fixed 8 0 500\n"
+        self.assertEqual(layout.movable_part(kept + others, {"a", "local"}), kept)
 
     def test_the_program_is_replaced_only_if_both_trainings_pass(self):
         linked = pathlib.Path("/bin/true").read_bytes()

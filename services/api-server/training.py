@@ -99,6 +99,14 @@ def editor_token(admin):
     return admin.call("POST", CORE + "/serviceaccounts/editor/token", {"spec": {}})["status"]["token"]
 
 
+def discover(client):
+    """Lists all kinds, as the controller-manager does when it starts."""
+    for path in ["/api/v1"] + ["/apis/" + group["preferredVersion"]["groupVersion"] for group in client.call("GET", "/apis")["groups"]]:
+        for resource in client.call("GET", path)["resources"]:
+            if "watch" in resource["verbs"]:
+                client.call("GET", f"{path}/{resource['name']}")
+
+
 def wait_until_answered(server, request):
     deadline = time.monotonic() + 60
     while True:
@@ -112,6 +120,7 @@ def wait_until_answered(server, request):
 
 def train(server, data, port):
     wait_until_answered(server, lambda: Client(data, port).open("GET", "/readyz"))
+    discover(Client(data, port))
     token = editor_token(Client(data, port))
     wait_until_answered(server, lambda: Client(data, port, token).open("GET", CORE + "/pods"))
     with concurrent.futures.ThreadPoolExecutor(CLIENTS + 2) as pool:
