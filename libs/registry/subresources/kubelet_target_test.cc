@@ -132,6 +132,9 @@ TEST_CASE("logs come from the kubelet of the pod's node, and no other server is 
     INFO(answer->body());
     CHECK(answer->status() == (right ? 200 : 500));
     if (right) CHECK(answer->body() == "kube-apiserver-kubelet-client reads /containerLogs/default/p/c 1");
+    for (const std::string wrong :
+         {"tailLines=-1", "limitBytes=0", "sinceSeconds=0", "sinceSeconds=1&sinceTime=2026-01-01T00:00:00Z"})
+      CHECK(cluster.send("GET", "/api/v1/namespaces/default/pods/p/log?" + wrong)->status() == 422);
     CHECK(asked == 1);
   }
   std::filesystem::remove_all(dir);

@@ -9,9 +9,29 @@
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/pod_on_node.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
 namespace {
+
+// The kubelet refuses values that are not numbers.
+api::ApiResult<void> check_log_options(const Call& call) {
+  const auto number = [&](const char* key) { return parse_int64(call.request().query_value(key)); };
+  api::StatusCauses causes;
+  FieldErrors errors(causes);
+  const auto positive = [&](const char* key) {
+    if (const auto value = number(key); value && *value < 1)
+      errors.invalid(key, *value, "must be greater than 0");
+  };
+  errors.non_negative("tailLines", number("tailLines").value_or(0));
+  positive("limitBytes");
+  if (number("sinceSeconds") && !call.request().query_value("sinceTime").empty())
+    errors.forbidden("[]", "at most one of `sinceTime` or `sinceSeconds` may be specified");
+  else
+    positive("sinceSeconds");
+  if (causes.empty()) return {};
+  return api::invalid({"", "PodLogOptions"}, call.info.name, std::move(causes));
+}
 
 std::string log_target(const Call& call, const std::string& container) {
   std::string target = "/containerLogs/" + url_encode(call.info.ns) + "/" + url_encode(call.info.name) + "/" +
@@ -76,6 +96,7 @@ void pump_log(const std::shared_ptr<LogStream>& stream) {
 }
 
 void handle(const CallPtr& call) {
+  if (const auto valid = check_log_options(*call); !valid.ok()) return respond_status(call, valid.error());
   const api::ApiResult<json::Value> pod = read_pod(*call);
   if (!pod.ok()) return respond_status(call, pod.error());
   api::ApiResult<std::string> container = choose_container(*call, *pod);
