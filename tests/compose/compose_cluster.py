@@ -50,7 +50,7 @@ class Cluster:
         (context / ".dockerignore").write_text((ROOT / ".dockerignore").read_text() + "!bin\n")
         (context / "bin").mkdir()
         for program in {*PROGRAMS, "coxswain-supervisor", "cloud-controller-manager", "coxswain-ingress"}:
-            run("strip", "-o", context / "bin" / program, pathlib.Path(build_dir) / "bin" / program)
+            shutil.copy(pathlib.Path(build_dir) / "bin" / program, context / "bin")
         services = dict.fromkeys(SERVICES, instead_of_privileged())
         services["control-plane"] = {**services["control-plane"], "build": {"args": {"PROGRAMS": "bin"}}}
         more.write_text(json.dumps({"services": services}))

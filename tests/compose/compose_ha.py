@@ -69,7 +69,7 @@ class ControlPlane:
         shutil.copytree(ROOT / "tools/dev", context / "tools/dev")
         (context / "bin").mkdir()
         for program in PROGRAMS:
-            run("strip", "-o", context / "bin" / program, self.bin / program)
+            shutil.copy(self.bin / program, context / "bin")
         more.write_text("services: {credentials: {build: {args: {PROGRAMS: bin}}}}\n")
         os.environ["COMPOSE_FILE"] = f"{context}/docker/compose.ha.yaml:{more}"
 
