@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -81,6 +82,17 @@ def test_pods_reach_each_other(c):
     start_pods(c.kubectl, c.home)
     check_pods_reach_each_other(c.kubectl, 3)
     check_ways_from_outside(c.kubectl, "on-node-2", 3)
+
+
+def test_a_daemon_that_crashes_comes_back(c):
+    container = c.compose("ps", "-q", "control-plane").strip()
+
+    def schedulers():
+        return re.findall(r"(\d+) +scheduler", run("docker", "top", container, "-eo", "pid,comm"))
+    (first,) = schedulers()
+    os.kill(int(first), signal.SIGKILL)
+    wait_until("another scheduler runs", 120, lambda: set(schedulers()) - {first}, 1)
+    c.wait_for_nodes()
 
 
 def test_down_keeps_the_cluster_and_down_v_does_not(c):
