@@ -6,6 +6,8 @@
 #
 # Settings (environment, or docker/.env)
 #   COXSWAIN_PORT        the port of the API at 127.0.0.1 (6443)
+#   COXSWAIN_HTTP_PORT   the port of Ingresses at 127.0.0.1 (80)
+#   COXSWAIN_HTTPS_PORT  the same for TLS (443)
 #   COXSWAIN_NODE_IMAGE  the name of the image; it is built when it does not exist (coxswain/node:0.1.0)
 #   COXSWAIN_BASE        the image that it is built on (debian:bookworm-slim); see docker/make-base
 #   COXSWAIN_NETWORK     the network for the build (default); host, when containers cannot reach Debian's packages
@@ -42,7 +44,10 @@ services:
     command: /usr/local/lib/coxswain/docker/run-control-plane ${COXSWAIN_PORT:-6443} /join/token
     environment:
       KUBECONFIG: /var/lib/coxswain/kubeconfig/admin.conf
-    ports: ["127.0.0.1:${COXSWAIN_PORT:-6443}:${COXSWAIN_PORT:-6443}"]
+    ports:
+      - "127.0.0.1:${COXSWAIN_PORT:-6443}:${COXSWAIN_PORT:-6443}"
+      - "127.0.0.1:${COXSWAIN_HTTP_PORT:-80}:80"
+      - "127.0.0.1:${COXSWAIN_HTTPS_PORT:-443}:443"
     volumes: ["control-plane:/var/lib/coxswain", "control-plane-node:/var/lib/coxswain-node", "join:/join"]
 
   # For one more node, copy such a block, and add its volume below.

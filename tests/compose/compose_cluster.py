@@ -84,6 +84,13 @@ def test_pods_reach_each_other(c):
     check_ways_from_outside(c.kubectl, "on-node-2", 3)
 
 
+def test_the_shop_of_the_readme_opens(c):
+    c.kubectl("apply", "-f", ROOT / "examples/shop/shop.yaml")
+    wait_until("the site answers", 120,
+               lambda: run("curl", "-fsS", "--noproxy", "*", "--max-time", "5", "http://shop.localhost/cgi-bin/guestbook"), 1)
+    c.kubectl("delete", "namespace", "shop", "--wait=false")
+
+
 def test_a_daemon_that_crashes_comes_back(c):
     container = c.compose("ps", "-q", "control-plane").strip()
 
