@@ -11,7 +11,7 @@ coxswain_library(threads SRCS threads/byte_queue.cc threads/stream_threads.cc DE
 coxswain_library(memory SRCS memory/block_cache.cc memory/fast_allocation.cc)
 coxswain_test(memory_test SRCS memory/memory_test.cc DEPS cox_memory)
 
-coxswain_library(files SRCS files/descriptor.cc files/disk_use.cc files/mounts.cc files/owner.cc files/remove_tree.cc files/whole_file.cc DEPS cox_base)
+coxswain_library(files SRCS files/control_groups.cc files/descriptor.cc files/disk_use.cc files/mounts.cc files/owner.cc files/remove_tree.cc files/whole_file.cc DEPS cox_base)
 coxswain_test(files_test SRCS files/files_test.cc DEPS cox_files)
 
 coxswain_test(common_test SRCS base/base_test.cc base/crash_test.cc base/own_addresses_test.cc base/passed_sockets_test.cc json/json_test.cc metrics/metrics_test.cc threads/byte_queue_test.cc threads/stream_threads_test.cc

@@ -84,6 +84,12 @@ def test_pods_reach_each_other(c):
     check_ways_from_outside(c.kubectl, "on-node-2", 3)
 
 
+def test_the_kubelet_finds_the_control_groups_of_its_pods(c):
+    limit = "cd /sys/fs/cgroup; cat pids/coxswain/pids.max 2>/dev/null || cat coxswain/pids.max"
+    wait_until("the processes of all pods have a limit", 60, lambda: c.compose("exec", "-T", "node-1", "sh", "-c", limit).strip().isdigit(), 1)
+    wait_until("pods have metrics", 60, lambda: "on-node-1" in c.kubectl("get", "--raw", "/apis/metrics.k8s.io/v1beta1/pods"), 1)
+
+
 def test_the_shop_of_the_readme_opens(c):
     c.kubectl("apply", "-f", ROOT / "examples/shop/shop.yaml")
     wait_until("the site answers", 120,

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "libs/common/files/control_groups.h"
 #include "libs/common/files/descriptor.h"
 #include "libs/common/files/disk_use.h"
 #include "libs/common/files/mounts.h"
@@ -274,4 +275,15 @@ TEST_CASE("files: a file of another program is brought to the disk, wherever it 
 // So it is also with a file in /proc whose process ends at that moment.
 TEST_CASE("a file that can be opened but not read is an error") {
   CHECK_FALSE(coxswain::read_file("/").ok());
+}
+
+TEST_CASE("control groups are found below the group that is mounted") {
+  const std::string mounts =
+      "1 0 0:1 / /sys/fs/cgroup rw - tmpfs tmpfs rw\n"
+      "2 1 0:2 /docker/node /sys/fs/cgroup/pids rw - cgroup cgroup rw,pids\n"
+      "3 1 0:3 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n";
+  CHECK(coxswain::groups_below_mounts("9:pids:/docker/node/coxswain/1\n4:memory:/docker/node/x\n", mounts) ==
+        "9:pids:/coxswain/1\n4:memory:/docker/node/x\n");
+  for (const char* same : {"", "0::/coxswain/1\n", "9:pids:/docker/nodes/1\n", "3:cpu:/docker/node/1\n"})
+    CHECK(coxswain::groups_below_mounts(same, mounts) == same);
 }

@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/files/control_groups.h"
 #include "libs/common/files/whole_file.h"
 #include "services/kubelet/runtime/containers.h"
 
@@ -38,8 +39,7 @@ std::string end_together_file(const std::string& groups) {
 }
 
 Result<void> end_together(pid_t process) {
-  const std::string file =
-      end_together_file(read_file("/proc/" + std::to_string(process) + "/cgroup").value_or(""));
+  const std::string file = end_together_file(read_control_groups(process));
   if (file.empty()) return {};
   const auto now = read_file(file);
   if (!now.ok() || trim(*now) == "1") return {};  // the first version has no such file
@@ -49,8 +49,7 @@ Result<void> end_together(pid_t process) {
 }
 
 Result<void> limit_processes(pid_t process, std::int64_t most) {
-  const std::string group =
-      pods_group(read_file("/proc/" + std::to_string(process) + "/cgroup").value_or(""));
+  const std::string group = pods_group(read_control_groups(process));
   if (group.empty()) return {};
   const std::string file = group + "/pids.max", wanted = std::to_string(most);
   if (trim(read_file(file).value_or("")) == wanted) return {};

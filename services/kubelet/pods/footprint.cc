@@ -18,6 +18,7 @@
 
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/files/control_groups.h"
 #include "libs/common/files/disk_use.h"
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/whole_file.h"
@@ -141,7 +142,7 @@ bool keeps_files_in_sockets(const std::vector<std::string>& processes, const std
 }  // namespace
 
 std::string groups_of(const Footprint::Container& container) {
-  return read_file("/proc/" + std::to_string(container.process) + "/cgroup").value_or("");
+  return read_control_groups(container.process);
 }
 
 Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, bool finished) {

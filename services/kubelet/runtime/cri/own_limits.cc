@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/files/control_groups.h"
 #include "libs/common/files/whole_file.h"
 #include "services/kubelet/runtime/containers.h"
 
@@ -101,7 +102,7 @@ Result<void> limit_shim(pid_t sandbox, std::int64_t user_limit) {
 Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pids_limit,
                            std::int64_t user_limit) {
   if (pids_limit > 0) {
-    const std::string group = group_folder(proc_file(process, "cgroup"), id, "pids");
+    const std::string group = group_folder(read_control_groups(process), id, "pids");
     COX_RETURN_IF_ERROR(write_setting(group, "pids.max", std::to_string(pids_limit)));
   }
   const auto hard = number_behind(proc_file(process, "limits"), "Max processes", 1);
@@ -111,7 +112,7 @@ Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pi
 
 // Sets the same limits that a Docker sandbox has.
 Result<void> limit_sandbox(pid_t process, const std::string& id) {
-  const std::string groups = proc_file(process, "cgroup"), bytes = std::to_string(32 << 20);
+  const std::string groups = read_control_groups(process), bytes = std::to_string(32 << 20);
   const auto set = [&](const char* controller, const char* name, const std::string& value) {
     return write_setting(group_folder(groups, id, controller), name, value);
   };

@@ -1,0 +1,18 @@
+// Finds the control groups of a process, also on a node that is itself a container.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+#include <string_view>
+
+namespace coxswain {
+
+// Makes the paths in the text of /proc/PID/cgroup relative to what is mounted at /sys/fs/cgroup. A container
+// without a cgroup namespace, which is Docker's default with cgroup v1, has only its own group mounted there.
+std::string groups_below_mounts(std::string_view groups, std::string_view mountinfo);
+
+// The same for a running process. Empty if it has ended.
+std::string read_control_groups(pid_t process);
+
+}  // namespace coxswain
