@@ -148,6 +148,20 @@ def test_a_copy_that_was_forced_alone_does_not_stop_the_originals(one, two, thre
         put_maps(member, f"by-{member.id}", 5)
 
 
+@with_members(1, 2)
+def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
+    one.flags[-1] = f"1={one.peer}"
+    launch(one)
+    one.stop()
+    shutil.copytree(one.data, copy.data, dirs_exist_ok=True)
+    launch(one)
+    copy.flags = [*one.flags[:-1], f"1={copy.peer}"]
+    copy.launch()
+    says(copy, "a copy of that of a running member")
+    serves_nothing(copy)
+    put_maps(one, "new", 5)
+
+
 def newest_segment(s):
     return max((s.data / "store/raft").glob("*.wal"))
 

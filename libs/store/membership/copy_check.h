@@ -39,6 +39,7 @@ class CopyCheck {
   void heard(const DataLife* who, std::int64_t now_ms);
 
   bool takes_part() const;
+  bool is_copy() const { return !original_.empty(); }
   // A message that tells the operator why this member does not take part; empty if there is nothing to
   // report.
   std::string why_not() const;

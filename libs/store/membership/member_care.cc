@@ -74,7 +74,7 @@ void MemberCare::consider_voting() {
   beginner.has_had_others = std::any_of(list_->records.begin(), list_->records.end(),
                                         [this](const MemberRecord& r) { return r.id != options_.self.id; });
   roster_.set_yields(began_alone(beginner));
-  // A member that is the only voter still serves, but it does not connect to learners and new members.
+  // The only voter still leads while it asks for an original, so the reason below does not tell this.
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
     notice("this member refuses connections with other members: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);
@@ -83,7 +83,7 @@ void MemberCare::consider_voting() {
   const bool joins = beginner.empty && raft.configuration().voters.empty();
   member_.abstain(joins || !why.empty());
   // A member that is empty, or has not spoken with the others yet, has not begun to serve.
-  why_not_to_read_ = beginner.empty || !standing.silence.empty() ? "" : why;
+  why_not_to_read_ = beginner.empty || (!standing.silence.empty() && !standing.is_copy) ? "" : why;
   const DataElsewhere data = data_elsewhere(standing, beginner);
   member_.await_history(data.history);
   if (why.empty()) why = data.why_not_to_lead;

@@ -202,9 +202,10 @@ std::string Roster::alarm(std::int64_t now_ms) const {
          "directories, and compare their data before you choose the api-servers to stop";
 }
 
-void Roster::set_silence(const std::string& why) {
+void Roster::set_silence(const std::string& why, bool is_copy) {
   const std::lock_guard lock(mutex_);
   standing_.silence = why;
+  standing_.is_copy = is_copy;
 }
 
 Standing Roster::standing() const {

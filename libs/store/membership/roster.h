@@ -63,7 +63,7 @@ class Roster {
   // clusters run on the same machines.
   std::string alarm(std::int64_t now_ms) const;
   // Sets why this member refuses connections with other members (copy_check.h). Empty: it does not.
-  void set_silence(const std::string& why);
+  void set_silence(const std::string& why, bool is_copy);
   Standing standing() const;
 
   // Why another member refused this one; empty: none did.

@@ -200,7 +200,7 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
       why += ". " + advice_after_restore("member " + std::to_string(refusal.by));
     return why;
   }
-  if (!standing.silence.empty() && !beginner.alone)
+  if (!standing.silence.empty() && (standing.is_copy || !beginner.alone))
     return self + " neither votes nor serves: " + standing.silence;
   if (standing.claimed_by != raft::kNoMember && began_alone(beginner) &&
       has_less(beginner.objects, standing.claimed_objects) && !raft::planted(raft::Mutant::kClaimIgnored))

@@ -32,7 +32,8 @@ struct Standing {
   // The claiming cluster began with the same flags, and this one does not know the member. So it was added to
   // an earlier group whose first members have lost their disks.
   bool claimed_by_earlier_group = false;
-  std::string silence;  // why this member refuses connections with other members
+  std::string silence;   // why this member refuses connections with other members
+  bool is_copy = false;  // the reason is that its original has answered (copy_check.h)
 
   void answered(raft::MemberId by, const Result<void>& outcome);
 };

@@ -423,7 +423,7 @@ TEST_CASE("a process answers a check for a copy, even before it connects to othe
     options.life = copy;
     options.address = first.address();
     options.own_patience_ms = 60'000;
-    options.on_silence = [&](const std::string& why) {
+    options.on_silence = [&](const std::string& why, bool) {
       const std::lock_guard lock(mutex);
       said = why;
     };

@@ -326,7 +326,8 @@ void TlsTransportImpl::check_copy(Held& held) {
   CopyCheck check(options_.life, std::move(questions));
   std::string told;
   while (ask_next(check, places, held))
-    if (std::string why = check.why_not(); why != told) options_.on_silence(told = std::move(why));
+    if (std::string why = check.why_not(); why != told)
+      options_.on_silence(told = std::move(why), check.is_copy());
   if (check.takes_part()) speak();
   --copy_checks_;
 }
@@ -363,7 +364,7 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
         "connects to no further members. Stop that process for good, then restart this one. "
         "If this is a copy of that machine, stop this one");
   else
-    options_.on_silence(why);
+    options_.on_silence(why, check.is_copy());
   return make_error(ErrorCode::kUnavailable, why);
 }
 

@@ -50,7 +50,7 @@ struct PeerOptions {
   // connections with other members, or an empty string when it accepts them. Any thread.
   std::int64_t own_patience_ms = 0, moved_patience_ms = 0;
   std::optional<PeerAddress> earlier_address;  // as the data directory says; set_peers() may name another one
-  std::function<void(const std::string&)> on_silence = [](const std::string&) {};
+  std::function<void(const std::string&, bool is_copy)> on_silence = [](const std::string&, bool) {};
   // This member has run before. While it loads its data, and while it checks for a copy, it refuses members
   // without data. If it were silent, they would stop waiting for it, and begin an empty cluster.
   bool has_data = false;
