@@ -162,6 +162,57 @@ def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
     put_maps(one, "new", 5)
 
 
+def wait_for_record(leader, witness):
+    """The leader records every two seconds what the members have confirmed."""
+    for step in range(10):
+        put_maps(leader, f"step-{step}", 1)
+        time.sleep(0.5)
+    equal(count(witness, "step-"), 10, "the witness is up to date")
+
+
+def check_witness_exposes_copy(one, two, three):
+    """Member 3 is down, so only the other two get the next writes."""
+    wait_until("two members take writes", 30, lambda: one.put_map("last", {}).status in (201, 409))
+    for member in (one, two):
+        member.stop(signal.SIGKILL)
+    put_back(two, "backup")
+    for member in (two, three):
+        member.launch()
+    wait_until("the copy is exposed or serves", 30, lambda: "old copy" in two.log.read_text() or three.well())
+    check(not three.well(), "the copy is no part of a majority")
+    launch(one)
+    wait_until("the last write is there", 30, lambda: count(three, "last") == 1)
+
+
+@with_members(1, 2, 3)
+def test_a_follower_exposes_a_copy_of_a_running_member(one, two, three):
+    launch(one, two, three)
+    two.process.send_signal(signal.SIGSTOP)
+    copy_of(two, "backup")
+    two.process.send_signal(signal.SIGCONT)
+    wait_until("the group takes writes", 30, lambda: two.put_map("new", {}).status in (201, 409))
+    wait_for_record(one, three)
+    three.stop(signal.SIGKILL)
+    check_witness_exposes_copy(one, two, three)
+
+
+@with_members(1, 2, 3)
+def test_a_member_that_never_met_the_later_start_exposes_a_copy(one, two, three):
+    launch(one, two, three)
+    for member in (three, two):
+        member.stop()
+    copy_of(two, "backup")
+    launch(two)
+    put_maps(two, "new", 5)
+    time.sleep(3)
+    two.stop()
+    launch(three)
+    wait_for_record(one, three)
+    three.stop(signal.SIGKILL)
+    launch(two)
+    check_witness_exposes_copy(one, two, three)
+
+
 def newest_segment(s):
     return max((s.data / "store/raft").glob("*.wal"))
 

@@ -75,6 +75,7 @@ Result<void> Member::meet_company() {
                data_id_};
   care.roster = company.roster;
   care.clock = &clock_;
+  care.record_ms = 500;  // runs are short
   care.on_members = [](const std::vector<store::MemberRecord>&) {};
   care.on_removed = [this](const std::string&) { outside_.removed(id_); };
   care.on_event = [this](const std::string& what) {

@@ -163,6 +163,7 @@ void Member::remind(raft::MemberId to, raft::Index confirmed) {
   if (health_ == Health::kStopped) return;
   raft::Message message = message_to(to, raft::MessageKind::kHeartbeatReply);
   message.hint = confirmed;
+  message.term = 1;  // in its own term, a leader would take it for a sign that its heartbeats arrive
   send(std::move(message));
 }
 

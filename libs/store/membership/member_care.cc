@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libs/store/membership/advice.h"
+#include "libs/store/membership/confirmed.h"
 
 namespace coxswain::store {
 namespace {
@@ -17,6 +18,7 @@ constexpr std::size_t kReadBytes = 4u << 20;  // of the log at once
 
 void MemberCare::start() {
   started_ms_ = options_.clock->now_ms();
+  record_at_ms_ = started_ms_ + options_.record_ms;
   tell_members();
   consider_voting();
 }
@@ -31,7 +33,9 @@ void MemberCare::after_tick() {
   member_.set_met_levels(roster_.met_levels());
   notice_removal();
   introduce_self();
-  if (member_.raft().role() == raft::Role::kLeader) lead_members();
+  if (member_.raft().role() != raft::Role::kLeader) return;
+  record_confirmed();
+  lead_members();
 }
 
 // Until a leader reports what is committed, the log may have newer member records than the state.
@@ -155,16 +159,31 @@ void MemberCare::introduce_self() {
 
 // The heartbeats of a leader expose a member that runs on an old copy of its disk. But the leader may lose
 // its quorum while that copy is put back. So it goes on telling the members what they had, until there is a
-// leader.
+// leader. The other members do the same with what a leader has recorded.
 void MemberCare::remind_members() {
   const raft::Raft& raft = member_.raft();
   if (raft.leader() == raft::kNoMember) {
-    for (const auto& [id, index] : confirmed_) member_.remind(id, index);
+    std::map<raft::MemberId, raft::Index> known = confirmed_;
+    const Confirmed recorded = read_confirmed(member_.state().snapshot().index);
+    for (const MemberRecord& other : list_->records) {
+      if (other.id != options_.self.id && recorded.contains(other.data_id))
+        known[other.id] = std::max(known[other.id], recorded.at(other.data_id));
+    }
+    for (const auto& [id, index] : known) member_.remind(id, index);
     return;
   }
   confirmed_.clear();
   for (const auto& [id, progress] : raft.progress())
     confirmed_[id] = std::min(progress.match(), raft.committed());
+}
+
+void MemberCare::record_confirmed() {
+  const std::int64_t now_ms = options_.clock->now_ms();
+  if (now_ms < record_at_ms_) return;
+  Txn txn = plan_confirmed(read_confirmed(member_.state().snapshot().index), *list_, confirmed_);
+  if (txn.ops.empty()) return;
+  record_at_ms_ = now_ms + options_.record_ms;
+  options_.write(std::move(txn), [](const Result<TxnResult>&) {});  // after a failure, it is planned again
 }
 
 // While clients write, a member may never have the newest entry. So it gets some time to reach a fixed one.

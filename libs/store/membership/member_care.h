@@ -24,6 +24,7 @@ struct MemberCareOptions {
   std::shared_ptr<Roster> roster;     // kept up to date
   std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
   std::int64_t founding_ms = 0;       // how long an empty member waits for founders; 0: without a limit
+  std::int64_t record_ms = 2000;      // the least time between two records of the leader (confirmed.h)
   Clock* clock = nullptr;
   std::function<void(const std::vector<MemberRecord>&)> on_members;  // called when the list changes
   std::function<void(const std::string&)> on_removed;                // this member was removed; called once
@@ -60,6 +61,7 @@ class MemberCare {
   bool keeps_up(raft::MemberId id) const;
   void lead_members();
   void remind_members();
+  void record_confirmed();
   void notice(const std::string& what) const {
     if (options_.on_event) options_.on_event(what);
   }
@@ -75,6 +77,7 @@ class MemberCare {
   std::tuple<raft::Index, raft::Index, raft::Term> introductions_read_;
   bool introductions_found_ = false;
   std::int64_t introduce_at_ms_ = 0;         // the earliest time of the next introduction
+  std::int64_t record_at_ms_ = 0;            // and of the next record of `confirmed_`
   std::optional<std::int64_t> leave_at_ms_;  // this member was removed, and leaves then at the latest
   bool removal_is_known_ = false;
   std::map<raft::MemberId, raft::Index>

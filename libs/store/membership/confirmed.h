@@ -1,0 +1,30 @@
+// Records in the replicated state how much of the log each member has confirmed. Committed entries are never
+// removed from the end of a log, so a member whose log is shorter has an old copy of its disk. Unlike counted
+// starts (starts.h), this also exposes a copy of a running member, and members that were away learn it with
+// the log. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string_view>
+
+#include "libs/store/membership/members.h"
+#include "libs/store/mvcc/index.h"
+
+namespace coxswain::store {
+
+// Its value has a line "DATA_ID INDEX" for each member. Any release can keep this key, and a restore drops
+// it.
+inline constexpr std::string_view kConfirmedKey = "coxswain/confirmed";
+
+// From the id of a data directory to a committed entry that it has durably stored.
+using Confirmed = std::map<std::uint64_t, raft::Index>;
+
+Confirmed read_confirmed(const Index& state);
+
+// Returns the write that adds what the leader has `seen` of each member, by its id. It has no operations if
+// there is nothing new to record.
+Txn plan_confirmed(const Confirmed& recorded, const MemberList& list,
+                   const std::map<raft::MemberId, raft::Index>& seen);
+
+}  // namespace coxswain::store
