@@ -4,6 +4,7 @@
 // with another member. The promises are those of docs/reliability.md.
 #include <algorithm>
 
+#include "libs/store/membership/confirmed.h"
 #include "libs/store/membership/copy_check.h"
 #include "libs/store/replica/format.h"
 #include "tests/simulation/world.h"
@@ -82,6 +83,7 @@ Result<void> Member::meet_company() {
     if (outside_.verbose()) note("says: " + what);
   };
   care.write = [this](store::Txn txn, store::Store::TxnDone done) {
+    if (outside_.drops_records() && txn.ops.front().key == store::kConfirmedKey) return;
     std::vector<store::Member::Proposal> batch;
     batch.push_back({store::encode_txn(txn), std::move(done)});
     member_->propose(std::move(batch));

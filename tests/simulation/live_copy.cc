@@ -22,6 +22,7 @@ void World::put_live_copy_back() {
 
   note("copy the disk of " + std::to_string(copied) + ", which runs; cut off " + std::to_string(away));
   cut_ = {{away, keeper}, {keeper, away}, {away, copied}, {copied, away}};
+  drops_records_ = true;  // the copy returns before the leader's next record, which would expose it
   const DiskCopy copy = member(copied)->copy_disk();
   const std::uint64_t life = member(copied)->life();
   if (tells_story()) elect_once_more(keeper, copied);
@@ -40,6 +41,7 @@ void World::put_live_copy_back() {
     cut_ = {{away, copied}, {copied, away}};
     run_until(now_ + 700 * kMs);
   }
+  drops_records_ = false;
   heal();
   wait_until_everything_works("the members after a copy was put back");
   forgetful_ = raft::kNoMember;

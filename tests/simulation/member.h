@@ -86,6 +86,7 @@ class Outside {  // what a machine can do to the world
   virtual bool spoils_copy() = 0;  // a disk damages a state that has just arrived there
   virtual Knowledge knowledge(raft::MemberId id) const = 0;
   virtual bool handshakes() const = 0;      // members ask each other who they are
+  virtual bool drops_records() const = 0;   // of what the members have confirmed; live_copy.cc
   virtual bool tells_story() const = 0;     // stories.cc
   virtual bool room_is_scarce() const = 0;  // members need room now and then, and delete their logs in steps
   // It stops because its leader lacks writes that it knows to be committed.

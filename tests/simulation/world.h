@@ -90,6 +90,7 @@ class World : private Outside {
   bool spoils_copy() override { return !calm_ && damage_ && chance(0.1); }
   Knowledge knowledge(raft::MemberId id) const override;
   bool handshakes() const override { return handshakes_ && !without_group_; }
+  bool drops_records() const override { return drops_records_; }
   bool tells_story() const override { return story_ != Story::kNone; }
   bool room_is_scarce() const override { return seed_ % 16 >= 14; }
   void found_forgetful_group(raft::MemberId id, const std::string& said) override;
@@ -338,6 +339,7 @@ class World : private Outside {
   std::set<raft::MemberId> strays_;       // their data may have another history than the cluster's
   std::set<raft::MemberId> hidden_;       // no client reaches these
   bool clients_rest_ = false;
+  bool drops_records_ = false;
   raft::MemberId remembers_ = raft::kNoMember;  // it has writes that the others have forgotten...
   bool has_objected_ = false;                   // ...and has stopped because of that
 };
