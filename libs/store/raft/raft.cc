@@ -103,7 +103,10 @@ void Raft::send(Message message) {
 
 void Raft::step(Message message) {
   if (message.to != options_.id || message.from == options_.id) return;
-  if (message.kind == MessageKind::kHeartbeatReply && message.hint > log_.last()) forgot_ = true;
+  if (message.kind == MessageKind::kHeartbeatReply && message.hint > log_.last()) {
+    if (abstains_ && log_.last() == 0) return;  // it has lost its disk, and already says what to do
+    forgot_ = true;
+  }
   note_commit(message);  // what is committed stays committed, so the term of the message does not matter
   if (alone_lacks_commit(message)) {
     forgot_ = true;
