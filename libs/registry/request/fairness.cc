@@ -144,9 +144,10 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
   Core& core = call->core;
   const std::size_t bytes = bytes_to_parse(*call);
   if (bytes == 0 && call->info.verb != "list") return handle(call);
-  if (bytes <= kInlineBytes && !core.slow_users.contains(call->payer, call->started_ms)) {
+  // The time at which the request began would be wrong: a client can hold back its body.
+  if (bytes <= kInlineBytes && !core.slow_users.contains(call->payer, core.clock.now_ms())) {
     const std::int64_t took_us = processor_us([&] { handle(call); });
-    if (took_us > 0) core.slow_users.add(call->payer, took_us, call->started_ms);
+    if (took_us > 0) core.slow_users.add(call->payer, took_us, core.clock.now_ms());
     return;
   }
   call->on_worker = true;

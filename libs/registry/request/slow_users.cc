@@ -4,8 +4,9 @@
 
 namespace coxswain::registry {
 
-// A user stays on the workers for this many times the time that it took. On a virtual machine, even a cheap
-// request sometimes seems to take milliseconds, so a long fixed time would keep every busy user there.
+// A request of 5 ms sends its user to the workers for 100 ms, and a longer one for up to kMemoryMs. On a
+// virtual machine, even a cheap request sometimes seems to take milliseconds, so a long fixed time would keep
+// every busy user there.
 constexpr std::int64_t kPenaltyFactor = 20;
 
 void SlowUsers::add(const std::string& user, std::int64_t took_us, std::int64_t now_ms) {
