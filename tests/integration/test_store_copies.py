@@ -188,6 +188,7 @@ def check_witness_exposes_copy(one, two, three):
 def test_a_follower_exposes_a_copy_of_a_running_member(one, two, three):
     launch(one, two, three)
     two.process.send_signal(signal.SIGSTOP)
+    os.waitpid(two.process.pid, os.WUNTRACED)
     copy_of(two, "backup")
     two.process.send_signal(signal.SIGCONT)
     wait_until("the group takes writes", 30, lambda: two.put_map("new", {}).status in (201, 409))

@@ -140,8 +140,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     go_on_in_turn(call, [self = shared_from_this()] { self->run(); });
   }
 
-  // The store's thread has all other writes to serve, so the answer is made where the request was handled.
-  // But stored bytes do not wait for a worker: only a table, YAML, or a large object that was deleted.
+  // The store's thread has all other writes to serve, so the answer is made where the request was handled. An
+  // answer that needs no work does not wait for a worker.
   void answer(const std::shared_ptr<Attempt>& attempt, Written written) {
     constexpr std::size_t kLarge = 32 * 1024;
     const bool is_text =

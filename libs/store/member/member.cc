@@ -163,7 +163,9 @@ void Member::remind(raft::MemberId to, raft::Index confirmed) {
   if (health_ == Health::kStopped) return;
   raft::Message message = message_to(to, raft::MessageKind::kHeartbeatReply);
   message.hint = confirmed;
-  message.term = 1;  // in its own term, a leader would take it for a sign that its heartbeats arrive
+  // With an old term, the receiver uses only the hint. With its own term, a leader would conclude that its
+  // heartbeats arrive.
+  message.term = 1;
   send(std::move(message));
 }
 

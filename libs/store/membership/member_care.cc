@@ -78,7 +78,7 @@ void MemberCare::consider_voting() {
   beginner.has_had_others = std::any_of(list_->records.begin(), list_->records.end(),
                                         [this](const MemberRecord& r) { return r.id != options_.self.id; });
   roster_.set_yields(began_alone(beginner));
-  // The only voter still leads while it asks for an original, so the reason below does not tell this.
+  // The only voter still leads while it asks for an original, so why_not_to_vote() does not report that.
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
     notice("this member refuses connections with other members: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);

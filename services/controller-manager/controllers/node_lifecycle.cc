@@ -88,13 +88,14 @@ void NodeLifecycle::limit_eviction(const Node& node, NodePlan& plan) {
   const std::string zone = zone_key(node);
   zones_.set(node.metadata.name, zone, is_ready(node, &plan));
   const bool all = zones_.all_disrupted();
-  if (all != all_disrupted_ && was_ready_) {  // a cluster that starts has not lost anything
-    log_warning(all ? "no node is ready: no pods are evicted"
-                    : "nodes are ready again: pods of lost nodes may be evicted",
-                {});
-  }
+  const bool is_starting = !was_ready_;
   if (!all) was_ready_ = true;
   if (all != all_disrupted_ && was_ready_) {
+    if (!is_starting) {  // a cluster that starts has not lost anything
+      log_warning(all ? "no node is ready: no pods are evicted"
+                      : "nodes are ready again: pods of lost nodes may be evicted",
+                  {});
+    }
     // While everything was down, no node could report: the others get a new grace period.
     for (auto& [name, heartbeat] : heartbeats_) heartbeat.seen_ms = now_ms;
   }
