@@ -21,7 +21,8 @@ function(coxswain_lay_out target training)
   endif()
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(script ${PROJECT_SOURCE_DIR}/cmake/layout.py)
-  target_link_options(${target} PRIVATE -fuse-ld=bfd LINKER:--emit-relocs)
+  # This is tested only with the GNU linker. BOLT 19 sometimes writes packed relocations wrongly.
+  target_link_options(${target} PRIVATE -fuse-ld=bfd LINKER:--emit-relocs,-z,nopack-relative-relocs)
   set_property(TARGET ${target} APPEND PROPERTY LINK_DEPENDS ${script} ${training})
   add_custom_command(TARGET ${target} POST_BUILD VERBATIM
     COMMAND ${Python3_EXECUTABLE} ${script} ${COXSWAIN_BOLT} $<TARGET_FILE:${target}> ${training})

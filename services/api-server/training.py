@@ -99,6 +99,16 @@ def editor_token(admin):
     return admin.call("POST", CORE + "/serviceaccounts/editor/token", {"spec": {}})["status"]["token"]
 
 
+def send_wrong_requests(client):
+    for status, *request in ((400, "POST", CORE + "/pods", {"spec": 1}), (404, "GET", CORE + "/pods/none"),
+                             (409, "POST", CORE + "/serviceaccounts", {"metadata": {"name": "editor"}}),
+                             (422, "POST", CORE + "/pods", {"metadata": {"name": "Empty"}})):
+        try:
+            raise AssertionError(f"{request} was accepted: {client.call(*request)}")
+        except OSError as refusal:
+            assert f": {status} " in str(refusal), refusal
+
+
 def discover(client):
     """Lists all kinds, as the controller-manager does when it starts."""
     for path in ["/api/v1"] + ["/apis/" + group["preferredVersion"]["groupVersion"] for group in client.call("GET", "/apis")["groups"]]:
@@ -123,6 +133,7 @@ def train(server, data, port):
     discover(Client(data, port))
     token = editor_token(Client(data, port))
     wait_until_answered(server, lambda: Client(data, port, token).open("GET", CORE + "/pods"))
+    send_wrong_requests(Client(data, port))
     with concurrent.futures.ThreadPoolExecutor(CLIENTS + 2) as pool:
         tasks = [pool.submit(watch, Client(data, port).open("GET", CORE + "/pods?watch=true" + selector))
                  for selector in ("", "&fieldSelector=metadata.namespace%3Ddefault")]
@@ -132,6 +143,8 @@ def train(server, data, port):
 
 
 def main(program):
+    # A wrong flag throws an exception, which needs the unwind tables that BOLT writes.
+    assert subprocess.run([program, "--no-such-flag"], capture_output=True).returncode > 0
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
     with tempfile.TemporaryDirectory() as data, subprocess.Popen(
