@@ -184,16 +184,27 @@ def check_witness_exposes_copy(one, two, three):
     wait_until("the last write is there", 30, lambda: count(three, "last") == 1)
 
 
+def copy_while_running(copied, leader, witness):
+    copied.process.send_signal(signal.SIGSTOP)
+    os.waitpid(copied.process.pid, os.WUNTRACED)
+    copy_of(copied, "backup")
+    copied.process.send_signal(signal.SIGCONT)
+    wait_until("the chosen member leads", 30, lambda: coxctl(leader, "store", "transfer-leader", leader.id))
+    wait_for_record(leader, witness)
+    witness.stop(signal.SIGKILL)
+
+
 @with_members(1, 2, 3)
-def test_a_follower_exposes_a_copy_of_a_running_member(one, two, three):
+def test_a_follower_exposes_a_copy_of_a_running_follower(one, two, three):
     launch(one, two, three)
-    two.process.send_signal(signal.SIGSTOP)
-    os.waitpid(two.process.pid, os.WUNTRACED)
-    copy_of(two, "backup")
-    two.process.send_signal(signal.SIGCONT)
-    wait_until("the group takes writes", 30, lambda: two.put_map("new", {}).status in (201, 409))
-    wait_for_record(one, three)
-    three.stop(signal.SIGKILL)
+    copy_while_running(two, one, three)
+    check_witness_exposes_copy(one, two, three)
+
+
+@with_members(1, 2, 3)
+def test_a_follower_exposes_a_copy_of_the_running_leader(one, two, three):
+    launch(one, two, three)
+    copy_while_running(two, two, three)
     check_witness_exposes_copy(one, two, three)
 
 

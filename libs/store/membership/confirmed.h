@@ -22,8 +22,8 @@ using Confirmed = std::map<std::uint64_t, raft::Index>;
 
 Confirmed read_confirmed(const Index& state);
 
-// Returns the write that adds what the leader has `seen` of each member, by its id. It has no operations if
-// there is nothing new to record.
+// Returns the write that adds what the leader has `seen` of each member and of itself, by member id. It has
+// no operations if there is nothing new to record.
 Txn plan_confirmed(const Confirmed& recorded, const MemberList& list,
                    const std::map<raft::MemberId, raft::Index>& seen);
 

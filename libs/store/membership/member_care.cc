@@ -180,7 +180,11 @@ void MemberCare::remind_members() {
 void MemberCare::record_confirmed() {
   const std::int64_t now_ms = options_.clock->now_ms();
   if (now_ms < record_at_ms_) return;
-  Txn txn = plan_confirmed(read_confirmed(member_.state().snapshot().index), *list_, confirmed_);
+  std::map<raft::MemberId, raft::Index> seen;
+  for (const auto& [id, progress] : member_.raft().progress())
+    seen[id] = std::min(progress.match(), member_.raft().committed());
+  seen[options_.self.id] = std::min(member_.log().last_index(), member_.applied().index);
+  Txn txn = plan_confirmed(read_confirmed(member_.state().snapshot().index), *list_, seen);
   if (txn.ops.empty()) return;
   record_at_ms_ = now_ms + options_.record_ms;
   options_.write(std::move(txn), [](const Result<TxnResult>&) {});  // after a failure, it is planned again

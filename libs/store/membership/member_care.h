@@ -77,7 +77,7 @@ class MemberCare {
   std::tuple<raft::Index, raft::Index, raft::Term> introductions_read_;
   bool introductions_found_ = false;
   std::int64_t introduce_at_ms_ = 0;         // the earliest time of the next introduction
-  std::int64_t record_at_ms_ = 0;            // and of the next record of `confirmed_`
+  std::int64_t record_at_ms_ = 0;            // and of the next record (confirmed.h)
   std::optional<std::int64_t> leave_at_ms_;  // this member was removed, and leaves then at the latest
   bool removal_is_known_ = false;
   std::map<raft::MemberId, raft::Index>
