@@ -163,9 +163,6 @@ void Member::remind(raft::MemberId to, raft::Index confirmed) {
   if (health_ == Health::kStopped) return;
   raft::Message message = message_to(to, raft::MessageKind::kHeartbeatReply);
   message.hint = confirmed;
-  // With an old term, the receiver uses only the hint. With its own term, a leader would conclude that its
-  // heartbeats arrive.
-  message.term = 1;
   send(std::move(message));
 }
 

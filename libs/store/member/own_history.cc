@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "libs/store/member/member.h"
+#include "libs/store/membership/confirmed.h"
 
 namespace coxswain::store {
 namespace {
@@ -36,6 +37,8 @@ void Member::await_history(HistoryMark history) {
 
 void Member::send(raft::Message message) {
   message.history = own_history_.mark();
+  if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
+    message.hint = confirmed_by(message.to, state_.snapshot());  // an old copy stops instead of voting
   host_.send(std::move(message));
 }
 

@@ -19,6 +19,13 @@ Confirmed read_confirmed(const Index& state) {
   return out;
 }
 
+raft::Index confirmed_by(raft::MemberId member, const State::Snapshot& state) {
+  const Confirmed recorded = read_confirmed(state.index);
+  const MemberList list = read_members(state);
+  const MemberRecord* record = list.find(member);
+  return record != nullptr && recorded.contains(record->data_id) ? recorded.at(record->data_id) : 0;
+}
+
 Txn plan_confirmed(const Confirmed& recorded, const MemberList& list,
                    const std::map<raft::MemberId, raft::Index>& seen) {
   if (seen.size() < 2) return {};  // there is no other member that could tell

@@ -159,17 +159,11 @@ void MemberCare::introduce_self() {
 
 // The heartbeats of a leader expose a member that runs on an old copy of its disk. But the leader may lose
 // its quorum while that copy is put back. So it goes on telling the members what they had, until there is a
-// leader. The other members do the same with what a leader has recorded.
+// leader.
 void MemberCare::remind_members() {
   const raft::Raft& raft = member_.raft();
   if (raft.leader() == raft::kNoMember) {
-    std::map<raft::MemberId, raft::Index> known = confirmed_;
-    const Confirmed recorded = read_confirmed(member_.state().snapshot().index);
-    for (const MemberRecord& other : list_->records) {
-      if (other.id != options_.self.id && recorded.contains(other.data_id))
-        known[other.id] = std::max(known[other.id], recorded.at(other.data_id));
-    }
-    for (const auto& [id, index] : known) member_.remind(id, index);
+    for (const auto& [id, index] : confirmed_) member_.remind(id, index);
     return;
   }
   confirmed_.clear();

@@ -103,7 +103,8 @@ void Raft::send(Message message) {
 
 void Raft::step(Message message) {
   if (message.to != options_.id || message.from == options_.id) return;
-  if (message.kind == MessageKind::kHeartbeatReply && message.hint > log_.last()) {
+  const bool question = message.kind == MessageKind::kVote || message.kind == MessageKind::kPreVote;
+  if ((question || message.kind == MessageKind::kHeartbeatReply) && message.hint > log_.last()) {
     if (abstains_ && log_.last() == 0) return;  // it has lost its disk, and already says what to do
     forgot_ = true;
   }
@@ -113,7 +114,6 @@ void Raft::step(Message message) {
     become_follower(term_, kNoMember);  // a leader without other members would go on serving reads
   }
   if (forgot_ || refuse_old_sole_voter(message) || !step_term(message)) return;
-  const bool question = message.kind == MessageKind::kVote || message.kind == MessageKind::kPreVote;
   if (question || message.kind == MessageKind::kVoteReply || message.kind == MessageKind::kPreVoteReply)
     learn_commit(message);
   if (question) return handle_vote(message);

@@ -51,11 +51,12 @@ enum class MessageKind : std::uint8_t {
   kAppendReply,     // index: the last matching entry; if rejected, `index` did not match and `hint` may
   kVote,            // §3.4: index, log_term: the candidate's last entry
                     // commit, commit_term: what it knows to be committed
+                    // hint: a committed entry that the receiver has confirmed to any leader
   kVoteReply,       // commit, commit_term: what the voter knows to be committed
   kPreVote,         // §9.6: like kVote, but changes no state; term: the term of the planned election
   kPreVoteReply,    // like kVoteReply
   kHeartbeat,       // commit: at most the follower's match index; context: a read that waits for a quorum
-  kHeartbeatReply,  // hint, from a member without a leader: a committed entry that the receiver had
+  kHeartbeatReply,  // hint, from a former leader: a committed entry that the receiver has confirmed to it
   kSnapshot,        // §5: sent when the entries that the follower needs are gone
   kTimeoutNow,      // §3.10: campaign at once
   kReadIndex,       // §6.4: a follower asks the leader for a read index
