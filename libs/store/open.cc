@@ -437,6 +437,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
     peers->set_peers(addresses(records));
   };
   replica.on_removed = options.on_removed;
+  replica.may_introduce = [peers] { return peers->speaks(); };
   replica.transport = std::move(transport);
   if (Result<void> opened = open_directory(replica.ballast, options.local, &member); !opened.ok())
     return with_way_out(std::move(opened).error(), options);

@@ -156,9 +156,14 @@ def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
     shutil.copytree(one.data, copy.data, dirs_exist_ok=True)
     launch(one)
     copy.flags = [*one.flags[:-1], f"1={copy.peer}"]
-    copy.launch()
-    says(copy, "a copy of that of a running member")
-    serves_nothing(copy)
+    for _ in range(2):  # the first start must not forget the address of the original
+        one.process.send_signal(signal.SIGSTOP)  # it answers late
+        copy.launch()
+        time.sleep(1)
+        one.process.send_signal(signal.SIGCONT)
+        says(copy, "a copy of that of a running member")
+        serves_nothing(copy)
+        copy.stop(signal.SIGKILL)
     put_maps(one, "new", 5)
 
 

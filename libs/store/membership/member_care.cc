@@ -148,7 +148,8 @@ void MemberCare::introduce_self() {
   const raft::Raft& raft = member_.raft();
   if (raft.leader() == raft::kNoMember || options_.clock->now_ms() < introduce_at_ms_) return;
   Txn txn = plan_introduce(*list_, raft.configuration(), options_.self);
-  if (txn.ops.empty()) return;
+  // A copy of the only voter would overwrite the address at which its next start has to ask for the original.
+  if (txn.ops.empty() || !options_.may_introduce()) return;
   introduce_at_ms_ = options_.clock->now_ms() + kIntroduceMs;
   // After a conflict with another member's write, this member retries at once. Until the others know its data
   // directory, they cannot notice if it loses that directory.

@@ -30,6 +30,7 @@ struct MemberCareOptions {
   std::function<void(const std::string&)> on_removed;                // this member was removed; called once
   std::function<void(const std::string&)> on_event;                  // one line for the operator
   std::function<void(Txn, Store::TxnDone)> write;
+  std::function<bool()> may_introduce = [] { return true; };  // false while this member may be a copy
   std::function<void()> before_change;  // called before this member changes the configuration
 };
 

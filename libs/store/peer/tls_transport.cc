@@ -118,7 +118,7 @@ class TlsTransportImpl : public TlsTransport {
     return stopping_;
   }
   void speak();
-  bool speaks() {
+  bool speaks() override {
     const std::lock_guard lock(mutex_);
     return speaks_;
   }

@@ -89,6 +89,7 @@ std::unique_ptr<MemberCare> Replica::care_of_members(ReplicaOptions options) {
   care.self = self_;
   care.roster = roster_;
   care.founders = std::move(options.founders);
+  care.may_introduce = std::move(options.may_introduce);
   care.founding_ms = options.founding_ms;
   care.clock = &clock_;
   care.on_members = std::move(options.on_members);

@@ -33,7 +33,8 @@ struct ReplicaOptions {
   MemberRecord self;                  // this member's record; the role in it is ignored
   std::shared_ptr<Roster> roster;     // kept up to date; null: a group of one
   std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
-  std::int64_t founding_ms = 0;       // how long an empty member waits for founders; 0: without a limit
+  std::function<bool()> may_introduce = [] { return true; };  // false while this member may be a copy
+  std::int64_t founding_ms = 0;  // how long an empty member waits for founders; 0: without a limit
   std::function<void(const std::vector<MemberRecord>&)> on_members;  // they changed; the replica's thread
   std::function<void(const std::string&)>
       on_removed;  // this member was removed; called once, on the replica's thread
