@@ -46,7 +46,8 @@ std::string CopyCheck::why_not() const {
     return "its data directory is a copy of that of a running member, which answers at " + original_ +
            " and acknowledges writes that the copy does not have. If this machine is to replace the other "
            "one: stop that one for good, bring its newest data directory here, then restart this member. To "
-           "use the copy as another cluster: coxctl store member force-alone";
+           "use the copy as another cluster: coxctl store member force-alone. If this member has served "
+           "clients, keep its directory: only that has their writes";
   for (const Question& question : questions_) {
     if (question.decided || question.silent_ms == 0) continue;
     return "it asks at " + question.address +

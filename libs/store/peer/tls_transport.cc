@@ -364,7 +364,7 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
         "connects to no further members. Stop that process for good, then restart this one. "
         "If this is a copy of that machine, stop this one");
   else
-    options_.on_silence(why, check.is_copy());
+    options_.on_silence(why, false);  // the only voter has served by now, and may have the newest writes
   return make_error(ErrorCode::kUnavailable, why);
 }
 
