@@ -7,6 +7,26 @@
 namespace coxswain::store {
 namespace {
 
+// The last entry that `other` has confirmed, by the records that `self` has; 0 if it has none.
+raft::Index confirmed_by(raft::MemberId other, Member& self) {
+  constexpr std::size_t kBytesAtOnce = 4u << 20;
+  const State::Snapshot state = self.state().snapshot();
+  const MemberList list = read_members(state);
+  const MemberRecord* record = list.find(other);
+  if (record == nullptr || record->data_id == 0) return 0;
+  Confirmed confirmed = read_confirmed(state.index);
+  for (raft::Index next = self.applied().index + 1, last = self.log().last_index(); next <= last;) {
+    const std::vector<raft::Entry> entries = self.log().entries(next, last + 1, kBytesAtOnce);
+    if (entries.empty()) break;  // it cannot be read now
+    add_confirmed(entries, confirmed);
+    next = entries.back().index + 1;
+  }
+  return confirmed[record->data_id];
+}
+
+}  // namespace
+namespace {
+
 constexpr std::size_t kReadBytes = 4u << 20;
 
 }  // namespace
@@ -38,7 +58,7 @@ void Member::await_history(HistoryMark history) {
 void Member::send(raft::Message message) {
   message.history = own_history_.mark();
   if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
-    message.hint = confirmed_by(message.to, state_.snapshot());  // an old copy stops instead of voting
+    message.hint = confirmed_by(message.to, *this);  // an old copy stops instead of voting
   host_.send(std::move(message));
 }
 

@@ -3,27 +3,36 @@
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
+#include "libs/store/mvcc/command.h"
 
 namespace coxswain::store {
+namespace {
 
-Confirmed read_confirmed(const Index& state) {
-  Confirmed out;
-  const EntryPtr row = state.find(kConfirmedKey);
-  if (row == nullptr) return out;
-  for (const std::string& line : split(row->value, '\n')) {
+void add_record(std::string_view value, Confirmed& out) {
+  for (const std::string& line : split(value, '\n')) {
     const std::vector<std::string> words = split(line, ' ');
     if (words.size() < 2) continue;
     const auto data_id = parse_uint64(words[0]), index = parse_uint64(words[1]);
-    if (data_id && index) out[*data_id] = *index;
+    if (data_id && index) out[*data_id] = std::max(out[*data_id], *index);
   }
+}
+
+}  // namespace
+
+Confirmed read_confirmed(const Index& state) {
+  Confirmed out;
+  if (const EntryPtr row = state.find(kConfirmedKey)) add_record(row->value, out);
   return out;
 }
 
-raft::Index confirmed_by(raft::MemberId member, const State::Snapshot& state) {
-  const Confirmed recorded = read_confirmed(state.index);
-  const MemberList list = read_members(state);
-  const MemberRecord* record = list.find(member);
-  return record != nullptr && recorded.contains(record->data_id) ? recorded.at(record->data_id) : 0;
+void add_confirmed(const std::vector<raft::Entry>& entries, Confirmed& confirmed) {
+  for (const raft::Entry& entry : entries) {
+    if (entry.kind != raft::EntryKind::kData || entry.data == nullptr) continue;
+    const Result<Command> command = decode_command(*entry.data);
+    if (!command.ok()) continue;
+    for (const Op& op : command->txn.ops)
+      if (op.key == kConfirmedKey) add_record(op.value, confirmed);
+  }
 }
 
 Txn plan_confirmed(const Confirmed& recorded, const MemberList& list,

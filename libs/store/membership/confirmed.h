@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "libs/store/membership/members.h"
-#include "libs/store/mvcc/state.h"
+#include "libs/store/mvcc/index.h"
 
 namespace coxswain::store {
 
@@ -21,7 +21,9 @@ inline constexpr std::string_view kConfirmedKey = "coxswain/confirmed";
 using Confirmed = std::map<std::uint64_t, raft::Index>;
 
 Confirmed read_confirmed(const Index& state);
-raft::Index confirmed_by(raft::MemberId member, const State::Snapshot& state);  // 0: nothing is recorded
+// Adds the records in entries that are not applied yet. A record names only committed entries, so it is true
+// even if it is never committed itself.
+void add_confirmed(const std::vector<raft::Entry>& entries, Confirmed& confirmed);
 
 // Returns the write that adds what the leader has `seen` of each member and of itself, by member id. It has
 // no operations if there is nothing new to record.

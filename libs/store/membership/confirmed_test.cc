@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "libs/store/mvcc/command.h"
+
 namespace coxswain::store {
 namespace {
 
@@ -31,6 +33,16 @@ TEST_CASE("the leader records what the members have confirmed") {
       state.put(make_entry(op.key, op.value, 1, 1, 1));
     CHECK(read_confirmed(state) == c.written);
   }
+}
+
+TEST_CASE("records in the log count before they are applied") {
+  const auto entry = [](std::string_view key, const char* value) {
+    const Txn txn{{}, {{Op::Type::kPut, std::string(key), value}}};
+    return raft::Entry{1, 1, raft::EntryKind::kData, std::make_shared<const std::string>(encode_txn(txn))};
+  };
+  Confirmed confirmed = {{11, 5}, {22, 5}};
+  add_confirmed({{}, entry(kConfirmedKey, "11 9\n22 3\nno number\n"), entry("other", "22 99\n")}, confirmed);
+  CHECK(confirmed == Confirmed{{11, 9}, {22, 5}});
 }
 
 }  // namespace
