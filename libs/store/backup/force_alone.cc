@@ -51,15 +51,11 @@ Result<void> swap_directories(const std::string& a, const std::string& b) {
 
 // Says why the directory or its log is known to be an old copy; empty if that is not known.
 std::string why_old_copy(const std::string& dir) {
-  const auto text_of = [](const std::string& path) {
-    const Result<std::string> text = read_file(path);
-    return text.ok() ? *text : std::string();
-  };
-  const Result<OwnLife> life = decode_life(text_of(dir + "/LIFE"));
+  const Result<OwnLife> life = decode_life(read_file(dir + "/LIFE").value_or(""));
   if (!life.ok()) return "";
   if (life->refused_by != 0)
     return "member " + std::to_string(life->refused_by) + " has refused this directory as an old copy";
-  const Result<StartCounts> log = decode_starts(text_of(log_dir(dir) + "/STARTS"));
+  const Result<StartCounts> log = decode_starts(read_file(log_dir(dir) + "/STARTS").value_or(""));
   if ((log.ok() ? log->self : 0) >= life->log_starts) return "";
   return log_dir(dir) + " is an old copy of the log, or has lost its file STARTS";
 }

@@ -7,27 +7,23 @@
 namespace coxswain::store {
 namespace {
 
+constexpr std::size_t kReadBytes = 4u << 20;
+
 // The last entry that `other` has confirmed, by the records that `self` has; 0 if it has none.
 raft::Index confirmed_by(raft::MemberId other, Member& self) {
-  constexpr std::size_t kBytesAtOnce = 4u << 20;
   const State::Snapshot state = self.state().snapshot();
   const MemberList list = read_members(state);
   const MemberRecord* record = list.find(other);
   if (record == nullptr || record->data_id == 0) return 0;
   Confirmed confirmed = read_confirmed(state.index);
   for (raft::Index next = self.applied().index + 1, last = self.log().last_index(); next <= last;) {
-    const std::vector<raft::Entry> entries = self.log().entries(next, last + 1, kBytesAtOnce);
+    const std::vector<raft::Entry> entries = self.log().entries(next, last + 1, kReadBytes);
     if (entries.empty()) break;  // it cannot be read now
     add_confirmed(entries, confirmed);
     next = entries.back().index + 1;
   }
   return confirmed[record->data_id];
 }
-
-}  // namespace
-namespace {
-
-constexpr std::size_t kReadBytes = 4u << 20;
 
 }  // namespace
 
