@@ -42,7 +42,7 @@ bool parse_suffix(std::string_view text, Suffix& out) {
                                        {"M", 6},  {"G", 9},  {"T", 12}, {"P", 15}, {"E", 18}};
   static constexpr Named kBinary[] = {{"Ki", 1}, {"Mi", 2}, {"Gi", 3}, {"Ti", 4}, {"Pi", 5}, {"Ei", 6}};
   for (const Named& named : kDecimal) {
-    if (named.text.size() == text.size() && (text.empty() || named.text[0] == text[0])) {
+    if (named.text == text) {
       out.exponent10 = named.exponent;
       return true;
     }

@@ -26,7 +26,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
   }
   // A cheap look before the parse: only a namespace that is going away has the member.
   bool going = false;
-  if ((*entry)->value.find("deletionTimestamp") != std::string::npos) {
+  if ((*entry)->value.find("\"deletionTimestamp\"") != std::string::npos) {
     COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer ns, attempt.call.core.parsed_objects.get(**entry));
     going = ns->find_path({"metadata", "deletionTimestamp"}) != nullptr;
   }
