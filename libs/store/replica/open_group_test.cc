@@ -530,6 +530,12 @@ TEST_CASE("an old copy from when the member was alone serves nothing", "[open-gr
   CHECK(cluster.says(1, "is an old copy"));
 }
 
+std::string force_alone_warning(const std::string& dir) {
+  const auto forced = ForceAlone::open(dir);
+  REQUIRE(forced.ok());
+  return (*forced)->warning();
+}
+
 TEST_CASE("a copy of a running member that the leader has recognised does not start again", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
@@ -555,7 +561,7 @@ TEST_CASE("a copy of a running member that the leader has recognised does not st
   const auto again = open_group_store(cluster.of_three(copied));
   REQUIRE_FALSE(again.ok());
   CHECK(again.error().message.find("an old copy?") != std::string::npos);
-  CHECK_THAT((*ForceAlone::open(cluster.dir(copied)))->warning(), Catch::Contains("old copy"));
+  CHECK_THAT(force_alone_warning(cluster.dir(copied)), Catch::Contains("old copy"));
 }
 
 TEST_CASE("a leader that has lost its quorum still recognises a copy of a running member", "[open-group]") {
@@ -694,9 +700,9 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     const auto opened = open_group_store(cluster.of_three(3));
     REQUIRE(!opened.ok());
     CHECK(opened.error().message.find("is an old copy of the log") != std::string::npos);
-    CHECK_THAT((*ForceAlone::open(cluster.dir(3)))->warning(), Catch::Contains("is an old copy of the log"));
+    CHECK_THAT(force_alone_warning(cluster.dir(3)), Catch::Contains("is an old copy of the log"));
     cluster.close(2);
-    CHECK((*ForceAlone::open(cluster.dir(2)))->warning().empty());
+    CHECK(force_alone_warning(cluster.dir(2)).empty());
   }
   SECTION("a copy of its log from a release that did not count starts there") {
     cluster.close(3);
