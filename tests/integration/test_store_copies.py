@@ -184,7 +184,7 @@ def check_witness_exposes_copy(one, two, three):
     for member in (two, three):
         member.launch()
     wait_until("the copy is exposed or serves", 30, lambda: "old copy" in two.log.read_text() or three.well())
-    check(not three.well(), "the copy is no part of a majority")
+    check(not three.well(), "member 3 does not form a majority with the old copy")
     launch(one)
     wait_until("the last write is there", 30, lambda: count(three, "last") == 1)
 

@@ -114,7 +114,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
                                                       Result<store::TxnResult> result) mutable {
       // On the store's thread an exception would end the process.
       contain("answer to a write", [&] { self->finish(attempt, std::move(result)); });
-      // The thread that answers should free them: it has allocated them.
+      // Drops the references now, so that the thread that allocated these objects usually frees them.
       attempt.reset();
       self.reset();
     });

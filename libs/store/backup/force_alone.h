@@ -42,8 +42,8 @@ class ForceAlone {
   std::uint64_t last_term() const { return applied_.term; }
   std::uint64_t last_index() const { return applied_.index; }
   std::vector<MemberRecord> others() const;  // the other members, without removed ones
-  // Why this directory may lack writes that its own member has acknowledged; empty if there is no sign of
-  // that. It is not an error, because an old copy may be all that is left.
+  // Returns a warning if this directory is known to be an old copy, and otherwise an empty text. force-alone
+  // accepts an old copy, because it may be the only data that is left.
   const std::string& warning() const { return warning_; }
 
   Result<ForcedAlone> finish();  // once

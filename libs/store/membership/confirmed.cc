@@ -37,7 +37,7 @@ void add_confirmed(const std::vector<raft::Entry>& entries, Confirmed& confirmed
 
 Txn plan_confirmed(const Confirmed& recorded, const MemberList& list,
                    const std::map<raft::MemberId, raft::Index>& seen) {
-  if (seen.size() < 2) return {};  // there is no other member that could tell
+  if (seen.size() < 2) return {};  // only another member could use the record
   std::string value;
   bool has_news = false;
   for (const MemberRecord& member : list.records) {

@@ -105,7 +105,8 @@ void Raft::step(Message message) {
   if (message.to != options_.id || message.from == options_.id) return;
   const bool question = message.kind == MessageKind::kVote || message.kind == MessageKind::kPreVote;
   if ((question || message.kind == MessageKind::kHeartbeatReply) && message.hint > log_.last()) {
-    if (abstains_ && log_.last() == 0) return;  // it has lost its disk, and already says what to do
+    // A member that has lost its disk does not vote, and has its own message for the operator.
+    if (abstains_ && log_.last() == 0) return;
     forgot_ = true;
   }
   note_commit(message);  // what is committed stays committed, so the term of the message does not matter
