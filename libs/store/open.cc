@@ -287,9 +287,17 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   return transport;
 }
 
+// Adds what to do about a full disk. Its error has the same code as a lack of file descriptors.
+Error with_room(Error error, const std::string& dir) {
+  if (error.message.find("No space left") != std::string::npos)
+    error.message +=
+        ". Free some space on the disk of " + dir + ", but delete nothing in that folder. Then start again";
+  return error;
+}
+
 // Adds the advice to restore a backup, for a store that has no other members to copy the data from.
 Error with_backup(Error error, const std::string& dir) {
-  if (error.code != ErrorCode::kCorruption) return error;
+  if (error.code != ErrorCode::kCorruption) return with_room(std::move(error), dir);
   std::error_code ignored;
   const std::string uncut = uncut_state(dir + "/state");
   if (std::filesystem::exists(uncut, ignored))
@@ -310,7 +318,7 @@ Error with_way_out(Error error, const GroupStoreOptions& options) {
         options.local.dir.substr(0, options.local.dir.rfind('/')) +
         ". Otherwise restore a snapshot for all members";
   }
-  return error;
+  return with_room(std::move(error), options.local.dir);
 }
 
 }  // namespace

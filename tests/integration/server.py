@@ -201,6 +201,15 @@ def main(tests):
     sys.exit(1 if failed else 77 if skipped == len(names) else 0)
 
 
+def refuses_to_start(s, words):
+    try:
+        s.start()
+    except Failure:
+        s.process = None
+        return check(words in s.log.read_text().splitlines()[-1], f"it says why: {s.log.read_text()[-800:]}")
+    check(False, "it does not start")
+
+
 def starts_itself(test):
     test.starts_itself = True
     return test

@@ -195,5 +195,25 @@ def test_full_store_starts_again(s):
     wait_until("new data is taken again", 30, lambda: s.put_map("after", {"v": "x" * 100_000}).status == 201)
 
 
+@starts_itself
+def test_a_start_without_any_room_says_what_to_do(s):
+    """Another program has filled the disk after the store had used up its reserve."""
+    small_disk(s)
+    try:
+        s.start()
+        equal(s.put_map("kept", {}).status, 201, "a write")
+        s.stop(signal.SIGKILL)
+        subprocess.run(["rm", "-r", s.data / "store/reserve"], check=True)
+        subprocess.run(["fallocate", "--keep-size", "-l", "64K", s.log], check=True)  # room for the message
+        fill_disk(s)
+        refuses_to_start(s, "Free some space")
+        (s.home / "ballast").unlink()
+        s.start()
+        equal(s.call("GET", MAPS + "/kept").status, 200, "the write")
+    finally:
+        s.stop(signal.SIGKILL)
+        subprocess.run(["umount", "-l", s.home], check=True)
+
+
 if __name__ == "__main__":
     main(globals())

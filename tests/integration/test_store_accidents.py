@@ -34,15 +34,6 @@ def run_coxctl(member, *arguments):
     return subprocess.run([str(a) for a in (binary, *arguments)], capture_output=True, text=True, timeout=60)
 
 
-def refuses_to_start(s, words):
-    try:
-        s.start()
-    except Failure:
-        s.process = None
-        return check(words in s.log.read_text().splitlines()[-1], f"it says why: {s.log.read_text()[-800:]}")
-    check(False, "it does not start")
-
-
 def swap(a, b):
     aside = a.with_name("aside")
     for source, target in ((a, aside), (b, a), (aside, b)):

@@ -2,7 +2,7 @@
 """Old copies of a store, and of its files, come back. The api-server that has one must not serve without acknowledged
 writes, and must not stop the members that have them."""
 from server import *
-from test_store_accidents import copy_of, put_back, refuses_to_start, says, swap
+from test_store_accidents import copy_of, put_back, says, swap
 from test_store_admin import Group, coxctl, maps, put_maps
 
 
@@ -165,6 +165,27 @@ def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
         serves_nothing(copy)
         copy.stop(signal.SIGKILL)
     put_maps(one, "new", 5)
+
+
+@with_members(1, 2, 3)
+def test_the_earlier_machine_of_the_only_voter_comes_back(earlier, two, moved):
+    """The member at the new address has the newest writes, so it must not take itself for the copy."""
+    earlier.flags[-1] = f"1={earlier.peer}"
+    earlier.flags[:0] = ["--election-timeout-ms", "300"]  # a moved member waits for 15 of them
+    launch(earlier)
+    earlier.stop()
+    shutil.copytree(earlier.data, moved.data, dirs_exist_ok=True)
+    moved.flags = [*earlier.flags[:-1], f"1={moved.peer}"]
+    launch(moved)
+    put_maps(moved, "new", 5)
+    launch(earlier)
+    coxctl(moved, "store", "member", "add", "two", "--peer-address", two.peer)  # it looks for its original again
+    two.flags[-1] = f"1={moved.peer},2={two.peer}"
+    two.flags += ["--initial-cluster-state", "existing", "--cluster-id", moved.call("GET", "/store/v1/status").json()["clusterId"]]
+    two.launch()
+    wait_until("it has found its earlier machine", 20, lambda: "a copy of that of a running member" in moved.log.read_text())
+    put_maps(moved, "newer", 5)
+    equal(count(moved, "new"), 10, "everything that was acknowledged")
 
 
 def wait_for_record(leader, witness):
