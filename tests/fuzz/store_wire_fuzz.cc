@@ -6,6 +6,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/store/engine/rows.h"
+#include "libs/store/membership/confirmed.h"
 #include "libs/store/mvcc/command.h"
 #include "libs/store/peer/handshake.h"
 
@@ -13,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace coxswain::store;  // NOLINT
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
-  switch (data[0] % 5) {
+  switch (data[0] % 6) {
     case 0:
       if (const auto rows = decode_rows(bytes); rows.ok()) COX_CHECK(decode_rows(encode_rows(*rows)).ok());
       break;
@@ -30,8 +31,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       if (const auto sessions = Sessions::decode(bytes); sessions.ok())
         COX_CHECK(Sessions::decode(sessions->encode()).value() == *sessions);
       break;
-    default:
+    case 4:
       (void)decode_command(bytes);
+      break;
+    default: {
+      const Txn txn{{}, {{Op::Type::kPut, std::string(kConfirmedKey), std::string(bytes)}}};
+      Confirmed confirmed;
+      add_confirmed({{1, 1, raft::EntryKind::kData, std::make_shared<const std::string>(encode_txn(txn))}},
+                    confirmed);
+      COX_CHECK(confirmed.size() <= size / 4);  // the shortest line has four bytes
+    }
   }
   return 0;
 }

@@ -6,7 +6,5 @@ coxswain_executable(simulation_mutants SRCS ${SIMULATION_SRCS} DEPS cox_store_me
 
 add_test(NAME simulation COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:simulation>)
 add_test(NAME simulation_mutants COMMAND simulation_mutants --mutants --seeds 60000 --jobs 2
-         --known ${CMAKE_CURRENT_SOURCE_DIR}/mutants.txt
-         # raft_test covers it: docs/reliability.md.
-         --except change-forgotten-with-commit)
+         --known ${CMAKE_CURRENT_SOURCE_DIR}/mutants.txt)
 set_tests_properties(simulation simulation_mutants PROPERTIES TIMEOUT 900 LABELS simulation PROCESSORS 2)

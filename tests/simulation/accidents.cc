@@ -145,7 +145,7 @@ void World::forget_commit_of_changes(const raft::Message& message) {
   const auto changes =
       std::count_if(message.entries.begin(), message.entries.end(),
                     [](const raft::Entry& entry) { return entry.kind == raft::EntryKind::kConfiguration; });
-  if (calm_ || changes < 2 || !member(message.to)->up() || later_random_->below(2) == 0) return;
+  if (changes < 2 || !member(message.to)->up() || later_random_->below(2) == 0) return;
   note("member " + std::to_string(message.to) + " falls while it writes two changes of members");
   member(message.to)->crash_after(static_cast<std::int64_t>(later_random_->below(4)));
   cut_.insert({message.from, message.to});
@@ -293,7 +293,7 @@ void World::pause_one() {
 
 // Its clock goes ahead, as that of a machine that slept: it never goes back.
 void World::jump_clock() {
-  if (story_ == Story::kElectionAfterCopy)
+  if (story_ == Story::kCopyOfRunningMember)
     return;  // its promise needs terms that are not ahead of the clocks
   const raft::MemberId id = any_member();
   note("jump the clock of " + std::to_string(id));

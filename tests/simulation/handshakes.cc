@@ -76,11 +76,10 @@ Result<void> Member::meet_company() {
                data_id_};
   care.roster = company.roster;
   care.clock = &clock_;
-#ifdef COXSWAIN_MUTANTS
-  // No planted bug concerns these records. Their writes would change the runs that mutants.txt names.
-  care.record_ms = INT64_MAX / 2;
-#else
   care.record_ms = 500;  // runs are short
+#ifdef COXSWAIN_MUTANTS
+  // The records would change the other runs, in which mutants.txt names rare seeds.
+  if (!outside_.tells_story()) care.record_ms = INT64_MAX / 2;
 #endif
   care.on_members = [](const std::vector<store::MemberRecord>&) {};
   care.on_removed = [this](const std::string&) { outside_.removed(id_); };

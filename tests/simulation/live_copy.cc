@@ -2,12 +2,20 @@
 // No member can recognise that copy. But one of them still has the writes, and it answers. The other two are
 // a majority, and must not elect each other. In a story, there is an election between the copy and its
 // return, and the member with the writes may come too late.
+#include "libs/store/membership/confirmed.h"
 #include "tests/simulation/world.h"
 
 namespace coxswain::simulation {
 namespace {
 
 constexpr std::int64_t kMs = 1000;
+
+bool counts_missing_entry(const Member& leader, raft::MemberId id, const Member& follower) {
+  if (!leader.up() || !leader.raft().progress().contains(id)) return false;
+  const raft::Index match = leader.raft().progress().at(id).match();
+  const std::optional<raft::Term> term = leader.raft().log().term(match);
+  return term.has_value() && !follower.holds(match, *term);
+}
 
 }  // namespace
 
@@ -45,6 +53,47 @@ void World::put_live_copy_back() {
   heal();
   wait_until_everything_works("the members after a copy was put back");
   forgetful_ = raft::kNoMember;
+}
+
+// The copy returns after the leader has recorded that its member confirmed more. The witness has this record,
+// but not the last writes, and the member with these writes is off. The witness must not form a majority with
+// the copy.
+void World::put_recorded_copy_back() {
+  std::vector<raft::MemberId> voters = leader()->raft().configuration().voters;
+  std::ranges::rotate(voters, voters.begin() + between(0, 2));
+  const raft::MemberId keeper = voters[0], copied = voters[1], witness = voters[2];
+  wait_for("the witness to know the directories", [&] {
+    const Member& m = *member(witness);
+    return list_is_settled() && member(copied)->up() && m.up() &&
+           m.raft().applied() == leader()->raft().applied();
+  });
+  run_until(now_ + 300 * kMs);  // its disk says that they are committed, too
+  if (chance(0.5)) cut_ = {{witness, keeper}, {keeper, witness}, {witness, copied}, {copied, witness}};
+
+  wait_for("the member to copy", [&] { return member(copied)->up(); });
+  note("copy the disk of " + std::to_string(copied) + ", which runs");
+  const DiskCopy copy = member(copied)->copy_disk();
+  const raft::Index end_of_copy = member(copied)->raft().last_index();
+  wait_for("a record of later entries", [&] {
+    return leader() != nullptr &&
+           store::read_confirmed(leader()->store().state().snapshot().index)[copy.data_id] > end_of_copy;
+  });
+  const store::Applied record = leader()->store().applied();
+  heal();
+  if (!comes_true([&] { return member(witness)->holds(record.index, record.term); }, 1 * kMs))
+    fail_progress("the witness does not catch up");
+  destroy(witness);
+  await_writes();
+
+  note("the power goes, and the copy is put back");
+  destroy(keeper);
+  forget(copied, copy);
+  make_stray(copied);
+  switch_on(witness);
+  run_until(now_ + 1500 * kMs);
+  if (leader() != nullptr) fail("forgotten data", "the witness and an old copy have elected a leader");
+  switch_on(keeper);
+  replace(copied);
 }
 
 // Only these two reach each other.
@@ -85,7 +134,14 @@ void World::return_to_forgetful_group(raft::MemberId keeper, const std::vector<r
   });
   remembers_ = keeper;
   switch_on(keeper);
-  if (!comes_true([this] { return has_objected_; }, 2 * kMs))
+  const auto objects = [&] {
+    for (const raft::MemberId id : others)
+      if (counts_missing_entry(*member(id), keeper, *member(keeper)))
+        fail("durability",
+             "member " + std::to_string(keeper) + " is counted for an entry that it does not have");
+    return has_objected_;
+  };
+  if (!comes_true(objects, 2 * kMs))
     fail("forgotten data",
          "member " + std::to_string(keeper) + " goes on beside members that lack its writes");
   run_until(now_ + between(0, 300) * kMs);  // it is restarted, and stops again

@@ -55,6 +55,7 @@ void World::read_all(store::Watcher& watcher, store::Revision* position) {
 // A follower gets a copy of the state in which no revision is new. Its watcher then reads the history from
 // the disk, and stands still meanwhile, until more events were published than the member keeps in memory.
 void World::watch_across_copy() {
+  drops_records_ = true;  // each one would be a new revision
   const raft::MemberId id = quiet_follower();
   Member& m = *member(id);
   store::Revision position = m.store().state().snapshot().revision;

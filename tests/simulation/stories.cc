@@ -36,16 +36,17 @@ void World::tell_story() {
       return put_sole_voter_back();
     case Story::kLoneFounder:
       return lose_disk_of_lone_founder();
-    case Story::kElectionAfterCopy:
+    case Story::kCopyOfRunningMember:
       shape_group(3, 0);
       wait_until_everything_works("three members");
       wait_for("a leader", [this] { return list_is_settled(); });
-      return put_live_copy_back();
+      return chance(0.3) ? put_recorded_copy_back() : put_live_copy_back();
     case Story::kLostMajority:
       return lose_majority();
     case Story::kRestoreBesideOldData:
       return restore_beside_old_data();
     default:
+      if (chance(0.3)) return miss_changes_of_members();
       return chance(0.5) ? watch_across_copy() : watch_during_copy();
   }
 }
@@ -60,7 +61,12 @@ void World::put_sole_voter_back() {
   shape_group(chance(0.3) ? 2 : 3, 0, id);
   wait_until_everything_works("the members of the larger group");
   wait_for("a leader", [this] { return list_is_settled(); });
-  const std::vector<raft::MemberId> others = without(leader()->raft().configuration().voters, id);
+  const raft::Configuration group = leader()->raft().configuration();
+  const std::vector<raft::MemberId> others = without(group.voters, id);
+  // A learner may have been removed before it got anything newer than the copy. It then follows the copy,
+  // which does no harm as long as it answers no client.
+  for (const auto& [removed, m] : members_)
+    if (!group.contains(removed) && !destroyed_.contains(removed)) make_stray(removed);
   note("the copy is put back");
   forget(id, copy);
   make_stray(id);
@@ -68,6 +74,22 @@ void World::put_sole_voter_back() {
   if (others.size() > 1) return replace(id);
   // One of two voters has every acknowledged write, and no majority.
   force_alone(others.front(), revision_on_disk(others.front()));
+}
+
+// A voter is away during several changes of members. It may crash while it catches up, and then finds no
+// leader (forget_commit_of_changes()).
+void World::miss_changes_of_members() {
+  shape_group(5, 0);
+  wait_until_everything_works("five members");
+  wait_for("a leader", [this] { return list_is_settled(); });
+  const raft::MemberId away = any_of(without(leader()->raft().configuration().voters, leader()->raft().id()));
+  for (const auto& [id, m] : members_) cut_.insert({{id, away}, {away, id}});
+  shape_group(4, 0, away);  // a removal has two steps
+  torn_changes_ = true;
+  heal();
+  run_until(now_ + kMeetUs);
+  torn_changes_ = false;
+  wait_until_everything_works("the members after the changes");
 }
 
 // The flags of member 1 name no other member. So it begins a cluster of its own when it loses its disk, or

@@ -117,6 +117,7 @@ Summary World::run() {
   if (clock_goes_back_) at(between(300 * kMs, 1200 * kMs), [this] { set_clock_back(); });
   run_until(now_ + (tells_story() ? between(500, 2500) : between(2000, 5000)) * kMs);
   calm_ = true;
+  torn_changes_ = false;
   settle();
   check_clients();
   summary_.virtual_ms = now_ / kMs;

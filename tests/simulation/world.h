@@ -45,10 +45,10 @@ enum class Story {
   kNone,
   kOldSoleVoter,
   kLoneFounder,
-  kElectionAfterCopy,
+  kCopyOfRunningMember,
   kLostMajority,
   kRestoreBesideOldData,
-  kSlowWatcher,
+  kFallsBehind,  // a member or a watcher
   kCount,
 };
 
@@ -226,6 +226,7 @@ class World : private Outside {
 
   // live_copy.cc
   void put_live_copy_back();
+  void put_recorded_copy_back();
   void elect_once_more(raft::MemberId one, raft::MemberId other);
   void return_to_forgetful_group(raft::MemberId keeper, const std::vector<raft::MemberId>& others);
 
@@ -253,6 +254,7 @@ class World : private Outside {
   void begin_without_group();
   void tell_story();
   void put_sole_voter_back();
+  void miss_changes_of_members();
   void lose_disk_of_lone_founder();
   void lose_majority();
   void start_old_members(const std::vector<raft::MemberId>& old);

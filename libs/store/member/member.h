@@ -8,6 +8,7 @@
 // Threads: one call at a time, from any thread. All threads may use state(), hub() and history().
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -24,6 +25,7 @@
 #include "libs/store/member/replica_check.h"
 #include "libs/store/member/state_writer.h"
 #include "libs/store/member/upkeep.h"
+#include "libs/store/membership/confirmed.h"
 #include "libs/store/membership/group_history.h"
 #include "libs/store/membership/levels.h"
 #include "libs/store/mvcc/history.h"
@@ -178,6 +180,8 @@ class Member : private raft::LogReader {
   raft::Raft& control() { return *raft_; }  // for tests; call process_ready() afterwards
   const RaftLog& log() const { return *log_; }
   const Applied& applied() const { return applied_; }
+  // Passes the entries behind applied() to `take`, some at a time. False: the log cannot be read now.
+  bool read_unapplied(const std::function<void(const std::vector<raft::Entry>&)>& take) const;
   // Why this state must not be read any more, with what to do; empty: it is good, as far as known. A damaged
   // member refuses writes and barriers at once, and stops soon.
   const std::string& damage() const { return damage_; }
@@ -249,6 +253,7 @@ class Member : private raft::LogReader {
   // own_history.cc
   Result<void> read_own_history();
   void note_own_history();
+  raft::Index confirmed_by(raft::MemberId other);
   void send(raft::Message message);
   bool take(raft::Message* message) const;
   bool awaits_own_history() const { return options_.new_history != 0 && !own_history_.is_applied(); }
@@ -310,6 +315,9 @@ class Member : private raft::LogReader {
   MetLevels met_levels_;                // of the other members
   Revision restored_ = 0;               // History::restored()
   raft::Term raised_term_ = 0;  // the term in which this member, as leader, logged the command `raise`
+
+  Confirmed logged_confirmed_;                            // what the records in the log say
+  std::pair<raft::Index, raft::Term> confirmed_read_to_;  // the last entry when they were read
 
   ReplicaCheck check_;
   std::string damage_;

@@ -1,31 +1,43 @@
 // Tracks the history that a member's data belongs to (group_history.h).
+#include <algorithm>
 #include <utility>
 
 #include "libs/store/member/member.h"
-#include "libs/store/membership/confirmed.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
 
 constexpr std::size_t kReadBytes = 4u << 20;
 
-// The last entry that `other` has confirmed, by the records that `self` has; 0 if it has none.
-raft::Index confirmed_by(raft::MemberId other, Member& self) {
-  const State::Snapshot state = self.state().snapshot();
-  const MemberList list = read_members(state);
-  const MemberRecord* record = list.find(other);
-  if (record == nullptr || record->data_id == 0) return 0;
-  Confirmed confirmed = read_confirmed(state.index);
-  for (raft::Index next = self.applied().index + 1, last = self.log().last_index(); next <= last;) {
-    const std::vector<raft::Entry> entries = self.log().entries(next, last + 1, kReadBytes);
-    if (entries.empty()) break;  // it cannot be read now
-    add_confirmed(entries, confirmed);
-    next = entries.back().index + 1;
+}  // namespace
+
+bool Member::read_unapplied(const std::function<void(const std::vector<raft::Entry>&)>& take) const {
+  for (raft::Index next = applied_.index + 1, last = log_->last_index(); next <= last;) {
+    const std::vector<raft::Entry> entries = log_->entries(next, last + 1, kReadBytes);
+    if (entries.empty()) return false;
+    take(entries);
+    next += entries.size();
   }
-  return confirmed[record->data_id];
+  return true;
 }
 
-}  // namespace
+// The last entry that `other` has confirmed, by the records that this member has; 0 if it has none. The log
+// does not change while elections fail, so it is read once for all of them.
+raft::Index Member::confirmed_by(raft::MemberId other) {
+  const State::Snapshot state = state_.snapshot();
+  const MemberList list = read_members(state);
+  const MemberRecord* record = list.find(other);
+  if (record == nullptr || record->data_id == 0 || planted(raft::Mutant::kRecordNotSent)) return 0;
+  const std::pair last{log_->last_index(), log_->term(log_->last_index()).value_or(0)};
+  if (last != confirmed_read_to_ && !planted(raft::Mutant::kUnappliedRecordIgnored)) {
+    logged_confirmed_.clear();
+    const bool all =
+        read_unapplied([this](const auto& entries) { add_confirmed(entries, logged_confirmed_); });
+    confirmed_read_to_ = all ? last : decltype(last)();
+  }
+  return std::max(read_confirmed(state.index)[record->data_id], logged_confirmed_[record->data_id]);
+}
 
 // Reads the history from the state, or from the later entries of the log, because a crash may have made this
 // member forget which entries are committed.
@@ -54,7 +66,7 @@ void Member::await_history(HistoryMark history) {
 void Member::send(raft::Message message) {
   message.history = own_history_.mark();
   if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
-    message.hint = confirmed_by(message.to, *this);  // an old copy stops instead of voting
+    message.hint = confirmed_by(message.to);  // an old copy stops instead of voting
   host_.send(std::move(message));
 }
 

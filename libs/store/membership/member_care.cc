@@ -10,9 +10,8 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::int64_t kIntroduceMs = 1000;
-constexpr std::int64_t kLeaveMs = 10'000;     // how long a removed member waits until the others know it
-constexpr std::int64_t kKeepUpMs = 1000;      // how far a member may lag, and still count for a change
-constexpr std::size_t kReadBytes = 4u << 20;  // of the log at once
+constexpr std::int64_t kLeaveMs = 10'000;  // how long a removed member waits until the others know it
+constexpr std::int64_t kKeepUpMs = 1000;   // how far a member may lag, and still count for a change
 
 }  // namespace
 
@@ -45,12 +44,10 @@ void MemberCare::read_introductions() {
   const bool led = member_.raft().leader() != raft::kNoMember;
   if (unapplied == introductions_read_ || (led && !introductions_found_)) return;
   std::vector<MemberRecord> found;
-  for (raft::Index next = applied + 1; next <= last;) {
-    const std::vector<raft::Entry> entries = member_.log().entries(next, last + 1, kReadBytes);
-    if (entries.empty()) return;  // it cannot be read now: again at the next tick
+  const bool all = member_.read_unapplied([&found](const auto& entries) {
     for (MemberRecord& record : introductions(entries)) found.push_back(std::move(record));
-    next = entries.back().index + 1;
-  }
+  });
+  if (!all) return;  // it is read again at the next tick
   introductions_read_ = unapplied;
   introductions_found_ = !found.empty();
   roster_.set_introductions(std::move(found));
@@ -179,8 +176,12 @@ void MemberCare::record_confirmed() {
   for (const auto& [id, progress] : member_.raft().progress())
     seen[id] = std::min(progress.match(), member_.raft().committed());
   seen[options_.self.id] = std::min(member_.log().last_index(), member_.applied().index);
-  Txn txn = plan_confirmed(read_confirmed(member_.state().snapshot().index), *list_, seen);
+  const State::Snapshot state = member_.state().snapshot();
+  Txn txn = plan_confirmed(read_confirmed(state.index), *list_, seen);
   if (txn.ops.empty()) return;
+  // If this member loses the lead, it sends the write to the next leader, whose newer record must stay.
+  const EntryPtr before = state.index.find(kConfirmedKey);
+  txn.compares = {{std::string(kConfirmedKey), before != nullptr ? before->mod_revision : 0}};
   record_at_ms_ = now_ms + options_.record_ms;
   options_.write(std::move(txn), [](const Result<TxnResult>&) {});  // after a failure, it is planned again
 }

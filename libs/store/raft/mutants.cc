@@ -94,6 +94,8 @@ constexpr std::array<const char*, static_cast<std::size_t>(Mutant::kCount)> kNam
     "former-cluster-serves",
     "history-before-its-state",
     "unflushed-log-given-up",
+    "record-not-sent",
+    "unapplied-record-ignored",
 };
 static_assert(kNames.back() != nullptr);
 

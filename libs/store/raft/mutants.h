@@ -102,6 +102,9 @@ enum class Mutant : std::uint8_t {
   kHistoryBeforeItsState,  // the history of the copy is read before the hub knows what it has compacted
   // A bug that needs a member which is short of room.
   kUnflushedLogGivenUp,  // it deletes entries that its state has, but not durably
+  // Bugs in the use of the records of what members have confirmed.
+  kRecordNotSent,           // a candidate does not tell a voter what that voter has confirmed
+  kUnappliedRecordIgnored,  // it uses only the record in its state, not those in its log
   kCount,
 };
 
