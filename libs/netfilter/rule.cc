@@ -314,6 +314,22 @@ struct Text {
 
 }  // namespace
 
+Expression::Expression(const Expression&) = default;
+Expression::Expression(Expression&&) noexcept = default;
+Expression& Expression::operator=(const Expression&) = default;
+Expression& Expression::operator=(Expression&&) noexcept = default;
+Expression::~Expression() = default;
+bool Expression::operator==(const Expression& other) const {
+  return static_cast<const variant&>(*this) == static_cast<const variant&>(other);
+}
+
+Rule::Rule(std::initializer_list<Expression> expressions) : vector(expressions) {}
+Rule::Rule(const Rule&) = default;
+Rule::Rule(Rule&&) noexcept = default;
+Rule& Rule::operator=(const Rule&) = default;
+Rule& Rule::operator=(Rule&&) noexcept = default;
+Rule::~Rule() = default;
+
 void write(const Rule& rule, std::uint16_t type, MessageWriter& out) {
   out.nested(type | NLA_F_NESTED, [&] {
     Writer writer{out};

@@ -178,13 +178,32 @@ struct Reject {
   bool operator==(const Reject&) const = default;
 };
 
-using Expression =
-    std::variant<LoadField, LoadProtocol, LoadMark, SetMark, LoadPriority, SetPriority, LoadConnection,
-                 LoadAddressType, LoadOutputInterface, LoadInputName, LoadInputInterface, LoadEtherType,
-                 LoadNextHop, LoadValue, Bits, ToNetworkOrder, Compare, NumberGenerator, Hash, InSet, LookUp,
-                 FollowMap, Remember, MoreConnections, MorePackets, DoNotTrack, Verdict, TranslateDestination,
-                 Masquerade, Reject>;
-using Rule = std::vector<Expression>;
+// The special members of Expression and Rule are compiled once, in rule.cc. Inline, they doubled the compile
+// time of files that write many rules.
+struct Expression
+    : std::variant<LoadField, LoadProtocol, LoadMark, SetMark, LoadPriority, SetPriority, LoadConnection,
+                   LoadAddressType, LoadOutputInterface, LoadInputName, LoadInputInterface, LoadEtherType,
+                   LoadNextHop, LoadValue, Bits, ToNetworkOrder, Compare, NumberGenerator, Hash, InSet,
+                   LookUp, FollowMap, Remember, MoreConnections, MorePackets, DoNotTrack, Verdict,
+                   TranslateDestination, Masquerade, Reject> {
+  using variant::variant;
+  Expression(const Expression&);
+  Expression(Expression&&) noexcept;
+  Expression& operator=(const Expression&);
+  Expression& operator=(Expression&&) noexcept;
+  ~Expression();
+  bool operator==(const Expression&) const;
+};
+
+struct Rule : std::vector<Expression> {
+  Rule() = default;
+  Rule(std::initializer_list<Expression> expressions);
+  Rule(const Rule&);
+  Rule(Rule&&) noexcept;
+  Rule& operator=(const Rule&);
+  Rule& operator=(Rule&&) noexcept;
+  ~Rule();
+};
 
 void write(const Rule& rule, std::uint16_t type, MessageWriter& out);
 std::string to_string(const Rule& rule);  // one line, for people
