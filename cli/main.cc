@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <csignal>
 #include <string>
-#include <CLI/CLI.hpp>
 
 #include "cli/command.h"
 #include "cli/usage.h"
 #include "libs/common/base/version.h"
+#include "libs/common/flags/cli11.h"
 
 namespace coxswain::cli {
 namespace {

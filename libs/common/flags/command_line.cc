@@ -1,7 +1,8 @@
 #include "libs/common/flags/command_line.h"
 
 #include <cstdint>
-#include <CLI/CLI.hpp>
+
+#include "libs/common/flags/cli11.h"
 
 namespace coxswain {
 
