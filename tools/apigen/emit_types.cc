@@ -154,20 +154,19 @@ class TypesWriter {
     write_sources(stem, ns, order);
   }
 
-  // Codecs in parts of a bounded size, so that the compiler can work on several at once.
+  // Codecs in parts of similar size, so that the compiler can work on several at once.
   void write_sources(const std::string& stem, const std::string& ns,
                      const std::vector<const Schema*>& order) {
     const std::string head =
         "// Generated from api/openapi.yaml by tools/apigen. Do not edit.\n#include \"api/types/" + stem +
         ".h\"\n#include \"libs/api/types/codec_runtime.h\"\n\nnamespace coxswain::api::" + ns + " {\n\n";
-    const int parts = stem == "core_v1" ? 9 : stem == "resource_v1" ? 2 : 1;
-    for (int part = 0; part < parts; ++part) {
-      std::string body = head;
-      for (std::size_t i = 0; i < order.size(); ++i) {
-        if (static_cast<int>(i % static_cast<std::size_t>(parts)) == part) body += codec_text(*order[i]);
-      }
+    std::vector<std::string> parts(stem == "core_v1" ? 9 : stem == "resource_v1" ? 2 : 1, head);
+    for (const Schema* schema : order)
+      *std::ranges::min_element(parts, {}, &std::string::size) += codec_text(*schema);
+    for (std::size_t part = 0; part < parts.size(); ++part) {
       const std::string suffix = part == 0 ? "" : "_" + std::to_string(part);
-      files_["api/types/" + stem + suffix + ".cc"] = body + "}  // namespace coxswain::api::" + ns + "\n";
+      files_["api/types/" + stem + suffix + ".cc"] =
+          parts[part] + "}  // namespace coxswain::api::" + ns + "\n";
     }
   }
 
