@@ -7,6 +7,8 @@
 # coxswain_executable(NAME SRCS ... DEPS ...)
 # coxswain_test(NAME SRCS foo_test.cc ... DEPS ... [LABELS ...] [TIMEOUT s] [ARGS ...] [WRAPPER program])
 #   A Catch2 program registered with ctest. Unit tests live beside the code. WRAPPER starts it; 77 is a skip.
+# coxswain_test_library(NAME SRCS ... DEPS ...)
+#   A static library `cox_NAME` of code that several test programs share. It may use Catch2, and is compiled like a test.
 # coxswain_fuzz(NAME SRCS foo_fuzz.cc DEPS ...)
 #   A fuzz target (LLVMFuzzerTestOneInput). With COXSWAIN_FUZZ it links libFuzzer; otherwise it links
 #   a driver that replays the corpus folder, so that corpora are regression tests everywhere.
@@ -130,6 +132,15 @@ function(coxswain_test name)
   if("unit" IN_LIST ARG_LABELS)
     add_dependencies(coxswain_unit_tests ${name})
   endif()
+endfunction()
+
+function(coxswain_test_library name)
+  if(NOT COXSWAIN_TESTS)
+    return()
+  endif()
+  cmake_parse_arguments(ARG "" "" "SRCS;DEPS" ${ARGN})
+  set(COXSWAIN_PRECOMPILED cox_test_main)
+  coxswain_library(${name} SRCS ${ARG_SRCS} DEPS ${ARG_DEPS} cox_test_main)
 endfunction()
 
 function(coxswain_fuzz name)

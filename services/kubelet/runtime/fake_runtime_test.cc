@@ -8,7 +8,7 @@ using namespace coxswain::kubelet;
 TEST_CASE("the fake runtime keeps the contract") {
   FakeRuntime runtime(system_clock());
   runtime.add_image("test:1");
-  RuntimeContract(runtime, "test:1").check_all();
+  check_runtime_contract(runtime, "test:1");
 }
 
 TEST_CASE("the fake runtime fails when told to, once, and records what was asked") {

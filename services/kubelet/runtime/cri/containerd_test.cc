@@ -90,7 +90,7 @@ struct CriNode {
 
 TEST_CASE("containerd keeps the contract") {
   CriNode node;
-  RuntimeContract(*node.runtime, kBusybox).check_all();
+  check_runtime_contract(*node.runtime, kBusybox);
   CHECK(std::filesystem::is_empty(node.home + "/kubelet/logs"));
   const std::string none = "test -z \"$(ctr -a " + node.socket + " -n k8s.io containers list -q)\"";
   CHECK(run_program({"sh", "-c", none.c_str()}) == 0);  // also no sandbox that was only hidden

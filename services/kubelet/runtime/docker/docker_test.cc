@@ -577,5 +577,5 @@ TEST_CASE("the Docker runtime keeps the contract", "[docker]") {
   if (!socket) return;
   REQUIRE(import_image(socket));
   Node node(socket);
-  RuntimeContract(*node.runtime, kImage).check_all();
+  check_runtime_contract(*node.runtime, kImage);
 }
