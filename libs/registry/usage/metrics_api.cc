@@ -5,8 +5,7 @@
 
 #include "libs/common/log/contain.h"
 #include "libs/registry/documents/selection.h"
-#include "libs/registry/documents/table.h"
-#include "libs/registry/read/list_writer.h"
+#include "libs/registry/read/computed_objects.h"
 #include "libs/registry/request/fairness.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/usage/node_report.h"
@@ -108,31 +107,13 @@ json::Value metrics_object(const Call& call, const MeasuredObject& measured) {
   return object;
 }
 
-json::Value in_wanted_shape(const Call& call, json::Value object) {
-  if (call.output.shape == Output::Shape::kPartial) return partial_metadata(object);
-  if (call.output.shape == Output::Shape::kFull) return object;
-  static const Strategy strategy{.table_cell = metrics_cell};
-  return table_row(metrics_kind(call), strategy, object, call.request().query_value("includeObject"),
-                   call.now_unix_ms);
-}
-
-json::Value head_of_metrics_list(const Call& call) {
-  const bool is_partial = call.output.shape == Output::Shape::kPartial;
-  json::Value head =
-      json::Value::object({{"kind", is_partial ? "PartialObjectMetadataList" : metrics_kind(call).list_kind},
-                           {"apiVersion", is_partial ? "meta.k8s.io/v1" : kMetricsApiVersion}});
-  if (call.output.shape == Output::Shape::kTable) head = table_head(metrics_kind(call), "");
-  head.set("metadata", json::Value::object());
-  head.erase("rows");
-  return head;
-}
-
 // It reads the store again, so that a request holds no objects while it waits for kubelets.
 void answer_with_metrics(const CallPtr& call) {
   if (call->exchange->closed()) return;
   const api::ApiResult<std::vector<MeasuredObject>> objects = measured_objects(*call);
   if (!objects.ok()) return respond_status(call, objects.error());
-  const bool is_table = call->output.shape == Output::Shape::kTable;
+  static const Strategy strategy{.table_cell = metrics_cell};
+  const ComputedKind kind{metrics_kind(*call), strategy, kMetricsApiVersion};
   if (!call->info.name.empty()) {
     json::Value object = objects->empty() ? json::Value() : metrics_object(*call, objects->front());
     if (object.is_null()) {
@@ -140,19 +121,10 @@ void answer_with_metrics(const CallPtr& call) {
       missing.message += ": it has only just started, does not run, or its kubelet does not answer";
       return respond_status(call, missing);
     }
-    object = in_wanted_shape(*call, std::move(object));
-    if (!is_table) return respond_json(call, 200, object);
-    json::Value table = head_of_metrics_list(*call);
-    table["rows"].push_back(std::move(object));
-    return respond_json(call, 200, table);
+    return respond_computed(call, kind, std::move(object));
   }
-  ListWriter list(*call->exchange, call->output, head_of_metrics_list(*call), is_table ? "rows" : "items");
-  for (const MeasuredObject& measured : *objects) {
-    json::Value object = metrics_object(*call, measured);
-    if (!object.is_null() && !list.add(in_wanted_shape(*call, std::move(object))))
-      return respond_status(call, no_room());
-  }
-  respond_raw(call, list.finish());
+  respond_computed_list(call, kind, objects->size(),
+                        [&](std::size_t i) { return metrics_object(*call, (*objects)[i]); });
 }
 
 void continue_on_worker(const CallPtr& call, Call::Handler step) {
