@@ -1568,9 +1568,15 @@ components:
     io.k8s.api.core.v1.ComponentConditionType:
       {type: string, x-values: [Healthy]}
     io.k8s.api.core.v1.ComponentStatus:
+      description: "Whether a part of the control plane works. Deprecated since Kubernetes 1.19."
       x-resource:
         {group: "", version: v1, kind: ComponentStatus, plural: componentstatuses, singular: componentstatus, scope: Cluster, short: [cs],
-         verbs: [get, list], subresources: [], served: false}
+         verbs: [get, list], subresources: [], served: true,
+         columns: [
+           {name: Name, type: string, format: name, path: ".metadata.name"},
+           {name: Status, type: string},
+           {name: Message, type: string},
+           {name: Error, type: string}]}
       type: object
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}

@@ -138,13 +138,10 @@ def test_files_in_all_forms_that_kubectl_reads(s):
     equal((spec["containers"][0]["args"], spec["volumes"][1]["configMap"]["defaultMode"]), (["="], 0o640), "an equals sign and an octal number")
 
 
-def test_a_kind_that_is_not_built_yet_is_called_so(s):
-    status = "apiVersion: v1\nkind: ComponentStatus\nmetadata: {name: p}\n"
-    reason = s.call("GET", "/api/v1/componentstatuses").json()["message"].rpartition(": ")[2]
-    check("not built yet" in reason, f"what the server says: {reason}")
-    for arguments, text in ((["get", "componentstatuses"], None), (["delete", "componentstatus/p"], None), (["apply", "-f", "-"], status)):
-        said = coxctl(s, *arguments, code=1, stdin=text)
-        check(reason in said and said.count("\n") == 1, f"{arguments}: {said}")
+def test_component_statuses_are_printed(s):
+    rows = [line.split()[:3] for line in coxctl(s, "get", "cs").splitlines()]
+    for row in (["NAME", "STATUS", "MESSAGE"], ["etcd-0", "Healthy", "ok"], ["scheduler", "Unhealthy", "the"]):
+        check(row in rows, f"{row} in {rows}")
 
 
 def test_describe_shows_no_secret_and_obeys_no_escape(s):
