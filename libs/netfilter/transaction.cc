@@ -238,6 +238,12 @@ std::string encode(const std::string& table, const Transaction& commands, Family
   return writer.out.take();
 }
 
+Command::Command(const Command&) = default;
+Command::Command(Command&&) noexcept = default;
+Command& Command::operator=(const Command&) = default;
+Command& Command::operator=(Command&&) noexcept = default;
+Command::~Command() = default;
+
 std::string to_string(const Command& command) { return std::visit(Text{}, command); }
 
 std::string key_of(std::uint32_t address) { return big_endian_32(address); }

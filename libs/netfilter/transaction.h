@@ -72,8 +72,16 @@ struct DeleteElement {
   std::string key;
 };
 
-using Command = std::variant<AddTable, DeleteTable, AddChain, FlushChain, DeleteChain, AddRule, AddSet,
-                             DeleteSet, AddElement, DeleteElement>;
+// Its special members are compiled once, like those of Rule.
+struct Command : std::variant<AddTable, DeleteTable, AddChain, FlushChain, DeleteChain, AddRule, AddSet,
+                              DeleteSet, AddElement, DeleteElement> {
+  using variant::variant;
+  Command(const Command&);
+  Command(Command&&) noexcept;
+  Command& operator=(const Command&);
+  Command& operator=(Command&&) noexcept;
+  ~Command();
+};
 using Transaction = std::vector<Command>;
 
 // The messages of a whole batch. Command i has sequence number i + 1.
