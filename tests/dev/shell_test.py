@@ -1011,6 +1011,13 @@ def test_each_run_of_ci_continues_where_the_previous_one_stopped(m):
     check(sorted(ran[:5]) == list("abcde") and ran[5:] == ran[:5], ran)
 
 
+def test_ci_prefers_the_tests_of_changed_files_but_starves_none(m):
+    order = 'source tools/dev/rotation.sh; folder() { echo "libs/$1/"; }; printf "%s\\n" a b c d | changed_first "$changes" folder'
+    for changes, expected in (("", "abcd"), ("libs/d/x.cc", "adbc"), ("docs/libs/b/x\nlibs/d/x\nlibs/c/x", "acdb")):
+        ran = "".join(m.output(f"changes='{changes}'; {order}").split())
+        check(ran == expected, f"{changes}: {ran}")
+
+
 def in_new_folder(test):
     machine = Machine()
     try:

@@ -13,6 +13,23 @@ rotation_order() {
   done | sort -s -n -k1,1 | cut -d' ' -f2
 }
 
+# rotation_changes: prints the files that have changed since CI last passed, or in the last commit if that is not known.
+rotation_changes() {
+  git diff --name-only "$(tail -n 1 "$ROTATION_DIR/commit" 2>/dev/null)" HEAD -- 2>/dev/null ||
+    git diff --name-only HEAD~ HEAD -- 2>/dev/null || true
+}
+
+# changed_first CHANGES PATHS_OF: reads an order of tests, and moves forward those that concern one of the files in CHANGES.
+# The function PATHS_OF prints a pattern for the paths that a test concerns. The first test keeps its place, so that the rotation
+# reaches every test, also when the same files change all the time.
+changed_first() {
+  local name rank=0
+  while read -r name; do
+    if [ "$rank" = 0 ] || grep -qE "^($("$2" "$name"))" <<<"$1"; then echo "0 $name"; else echo "1 $name"; fi
+    rank=1
+  done | sort -s -n -k1,1 | cut -d' ' -f2
+}
+
 # rotation_passed LIST NAME...: moves these names to the end of the order.
 rotation_passed() {
   { mkdir -p "$ROTATION_DIR" && printf '%s\n' "${@:2}" >>"$ROTATION_DIR/$1"; } || true
