@@ -92,12 +92,14 @@ Command member_command(const Options& o) {
                {"--yes", &o->yes,
                 "Replace the member even if it is healthy, or if the other voters have no working majority"}},
               &run_member_replace),
-          works_alone(o, "force-alone", "Continue with one member when the majority is lost permanently",
-                      "Example:\n  coxctl store member force-alone --data-dir /var/lib/coxswain\n\n"
-                      "Run this on the machine of the member that is left, while its api-server is stopped. "
-                      "Without --yes it\nonly shows what would be lost.",
-                      {data_dir_of(o, "The data directory of its api-server"), {"--yes", &o->yes, "Do it"}},
-                      &run_member_force_alone)}};
+          works_alone(
+              o, "force-alone", "Continue with one member when the majority is lost permanently",
+              "Example:\n  coxctl store member force-alone --data-dir /var/lib/coxswain\n\n"
+              "Run this on the machine of the member that is left, while its api-server is stopped. "
+              "Without --yes it\nonly shows what would be lost.",
+              {data_dir_of(o, "The data directory of its api-server"),
+               {"--yes", &o->yes, "Make the change; without this flag, only show what would be lost"}},
+              &run_member_force_alone)}};
 }
 
 Command keys_command(const Options& o) {
@@ -118,7 +120,8 @@ Command keys_command(const Options& o) {
               o, "reset",
               "Delete the Secrets that cannot be decrypted, when the key file is lost permanently",
               "Example:\n  coxctl store keys reset\n\nWithout --yes it only shows how many would be deleted.",
-              {{"--yes", &o->yes, "Do it"}}, &run_keys_reset)}};
+              {{"--yes", &o->yes, "Make the change; without this flag, only show what would be lost"}},
+              &run_keys_reset)}};
 }
 
 Command snapshot_command(const Options& o) {
@@ -162,10 +165,8 @@ Command snapshot_command(const Options& o) {
                 "An id for the new group, the same for all members (default for one member: a random id)"},
                {"--bump-revision",
                 &o->bump_revision,
-                "Amount to add to the snapshot's revision. It matters only if the clock is behind at the "
-                "first start. Normally revisions "
-                "continue "
-                "from the time, which is above all revisions of the lost cluster",
+                "Amount to add to the snapshot's revision. New revisions are derived from the current time, "
+                "so they exceed all old ones. Set this only if the machine's clock is behind",
                 {.positive = true, .show_default = true}}},
               &run_snapshot_restore)}};
 }

@@ -84,8 +84,8 @@ void say_added(Session& connection, const json::Value& answer) {
        id.c_str());
   // Users and scripts copy the flags above, so no other output may look like a flag.
   sayf(
-      "Then add it to the flag `--initial-cluster` of the other api-servers, too: a member that loses its "
-      "disk asks the members that are named there\n");
+      "Then add it to the flag `--initial-cluster` of the other api-servers, too: a member that has lost its "
+      "data contacts only the members in that flag\n");
 }
 
 // The data directory of the member that is replaced, when it is on this machine.
@@ -114,9 +114,10 @@ int replace_here(const ReplacedData& data, const StoreOptions& options, const js
   const std::uint64_t fresh = parse_uint64(answer.get_string("id")).value_or(0);
   const auto kept = store::replace_directory(store::posix_env(), data.member, fresh);
   if (!kept.ok()) {
-    return fail(
-        make_error(kept.error().code, kept.error().message + "; member " + std::to_string(fresh) +
-                                          " is to take its place: remove the cause, then run this again"));
+    return fail(make_error(
+        kept.error().code,
+        kept.error().message + "; member " + std::to_string(fresh) +
+            " will replace the old member when you have fixed this error and run the command again"));
   }
   if (!kept->empty()) sayf("The old data is in %s: delete it when you no longer need it.\n", kept->c_str());
   sayf(
@@ -164,10 +165,9 @@ int fail_store(const api::Status& status) {
   else if (status.code == 503)
     hint =
         "See which members are running with `coxctl store status`, then try again. If a majority of them is "
-        "lost for good: coxctl store member force-alone";
+        "lost permanently: coxctl store member force-alone";
   else if (status.code == 504)
-    hint =
-        "See with `coxctl store status` whether the change has happened or is waiting, before you try again";
+    hint = "Before you try again, run `coxctl store status` to see whether the change was made or is pending";
   else if (status.code == 410)
     hint = "Choose a newer revision: `coxctl store status -o json` shows the oldest one";
   if (hint != nullptr) complain(std::string(hint) + "\n");
@@ -215,7 +215,7 @@ int run_member_remove(const GlobalOptions& global, const StoreOptions& options) 
   return change(
       global, "DELETE", member_path(options.member), nullptr, [](Session&, const json::Value& answer) {
         sayf(
-            "member %s (%s) is removed for good: stop its api-server, disable its service so that it "
+            "member %s (%s) is removed permanently: stop its api-server, disable its service so that it "
             "does not start at the next boot, and delete its data directory\n",
             answer.get_string("id").c_str(), answer.get_string("name").c_str());
       });

@@ -527,7 +527,7 @@ void Connection::respond(ExchangeImpl& exchange, Response response) {
   drive();
 }
 
-// False: there is no client for it any more.
+// Returns false if the client has disconnected.
 bool Connection::begin_stream(ExchangeImpl& exchange, int status, const Headers& headers) {
   if (closed_ || exchange_.get() != &exchange || phase_ != Phase::kHandling) return false;
   if (peer_ended_) {  // as for a stream already begun

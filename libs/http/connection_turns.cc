@@ -15,8 +15,8 @@ ConnectionTurns::ConnectionTurns(const Post& post) {
   }
 }
 
-// Most turns of a quiet server cost no place in a queue. Now and then one does, and a burst gathers behind
-// it.
+// On an idle server, most turns run at once. Some are queued all the same, so that the requests of a burst
+// queue behind them.
 bool ConnectionTurns::take_turn_now(Rank rank) {
   Queue& queue = *queues_[index_of(rank)];
   return rank == Rank::kControlPlane || (queue.waiting == 0 && queue.taken_now++ < queue.at_a_time);

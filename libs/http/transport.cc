@@ -43,8 +43,8 @@ class PlainTransport final : public Transport {
   std::uint64_t moved_bytes_ = 0;
 };
 
-// OpenSSL would take an earlier error of this thread for one of the next call. There nearly never is one, and
-// to look for it costs less than to clear all places for errors.
+// OpenSSL would take an earlier error of this thread for one of the next call. The error queue is nearly
+// always empty, and checking it is cheaper than clearing it.
 void clear_old_tls_errors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }

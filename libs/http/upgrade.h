@@ -9,7 +9,7 @@
 
 namespace coxswain::http {
 
-// An exchange that is a connection of its own.
+// An exchange that can take over its connection for another protocol.
 class Upgradable {
  public:
   // Gets what the client sends, on the I/O thread. False: the server reads nothing more before read_on().

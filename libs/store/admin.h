@@ -34,7 +34,7 @@ struct MemberRecord {
   bool operator==(const MemberRecord&) const = default;
 };
 
-struct MemberView {
+struct MemberStatus {
   MemberRecord record;
   bool in_group = false;     // It is in the Raft configuration, which may lag behind `record`.
   bool votes = false;        // It is a voter in the Raft configuration.
@@ -62,8 +62,8 @@ struct GroupStatus {
   // The last entry at which the members compared their states. 0: there was no recent check.
   std::uint64_t check_index = 0;
   Revision check_revision = 0;
-  std::string agreed_hash;          // the hash that a quorum reported; empty: none yet
-  std::vector<MemberView> members;  // by id
+  std::string agreed_hash;            // the hash that a quorum reported; empty: none yet
+  std::vector<MemberStatus> members;  // by id
 };
 
 class StoreAdmin {

@@ -188,7 +188,7 @@ Result<void> begin_with_own_data(Env& env, GroupStoreOptions* options) {
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(options->local.dir));
   const bool was_alone = std::find(names.begin(), names.end(), "FORMAT") != names.end();
   if (!was_alone || options->join || options->member_id != 1 || options->members.size() < 2) return {};
-  std::erase_if(options->members, [](const GroupMember& member) { return member.id != 1; });
+  std::erase_if(options->members, [](const InitialMember& member) { return member.id != 1; });
   if (options->local.on_event != nullptr)
     options->local.on_event(
         "this api-server was alone, and has data: it is the only member of the new group. Add the others "
@@ -198,7 +198,7 @@ Result<void> begin_with_own_data(Env& env, GroupStoreOptions* options) {
 
 std::vector<MemberRecord> first_records(const GroupStoreOptions& options) {
   std::vector<MemberRecord> records;
-  for (const GroupMember& member : options.members) {
+  for (const InitialMember& member : options.members) {
     MemberRecord record;
     record.id = member.id;
     record.peer_address = member.peer_address;
@@ -214,7 +214,7 @@ MemberRecord self_record(const GroupStoreOptions& options, const Identity& ident
   self.name = options.name.empty() ? "member-" + std::to_string(options.member_id) : options.name;
   self.client_url = options.client_url;
   self.data_id = identity.data_id;
-  for (const GroupMember& member : options.members)
+  for (const InitialMember& member : options.members)
     if (member.id == self.id) self.peer_address = member.peer_address;
   return self;
 }
@@ -268,7 +268,7 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   peer.clock = clock_of(options.local.clock);
   peer.tls = {options.ca_path, options.certificate_path, options.key_path};
   std::set<raft::MemberId> founders;
-  for (const GroupMember& founder : identity.voters) founders.insert(founder.id);
+  for (const InitialMember& founder : identity.voters) founders.insert(founder.id);
   Env& env = options.local.env != nullptr ? *options.local.env : posix_env();
   COX_RETURN_IF_ERROR(consult_membership(env, options.local.dir, founders, roster, starts, &peer));
   const auto log = [tell = options.local.on_event,
@@ -390,8 +390,8 @@ Result<void> follow_replacement(GroupStoreOptions* options) {
     return {};
   // Earlier releases gave ids again after `force-alone`: the flags may name an earlier member with the same
   // one.
-  std::erase_if(options->members, [&](const GroupMember& member) { return member.id == found->member; });
-  for (GroupMember& member : options->members)
+  std::erase_if(options->members, [&](const InitialMember& member) { return member.id == found->member; });
+  for (InitialMember& member : options->members)
     if (member.id == options->member_id) member.id = found->member;
   options->member_id = found->member;
   return {};
@@ -411,7 +411,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   member.raft.election_spread_ticks = kElectionTicks / 3;
   member.raft.heartbeat_ticks = 2;
   member.term_step_ms = kTermStepMs;
-  for (const GroupMember& voter : identity.voters) member.initial.voters.push_back(voter.id);
+  for (const InitialMember& voter : identity.voters) member.initial.voters.push_back(voter.id);
   member.level = options.release.level;
   member.first_level = kFirstLevel;  // other members may not support a higher level yet
   if (options.release.peer_version >= kHistoryPeerVersion)
@@ -436,7 +436,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   if (life.refused_by != 0) replica.roster->answered(life.refused_by, make_error(kOldCopy, life.refusal));
   COX_ASSIGN_OR_RETURN(auto transport,
                        open_transport(options, identity, replica.self, replica.roster, starts, process));
-  for (const GroupMember& founder : identity.voters)
+  for (const InitialMember& founder : identity.voters)
     if (founder.id != identity.member) replica.founders.insert(founder.id);
   replica.founding_ms = options.founding_timeout_ms;
   replica.on_event = options.local.on_event;

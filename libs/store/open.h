@@ -58,22 +58,22 @@ struct LocalStoreOptions {
   std::function<void(const std::string&)> on_event;  // one line for the log; any thread
 };
 
-struct GroupMember {
+struct InitialMember {
   std::uint64_t id = 0;
   std::string peer_address;  // HOST:PORT
 };
 
 // Parses the flag --initial-cluster. kInvalidArgument: it does not have the form ID=HOST:PORT,...
-Result<std::vector<GroupMember>> parse_initial_cluster(const std::string& text);
+Result<std::vector<InitialMember>> parse_initial_cluster(const std::string& text);
 
 // One member of a group of several, each in a process of its own (docs/store.md, "Members").
 struct GroupStoreOptions {
   LocalStoreOptions local;
   std::uint64_t member_id = 0;
-  std::string name;                  // for people; empty: member-ID
-  std::vector<GroupMember> members;  // Includes this member. If the directory has a state, these addresses
-                                     // are used only until the state provides them.
-  bool join = false;                 // the group exists already, and has added this member
+  std::string name;                    // for people; empty: member-ID
+  std::vector<InitialMember> members;  // Includes this member. If the directory has a state, these addresses
+                                       // are used only until the state provides them.
+  bool join = false;                   // the group exists already, and has added this member
   std::string cluster_id;      // empty: derived from `members`, or random for one member; required to join
   std::string client_url;      // of this process, told to the others
   std::string listen_address;  // for the other members; empty: the host of this member's peer address

@@ -38,8 +38,8 @@ void add_group_options(coxswain::CommandLine& line, coxswain::apiserver::ServerO
       .capture_default_str();
   line.add_option(
           "--initial-cluster-timeout-seconds", options.initial_cluster_timeout_seconds,
-          "After this time, a majority of members without data begins a new cluster, although a member "
-          "that has not answered may have data. Use it for the first start only (default: wait for all)")
+          "Seconds to wait for all members. After that, a majority of empty members creates a new cluster, "
+          "even if a missing member has data. Use it for the first start only (default: wait for all)")
       .range(0, 86'400);
   line.add_option("--cluster-id", options.cluster_id,
                   "Id of the group; required with --initial-cluster-state existing");
@@ -108,7 +108,8 @@ int main(int argc, char** argv) {
   add_cluster_options(line, options);
   add_store_options(line, options);
   line.add_option("--history-retention-seconds", options.compaction_interval_s,
-                  "How long old versions stay readable, if they take less than a 16th of the disk")
+                  "How long old revisions stay readable. They are compacted earlier if they use more than "
+                  "1/16 of the disk")
       .capture_default_str();
   line.add_option("--event-ttl-seconds", options.event_ttl_s, "How long events are kept")
       .positive()

@@ -15,7 +15,7 @@ void lead(Context& context, std::stop_token stop) {
   for (const NamedController& controller : all_controllers()) loops.push_back(controller.make(context));
   context.informers.start();
   if (context.informers.wait_for_sync(stop)) {
-    log_info("informers are synced, controllers start", {});
+    log_info("informers have synced; starting the controllers", {});
     for (auto& loop : loops) loop->start();
     wait_for_stop(stop);
   }

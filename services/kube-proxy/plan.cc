@@ -271,8 +271,8 @@ class Planner {
   void bound_external_ips() {
     const std::size_t most = kMaxExternalRows / std::max<std::size_t>(out_.ports.size(), 1);
     if (out_.external_ips.size() <= most) return;
-    leave_out("externalIPs",
-              "only the first " + std::to_string(most) + " are used: there are too many for so many ports");
+    leave_out("externalIPs", "only the first " + std::to_string(most) +
+                                 " are used, because the limit depends on the number of ports");
     out_.external_ips.resize(most);
   }
 

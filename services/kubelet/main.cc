@@ -217,7 +217,8 @@ int main_with(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--max-pods", flags.max_pods, "Maximum number of pods on this node").capture_default_str();
   line.add_option("--eviction-hard", flags.eviction_hard,
-                  "SIGNAL<AMOUNT,...: when less is left, the node takes no new pods and evicts large ones; "
+                  "SIGNAL<AMOUNT,...: eviction thresholds. Below one of them, the node rejects new pods and "
+                  "evicts large ones; "
                   "empty: no limit")
       .capture_default_str();
   line.add_option(

@@ -97,7 +97,7 @@ class Cluster {
     const auto at = objects->second.find(key);
     return at == objects->second.end() ? nullptr : static_cast<const T*>(at->second.get());
   }
-  // All of them, by key. Each is a T.
+  // Returns all objects of the type T, by key.
   template <class T>
   const TextMap<std::shared_ptr<const void>>& objects() const {
     static const TextMap<std::shared_ptr<const void>> none;

@@ -108,7 +108,7 @@ TEST_CASE("the files that describe the wanted daemons are parsed") {
   for (const char* name : {"", ".hidden", "a/b", "..", "kubelet.new", "-x"}) CHECK_FALSE(valid_name(name));
 }
 
-TEST_CASE("last words are the report of a crash, else the last lines") {
+TEST_CASE("the last output is the report of a crash, else the last lines") {
   CHECK(last_words("").empty());
   CHECK(last_words("1\n2\n3\n4\n5\n6\n\n") == "2\n3\n4\n5\n6\n");
   const std::string crash =

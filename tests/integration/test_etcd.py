@@ -70,7 +70,7 @@ def test_create_list_watch_resume(s):
         equal(s.call("DELETE", f"{MAPS}/a").status, 200, "delete")
         events = [watch.next() for _ in range(2)]
         equal([e["type"] for e in events], ["MODIFIED", "DELETED"], "watched")
-        equal(events[1]["object"]["data"], {"n": "2"}, "the last words of a deletion")
+        equal(events[1]["object"]["data"], {"n": "2"}, "the final state of a deleted object")
         check(int(events[1]["object"]["metadata"]["resourceVersion"]) > revision_of(changed), "a deletion has a revision")
         for n in range(5):
             s.put_map(f"b{n}", {})

@@ -16,7 +16,7 @@ void World::draw_mixture() {
   accidents_ = {
       {0, [this] { crash_one(); }},      {0, [this] { crash_leader(); }},
       {0, [this] { power_cut(); }},      {0, [this] { partition(); }},
-      {0, [this] { cut_one_way(); }},    {0, [this] { leave_leader_one_friend(); }},
+      {0, [this] { cut_one_way(); }},    {0, [this] { isolate_leader_with_one_follower(); }},
       {0, [this] { change_members(); }}, {0, [this] { change_members_and_cut(); }},
       {0, [this] { pause_one(); }},      {0, [this] { disturb_network(); }},
       {0, [this] { slow_disk(); }},      {0, [this] { heal(); }},
@@ -172,7 +172,7 @@ void World::power_cut() {
 
 // The last entries of such a leader reach one member, and it cannot tell whether they are committed (figure
 // 8).
-void World::leave_leader_one_friend() {
+void World::isolate_leader_with_one_follower() {
   Member* chief = leader();
   if (chief == nullptr) return;
   const raft::MemberId id = chief->raft().id();

@@ -62,11 +62,11 @@ class World : private Outside {
   const Checker& checker() const { return *checker_; }
 
  private:
-  struct Happening {
+  struct ScheduledEvent {
     std::int64_t at = 0;
     std::uint64_t order = 0;
     mutable std::function<void()> what;
-    bool operator>(const Happening& other) const {
+    bool operator>(const ScheduledEvent& other) const {
       return at != other.at ? at > other.at : order > other.order;
     }
   };
@@ -153,7 +153,7 @@ class World : private Outside {
   void crash_one();
   void crash_leader();
   void power_cut();
-  void leave_leader_one_friend();
+  void isolate_leader_with_one_follower();
   void cut_leader_with_late_mail();
   void end_reign(raft::MemberId id);
   void change_members_and_cut();
@@ -286,7 +286,7 @@ class World : private Outside {
   const std::unique_ptr<Random> later_random_ = seeded_random(~seed_);
   std::int64_t now_ = 0;
   std::uint64_t order_ = 0;
-  std::priority_queue<Happening, std::vector<Happening>, std::greater<>> agenda_;
+  std::priority_queue<ScheduledEvent, std::vector<ScheduledEvent>, std::greater<>> agenda_;
   std::list<Checker> checkers_{1};         // one for each history in this world...
   Checker* checker_ = &checkers_.front();  // ...and that of the cluster which clients must see
   std::size_t first_of_cluster_ = 0;       // earlier operations went to a cluster that was given up

@@ -108,7 +108,7 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
     if (connects(*call)) {
       object = options_in_query(*type, *call);
     } else {
-      COX_ASSIGN_OR_RETURN(object, read_side_body(*call, type->name));
+      COX_ASSIGN_OR_RETURN(object, read_subresource_body(*call, type->name));
     }
     object.set("kind", request.body.kind);
     object.set("apiVersion", api::join_api_version(request.body.group, request.body.version));

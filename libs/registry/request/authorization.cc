@@ -23,7 +23,7 @@ Permission permission(const Core& core, const UserInfo& user, const Access& acce
   return as_node == Permission::kAllowed || core.roles.allows(user, access) ? Permission::kAllowed : as_node;
 }
 
-// A rule may allow a list or watch of one object by its name. Other requests pay no heed to the selector,
+// A rule may allow a list or watch of one object by its name. Other requests ignore the selector,
 // such as the creation of an object with another name.
 std::string selected_name(const RequestInfo& info, const http::Request& head) {
   const bool reads_many = info.verb == "list" || info.verb == "watch";

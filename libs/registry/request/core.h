@@ -42,7 +42,7 @@ struct Core {
   ParsedObjects parsed_objects;  // that admission plugins read
   RoleBindings roles;
   AccountTokens account_tokens;
-  Turns turns;  // of writes that also change a shared object, such as a quota; by namespace
+  WriteTurns turns;  // of writes that also change a shared object, such as a quota; by namespace
   Metrics metrics;
   WorkerPool workers;
   SlowUsers slow_users;

@@ -115,7 +115,7 @@ class KeyFile : public KeyWrapper {
     return make_error(ErrorCode::kNotFound,
                       "the master key " + id + " is not in " + path_ +
                           ". Copy that file from another api-server or from a backup; no "
-                          "restart is needed. If it is lost for good: coxctl store keys reset");
+                          "restart is needed. If it is lost permanently: coxctl store keys reset");
   }
 
   Result<pki::CipherKey> find(const std::string& id) const {

@@ -293,8 +293,8 @@ Result<std::int64_t> KeyKeeper::begin(const Result<std::vector<std::string>>& ma
   return kLookAgainMs;
 }
 
-// Every write of a sealed value has the ring as a condition. So what is behind the cursor has the newest key,
-// and stays so.
+// Each write of an encrypted value requires an unchanged key ring. So the Secrets that the cursor has passed
+// keep the newest key.
 Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token& stop) {
   Cursor next = rewriting_.cursor;
   COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(next));

@@ -41,7 +41,7 @@ json::Value record_json(const store::MemberRecord& record) {
                               {"dataId", std::to_string(record.data_id)}});
 }
 
-json::Value member_json(const store::MemberView& view) {
+json::Value member_json(const store::MemberStatus& view) {
   json::Value member = record_json(view.record);
   member.set("inGroup", view.in_group);
   member.set("votes", view.votes);
@@ -54,14 +54,14 @@ json::Value member_json(const store::MemberView& view) {
 
 json::Value members_json(const store::GroupStatus& status) {
   json::Value members = json::Value::array();
-  for (const store::MemberView& view : status.members) members.push_back(member_json(view));
+  for (const store::MemberStatus& view : status.members) members.push_back(member_json(view));
   return members;
 }
 
 // The role of this member in its group.
 const char* own_role(const store::GroupStatus& status) {
   if (status.leader == status.member) return "leader";
-  for (const store::MemberView& view : status.members) {
+  for (const store::MemberStatus& view : status.members) {
     if (view.record.id != status.member) continue;
     return view.votes ? "follower" : view.in_group ? "learner" : "none";
   }

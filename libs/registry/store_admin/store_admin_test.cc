@@ -41,8 +41,8 @@ class FakeAdmin : public store::StoreAdmin {
     status.stats.alarm = "members differ";
     status.agreed_hash = "abcd";
     status.stats.not_serving_reason = "alone";
-    store::MemberView one{{1, MemberRole::kVoter, "one", "h1:1", "https://h1:2", UINT64_MAX}, true, true};
-    store::MemberView two{{2, MemberRole::kLearner, "two", "h2:1", "", 0}, true, false, true, 27};
+    store::MemberStatus one{{1, MemberRole::kVoter, "one", "h1:1", "https://h1:2", UINT64_MAX}, true, true};
+    store::MemberStatus two{{2, MemberRole::kLearner, "two", "h2:1", "", 0}, true, false, true, 27};
     two.differs = true;
     two.level = 1;
     status.members = {one, two};

@@ -39,7 +39,7 @@ void validate(const Call& call, const json::Value& review, const UserInfo& user,
 
 void answer_access_review(const CallPtr& call, const char* kind, const UserInfo* user) {
   api::ApiResult<json::Value> review =
-      read_side_body(*call, std::string("io.k8s.api.authorization.v1.") + kind);
+      read_subresource_body(*call, std::string("io.k8s.api.authorization.v1.") + kind);
   if (!review.ok()) return respond_status(call, review.error());
   const UserInfo other = user == nullptr ? user_of(*review) : *user;
   Causes causes;

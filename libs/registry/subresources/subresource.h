@@ -42,7 +42,7 @@ struct Subresource {
   std::string_view writes;
   // Converts the stored object for the response; null: the object itself.
   json::Value (*present)(const api::schema::Resource& resource, const json::Value& served) = nullptr;
-  // The other way: puts into `object` what a webhook has changed in the result of `present`.
+  // The inverse of `present`: copies a webhook's changes into `object`.
   void (*take_over)(const api::schema::Resource& resource, const json::Value& presented,
                     json::Value& object) = nullptr;
 };

@@ -31,7 +31,7 @@ void validate_object_meta(const json::Value& metadata, NameCheck name, bool name
 void validate_pod(const json::Value& pod, FieldErrors& errors);
 void validate_new_pod(const json::Value& pod, FieldErrors& errors);
 void validate_pod_template(const json::Value& pod_template, const std::string& path, FieldErrors& errors);
-// The names of a pod's sidecars: init containers that go on beside the others.
+// The names of a pod's sidecars: init containers that keep running.
 std::set<std::string> sidecars_of(const json::Value& pod);
 
 // Texts for Warning headers, about fields that are allowed and probably a mistake.

@@ -15,7 +15,7 @@ api::ApiResult<json::Value> read_body(Call& call) {
                        with_status ? kMaxDefaultBytesWithStatus : kMaxDefaultBytes);
 }
 
-api::ApiResult<json::Value> read_side_body(const Call& call, std::string_view type) {
+api::ApiResult<json::Value> read_subresource_body(const Call& call, std::string_view type) {
   const http::Request& request = call.request();
   const std::optional<BodyType> media = body_type(http::find_header(request.headers, "Content-Type"));
   if (request.body.empty()) return json::Value::object();

@@ -12,7 +12,7 @@ namespace coxswain::registry {
 api::ApiResult<json::Value> read_body(Call& call);
 // A body that is not an object of the resource: Binding, Eviction, Scale, ... `type` is its OpenAPI name.
 // Must be an object of that kind, or of none, whose members have the right types: 415, 400. Empty: `{}`.
-api::ApiResult<json::Value> read_side_body(const Call& call, std::string_view type);
+api::ApiResult<json::Value> read_subresource_body(const Call& call, std::string_view type);
 // The request's fieldValidation mode, which says how unknown fields are reported.
 api::ApiResult<FieldValidation> field_validation(const Call& call);
 

@@ -66,8 +66,8 @@ std::size_t largest(const Attempt& attempt) {
   return kMost - (attempt.rules == Rules::kObject ? kRoomForDaemons : kRoomForDeletion);
 }
 
-// An object that is too large already may still become smaller. One that has no room for its managers loses
-// them, as in Kubernetes, unless it is applied.
+// An object that is too large already may still become smaller. If its managedFields make an object too
+// large, they are dropped, as in Kubernetes, except in a server-side apply.
 api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_managers) {
   const std::size_t most = largest(attempt);
   const std::size_t room = std::max(most, attempt.current == nullptr ? 0 : attempt.current->value.size());

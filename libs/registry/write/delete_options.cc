@@ -43,7 +43,7 @@ api::ApiResult<void> check_options(DeleteOptions& options) {
 
 api::ApiResult<void> read_options_body(const Call& call, DeleteOptions& options) {
   COX_ASSIGN_OR_RETURN(const json::Value body,
-                       read_side_body(call, "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions"));
+                       read_subresource_body(call, "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions"));
   return read_delete_options(body, options);
 }
 

@@ -46,7 +46,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
   store::Revision asked_about = 0;  // the stored object when the last questions were sent
-  Turns::Turn turn;                 // null: the write changes no shared object, or does not know it yet
+  WriteTurns::Turn turn;            // null: the write changes no shared object, or does not know it yet
 
   void run() {
     ++remembered.attempt;
@@ -66,7 +66,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
 
   // False: other writes come first. They change what this one has read, so its steps run again after them.
   bool take_turn(const std::string& ns) {
-    Turns::Turn free = call->core.turns.take(ns, [self = shared_from_this()](Turns::Turn next) {
+    WriteTurns::Turn free = call->core.turns.take(ns, [self = shared_from_this()](WriteTurns::Turn next) {
       self->turn = std::move(next);
       self->run_in_turn();
     });

@@ -213,7 +213,7 @@ TEST_CASE("a plugin that asks without end costs its request only") {
   Asking cluster({{.name = "endless", .mutate = ask_again}});
   const json::Value status =
       cluster.json("POST", kMaps, 500, R"({"metadata":{"name":"m","labels":{"ask":"yes"}}})");
-  CHECK(status.get_string("message").find("too many questions") != std::string::npos);
+  CHECK(status.get_string("message").find("too many rounds") != std::string::npos);
   CHECK(questions < 100);
 }
 

@@ -11,7 +11,7 @@ namespace coxswain::registry {
 api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered, int& rounds_left,
                                     const std::vector<Question>& questions, std::function<void()> go_on) {
   if (--rounds_left < 0)
-    return api::internal_error("the admission plugins have asked too many questions about this object");
+    return api::internal_error("admission needed too many rounds of webhook calls for this object");
   if (call->exchange->closed()) return api::timeout("the client has gone");
   // Each answer has a place of its own in `remembered`, so no two threads write to the same one.
   const auto left = std::make_shared<std::atomic<std::size_t>>(questions.size());

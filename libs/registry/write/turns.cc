@@ -4,7 +4,7 @@
 
 namespace coxswain::registry {
 
-Turns::Turn Turns::take(const std::string& key, Go go) {
+WriteTurns::Turn WriteTurns::take(const std::string& key, Go go) {
   {
     const std::lock_guard lock(mutex_);
     const auto [line, free] = lines_.try_emplace(key);
@@ -16,11 +16,11 @@ Turns::Turn Turns::take(const std::string& key, Go go) {
   return make(key);
 }
 
-Turns::Turn Turns::make(const std::string& key) {
+WriteTurns::Turn WriteTurns::make(const std::string& key) {
   return Turn(this, [this, key](const void*) { end(key); });
 }
 
-void Turns::end(const std::string& key) {
+void WriteTurns::end(const std::string& key) {
   std::unique_lock lock(mutex_);
   const auto found = lines_.find(key);
   Line& line = found->second;

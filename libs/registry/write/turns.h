@@ -12,7 +12,7 @@
 
 namespace coxswain::registry {
 
-class Turns {
+class WriteTurns {
  public:
   using Turn = std::shared_ptr<const void>;  // ends with its last copy
   using Go = std::function<void(Turn)>;

@@ -9,20 +9,20 @@
 using namespace coxswain::registry;
 
 TEST_CASE("one turn at a time for each key, in the order in which they were asked for") {
-  Turns turns;
+  WriteTurns turns;
   std::vector<int> order;
-  Turns::Turn held;
+  WriteTurns::Turn held;
   const auto wait = [&](int number) {
-    return turns.take("a", [&, number](Turns::Turn turn) {
+    return turns.take("a", [&, number](WriteTurns::Turn turn) {
       order.push_back(number);
       held = std::move(turn);
     });
   };
-  Turns::Turn first = wait(0);
+  WriteTurns::Turn first = wait(0);
   REQUIRE(first != nullptr);
   CHECK(wait(1) == nullptr);
   CHECK(wait(2) == nullptr);
-  CHECK(turns.take("b", [](const Turns::Turn&) {}) != nullptr);
+  CHECK(turns.take("b", [](const WriteTurns::Turn&) {}) != nullptr);
   CHECK(order.empty());
   first.reset();
   CHECK(order == std::vector<int>{1});
@@ -33,22 +33,22 @@ TEST_CASE("one turn at a time for each key, in the order in which they were aske
 }
 
 TEST_CASE("very many writes that give up their turns need no deep stack") {
-  Turns turns;
-  Turns::Turn first = turns.take("a", [](const Turns::Turn&) {});
+  WriteTurns turns;
+  WriteTurns::Turn first = turns.take("a", [](const WriteTurns::Turn&) {});
   int given_up = 0;
   for (int i = 0; i < 200'000; ++i) {
-    if (turns.take("a", [&](const Turns::Turn&) { ++given_up; })) FAIL("it was taken");
+    if (turns.take("a", [&](const WriteTurns::Turn&) { ++given_up; })) FAIL("it was taken");
   }
   first.reset();
   CHECK(given_up == 200'000);
-  CHECK(turns.take("a", [](const Turns::Turn&) {}) != nullptr);
+  CHECK(turns.take("a", [](const WriteTurns::Turn&) {}) != nullptr);
 }
 
 TEST_CASE("turns of several threads never overlap") {
-  Turns turns;
+  WriteTurns turns;
   std::atomic<int> inside{0}, done{0};
   std::atomic<bool> overlap{false};
-  const auto work = [&](const Turns::Turn&) {
+  const auto work = [&](const WriteTurns::Turn&) {
     if (inside.fetch_add(1) != 0) overlap = true;
     inside.fetch_sub(1);
     ++done;
@@ -58,7 +58,7 @@ TEST_CASE("turns of several threads never overlap") {
     for (int t = 0; t < 4; ++t) {
       threads.emplace_back([&] {
         for (int i = 0; i < 2'000; ++i) {
-          if (const Turns::Turn turn = turns.take("a", work)) work(turn);
+          if (const WriteTurns::Turn turn = turns.take("a", work)) work(turn);
         }
       });
     }

@@ -117,7 +117,7 @@ std::vector<MemberRecord> ForceAlone::others() const {
 Result<std::string> ForceAlone::own_address() const {
   for (const MemberRecord& record : records_)
     if (record.id == identity_.member && !record.peer_address.empty()) return record.peer_address;
-  for (const GroupMember& voter : identity_.voters)
+  for (const InitialMember& voter : identity_.voters)
     if (voter.id == identity_.member) return voter.peer_address;
   return make_error(ErrorCode::kCorruption, dir_ + " does not say where member " +
                                                 std::to_string(identity_.member) +

@@ -148,7 +148,7 @@ Result<void> Restore::Work::seal() {
   if (!identity.has_value())
     group.voters = {1};
   else
-    for (const GroupMember& voter : identity->voters) group.voters.push_back(voter.id);
+    for (const InitialMember& voter : identity->voters) group.voters.push_back(voter.id);
   group.removed = options.removed;
   group.bump_revision = options.bump_revision;
   group.random = make_uuid(system_random());

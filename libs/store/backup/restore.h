@@ -20,7 +20,7 @@ struct RestoreOptions {
   std::string dir;  // the store's directory; must be missing or empty, and its parent must exist
   // The members of the new group, which all restore the same file, and the id of this member. An empty list
   // means a store without a group.
-  std::vector<GroupMember> members;
+  std::vector<InitialMember> members;
   std::uint64_t member_id = 1;
   std::vector<std::uint64_t> instead_of;  // older ids that this member's flags may still name
   // Members of the old group that the new one lists as removed, each once. New members get higher ids.

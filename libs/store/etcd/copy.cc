@@ -37,7 +37,7 @@ Result<void> Copy::feed(WatchResponse response, Hub::Wakes* wakes, const Changed
     if (!partial_.empty() && revision != partial_.front().kv.mod_revision) apply_partial(wakes, changed);
     if (revision <= applied_)
       return make_error(ErrorCode::kCorruption,
-                        "its watch goes back to revision " + std::to_string(revision));
+                        "its watch has returned the older revision " + std::to_string(revision));
     partial_bytes_ += event.kv.key.size() + event.kv.value.size() + sizeof event;
     if (partial_bytes_ > kMaxRevisionBytes)
       return make_error(ErrorCode::kResourceExhausted, "one transaction changes more than 64 MiB");

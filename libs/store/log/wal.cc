@@ -170,7 +170,8 @@ Result<void> Wal::write_again(const std::string& path, std::string_view bytes) {
   COX_RETURN_IF_ERROR(file->write_at(0, bytes));
   COX_RETURN_IF_ERROR(file->sync());
   if (!file->on_disk(bytes))
-    return make_error(ErrorCode::kIo, "the disk does not keep what is written to " + fresh);
+    return make_error(ErrorCode::kIo,
+                      "data that was written to " + fresh + " was not stored: check the disk");
   COX_RETURN_IF_ERROR(env_.rename(fresh, path));
   file_ = std::move(file);
   return dir_->sync();

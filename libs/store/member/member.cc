@@ -295,7 +295,7 @@ Error Member::forgetful_group_error() const {
 Result<void> Member::try_process_ready() {
   if (health_ == Health::kStopped) return make_error(ErrorCode::kUnavailable, reason_);
   host_.moved();
-  if (raft_->forgot()) {
+  if (raft_->has_lost_entries()) {
     // Only this leader can notice it. After a restart, the member would otherwise vote with its old log.
     const std::string reason(kOldCopyRefusal);
     refuse_next_start(reason);

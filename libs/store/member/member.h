@@ -87,7 +87,7 @@ class MemberHost {
  public:
   virtual ~MemberHost() = default;
   virtual void send(raft::Message message) = 0;  // it may be lost, late or doubled
-  // Whether entries are still being sent to this member. Until then, it is no use to send them again.
+  // Whether entries are still being sent to this member. Meanwhile, the leader does not send them again.
   virtual bool sends_entries(raft::MemberId to) { return (void)to, false; }
   // Flushes the engine, in any thread, then calls flushed(). There is one flush at a time.
   virtual void flush_engine() = 0;
@@ -133,7 +133,8 @@ class Member : private raft::LogReader {
   // One step towards `target` (plan_change() of raft().configuration()). kNotAllowed and kBusy: try later.
   raft::Outcome change_members(const raft::Configuration& target);
   // Whether a majority of the voters has stored that the changes of members up to `index` are committed. This
-  // member must have applied `index`, and must still be a member. False: it finds out; ask again later.
+  // member must have applied `index`, and must still be a member. Returns false while the answer is pending:
+  // call it again later.
   bool confirm_changes(raft::Index index);
   // Tells another member how much of the log is committed. That member may have lost its leader.
   void tell_commit(raft::MemberId to);
@@ -160,7 +161,7 @@ class Member : private raft::LogReader {
   // Set while the disk is nearly full or a snapshot is being copied. The member then keeps no log for other
   // members.
   void set_needs_room(bool needs_room) { needs_room_ = needs_room; }
-  // For how many bytes of old versions this member has room. 0: it does not matter.
+  // Limits the size of old versions; 0 means no limit.
   void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }
   void set_met_levels(MetLevels met) { met_levels_ = std::move(met); }
   void flushed(Result<void> outcome);

@@ -45,7 +45,8 @@ std::string CopyCheck::why_not() const {
   if (!original_.empty())
     return "its data directory is a copy of that of a running member, which answers at " + original_ +
            " and acknowledges writes that the copy does not have. If this machine is to replace the other "
-           "one: stop that one for good, bring its newest data directory here, then restart this member. To "
+           "one: stop that one permanently, bring its newest data directory here, then restart this member. "
+           "To "
            "use the copy as another cluster: coxctl store member force-alone. If this member has served "
            "clients, keep its directory: only that has their writes";
   for (const Question& question : questions_) {

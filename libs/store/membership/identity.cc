@@ -65,7 +65,7 @@ Result<void> check_members(const GroupStoreOptions& options) {
   std::set<std::uint64_t> ids;
   std::set<std::string> addresses;
   bool self = false;
-  for (const GroupMember& member : options.members) {
+  for (const InitialMember& member : options.members) {
     if (member.id == 0) return make_error(ErrorCode::kInvalidArgument, "a member's id must be 1 or more");
     COX_RETURN_IF_ERROR(check_peer_address(member.peer_address));
     if (!ids.insert(member.id).second || !addresses.insert(member.peer_address).second) {
@@ -95,7 +95,7 @@ std::string encode_identity(const Identity& identity) {
   std::string out = std::string(kHead) + "\nid " + std::to_string(identity.member) + "\ncluster " +
                     identity.cluster + "\ndata " + hex64(identity.data_id) + "\n";
   for (const std::uint64_t id : identity.instead_of) out += "instead-of " + std::to_string(id) + "\n";
-  for (const GroupMember& voter : identity.voters)
+  for (const InitialMember& voter : identity.voters)
     out += "voter " + std::to_string(voter.id) + " " + voter.peer_address + "\n";
   return out;
 }
@@ -131,11 +131,11 @@ Result<Identity> plan_identity(const GroupStoreOptions& options, std::uint64_t d
   }
   identity.voters = options.members;
   std::sort(identity.voters.begin(), identity.voters.end(),
-            [](const GroupMember& a, const GroupMember& b) { return a.id < b.id; });
+            [](const InitialMember& a, const InitialMember& b) { return a.id < b.id; });
   if (identity.cluster.empty()) {
     // All members that are started with the same list derive the same id.
     std::string all;
-    for (const GroupMember& voter : identity.voters)
+    for (const InitialMember& voter : identity.voters)
       all += std::to_string(voter.id) + "=" + voter.peer_address + "\n";
     identity.cluster = hex64(fnv1a_64(all));
   }
@@ -162,8 +162,8 @@ Result<void> check_identity(const Identity& found, const GroupStoreOptions& opti
   return check_members(options);
 }
 
-Result<std::vector<GroupMember>> parse_initial_cluster(const std::string& text) {
-  std::vector<GroupMember> members;
+Result<std::vector<InitialMember>> parse_initial_cluster(const std::string& text) {
+  std::vector<InitialMember> members;
   for (const std::string& part : split(text, ',')) {
     const std::size_t equals = part.find('=');
     const auto id = equals == std::string::npos ? std::nullopt : parse_uint64(part.substr(0, equals));

@@ -25,7 +25,7 @@ struct Identity {
   std::string cluster;
   std::uint64_t data_id = 0;
   std::vector<std::uint64_t> instead_of;
-  std::vector<GroupMember> voters;  // by id
+  std::vector<InitialMember> voters;  // by id
 };
 
 std::string encode_identity(const Identity& identity);

@@ -122,7 +122,7 @@ Result<void> Roster::admit(std::uint64_t id, const DataLife& life) const {
   if (life.level < level_) {
     return make_error(
         ErrorCode::kPermissionDenied,
-        name + " runs a release that is too old: it knows level " + std::to_string(life.level) +
+        name + " runs a release that is too old: it supports level " + std::to_string(life.level) +
             " of the store, and this group has level " + std::to_string(level_) +
             ". Install the release of the other members there and start it again, with the same data");
   }

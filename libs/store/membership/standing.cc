@@ -46,28 +46,26 @@ std::string why_other_data(const std::string& self, const std::string& keeper, c
   return self +
          (beginner.empty ? " has an empty data directory, but "
                          : " began with an empty data directory, but ") +
-         keeper +
-         " has data of this group: it neither votes nor serves, so that no new, empty cluster begins beside "
-         "that data. Start it with the data directory that it had (is its volume mounted?). If that is lost "
-         "and a majority of the others runs: " +
+         keeper + " has data of this group. So " + self +
+         " neither votes nor serves. Start it with its old data directory (is its volume mounted?). If that "
+         "directory is lost and the other members have a quorum: " +
          replace_command(beginner.self) +
          ". If a majority is lost: coxctl store member force-alone, on the machine of " + keeper + ". " +
          advice_to_give_up(keeper);
 }
 
 std::string why_refused(const std::string& self, const std::string& by, const std::string& reason) {
-  return self + " has an empty data directory, and " + by + " refuses it: " + reason +
-         ". It neither votes nor serves, so that no new, empty cluster begins beside data that " + by +
-         " may have. If a majority of the cluster of " + by +
-         " runs, this member can only join it: coxctl store member add, or replace. If a majority is lost: "
+  return self + " has an empty data directory, and " + by + " refuses it: " + reason + ". So " + self +
+         " neither votes nor serves, because " + by + " may have data. If the cluster of " + by +
+         " has a quorum, add this member to it: coxctl store member add, or replace. If a majority is lost: "
          "coxctl store member force-alone, on the machine of " +
          by + ". " + advice_to_give_up(by);
 }
 
 std::string why_other_history(const std::string& self, const std::string& by) {
   return self + " and " + by +
-         " have the data of two clusters that began with the same members, each without the other one's "
-         "data. They cannot be in one group. If the data of " +
+         " have the data of two clusters that were created separately with the same members. They cannot be "
+         "in one group. If the data of " +
          by + " is not needed: stop it, " + kMoveStoreAway +
          ", and start it again. To go on with the data of " + self +
          ": coxctl store member force-alone, on its machine; with the data of " + by +
@@ -88,9 +86,9 @@ std::string why_claimed(const std::string& self, const std::string& by, const Be
           ? " began with the data of an api-server that was alone (a copy from before its group?), but "
           : " began alone with an empty data directory, but ";
   return self + began + by + " has data of another cluster" + sizes + ", of which " + self +
-         " is a member: it neither votes nor serves, so that no second cluster begins beside that data. "
-         "If a majority of that cluster runs: stop this api-server, move the folder store of its data "
-         "directory away, then " +
+         " is a member. So " + self +
+         " neither votes nor serves. If that cluster has a quorum: stop this api-server, move DATA-DIR/store "
+         "to another place, then " +
          replace_command(beginner.self) + ". If that data is not needed: stop " + by +
          ", then restart this member";
 }
@@ -105,8 +103,8 @@ std::string why_undecided(const Standing& standing, const Beginner& beginner) {
       });
   if (other == standing.histories.end()) return "";
   return self + " has an empty data directory, and members " + std::to_string(data.at) + " and " +
-         std::to_string(other->first) +
-         " have the data of two clusters: it neither votes nor serves, because its vote could choose the "
+         std::to_string(other->first) + " have the data of two clusters. So " + self +
+         " neither votes nor serves, because its vote could choose the "
          "wrong one. Stop the member whose data is not needed, " +
          kMoveStoreAway + ", and start it again. Then restart this member";
 }
@@ -120,8 +118,9 @@ std::string why_waiting(const Standing& standing, const Beginner& beginner) {
   if (silent.empty()) return "";
   return "member " + std::to_string(beginner.self) + " has an empty data directory, and waits for " + silent +
          ": a cluster begins only when all members in --initial-cluster have answered, because one of them "
-         "may have its data. Start them. If the list was wrong, correct it, and delete the folder store and "
-         "the file STORE of this member, which has saved the list. If all data is lost, restore a snapshot. "
+         "may have the cluster's data. Start these members. If the list was wrong, correct it, and delete "
+         "DATA-DIR/store and DATA-DIR/STORE of this member, which has saved the list. If all data is lost, "
+         "restore a snapshot. "
          "With --initial-cluster-timeout-seconds, a majority begins an empty cluster without the others";
 }
 

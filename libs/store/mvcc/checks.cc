@@ -73,7 +73,8 @@ void Checks::report(std::uint64_t index, raft::MemberId member, const StateHash&
   }
 }
 
-// A member that replays the whole log does not know the members at first. It judges the check once it does.
+// A member that replays the whole log does not know the members at first. It evaluates the check when it
+// knows them.
 void Checks::judge(Point* point, const raft::Configuration& members) {
   if (members.voters.empty()) return;
   const auto vote_for = [&](const std::optional<StateHash>& hash) {

@@ -115,9 +115,9 @@ Result<Hello> decode_hello(std::string_view bytes, std::uint8_t newest) {
     return make_error(ErrorCode::kCorruption, "not a member of a store");
   const auto version = static_cast<std::uint8_t>(bytes[kMagic.size()]);
   if (version < kOldestPeerVersion || version > newest) {
-    return make_error(ErrorCode::kUnimplemented,
-                      "it speaks version " + std::to_string(version) + ", this member speaks version " +
-                          std::to_string(newest) + ": run releases that are closer together");
+    return make_error(ErrorCode::kUnimplemented, "it speaks version " + std::to_string(version) +
+                                                     ", this member speaks version " +
+                                                     std::to_string(newest) + ": upgrade the older member");
   }
   WireReader reader(bytes.substr(kMagic.size() + 1));
   Hello hello;

@@ -361,7 +361,7 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
   if (took_part)
     options_.on_refusal(
         "another process with the data of this member answers at its earlier address, so it "
-        "connects to no further members. Stop that process for good, then restart this one. "
+        "connects to no further members. Stop that process permanently, then restart this one. "
         "If this is a copy of that machine, stop this one");
   else
     options_.on_silence(why, false);  // the only voter has served by now, and may have the newest writes

@@ -50,7 +50,7 @@ void Raft::start_election(Role role, bool transfer) {
   question.index = log_.last();
   question.log_term = log_.last_term();
   question.transfer = transfer;
-  tell_commit(&question);
+  attach_commit(&question);
   // Learners have no vote, but one of them may be the only one that knows of a committed change: a leader
   // that was made a learner, and removed the other voters.
   for (const MemberId id : configuration_.members()) {
@@ -84,7 +84,7 @@ void Raft::handle_vote(const Message& m) {
       vote_ = m.from;
     }
   }
-  tell_commit(&reply);
+  attach_commit(&reply);
   send(std::move(reply));
 }
 
@@ -93,7 +93,7 @@ void Raft::handle_vote(const Message& m) {
 // refuses. Another is a new voter that does not know that it is one, and has a longer log than the candidate.
 // So vote requests and responses carry the commit index. If the receiver has the same entry, it has all
 // earlier ones, too.
-void Raft::tell_commit(Message* m) const {
+void Raft::attach_commit(Message* m) const {
   m->commit = log_.committed();
   m->commit_term = log_.term(m->commit).value_or(0);
 }
@@ -143,7 +143,7 @@ bool Raft::refuse_old_sole_voter(const Message& m) {
   Message reply;
   reply.kind = MessageKind::kHeartbeatReply;
   reply.to = m.from;
-  tell_commit(&reply);
+  attach_commit(&reply);
   send(std::move(reply));
   return true;
 }
@@ -159,7 +159,7 @@ void Raft::watch_commits() {
   if (!options_.heeds_commits || role_ != Role::kFollower || leader_ != kNoMember || term_ == 0) return;
   Message question;
   question.kind = MessageKind::kPreVote;
-  tell_commit(&question);
+  attach_commit(&question);
   for (const MemberId id : configuration_.members()) {
     question.to = id;
     if (id != options_.id) send(question);
@@ -176,7 +176,7 @@ void Raft::handle_vote_reply(const Message& m) {
     return it == votes_.end() ? std::nullopt : std::optional<bool>(it->second);
   });
   if (result == Vote::kPending) {
-    if (m.reject && !about_pre_vote) hurry();
+    if (m.reject && !about_pre_vote) retry_election_soon();
     return;
   }
   if (result == Vote::kLost || lacks_commit(log_.last(), log_.last_term()))
@@ -188,7 +188,7 @@ void Raft::handle_vote_reply(const Message& m) {
 // Some member voted for another candidate, and the rest may be down. So the candidate repeats a split vote
 // after a short random time. It does so only after a refusal has arrived, because messages may simply be
 // slow.
-void Raft::hurry() {
+void Raft::retry_election_soon() {
   const int spread = std::max(1, options_.election_ticks * 3 / 10);
   const int moment = 2 + static_cast<int>(random() % static_cast<unsigned>(spread));
   election_timeout_ = std::min(election_timeout_, election_elapsed_ + moment);

@@ -261,6 +261,6 @@ TEST_CASE("the only voter stops when another member knows a committed entry that
   message.commit = row.commit;
   message.commit_term = row.commit_term;
   alone.step(message);
-  CHECK(alone.forgot() == row.forgot);
+  CHECK(alone.has_lost_entries() == row.forgot);
   CHECK((alone.role() == Role::kLeader) == !row.forgot);
 }

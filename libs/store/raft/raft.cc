@@ -107,14 +107,14 @@ void Raft::step(Message message) {
   if ((question || message.kind == MessageKind::kHeartbeatReply) && message.hint > log_.last()) {
     // A member that has lost its disk does not vote, and has its own message for the operator.
     if (abstains_ && log_.last() == 0) return;
-    forgot_ = true;
+    has_lost_entries_ = true;
   }
   note_commit(message);  // what is committed stays committed, so the term of the message does not matter
   if (alone_lacks_commit(message)) {
-    forgot_ = true;
+    has_lost_entries_ = true;
     become_follower(term_, kNoMember);  // a leader without other members would go on serving reads
   }
-  if (forgot_ || refuse_old_sole_voter(message) || !step_term(message)) return;
+  if (has_lost_entries_ || refuse_old_sole_voter(message) || !step_term(message)) return;
   if (question || message.kind == MessageKind::kVoteReply || message.kind == MessageKind::kPreVoteReply)
     learn_commit(message);
   if (question) return handle_vote(message);
@@ -151,7 +151,7 @@ bool Raft::step_term(const Message& m) {
     reply.kind = from_leader ? MessageKind::kAppendReply : MessageKind::kPreVoteReply;
     reply.to = m.from;
     reply.reject = true;
-    if (!from_leader && options_.heeds_commits) tell_commit(&reply);
+    if (!from_leader && options_.heeds_commits) attach_commit(&reply);
     send(std::move(reply));
   }
   return false;

@@ -112,7 +112,7 @@ class Raft {
   const Log& log() const { return log_; }
   Index needed_by_others() const;  // leader only: followers that take a snapshot need the log from here
   // True: the log lacks entries that this member has acknowledged. The member must stop.
-  bool forgot() const { return forgot_; }
+  bool has_lost_entries() const { return has_lost_entries_; }
   // True: the leader's log contradicts entries that this member knows to be committed. So other members have
   // lost acknowledged entries. This member must neither acknowledge nor replace any entry.
   bool group_forgot() const { return group_forgot_; }
@@ -144,9 +144,9 @@ class Raft {
   bool promotable() const;
   void handle_vote(const Message& message);
   void handle_vote_reply(const Message& message);
-  void hurry();
+  void retry_election_soon();
   void on_lost_leader();
-  void tell_commit(Message* message) const;
+  void attach_commit(Message* message) const;
   void learn_commit(const Message& message);
   void note_commit(const Message& message);
   bool leads_alone() const;
@@ -202,7 +202,7 @@ class Raft {
   int heartbeat_elapsed_ = 0;
   int election_timeout_ = 0;
   std::map<MemberId, bool> votes_;  // a candidate's
-  bool forgot_ = false;
+  bool has_lost_entries_ = false;
   bool group_forgot_ = false;
   bool abstains_ = false;
   bool yields_ = false;

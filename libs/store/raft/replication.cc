@@ -238,7 +238,7 @@ void Raft::handle_append(const Message& m) {
 void Raft::handle_heartbeat(const Message& m) {
   // A commit index beyond this log means that this member has lost entries that it had acknowledged.
   if (m.commit > log_.last() && !planted(Mutant::kHeartbeatCommitsUnmatched)) {
-    forgot_ = true;
+    has_lost_entries_ = true;
     return;
   }
   log_.commit_to(planted(Mutant::kHeartbeatCommitsUnmatched) ? std::min(m.commit, log_.last()) : m.commit);

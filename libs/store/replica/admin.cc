@@ -61,7 +61,7 @@ GroupStatus Replica::status() const {
   }
   std::sort(records.begin(), records.end(), [](const auto& a, const auto& b) { return a.id < b.id; });
   for (MemberRecord& record : records) {
-    MemberView view;
+    MemberStatus view;
     view.in_group = group.members.contains(record.id);
     view.votes = group.members.is_voter(record.id);
     const auto match = group.match.find(record.id);

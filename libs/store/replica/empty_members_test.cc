@@ -401,7 +401,7 @@ TEST_CASE("an empty cluster stops when the member that replaced a first one has 
   REQUIRE(eventually([&] {
     const GroupStatus status = cluster.admin(2).status();
     return std::any_of(status.members.begin(), status.members.end(),
-                       [&](const MemberView& member) { return member.record.id == fresh && member.votes; });
+                       [&](const MemberStatus& member) { return member.record.id == fresh && member.votes; });
   }));
   REQUIRE(cluster.get(1, "key") == "value");
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);

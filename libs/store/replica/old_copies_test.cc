@@ -91,7 +91,7 @@ TEST_CASE("a disk that is lost before the state knows it is noticed, too", "[ope
     REQUIRE(transport.ok());
     REQUIRE((*transport)->start(listener).ok());
     std::map<raft::MemberId, PeerAddress> peers;
-    for (const GroupMember& member : three.members) {
+    for (const InitialMember& member : three.members) {
       const auto port = std::stoul(member.peer_address.substr(member.peer_address.rfind(':') + 1));
       if (member.id != 3) peers[member.id] = {"127.0.0.1", static_cast<std::uint16_t>(port)};
     }
@@ -233,7 +233,7 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
   REQUIRE(eventually([&] {
     const GroupStatus status = cluster.admin(1).status();
     return std::all_of(status.members.begin(), status.members.end(),
-                       [](const MemberView& member) { return member.record.data_id != 0; });
+                       [](const MemberStatus& member) { return member.record.data_id != 0; });
   }));
 
   SECTION("wiped") {

@@ -208,7 +208,7 @@ TEST_CASE("the list of members still says whose place a member has after force-a
   }
   cluster.open(4, flags);
   REQUIRE(cluster.get(4, "key") == "value");
-  const std::vector<MemberView> members = cluster.admin(4).status().members;
+  const std::vector<MemberStatus> members = cluster.admin(4).status().members;
   REQUIRE(members.size() == 2);
   CHECK(members[0].record.id == 2);
   CHECK(members[0].record.role == MemberRole::kRemoved);
@@ -319,10 +319,10 @@ TEST_CASE("members find each other when their machines have new addresses", "[op
   }
   for (std::uint64_t id = 1; id <= 3; ++id)
     CHECK(eventually([&] { return cluster.get(id, "key") == "value"; }));
-  const std::vector<GroupMember> wanted = cluster.of_three(1).members;
+  const std::vector<InitialMember> wanted = cluster.of_three(1).members;
   CHECK(eventually([&] {  // from here on all members know it
     const GroupStatus status = cluster.admin(2).status();
-    return std::all_of(wanted.begin(), wanted.end(), [&](const GroupMember& member) {
+    return std::all_of(wanted.begin(), wanted.end(), [&](const InitialMember& member) {
       return status.members.at(member.id - 1).record.peer_address == member.peer_address;
     });
   }));
@@ -348,8 +348,9 @@ TEST_CASE("all members are replaced, one after the other, and keep their flags",
     INFO("member " << fresh << " in the place of member " << machine);
     REQUIRE(eventually([&] {
       const GroupStatus status = cluster.admin(other).status();
-      return std::any_of(status.members.begin(), status.members.end(),
-                         [&](const MemberView& member) { return member.record.id == fresh && member.votes; });
+      return std::any_of(status.members.begin(), status.members.end(), [&](const MemberStatus& member) {
+        return member.record.id == fresh && member.votes;
+      });
     }));
     CHECK(cluster.get(machine, "key") == "value");
   }

@@ -112,7 +112,7 @@ RoomFound find_room(const RoomFigures& figures, const RoomLimits& limits, Room b
     return found;
   }
   found.by_store = figures.store_bytes >= figures.disk_bytes / 4 || limits.store_bytes != 0;
-  found.reason = "the disk has " + mebibytes(free_for_store(figures, limits)) + " left, beside " +
+  found.reason = "the disk has " + mebibytes(free_for_store(figures, limits)) + " free, not counting " +
                  mebibytes(figures.reserve_bytes) + " that are reserved for deletions";
   return found;
 }

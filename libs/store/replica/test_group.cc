@@ -92,7 +92,7 @@ bool Cluster::all_have_said_who_they_are(std::uint64_t at) {
   return eventually([&] {
     const GroupStatus status = admin(at).status();
     return std::all_of(status.members.begin(), status.members.end(),
-                       [](const MemberView& member) { return member.record.data_id != 0; });
+                       [](const MemberStatus& member) { return member.record.data_id != 0; });
   });
 }
 
@@ -125,7 +125,7 @@ std::unique_ptr<Store> Cluster::start_copy(std::uint64_t id) {
   std::filesystem::remove_all(copy);
   std::filesystem::copy(out.local.dir, copy, std::filesystem::copy_options::recursive);
   out.local.dir = copy;
-  for (GroupMember& member : out.members)
+  for (InitialMember& member : out.members)
     if (member.id == id) member.peer_address = address_of(other_ports_.emplace_back());
   auto store = open_group_store(out);
   if (!store.ok()) FAIL(store.error().message);

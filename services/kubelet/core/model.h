@@ -16,7 +16,7 @@ namespace coxswain::kubelet {
 
 namespace v1 = api::core::v1;
 
-// The time by two clocks. `ms` only goes forward, also when somebody sets the clock of the machine, so the
+// A monotonic time and a wall-clock time. `ms` is not affected when the system clock is set, so the
 // kubelet measures all pauses by it. `unix_ms` is the time of day, which the API and the runtime use.
 struct Now {
   Now(std::int64_t now_ms, std::int64_t now_unix_ms) : ms(now_ms), unix_ms(now_unix_ms) {}

@@ -84,7 +84,7 @@ void LocalVolumes::look(const std::string& name) {
     if (const auto removed = volumes_.remove_local_volume(name); !removed.ok())
       return log_warning("cannot delete the files of a volume",
                          {{"volume", name}, {"error", removed.error().message}});
-    log_info("the files of a volume are deleted", {{"volume", name}});
+    log_info("deleted the files of a volume", {{"volume", name}});
   }
   const std::string uid = volume->get_string_path({"metadata", "uid"});
   const auto told = client::remove_finalizer(client_, volumes(), {"", name, uid}, api::kLocalFinalizer);

@@ -11,10 +11,12 @@ Result<void> prepare_sandbox(const ObservedContainer& sandbox, Runtime& runtime,
                              PodNetwork& network) {
   const auto process = static_cast<pid_t>(sandbox.process);
   if (const auto limited = limit_processes(process, most_processes(node)); !limited.ok())
-    log_warning("pods can take all processes of this node", {{"error", limited.error().message}});
+    log_warning("cannot set the PID limit of a pod, so it could use all PIDs of this node",
+                {{"error", limited.error().message}});
   if (const auto limited = runtime.limit_shared_files(sandbox); !limited.ok())
-    log_warning("a pod can fill the memory of this node with empty files in /dev/shm",
-                {{"pod", sandbox.pod_uid}, {"error", limited.error().message}});
+    log_warning(
+        "cannot limit the number of files in a pod's /dev/shm, so they could use all memory of this node",
+        {{"pod", sandbox.pod_uid}, {"error", limited.error().message}});
   return network.connect(sandbox);
 }
 
@@ -30,7 +32,8 @@ void limit_memory(const ObservedContainer& running, Runtime& runtime) {
   if (limited.ok()) return;
   const bool end = limited.error().code == ErrorCode::kResourceExhausted;
   log_warning(end ? "killing a container, because it could fill the memory of this node with empty files"
-                  : "a container can fill the memory of this node with empty files",
+                  : "cannot limit the number of files in a container's /dev, so they could use all memory of "
+                    "this node",
               {{"pod", running.pod_namespace + "/" + running.pod_name},
                {"container", running.name},
                {"error", limited.error().message}});

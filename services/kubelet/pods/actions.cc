@@ -173,7 +173,7 @@ bool PodActions::prepare_volumes(PodEntry& entry) {
     look_at_tokens_later(entry, ended);
     return true;
   }
-  // A pod that runs keeps what it has when an object goes away.
+  // A running pod keeps its files when an object that it refers to is deleted.
   if (entry.observed.any_running()) {
     entry.memory.volumes_ready = true;
     look_at_tokens_later(entry, ended);
@@ -506,7 +506,7 @@ void PodActions::removal_failed(PodEntry& entry, const std::string& id, const Er
   PodEntry::Removal& removal = entry.removals[id];
   if (error.code != ErrorCode::kUnavailable) {
     if (removal.pause_ms > 0) {
-      log_warning("the container runtime does not remove a container; trying again",
+      log_warning("cannot remove a container; trying again",
                   {{"pod", entry.pod->metadata.namespace_ + "/" + entry.pod->metadata.name},
                    {"id", id},
                    {"error", std::string(utf8_start(error.message, kLogMessageBytes))}});

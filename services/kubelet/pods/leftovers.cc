@@ -33,8 +33,8 @@ void Leftovers::clear_remains(const std::vector<ObservedContainer>& all) {
     entries_.post(uid, "remains", [](PodEntry& e) { e.memory.remains_go = true; });
 }
 
-// Folders that may be a user's stay. Those of pods that still run are taken over when their volumes are
-// prepared.
+// Folders that might belong to a user are not deleted. Those of pods that still run are taken over when their
+// volumes are prepared.
 void Leftovers::report_others() const {
   std::vector<std::string> others = volumes_.others_on_disk();
   std::erase_if(others, [&](const std::string& name) { return entries_.find(name) != nullptr; });

@@ -56,8 +56,8 @@ struct PodEntry {
   ObservedPod observed;
   PodMemory memory;
   std::map<std::string, ProgramSize> programs;  // by container name ("": the sandbox): of its latest attempt
-  // By the name of a note that says ImageStep::kPresent: the image that the pod may use. Its name may come to
-  // mean another image before the container starts.
+  // The id of the image that the pod may use, for each note in the state ImageStep::kPresent. The tag may
+  // point to another image by the time the container starts.
   std::map<std::string, std::string> image_ids;
   std::map<std::string, Removal> removals;  // that have failed, by container id
   bool forgetting = false;                  // containers are being removed: no more statuses

@@ -135,8 +135,8 @@ class Planner {
            (name.size() > kLongest ? "/" + std::to_string(chains_.size()) : "");
   }
 
-  // A packet can come to the ports once for each way to match a peer, and so does the kernel when it checks
-  // the table.
+  // Each way to match a peer jumps to the rules of the ports, and the kernel follows each jump when it
+  // validates the table.
   void add_allowance(Direction direction, const Allowance& allowance, std::vector<Rule>& rules) {
     if (direction == kEgress) add_name_server(allowance, rules);
     std::vector<Rule> peers = block_matches(direction, allowance.addresses);

@@ -1,7 +1,7 @@
 // The container runtime as the kubelet needs it: small idempotent verbs, which fit Kubernetes' Container
 // Runtime Interface. Each runtime has a folder of its own, and the rest of the kubelet knows none of them.
-// docker/ talks to a Docker Engine; fake_runtime.h keeps everything in memory, for tests.
-// runtime_contract.h is the test that every runtime has to pass.
+// docker/ talks to a Docker Engine, and cri/ to containerd; fake_runtime.h keeps everything in memory, for
+// tests. runtime_contract.h is the test that every runtime has to pass.
 //
 // Thread-safe. Every call is bounded in time. Errors: kUnavailable when the runtime cannot be reached,
 // kNotFound, kInvalidArgument (it refused), kIo.

@@ -52,7 +52,7 @@ Result<Descriptor> take_root(const std::string& root, const std::string& node) {
     return make_error(ErrorCode::kConflict, root + " has the pods of node \"" + owner +
                                                 "\", and this is node \"" + node +
                                                 "\": choose another folder with --root-dir, or delete " +
-                                                path + " if the other node is gone for good");
+                                                path + " if the other node is gone permanently");
   }
   if (::pwrite(file.get(), node.data(), node.size(), 0) != static_cast<ssize_t>(node.size()))
     return failed("cannot write");

@@ -81,7 +81,7 @@ api::ApiResult<json::Value> wanted_scale(Call& call, std::optional<PatchType> ty
                                          const json::Value& current) {
   constexpr std::string_view kScale = "io.k8s.api.autoscaling.v1.Scale";
   const http::Request& request = call.request();
-  if (!type) return read_side_body(call, kScale);
+  if (!type) return read_subresource_body(call, kScale);
   if (type == PatchType::kApply)
     return read_configuration(call, *api::schema::find_type(kScale), "autoscaling/v1", "Scale");
   const Result<json::Value> patch = parse_json(request.body);

@@ -31,7 +31,8 @@ void merge_annotations(const json::Value& binding, json::Value& pod) {
 }
 
 api::ApiResult<json::Value> read_binding(Attempt& attempt) {
-  COX_ASSIGN_OR_RETURN(json::Value binding, read_side_body(attempt.call, "io.k8s.api.core.v1.Binding"));
+  COX_ASSIGN_OR_RETURN(json::Value binding,
+                       read_subresource_body(attempt.call, "io.k8s.api.core.v1.Binding"));
   std::string& pod = attempt.operation.name;
   const std::string name = binding.get_string_path({"metadata", "name"});
   if (pod.empty()) pod = name;  // POST .../bindings

@@ -13,7 +13,8 @@ namespace coxswain::registry {
 namespace {
 
 api::ApiResult<DeleteOptions> options_of(const Call& call) {
-  COX_ASSIGN_OR_RETURN(const json::Value eviction, read_side_body(call, "io.k8s.api.policy.v1.Eviction"));
+  COX_ASSIGN_OR_RETURN(const json::Value eviction,
+                       read_subresource_body(call, "io.k8s.api.policy.v1.Eviction"));
   const std::string name = eviction.get_string_path({"metadata", "name"});
   if (!name.empty() && name != call.info.name) {
     return api::bad_request("name in URL does not match name in Eviction object");

@@ -9,7 +9,7 @@ namespace {
 
 void handle(const CallPtr& call) {
   const api::ApiResult<json::Value> body =
-      read_side_body(*call, "io.k8s.api.authentication.v1.SelfSubjectReview");
+      read_subresource_body(*call, "io.k8s.api.authentication.v1.SelfSubjectReview");
   if (!body.ok()) return respond_status(call, body.error());
   respond_json(
       call, 201,

@@ -9,7 +9,7 @@ namespace {
 
 void handle(const CallPtr& call) {
   api::ApiResult<json::Value> review =
-      read_side_body(*call, "io.k8s.api.authorization.v1.SelfSubjectRulesReview");
+      read_subresource_body(*call, "io.k8s.api.authorization.v1.SelfSubjectRulesReview");
   if (!review.ok()) return respond_status(call, review.error());
   const std::string ns = review->get_string_path({"spec", "namespace"});
   if (ns.empty()) return respond_status(call, api::bad_request("no namespace on request"));

@@ -78,7 +78,7 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
 
 api::ApiResult<json::Value> make(const Call& call) {
   COX_ASSIGN_OR_RETURN(json::Value request,
-                       read_side_body(call, "io.k8s.api.authentication.v1.TokenRequest"));
+                       read_subresource_body(call, "io.k8s.api.authentication.v1.TokenRequest"));
   COX_ASSIGN_OR_RETURN(const json::Value account, find_object(call, "serviceaccounts", call.info.name));
   TokenClaims claims;
   claims.id = make_uuid(call.core.random);

@@ -30,7 +30,8 @@ json::Value describe(const UserInfo& user, const TokenClaims& claims) {
 }
 
 void handle(const CallPtr& call) {
-  api::ApiResult<json::Value> review = read_side_body(*call, "io.k8s.api.authentication.v1.TokenReview");
+  api::ApiResult<json::Value> review =
+      read_subresource_body(*call, "io.k8s.api.authentication.v1.TokenReview");
   if (!review.ok()) return respond_status(call, review.error());
   const json::Array& asked = json::list_at_path(*review, {"spec", "audiences"});
   if (asked.size() > kMostAudiences) {
