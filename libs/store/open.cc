@@ -95,6 +95,7 @@ Result<void> open_directory(const std::shared_ptr<BallastEnv>& ballast, const Lo
   COX_RETURN_IF_ERROR(env.sync_dir(options.dir));
   member->env = &env;
   member->log_dir = log_dir(options.dir);
+  member->noted_revision = options.noted_revision;
   fit_log(env, options, member);
   return prepare_log(env, options.dir, format, member->log_segment_bytes, member->engine);
 }

@@ -2,18 +2,15 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
-#include <filesystem>
-#include <fstream>
-#include <string_view>
 
-#include "libs/common/files/mounts.h"
-#include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "libs/registry/sealing/key_file.h"
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/store/etcd/open.h"
+#include "services/api-server/store_note.h"
 
 namespace coxswain::apiserver {
 namespace {
@@ -26,64 +23,9 @@ store::LocalStoreOptions local_options(const ServerOptions& options) {
   if (options.store_checkpoint_log_bytes != 0)
     local.checkpoint_log_bytes = options.store_checkpoint_log_bytes;
   if (options.store_keep_entries != 0) local.keep_entries = options.store_keep_entries;
+  local.noted_revision = noted_revision(options);
   local.on_event = [](const std::string& text) { log_warning("store: " + text); };
   return local;
-}
-
-// When the disk of the store is not mounted, an api-server would begin an empty cluster, and the nodes would
-// delete their pods. So a file beside the folder remembers that there was a store.
-std::string store_note(const ServerOptions& options) { return options.data_dir + "/STORE"; }
-
-// The folder below a volume may have an old copy of the store, so the file also remembers the volume.
-constexpr std::string_view kVolumeLine = "A volume is mounted at the folder store.";
-
-bool had_volume(const ServerOptions& options) {
-  std::ifstream note(store_note(options));
-  for (std::string line; std::getline(note, line);)
-    if (line == kVolumeLine) return true;
-  return false;
-}
-
-Result<void> check_store_is_there(const ServerOptions& options) {
-  std::error_code ignored;
-  const std::string dir = options.data_dir + "/store", note = store_note(options);
-  const bool had_store = std::filesystem::exists(note, ignored);
-  // `coxctl store member replace` leaves only the file MEMBER.
-  const bool has_store =
-      std::filesystem::exists(dir + "/FORMAT", ignored) || std::filesystem::exists(dir + "/MEMBER", ignored);
-  if (has_store && had_volume(options) && !is_mount_point(dir)) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      "a volume was mounted at " + dir +
-                          ", but now there is none, and the files in that folder may be old. Mount the "
-                          "volume. If the store is no longer on a volume, take that out of /etc/fstab, and "
-                          "delete " +
-                          note);
-  }
-  if (!had_store || has_store) return {};
-  const std::string replace = options.initial_cluster.empty()
-                                  ? ""
-                                  : "and a majority of the other members runs: coxctl store member replace " +
-                                        std::to_string(options.member_id) + " --data-dir " +
-                                        options.data_dir + ". Otherwise ";
-  return make_error(ErrorCode::kCorruption,
-                    dir +
-                        " is empty, but this api-server has had a store there. Is its disk mounted? If the "
-                        "data is lost, " +
-                        replace + "restore a backup (coxctl store snapshot restore), or delete " + note +
-                        " to begin with an empty store, for example as a new member");
-}
-
-// A failure is only logged, because an api-server must also start on a full disk.
-void note_store(const ServerOptions& options) {
-  std::error_code ignored;
-  const bool new_volume = is_mount_point(options.data_dir + "/store") && !had_volume(options);
-  if (std::filesystem::exists(store_note(options), ignored) && !new_volume) return;
-  std::string text =
-      "This api-server keeps its data in the folder store, beside this file. When that folder is empty,\n"
-      "the api-server does not start. To begin with an empty cluster, delete this file, too.\n";
-  if (new_volume) text.append(kVolumeLine).append("\n");
-  if (const Result<void> written = write_file_atomic(store_note(options), text, 0644); !written.ok())
-    log_warning("the next start may not notice a missing store", {{"error", written.error().message}});
 }
 
 Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
@@ -117,7 +59,7 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
   COX_RETURN_IF_ERROR(check_store_is_there(options));
   group.founding_timeout_ms = options.initial_cluster_timeout_seconds * 1000;
   auto store = store::open_group_store(std::move(group));
-  if (store.ok()) note_store(options);
+  if (store.ok()) note_store(options, std::max(noted_revision(options), (*store)->revision()));
   return store;
 }
 
@@ -173,7 +115,7 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
     return make_error(ErrorCode::kInvalidArgument, "--member-id requires --initial-cluster");
   COX_RETURN_IF_ERROR(check_store_is_there(options));
   auto store = store::open_local_store(local_options(options));
-  if (store.ok()) note_store(options);
+  if (store.ok()) note_store(options, std::max(noted_revision(options), (*store)->revision()));
   return store;
 }
 

@@ -30,6 +30,7 @@
 #include "services/api-server/certificate_renewal.h"
 #include "services/api-server/certificates.h"
 #include "services/api-server/open_store.h"
+#include "services/api-server/store_note.h"
 
 namespace coxswain::apiserver {
 namespace {
@@ -235,10 +236,12 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
       {certificates.front_proxy.certificate_path, certificates.front_proxy.key_path, ca_pem});
   gate.store(registry.get(), std::memory_order_release);
   const std::jthread renewal([&](const std::stop_token& stop) { renew_certificates(wanted, users, stop); });
+  std::jthread notes([&](const std::stop_token& stop) { note_revisions(options, *store, stop); });
   const Result<void> started = start_and_wait(options, *registry, advertise, *server, wait_for_stop);
   registry->begin_shutdown();
   server->shutdown(5'000);
   registry->end_shutdown();
+  notes = {};     // it notes the last revision
   store.reset();  // calls back the requests that wait for it, which needs the registry and the server
   server.reset();
   registry.reset();

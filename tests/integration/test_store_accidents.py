@@ -9,12 +9,15 @@ from test_store_admin import Member, coxctl, maps, put_maps, revision, with_grou
 
 
 def copy_of(member, name):
+    """As a snapshot of the machine, it includes the file STORE."""
     shutil.copytree(member.data / "store", member.home / name)
+    shutil.copy(member.data / "STORE", member.home / f"{name}.note")
 
 
 def put_back(member, name):
     shutil.rmtree(member.data / "store")
     os.rename(member.home / name, member.data / "store")
+    os.rename(member.home / f"{name}.note", member.data / "STORE")
 
 
 def reason(member):
@@ -120,6 +123,44 @@ def test_a_copy_of_the_store_below_its_volume(s):
     (s.data / "STORE").unlink()
     s.start()
     check("new-0" in maps(s), "the store can leave its volume")
+
+
+def test_an_old_copy_of_the_store_of_a_single_api_server(s):
+    """The copy is taken while the api-server runs, so no count of starts could show it."""
+    store, copy, newest = s.data / "store", s.home / "copy", s.home / "newest"
+    s.process.send_signal(signal.SIGSTOP)
+    os.waitpid(s.process.pid, os.WUNTRACED)
+    shutil.copytree(store, copy)
+    s.process.send_signal(signal.SIGCONT)
+    put_maps(s, "new", 1)
+    s.stop()
+    os.rename(store, newest)
+    shutil.copytree(copy, store)
+    for _ in range(3):
+        refuses_to_start(s, "is an old copy")
+    shutil.rmtree(store)
+    os.rename(newest, store)
+    s.start()
+    check("new-0" in maps(s), "the newest folder is accepted")
+    s.stop()
+    shutil.rmtree(store)
+    os.rename(copy, store)
+    (s.data / "STORE").unlink()
+    s.start()
+    check("new-0" not in maps(s), "the operator can choose the copy")
+
+
+def test_a_restore_continues_above_revisions_that_are_ahead_of_the_clock(s):
+    snapshot = s.home / "snapshot"
+    coxctl(s, "store", "snapshot", "save", snapshot)
+    s.stop()
+    ahead = int(time.time() + 86400) * 1_000_000
+    note = s.data / "STORE"
+    note.write_text(re.sub(r"revision \d+", f"revision {ahead}", note.read_text()))
+    shutil.rmtree(s.data / "store")
+    coxctl(s, "store", "snapshot", "restore", snapshot, "--data-dir", s.data)
+    s.start()
+    check(revision(s) > ahead, f"revision {revision(s)} is above {ahead}")
 
 
 def test_the_log_from_before_a_restore(s):
@@ -271,7 +312,8 @@ def test_members_without_their_disks_begin_no_empty_cluster(s, group):
     watch.close()
     for member in (two, three):
         member.stop()
-        put_back(member, "disk")
+        shutil.rmtree(member.data / "store")
+        os.rename(member.home / "disk", member.data / "store")
         member.launch()
     for member in (one, two, three):
         wait_until("the disks are there again: it is ready", 30, member.well)

@@ -24,6 +24,18 @@ raft::Term term_floor(const MemberOptions& options) {
   return static_cast<raft::Term>(now_ms - now_ms % options.term_step_ms);
 }
 
+Error older_than_noted(Revision revision, Revision noted) {
+  return make_error(
+      ErrorCode::kInvalidArgument,
+      "the store ends at revision " + std::to_string(revision) +
+          ", but this api-server had reached revision " + std::to_string(noted) +
+          ": the folder store is an old copy, and lacks acknowledged writes. Put the "
+          "newest folder back, or restore a backup (coxctl store snapshot restore). If other members have "
+          "the data, replace this one (coxctl store member replace). To go on with this copy nevertheless, "
+          "delete the file STORE beside the folder, and restart all clients, because revisions are then "
+          "used again");
+}
+
 }  // namespace
 
 Member::Member(MemberOptions options, MemberHost& host)
@@ -75,6 +87,11 @@ Result<void> Member::start() {
   write_state();
   compare_states();
   if (damaged()) return make_error(ErrorCode::kCorruption, damage_);
+  // The only voter has now applied all that it has ever acknowledged. No other member could expose an old
+  // copy.
+  if (sole_voter() && is_leader() && applied_.index == log_->last_index() && restored_ == 0 &&
+      applied_.revision < options_.noted_revision)
+    return older_than_noted(applied_.revision, options_.noted_revision);
   writer_.flush_at(options_.checkpoint_log_bytes);
   const std::int64_t now_ms = options_.clock->now_ms();
   upkeep_.start(applied_.revision, now_ms);

@@ -65,6 +65,9 @@ struct MemberOptions {
   // The length of the log (or twice the size of the state) up to which it is kept for a member that copies
   // the state.
   std::uint64_t keep_bytes_for_copy = 4ull << 30;
+  // A revision that the store had earlier, from a record outside of its directory; 0: there is no record. The
+  // only voter does not start with an older state, and a restored state continues above it.
+  Revision noted_revision = 0;
   // The number of this process. Later processes of the member have greater numbers, and those that run at the
   // same time differ in the lowest 20 bits.
   std::uint64_t incarnation = 0;
