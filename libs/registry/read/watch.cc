@@ -45,11 +45,12 @@ struct Watch : std::enable_shared_from_this<Watch> {
   CallPtr call;
   Selection selection;
   std::unique_ptr<store::Watcher> watcher;
-  std::string prefix;                   // of the keys that it reads
-  std::string exact_key;                // one object by name: its key
-  std::vector<store::EntryPtr> stored;  // raw: to be sent as ADDED first, all at once
-  InitialObjects initial;               // not raw: the same, read when they can be sent
-  store::Revision revision = 0;         // everything up to here was sent
+  std::string prefix;                      // of the keys that it reads
+  std::string exact_key;                   // one object by name: its key
+  std::vector<store::EntryPtr> stored;     // objects that are sent first, all at once
+  std::string_view stored_type = "ADDED";  // of their events
+  InitialObjects initial;                  // other initial objects, which are read when they can be sent
+  store::Revision revision = 0;            // everything up to here was sent
   store::Revision bookmarked = 0;
   store::Revision repeats = 0;           // the first event of this revision is still to come, and is not sent
   ParsedInTurn turn;                     // since pump() was called
@@ -228,7 +229,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     call->core.metrics.watch_events.fetch_add(static_cast<std::int64_t>(stored.size()),
                                               std::memory_order_relaxed);
     for (store::EntryPtr& entry : std::exchange(stored, {}))
-      frame("ADDED", std::exchange(entry, nullptr), out);
+      frame(stored_type, std::exchange(entry, nullptr), out);
     call->exchange->write(std::move(out));
   }
 
@@ -534,9 +535,17 @@ void repeat_shared_revision(Watch& watch) {
   if (watch.revision <= 1 || !watch.prefix.starts_with("/registry/core/resourcequotas/")) return;
   Result<std::unique_ptr<store::Watcher>> earlier =
       watch.call->core.store.watch(watch.prefix, watch.revision - 1);
-  if (!earlier.ok()) return;  // the history begins with this revision
-  watch.watcher = *std::move(earlier);
-  watch.repeats = watch.revision;
+  if (earlier.ok()) {
+    watch.watcher = *std::move(earlier);
+    watch.repeats = watch.revision;
+    return;
+  }
+  // The history begins with this revision. Quotas that have changed again since will have an event anyway.
+  const Result<store::RangeResult> now = watch.call->core.store.range({.prefix = watch.prefix});
+  if (!now.ok()) return;
+  watch.stored_type = "MODIFIED";
+  for (const store::EntryPtr& entry : now->entries)
+    if (entry->mod_revision == watch.revision && watch.passes(*entry)) watch.stored.push_back(entry);
 }
 
 // Prepares the initial objects of the watch. A few objects whose stored bytes are sent go out as soon as the

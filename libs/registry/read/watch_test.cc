@@ -187,6 +187,8 @@ TEST_CASE("a watch of quotas that was interrupted within a revision misses none 
   REQUIRE(cluster.store->revision() == before + 1);
   CHECK(events_after(before) == Seen{"one", "two"});
   CHECK(events_after(before + 1) == Seen{"two"});
+  REQUIRE(cluster.store->compact(before + 1).ok());
+  CHECK(events_after(before + 1) == Seen{"one", "two"});
 }
 
 TEST_CASE("many watches of a busy object take one turn and one write for all events of 20 ms") {
