@@ -326,6 +326,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
     const std::int64_t began = system_clock().now_ms();
     auto spec = make_spec(entry, *c, action);
     if (!spec.ok()) {
+      volumes_.release_sub_paths(entry.pod->metadata.uid, c->name);
       health_.failed(spec.error());
       pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + spec.error().message);
       entry.start_failed(c->name, "CreateContainerConfigError", spec.error().message,
@@ -335,6 +336,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
     }
     auto made = runtime_.create(*spec);
     if (!made.ok()) {
+      volumes_.release_sub_paths(entry.pod->metadata.uid, c->name);
       health_.failed(made.error());
       pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + made.error().message);
       entry.start_failed(c->name, "CreateContainerError", made.error().message, now_ms() + kRetryMs);
@@ -352,6 +354,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
     return true;
   }
   entry.memory.notes.erase(c->name);
+  if (seen->state == RunState::kExited) volumes_.release_sub_paths(entry.pod->metadata.uid, c->name);
   if (!started.ok()) {
     health_.failed(started.error());
     pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + started.error().message);
@@ -553,6 +556,7 @@ Result<ObservedContainer> PodActions::inspect(const std::string& id) {
   COX_ASSIGN_OR_RETURN(ObservedContainer seen, runtime_.inspect(id));
   if (seen.state != RunState::kRunning) return seen;
   if (options_.limit) options_.limit(seen);
+  if (!seen.sandbox) volumes_.release_sub_paths(seen.pod_uid, seen.name);
   if (seen.sandbox && options_.prepare) COX_RETURN_IF_ERROR(options_.prepare(seen));
   return seen;
 }

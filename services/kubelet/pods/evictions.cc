@@ -113,7 +113,7 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
     if (auto why = exceeded_limit(*subject.pod, use)) evict_({uid, *std::move(why)});
   }
   // These count only for a shortage, because Kubernetes does not count them for limits.
-  if (shortage != 0) add_deleted_files(use, *subject.footprint, volumes_.pod_dir(uid), stop);
+  if (shortage != 0) add_deleted_files(use, *subject.footprint, uid, volumes_, stop);
   const std::int64_t ended = now_ms(), processor_ms = thread_processor_ms() - began_processor;
   const std::lock_guard lock(mutex_);
   const auto own = measurements_.find(uid);

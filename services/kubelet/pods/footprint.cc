@@ -191,16 +191,14 @@ void DeletedFiles::add_process(const std::string& process, dev_t device, Use& in
   });
 }
 
-void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
-                       const std::stop_token& stop) {
+void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& uid,
+                       const VolumeManager& volumes, const std::stop_token& stop) {
   struct stat folder {};
-  if (::stat(pod_dir.c_str(), &folder) != 0) return;
+  if (::stat(volumes.pod_dir(uid).c_str(), &folder) != 0) return;
   DeletedFiles files;
-  for_each_entry(pod_dir + "/subpaths", stop, [&](const std::string& container) {
-    for_each_entry(container, stop, [&](const std::string& mount) {
-      add_if_deleted(mount, folder.st_dev, files.seen, use.folder, use.folder);
-    });
-  });
+  for (const auto& file : volumes.sub_path_files(uid))
+    add_if_deleted("/proc/self/fd/" + std::to_string(file->get()), folder.st_dev, files.seen, use.folder,
+                   use.folder);
   std::vector<std::string> processes;
   for (const Footprint::Container& c : footprint.containers) {
     const auto used = std::find_if(use.containers.begin(), use.containers.end(),

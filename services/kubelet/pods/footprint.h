@@ -44,8 +44,8 @@ PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const Volume
 // Adds the files that are deleted but take room, because the pod has them open, mapped or mounted. `use` is
 // what measure_disk() has found with `all`. The running time grows with the number of descriptors and
 // mappings.
-void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& pod_dir,
-                       const std::stop_token& stop);
+void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& uid,
+                       const VolumeManager& volumes, const std::stop_token& stop);
 
 // Reads a few small files for each container, and asks the kernel what the sandbox holds.
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes);

@@ -98,21 +98,22 @@ TEST_CASE("a deleted file counts when a thread with descriptors of its own has i
 }
 
 TEST_CASE("a deleted file counts for as long as it is mounted as a subPath") {
-  const std::string pod = path_to_delete().string() + "-pod", file = pod + "/file",
-                    point = pod + "/subpaths/c/0";
+  VolumeManager volumes(path_to_delete().string() + "-node");
+  const std::string pod = volumes.pod_dir("uid"), file = pod + "/file", point = pod + "/subpaths/c/0";
   std::filesystem::create_directories(pod + "/subpaths/c");
   std::ofstream(file) << "data";
   std::ofstream(point) << "";
   if (::mount(file.c_str(), point.c_str(), nullptr, MS_BIND, nullptr) == 0) {
     PodUse kept, deleted;
-    add_deleted_files(kept, {}, pod, {});
+    volumes.release_sub_paths("uid", "c");
+    CHECK_FALSE(std::filesystem::exists(point));
+    add_deleted_files(kept, {}, "uid", volumes, {});
     std::filesystem::remove(file);
-    add_deleted_files(deleted, {}, pod, {});
+    add_deleted_files(deleted, {}, "uid", volumes, {});
     CHECK(kept.folder.files == 0);
     CHECK(deleted.folder.files == 1);
-    ::umount(point.c_str());
   } else {
     WARN("skipped: this process cannot mount");
   }
-  std::filesystem::remove_all(pod);
+  std::filesystem::remove_all(volumes.root_dir());
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <filesystem>
 
@@ -98,6 +99,19 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
     return error;
   }
   return {};
+}
+
+Descriptor release_sub_path(const std::string& point) {
+  Descriptor mounted(::open(point.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  struct statx seen {};
+  // The file may be on a server that does not answer.
+  const bool is_file =
+      mounted && ::statx(mounted.get(), "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_TYPE, &seen) == 0 &&
+      S_ISREG(seen.stx_mode);
+  while (unmount(point)) {
+  }
+  (void)std::remove(point.c_str());
+  return is_file ? std::move(mounted) : Descriptor();
 }
 
 }  // namespace coxswain::kubelet

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "libs/common/base/result.h"
+#include "libs/common/files/descriptor.h"
 
 namespace coxswain::kubelet {
 
@@ -12,5 +13,10 @@ namespace coxswain::kubelet {
 // `propagation` is Mount's: what is mounted on one side later appears on the other one only when it says so.
 Result<void> mount_sub_path(const std::string& volume, const std::string& relative, const std::string& point,
                             const std::string& propagation);
+
+// Unmounts `point` and removes it, so that no container can start with an empty folder in its place. If a
+// regular file was mounted there, it returns a descriptor (O_PATH) of that file. The end of the pod removes
+// what this could not.
+Descriptor release_sub_path(const std::string& point);
 
 }  // namespace coxswain::kubelet

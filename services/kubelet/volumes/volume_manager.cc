@@ -212,9 +212,10 @@ Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t
   return {};
 }
 
-void VolumeManager::release_file_bytes(const std::string& uid) {
+void VolumeManager::forget_pod(const std::string& uid) {
   const std::lock_guard lock(mutex_);
   file_bytes_.erase(uid);
+  sub_path_files_.erase(uid);
 }
 
 Result<void> VolumeManager::prepare_one(const v1::Pod& pod, const v1::Volume& volume,
@@ -323,6 +324,27 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
   return out;
 }
 
+void VolumeManager::release_sub_paths(const std::string& uid, const std::string& container) {
+  if (!check_name(uid).ok() || !check_name(container).ok()) return;
+  const std::string folder = pod_dir(uid) + "/subpaths/" + container;
+  for (const std::string& name : names_in(folder)) {
+    const std::string point = folder + "/" + name;
+    Descriptor file = release_sub_path(point);
+    const std::lock_guard lock(mutex_);
+    sub_path_files_[uid][point] = file ? std::make_shared<const Descriptor>(std::move(file)) : nullptr;
+  }
+}
+
+std::vector<std::shared_ptr<const Descriptor>> VolumeManager::sub_path_files(const std::string& uid) const {
+  std::vector<std::shared_ptr<const Descriptor>> out;
+  const std::lock_guard lock(mutex_);
+  if (const auto pod = sub_path_files_.find(uid); pod != sub_path_files_.end()) {
+    for (const auto& [point, file] : pod->second)
+      if (file != nullptr) out.push_back(file);
+  }
+  return out;
+}
+
 Result<void> VolumeManager::remove_volumes(const v1::Pod& pod) {
   COX_RETURN_IF_ERROR(check_name(pod.metadata.uid));
   // A mounted subPath would keep a volume in memory.
@@ -335,7 +357,7 @@ Result<void> VolumeManager::remove_volumes(const v1::Pod& pod) {
     if (is_mount_point(dir) && !unmount(dir)) return io_error("cannot unmount " + dir);
     COX_RETURN_IF_ERROR(remove_tree(dir));
   }
-  release_file_bytes(pod.metadata.uid);
+  forget_pod(pod.metadata.uid);
   return {};
 }
 
@@ -349,7 +371,7 @@ Result<void> VolumeManager::tear_down(const std::string& pod_uid) {
   }
   if (::unlink(record(pod_uid).c_str()) != 0 && errno != ENOENT)
     return io_error("cannot delete " + record(pod_uid));
-  release_file_bytes(pod_uid);
+  forget_pod(pod_uid);
   return {};
 }
 

@@ -5,10 +5,12 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <vector>
 
+#include "libs/common/files/descriptor.h"
 #include "services/kubelet/core/env.h"
 #include "services/kubelet/runtime/containers.h"
 #include "services/kubelet/volumes/atomic_writer.h"
@@ -32,6 +34,13 @@ class VolumeManager {
   Result<void> prepare(const v1::Pod& pod, const PodFacts& facts, const ObjectSource& objects);
   Result<std::vector<Mount>> mounts(const v1::Pod& pod, const v1::Container& container,
                                     const Environment& environment);
+  // Removes the subPath mounts of a container from the node. Call it when the container has started, and so
+  // has its own copies, or when it will never start. A pod can move a subPath below thousands of folders, and
+  // runc starts no container while the node has a mount with such a path.
+  void release_sub_paths(const std::string& uid, const std::string& container);
+  // The regular files among the released subPaths. They take room while they are mounted, also when they are
+  // deleted.
+  std::vector<std::shared_ptr<const Descriptor>> sub_path_files(const std::string& uid) const;
   // Removes the volumes of a finished pod, except host paths. Its other files stay until tear_down().
   Result<void> remove_volumes(const v1::Pod& pod);
   // Succeeds when there is nothing to remove. Mounts are unmounted, and their contents are never deleted.
@@ -60,11 +69,13 @@ class VolumeManager {
                            std::int64_t node_memory_bytes);
   Result<void> mount_claim(const v1::Pod& pod, const v1::Volume& volume, const ObjectSource& objects);
   Result<void> claim_file_bytes(const std::string& uid, std::size_t bytes);
-  void release_file_bytes(const std::string& uid);
+  void forget_pod(const std::string& uid);
   const std::string root_dir_;
   const std::size_t most_file_bytes_;
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::map<std::string, std::size_t> file_bytes_;  // by pod uid; guarded by mutex_
+  // By pod uid and mount point; guarded by mutex_.
+  std::map<std::string, std::map<std::string, std::shared_ptr<const Descriptor>>> sub_path_files_;
 };
 
 }  // namespace coxswain::kubelet

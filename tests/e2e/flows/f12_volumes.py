@@ -100,6 +100,15 @@ def test_modes_and_mounts(c):
     check((c.home / "hostdir/f").read_text() == "out\n", "a hostPath is the host's")
 
 
+def test_a_sub_path_below_long_folders_stops_no_other_container(c):
+    """runc cannot read a table of mounts with a line of more than 64 KiB."""
+    sh(c, 'cd /scratch; n=$(printf "%255s"); for i in $(seq 70); do mkdir y; mv one "y/$n"; mv y one; done')
+    check(sh(c, "cat /one/f") == "in", "the container still has its subPath")
+    c.apply(pod("later", NS, '  containers: [{name: c, image: "coxswain/e2e:1", command: [/bin/sleep, "1000"]}]\n'))
+    wait_until("another pod starts", 20, lambda: c.kubectl("get", "pod", "later", "-n", NS, "-o", "jsonpath={.status.phase}") == "Running")
+    c.kubectl("delete", "pod", "later", "-n", NS, "--grace-period=1", "--wait=false")
+
+
 def test_updates_reach_the_volumes(c):
     c.kubectl("annotate", "pod", "vols", "-n", NS, "note=changed")
     c.kubectl("label", "pod", "vols", "-n", NS, "extra=1")
