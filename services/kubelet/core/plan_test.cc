@@ -292,6 +292,12 @@ TEST_CASE("a pod with more containers or volumes than a node can bear fails at o
   }
   SECTION("volumes") { w.pod.spec.volumes.resize(kMostVolumes + 1); }
   SECTION("mounts") { w.pod.spec.containers.emplace_back().volumeMounts.resize(kMostVolumeMounts + 1); }
+  SECTION("deep mount paths") {
+    v1::VolumeMount deep;
+    for (int level = 0; level < 1'900; ++level) deep.mountPath += "/a";
+    w.pod.spec.containers.emplace_back().volumeMounts.assign(6, deep);
+    CHECK(refusal(w.pod).find("11400 folders") != std::string::npos);
+  }
   SECTION("subPath mounts") {
     v1::VolumeMount plain, expanded;
     plain.subPath = "a";

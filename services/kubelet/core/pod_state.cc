@@ -212,11 +212,15 @@ bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const 
 }
 
 std::string refusal(const v1::Pod& pod) {
-  std::size_t mounts = 0, sub_paths = 0;
+  std::size_t mounts = 0, sub_paths = 0, folders = 0;
   for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers}) {
     for (const auto& c : *list) {
       mounts += c.volumeMounts.size();
-      for (const auto& m : c.volumeMounts) sub_paths += !m.subPath.empty() || !m.subPathExpr.empty();
+      folders += static_cast<std::size_t>(std::ranges::count(c.workingDir, '/'));
+      for (const auto& m : c.volumeMounts) {
+        sub_paths += !m.subPath.empty() || !m.subPathExpr.empty();
+        folders += static_cast<std::size_t>(std::ranges::count(m.mountPath, '/'));
+      }
     }
   }
   constexpr std::size_t kMostTokens = 32;  // for each, an api-server reads the whole pod in the node's turn
@@ -236,6 +240,7 @@ std::string refusal(const v1::Pod& pod) {
         Count{"volumes", pod.spec.volumes.size(), kMostVolumes},
         Count{"volume mounts", mounts, kMostVolumeMounts},
         Count{"volume mounts with a subPath", sub_paths, kMostSubPaths},
+        Count{"folders in its mount paths and working directories", folders, kMostFolders},
         Count{"serviceAccountToken sources", tokens, kMostTokens},
         Count{"ConfigMaps and Secrets", references.config_maps.size() + references.secrets.size(),
               kMostReferences}}) {

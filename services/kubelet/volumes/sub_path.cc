@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -41,6 +42,12 @@ class NoUmask {
 // Makes the missing folders of `relative`. Nothing is changed once it is made: a container may have put
 // something else in its place.
 Result<void> make_folders(int volume, const std::string& relative) {
+  // The kubelet pays for these folders: in a volume in memory, they count for no pod.
+  constexpr std::ptrdiff_t kMostLevels = 16;
+  if (std::ranges::count(relative, '/') >= kMostLevels)
+    return make_error(ErrorCode::kInvalidArgument,
+                      "a subPath with more than " + std::to_string(kMostLevels) +
+                          " levels does not exist: create it in an init container, or use a shorter one");
   const NoUmask no_umask;
   if (!no_umask.ok()) return io_error("cannot make subPath " + relative);
   std::string above = ".";

@@ -421,6 +421,12 @@ TEST_CASE("volumes: subPath folders are open to every user, links may not lead o
     REQUIRE(mounts.ok());
     CHECK(fs::is_directory(mounts->front().source) == (std::string(part) == "a"));
   }
+  const std::string deep = "1/2/3/4/5/6/7/8/9/10/11/12/13/14/15/16";
+  CHECK_FALSE(volumes.mounts(pod, container("data", deep + "/17"), {}).ok());
+  CHECK_FALSE(fs::exists(volume + "/1"));
+  CHECK(volumes.mounts(pod, container("data", deep), {}).ok());
+  fs::create_directory(volume + "/" + deep + "/17");
+  CHECK(volumes.mounts(pod, container("data", deep + "/17"), {}).ok());
   fs::create_symlink(disk.host(), volume + "/out");
   fs::create_symlink("missing", volume + "/broken");
   for (const char* part : {"out", "out/new", "../x", "a/../../x", "broken", "broken/new"}) {
