@@ -177,15 +177,20 @@ class Planner {
   void add_load_balancer() {
     std::set<Address> seen;
     for (const auto& entry : service_.status.loadBalancer.ingress) {
-      // A proxy must see the traffic of pods, too.
-      if (entry.ip.empty() || entry.ipMode.value_or("VIP") != "VIP") continue;
+      // A proxy must see the traffic of pods, too. For the built-in provider, which always lists ports, each
+      // node is the proxy for its own address.
+      const bool is_proxy = entry.ipMode.value_or("VIP") != "VIP";
+      const bool of_nodes =
+          is_proxy && !entry.ports.empty() &&
+          service_.spec.loadBalancerClass.value_or(api::kNodesBalancerClass) == api::kNodesBalancerClass;
+      if (entry.ip.empty() || (is_proxy && !of_nodes)) continue;
       const auto address = outside_address("load balancer ", entry.ip);
       if (!address || !seen.insert(*address).second) continue;
       if (seen.size() * out_.ports.size() > kMaxExternalRows) {
         leave_out("load balancer " + entry.ip, "there are too many addresses for so many ports");
         break;
       }
-      add_balancer_ip(*address, entry.ports);
+      add_balancer_ip(*address, entry.ports, of_nodes);
     }
     add_sources();
     if (service_.spec.healthCheckNodePort == 0) return;
@@ -197,16 +202,13 @@ class Planner {
 
   // When the status lists ports, only those count. Else a user could add the port of another Service to the
   // spec, and would have it until the provider has refused it.
-  void add_balancer_ip(Address ip, const std::vector<api::core::v1::PortStatus>& listed) {
+  void add_balancer_ip(Address ip, const std::vector<api::core::v1::PortStatus>& listed, bool of_nodes) {
     std::set<std::pair<std::uint8_t, std::int32_t>> granted;
     for (const auto& port : listed) {
       if (!port.error) granted.emplace(parse_protocol(port.protocol).value_or(0), port.port);
     }
-    // Only the built-in provider, which always lists ports, uses the addresses of nodes. Any node could claim
-    // the address of another provider's balancer, and so turn it off.
-    const bool of_nodes = !listed.empty() && service_.spec.loadBalancerClass.value_or(
-                                                 api::kNodesBalancerClass) == api::kNodesBalancerClass;
-    const bool elsewhere = of_nodes && surroundings_.nodes.contains(ip) && !surroundings_.own.contains(ip);
+    // Only network cards count. A node can claim any address, and give it up while the status still lists it.
+    const bool elsewhere = of_nodes && !surroundings_.own.contains(ip);
     const bool is_machine =
         (of_nodes || surroundings_.own.contains(ip)) && surroundings_.machines.contains({ip, kSshPort});
     for (PortPlan& port : out_.ports) {

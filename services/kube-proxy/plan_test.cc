@@ -498,7 +498,8 @@ TEST_CASE("a Service costs the sum of its ports and endpoints") {
 
 namespace {
 
-// A load balancer with the ports 80 and 81 in its spec.
+// A load balancer with the ports 80 and 81 in its spec. With `granted` ports, its status is that of the
+// built-in provider.
 ServiceInput balanced(const std::string& ip, const std::string& spec = "", std::vector<int> granted = {},
                       std::vector<EndpointSlicePtr> slices = {make_slice(kTwo)}) {
   auto service = std::make_shared<api::core::v1::Service>(*make_service(
@@ -509,6 +510,7 @@ ServiceInput balanced(const std::string& ip, const std::string& spec = "", std::
       1000));
   auto& address = service->status.loadBalancer.ingress.emplace_back();
   address.ip = ip;
+  if (!granted.empty()) address.ipMode = "Proxy";
   for (const int port : granted) address.ports.push_back({port, "TCP"});
   return {"ns/lb", service, std::move(slices)};
 }
@@ -524,7 +526,7 @@ Surroundings around_two_nodes() {
 
 TEST_CASE("a load balancer has the ports that its status lists, or all") {
   CHECK(Node({balanced("203.0.113.1")}).ask(kOutside, "203.0.113.1", 81) == kBoth);
-  const Node node({balanced(kNode, "", {80})});
+  const Node node({balanced(kNode, "", {80})}, around_two_nodes());
   CHECK(node.ask(kOutside, kNode, 80) == kBoth);
   CHECK(node.ask(kOutside, kNode, 81).empty());
   CHECK(Node({balanced(kNode, "", {}, {})}).send(kOutside, kNode, 80).otherwise == Outcome::kRejected);
@@ -556,8 +558,12 @@ TEST_CASE("externalIPs take nothing from a load balancer, and neither takes a po
   CHECK(Node({thief, balanced("192.0.2.11", "", {80})}, here).ask(kPod, "192.0.2.11", 80).empty());
   // But a node cannot turn off the balancer of another provider by claiming its address.
   CHECK(Node({thief, balanced("192.0.2.11")}, here).ask(kPod, "192.0.2.11", 80) == kBoth);
-  CHECK(Node({balanced("192.0.2.11", R"("loadBalancerClass":"x.test/other",)", {80})}, here)
-            .ask(kPod, "192.0.2.11", 80) == kBoth);
+  // The proxy of another provider gets the traffic, also at the address of this node.
+  CHECK(Node({balanced(kNode, R"("loadBalancerClass":"x.test/other",)", {80})}, here)
+            .ask(kPod, kNode, 80)
+            .empty());
+  // A node has claimed an address outside of the cluster, and has given it up again.
+  CHECK(Node({balanced("198.51.100.7", "", {80})}, here).ask(kPod, "198.51.100.7", 80).empty());
 
   Surroundings claimed = here;
   claimed.machines = {{*parse_ipv4("192.0.2.11"), 22}};
