@@ -196,6 +196,21 @@ def test_full_store_starts_again(s):
 
 
 @starts_itself
+def test_a_store_that_has_filled_its_address_space_starts_again(s):
+    limited = s.home / "limited"
+    limited.write_text(f'#!/bin/sh\nulimit -v {1 << 20}\nexec "{os.path.abspath(s.binary)}" "$@"\n')
+    limited.chmod(0o755)
+    s.binary = limited
+    s.start()
+    data = {"a": base64.b64encode(os.urandom(750_000)).decode()}
+    refusal = next(answer for n in range(1000) if (answer := s.put_map(f"m{n}", data)).status != 201)
+    equal(refusal.status, 507, "the memory quota")
+    s.stop()
+    s.start()
+    equal(s.call("DELETE", f"{MAPS}/m0").status, 200, "a deletion after the restart")
+
+
+@starts_itself
 def test_a_start_without_any_room_says_what_to_do(s):
     """Another program has filled the disk after the store had used up its reserve."""
     small_disk(s)

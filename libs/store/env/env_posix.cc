@@ -278,6 +278,9 @@ std::uint64_t control_group_limit() {
 }  // namespace
 
 std::uint64_t usable_memory() {
+  // Stacks and the arenas of malloc count for `ulimit -v` with their whole size, although little of them is
+  // used.
+  constexpr std::uint64_t kUnusedAddresses = 1u << 30;
   struct sysinfo machine {};
   std::uint64_t least = control_group_limit();
   if (::sysinfo(&machine) == 0)
@@ -285,7 +288,8 @@ std::uint64_t usable_memory() {
   for (const int kind : {RLIMIT_AS, RLIMIT_DATA}) {
     rlimit limit{};
     if (::getrlimit(static_cast<__rlimit_resource_t>(kind), &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
-      least = std::min<std::uint64_t>(least, limit.rlim_cur);
+      least = std::min<std::uint64_t>(
+          least, limit.rlim_cur - std::min<std::uint64_t>(limit.rlim_cur / 2, kUnusedAddresses));
   }
   return least;
 }
