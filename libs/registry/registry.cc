@@ -90,7 +90,8 @@ void Registry::handle(std::shared_ptr<http::Exchange> exchange) { serve(std::mov
 void Registry::note_transport_error(int status) { registry::note_transport_error(*core_, status); }
 
 void Registry::serve(std::shared_ptr<http::Exchange> exchange, bool from_inside) {
-  // Taken out of the request: it refers to the exchange from now on, which owns the request.
+  // Takes the Call out of the request to avoid a cycle: the Call will own the exchange, which owns the
+  // request.
   auto call = std::static_pointer_cast<Call>(std::exchange(exchange->mutable_request().decided, nullptr));
   api::ApiResult<void> passed;
   if (call == nullptr) {
@@ -120,7 +121,7 @@ Registry::Answer Registry::call(const std::string& method, const std::string& ta
 }
 
 Result<void> Registry::bootstrap(std::stop_token stop) {
-  COX_CHECK(!core_->bootstrapped);  // what it reads here belongs to the threads that it starts at the end
+  COX_CHECK(!core_->bootstrapped);  // the state that is read here belongs to the threads afterwards
   COX_RETURN_IF_ERROR(service_range(core_->options.settings));
   LogThrottle throttle(kLogPauseMs, core_->clock);
   while (true) {

@@ -51,15 +51,15 @@ class ServerEndpoints;
 
 class Registry {
  public:
-  // `store` outlives the registry, or is closed between end_shutdown() and the end.
+  // `store` must outlive the registry, or be closed between end_shutdown() and the registry's destruction.
   Registry(store::Store& store, Options options);
   ~Registry();
 
   // Decides about a request whose headers are here, before its body is read: who sends it, what it is about,
   // and how large its body may be. The same request then comes to handle().
   http::Verdict gate(http::Request& head);
-  // Answers on the calling thread, on the store's or on a worker; never blocks for long. Without gate()
-  // before it, it decides the same.
+  // Responds on the calling thread, on the store's thread or on a worker, and never blocks for long. If
+  // gate() was not called for the request, this function makes the same checks.
   void handle(std::shared_ptr<http::Exchange> exchange);
   // For http::ServerOptions::on_own_error.
   void note_transport_error(int status);
@@ -89,12 +89,12 @@ class Registry {
   // Removes events that are older than Options::event_ttl_ms; returns how many. Called from a control thread.
   int expire_events();
 
-  // readyz fails from now on, watches end; answers in flight go on. Takes this server out of the `kubernetes`
-  // Service's endpoints, if there are others: up to 3 s.
+  // Makes readyz fail and ends watches; responses in flight continue. If there are other api-servers, removes
+  // this one from the endpoints of the Service `kubernetes`, which takes up to 3 s.
   void begin_shutdown();
-  // Call it when no more requests come. It ends the threads: only callbacks of the store itself use the store
-  // after that. Then close the store, which answers requests that still wait for it, and after it the server
-  // and the registry.
+  // Call it when no more requests arrive. It stops the threads, so that only the store's own callbacks still
+  // use the store. Then close the store, which answers the requests that still wait for it, and finally the
+  // server and the registry.
   void end_shutdown();
 
  private:

@@ -1,6 +1,6 @@
-// For tests: a store as one member of several shows it. It reads through to the leader's, but as of the
-// revision that it has applied. From fall_behind() on it applies nothing by itself, and its barrier waits
-// until the test lets it pass or fail.
+// For tests: a store that behaves like a follower. It reads from the leader's store, but at the revision that
+// it has applied. After fall_behind() it applies nothing by itself, and its barriers wait until the test lets
+// them pass or fail.
 #pragma once
 
 #include <atomic>
@@ -16,7 +16,8 @@
 
 namespace coxswain::registry {
 
-// Thread-safe as far as a test needs it: one thread asks, the one of catch_up() or fail_barriers() answers.
+// Thread-safe enough for tests: one thread waits for barriers, and another calls catch_up() or
+// fail_barriers().
 class FollowerStore : public store::Store, public store::HealthReport {
  public:
   explicit FollowerStore(store::Store& leader) : leader_(leader) {}
@@ -32,7 +33,7 @@ class FollowerStore : public store::Store, public store::HealthReport {
   std::int64_t count(std::string_view prefix) const override { return leader_.count(prefix); }
   void txn(store::Txn txn, TxnDone done) override {
     leader_.txn(std::move(txn), [this, done = std::move(done)](Result<store::TxnResult> result) {
-      if (result.ok()) apply_up_to(result->revision);  // what is told is visible here
+      if (result.ok()) apply_up_to(result->revision);  // an acknowledged write is visible here
       done(std::move(result));
     });
   }

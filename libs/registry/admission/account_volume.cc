@@ -79,7 +79,7 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
       is_used = true;
     }
   }
-  // It is there already when this plugin runs again for a container that a webhook has added.
+  // The volume already exists when this plugin runs again for a container that a webhook has added.
   const json::Array& volumes = list_at(spec, "volumes");
   const bool is_there = std::any_of(volumes.begin(), volumes.end(),
                                     [&](const json::Value& one) { return one.get_string("name") == name; });

@@ -1,4 +1,4 @@
-// To approve or to sign a CertificateSigningRequest takes the right to do so for its signer, and no request
+// Approving or signing a CertificateSigningRequest requires that permission for its signer, and no request
 // may ask for the certificate of an administrator. Kubernetes has three plugins for this.
 #include <algorithm>
 

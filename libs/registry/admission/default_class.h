@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// The name of the newest class whose annotation is "true". Empty: there is none.
+// Returns the name of the newest class whose annotation is "true", or an empty string if there is none.
 inline std::string default_class(const ObjectList& classes, std::string_view annotation) {
   std::string name, created;
   for (const auto& one : classes) {

@@ -1,5 +1,6 @@
-// A Service gets what all pods and nodes send to its external addresses, also when others own them
-// (CVE-2020-8554). So rights in one namespace are not enough to choose such an address (decision 0037).
+// A Service receives all traffic that pods and nodes send to its external addresses, even if the addresses
+// belong to someone else (CVE-2020-8554). So rights in one namespace are not enough to choose such an address
+// (decision 0037).
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -69,7 +70,7 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   }
   const ExternalAddresses wanted = external_ips_of(service);
   if (wanted.empty()) return {};
-  // An address was granted with the ports that the Service had then.
+  // An address was allowed only for the ports that the Service had, so a new port needs a new check.
   const bool has_new_port = !std::ranges::includes(served_ports_of(old), served_ports_of(service));
   return check_addresses(surroundings, "spec.externalIPs", wanted,
                          external_ips_of(has_new_port ? none : old));

@@ -83,7 +83,7 @@ std::string set_defaults(const json::Value& limit_range, json::Value& pod) {
   }
   if (done.empty()) return {};
   pod["metadata"]["annotations"].set(kAnnotation, "LimitRanger plugin set: " + done);
-  // It was set before these defaults, depends on them, and cannot change later.
+  // qosClass was set before these defaults, depends on them, and cannot change later.
   if (json::Value* status = pod.find("status")) status->set("qosClass", api::qos_class(*pod.find("spec")));
   return {};
 }

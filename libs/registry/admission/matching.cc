@@ -47,7 +47,7 @@ bool names_version(const json::Value& rule, const Resource& resource) {
   return lists(rule, "apiGroups", resource.group) && lists(rule, "apiVersions", resource.version);
 }
 
-// Both are names for the same stored objects.
+// Whether `other` and the request's resource name the same stored objects.
 bool is_equivalent(const Resource& other, const AdmissionRequest& request) {
   const Resource& own = *request.entry->resource;
   if (!other.served || other.plural != own.plural || key_prefix(other, "") != key_prefix(own, ""))

@@ -9,9 +9,9 @@
 
 namespace coxswain::registry {
 
-// The version of the resource in which one of the rules matches; null: none does. The request's own version
-// comes first, and with the matchPolicy Equivalent the others count, too. A rule is a RuleWithOperations or a
-// NamedRuleWithOperations.
+// Returns the version of the resource that one of the rules matches, or null. The request's own version is
+// tried first, and with the matchPolicy Equivalent the other versions, too. A rule is a RuleWithOperations or
+// a NamedRuleWithOperations.
 const CatalogueEntry* match_rules(const json::Array& rules, std::string_view match_policy,
                                   const AdmissionRequest& request);
 

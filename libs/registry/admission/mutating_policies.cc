@@ -35,7 +35,8 @@ Result<json::Value> applied(const json::Value& configuration, json::Value object
     return failure("error applying patch: failed to convert patch object to typed object: " +
                    checked.error().message);
   }
-  // It would drop what the author of the policy did not think of, such as other arguments of a container.
+  // Replacing an atomic value would drop parts that the policy's author overlooked, such as other arguments
+  // of a container.
   if (const std::vector<std::string> atomic = api::apply::atomic_parts(kind, configuration);
       !atomic.empty()) {
     return failure(

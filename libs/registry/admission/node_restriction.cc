@@ -37,7 +37,7 @@ bool is_reserved(std::string_view label) {
          std::find(std::begin(kKubeletLabels), std::end(kKubeletLabels), label) == std::end(kKubeletLabels);
 }
 
-// One of the labels that count, which the write adds, changes or removes; empty: there is none.
+// Returns a label that the write adds, changes or removes and for which `counts` is true, or "".
 std::string changed_label(const Operation& operation, bool (*counts)(std::string_view label)) {
   const json::Value* const now = &operation.object;
   for (const auto& [from, than] : {std::pair(now, operation.old), std::pair(operation.old, now)}) {
@@ -52,7 +52,7 @@ std::string changed_label(const Operation& operation, bool (*counts)(std::string
   return {};
 }
 
-// A new object changes the list when it has one.
+// For a new object, a list that is not empty counts as a change.
 bool changes_list(const Operation& operation, std::initializer_list<std::string_view> path) {
   const json::Array& now = json::list_at_path(operation.object, path);
   return operation.old == nullptr ? !now.empty() : !(json::list_at_path(*operation.old, path) == now);
@@ -90,7 +90,7 @@ bool ends_own_volume(const Operation& operation, std::string_view node) {
          json::list_at_path(expressions.front(), {"values"}) == json::Array{std::string(node)};
 }
 
-// A node may read what its pods name, so it must not choose that itself.
+// A node may read the objects that its pods reference, so its mirror pods must not reference any.
 std::string refuse_references(const json::Value& mirror_pod, const std::string& self) {
   const std::string refusal = self + "can not create pods that reference ";
   if (const std::vector<PodReference> named = references_of(mirror_pod); !named.empty())
@@ -129,8 +129,8 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   if (operation.action == Action::kDelete) return {};
   if (const std::string label = changed_label(operation, is_reserved); !label.empty())
     return self + "is not allowed to modify labels: " + label;
-  // Taints keep pods away from a node, so it must not take them off itself. With an owner that is gone, the
-  // garbage collector would delete the Node, and it could come back without them.
+  // Taints keep pods away from a node, so the node must not remove them itself. If it could name a missing
+  // owner, the garbage collector would delete the Node, which could then register again without taints.
   if (operation.old != nullptr && changes_list(operation, {"spec", "taints"}))
     return self + "is not allowed to modify taints";
   if (changes_list(operation, {"metadata", "ownerReferences"}))

@@ -29,8 +29,7 @@ inline constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.i
 struct Question {
   using Answer = std::function<void(json::Value)>;
   std::string key;  // equal for equal questions: each is sent once for a write
-  // Must not block. Must call `answer` exactly once, from any thread, also when it has run out of time: that
-  // is an answer, too.
+  // Must not block. Must call `answer` exactly once, from any thread, also after a timeout.
   std::function<void(Answer answer)> send;
 };
 
@@ -58,21 +57,21 @@ class Surroundings {
   };
   virtual std::size_t visit(std::string_view group, std::string_view resource, std::string_view ns, Most most,
                             const std::function<void(const json::Value&)>& look) = 0;
-  // The object of this kind that has a claim (Strategy::claims); null: none has it. It costs the same however
-  // many objects there are. Valid until the plugin returns.
+  // Returns the object of this kind that holds a claim (Strategy::claims), or null. The cost does not depend
+  // on the number of objects. Valid until the plugin returns.
   virtual const json::Value* find_holder(std::string_view group, std::string_view resource,
                                          const std::string& claim) = 0;
   // The kinds that are served.
   virtual const Catalogue& catalogue() const = 0;
-  // Whether the user who writes may do something else, too.
+  // Whether the user who makes this write is also authorized for `access`.
   virtual bool user_may(const Access& access) = 0;
   virtual bool other_user_may(const UserInfo& user, const Access& access) = 0;
   // The rules of all roles that the user has in a namespace; "": in the whole cluster.
   virtual std::vector<PolicyRule> rules_of_user(std::string_view ns) = 0;
-  // The answer to a question. Null: it is not here yet. Return then, with any result: the plugin runs again
-  // when the answer is here. No thread waits meanwhile.
+  // Returns the answer to a question, or null while it is pending. The plugin should then return any result:
+  // it runs again when the answer arrives. No thread waits meanwhile.
   virtual const json::Value* ask(Question question) = 0;
-  // The same for the call of a webhook. `make` is not called when the answer is here.
+  // Like ask(), for a webhook call. `make` is not called if the answer has already arrived.
   struct WebhookAnswer {
     const json::Value* review = nullptr;  // null, and no failure: it is not here yet
     std::string failure;
@@ -80,25 +79,26 @@ class Surroundings {
   virtual WebhookAnswer ask_webhook(const std::string& key, const std::function<WebhookCall()>& make) = 0;
   // Small requests run on threads that serve many clients, where a plugin must not take long.
   virtual bool is_on_worker() const = 0;
-  // Like a question: return then, with any result. The plugin runs again on a worker.
+  // After this call the plugin should return any result. It runs again on a worker.
   virtual void continue_on_worker() = 0;
 
   const Context& context;
 };
 
 struct AdmissionPlugin {
-  std::string_view name;  // the one that Kubernetes has for it, if any
+  std::string_view name;  // its name in Kubernetes, if it exists there
   int order = 0;          // ascending; plugins from Kubernetes keep their upstream order
 
-  // Rules of the server. Each function returns why the write is refused (403); empty: it goes on.
-  // May change operation.object. It runs a second time when a webhook or a policy has changed the object.
+  // Built-in rules. Each function returns why the write is refused (403), or an empty string to allow it.
+  // `mutate` may change operation.object. It runs a second time when a webhook or a policy has changed the
+  // object.
   std::string (*mutate)(Surroundings&, Operation& operation) = nullptr;
-  // Sees the object as it will be stored, when the rules of its kind hold.
+  // Sees the object as it will be stored, after it has passed the validation of its kind.
   std::string (*validate)(Surroundings&, const Operation& operation) = nullptr;
 
-  // Rules that administrators configure with objects of kAdmissionGroup. These functions run after those
-  // above, and only when there is such an object. They do not see requests for these objects, which must
-  // always be repairable, or those that the server makes to itself. The client gets an error as it is.
+  // Rules that administrators configure with objects of kAdmissionGroup. These functions run after the
+  // built-in ones, and only if such an object exists. They see neither requests for these objects, which must
+  // always be repairable, nor the server's requests to itself. Their errors reach the client unchanged.
   api::ApiResult<void> (*mutate_request)(Surroundings&, AdmissionRequest& request) = nullptr;
   api::ApiResult<void> (*validate_request)(Surroundings&, const AdmissionRequest& request) = nullptr;
 };

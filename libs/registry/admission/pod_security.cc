@@ -34,7 +34,8 @@ void warn_of_breach(const Context& context, const Standard& standard, const json
     context.warnings->push_back("would violate " + breach);
 }
 
-// A pod from before the label can be changed, and lose its finalizers, as long as it starts no other program.
+// A pod that is older than the namespace's label may still be updated, and lose its finalizers, as long as
+// its images stay the same.
 bool has_other_images(const json::Value& old, const json::Value& pod) {
   const auto same = [](const json::Value& a, const json::Value& b) {
     return a.get_string("image") == b.get_string("image");

@@ -14,7 +14,7 @@ bool has_changed(const Operation& operation, std::string_view member) {
   return before == nullptr || after == nullptr ? before != after : !(*before == *after);
 }
 
-// A kind that is not known yet may become any kind.
+// A kind that is not served yet could become any resource, so it needs the permission for all resources.
 bool may_read(Surroundings& surroundings, const json::Value* param_kind, Access access) {
   const CatalogueEntry* kind =
       param_kind == nullptr ? nullptr : find_param_kind(surroundings.catalogue(), *param_kind);

@@ -48,7 +48,7 @@ api::cel::TypePtr type_of(Surroundings& surroundings, const Resource& kind) {
     const api::cel::TypePtr own =
         schema != nullptr && version.get_string("name") == kind.version ? types.of(*schema, true) : nullptr;
     if (own == nullptr) continue;
-    // A policy sees all of the metadata, and not only the names, as the rules of the schema do.
+    // A policy sees all of the metadata, whereas the schema's own rules see only the names.
     std::vector<api::cel::Field> fields = own->fields;
     for (api::cel::Field& field : fields) {
       if (field.name == "metadata")

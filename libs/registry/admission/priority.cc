@@ -63,7 +63,7 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
   return {};
 }
 
-// The claim alone would refuse a second default class, too, but could not say which one is the first.
+// The claim alone would refuse a second default class, too, but its error could not name the existing one.
 std::string refuse_second_default(Surroundings& surroundings, const Operation& operation) {
   if (!operation.writes(kGroup, kClasses) || !operation.object.get_bool("globalDefault")) return {};
   const json::Value* found = default_class(surroundings);

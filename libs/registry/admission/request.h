@@ -1,5 +1,5 @@
-// A request as webhooks and admission policies see it: as its client has made it, and not as the write that
-// follows from it. An eviction is the creation of an Eviction here, and `kubectl exec` is a CONNECT. Pure.
+// A request as webhooks and admission policies see it: the client's request, not the write that results from
+// it. An eviction is the creation of an Eviction here, and `kubectl exec` is a CONNECT. Pure.
 #pragma once
 
 #include <functional>
@@ -31,7 +31,7 @@ struct AdmissionRequest {
   std::string name;
   const UserInfo* user = nullptr;
   bool dry_run = false;
-  // Enough for labels. Give webhooks and expressions object_as() and old_object_as().
+  // These are good enough to read labels. Webhooks and expressions need object_as() and old_object_as().
   const json::Value* object = nullptr;  // null for DELETE
   const json::Value* old = nullptr;     // null for CREATE and CONNECT
   // CreateOptions, UpdateOptions or DeleteOptions; null for CONNECT.
@@ -41,7 +41,7 @@ struct AdmissionRequest {
   // They see a new object without what the server gives it: uid, creationTimestamp, and a generated name.
   bool is_new = false;
   std::string generated_name;
-  // When one of them has changed the object, all plugins run a second time.
+  // When a webhook or a policy has changed the object, all plugins run a second time.
   bool is_second_round = false;
   int changes = 0;                  // of the object so far
   std::map<std::string, int> seen;  // `changes` when each webhook or policy had its turn
@@ -61,9 +61,9 @@ json::Value describe_request(const AdmissionRequest& request, const CatalogueEnt
 api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEntry& version,
                                    const json::Value& wanted);
 
-// Whether a webhook or policy that changes objects has a turn in this round. In the second round it has one
-// only with the reinvocationPolicy IfNeeded, and when others have changed the object after its first turn.
-// `key` identifies the webhook or policy.
+// Whether a mutating webhook or policy runs in this round. In the second round it runs only with the
+// reinvocationPolicy IfNeeded, and only if the object was changed after its first run. `key` identifies the
+// webhook or policy.
 bool has_turn(const AdmissionRequest& request, const std::string& key, std::string_view reinvocation_policy);
 void end_turn(AdmissionRequest& request, const std::string& key);  // after its changes
 

@@ -32,7 +32,7 @@ struct Toleration {
   std::int64_t seconds;
   std::string group;
 
-  // The other groups whose tolerations tolerate all that this one does, if they hold as long.
+  // Returns the other groups whose tolerations cover this one, provided that they last as long.
   std::vector<std::string> wider_groups() const {
     std::vector<std::string> groups;
     const auto add = [&](std::string_view effect_of_group) {
@@ -123,7 +123,7 @@ bool is_new_pod(const Operation& operation) {
   return operation.writes("", "pods") && operation.old == nullptr;
 }
 
-// Before the rules of pods are checked, as in Kubernetes: a missing class is what the client is told first.
+// Runs before the pod is validated, as in Kubernetes, so that a missing class is reported first.
 std::string mutate(Surroundings& surroundings, Operation& operation) {
   if (!is_new_pod(operation)) return {};
   const json::Value* runtime_class = class_of(surroundings, operation.object);

@@ -16,8 +16,7 @@ bool same_at(const json::Value& a, const json::Value& b, std::initializer_list<s
   return left == nullptr || right == nullptr ? left == right : *left == *right;
 }
 
-// Before the rules of the kind are checked: those who may not write the object need not know what is wrong
-// with it.
+// Runs before validation: a user who may not write the object need not learn what is wrong with it.
 std::string mutate(Surroundings&, Operation& operation) {
   if (operation.action == Action::kDelete) return {};
   const json::Value& object = operation.object;

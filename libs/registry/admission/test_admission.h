@@ -72,7 +72,7 @@ struct WrittenObject {
   const json::Value* old = nullptr;  // null: it is new
 };
 
-// Why the write of `object` is refused; empty: it is not.
+// Returns why the write of `object` is refused, or an empty string if it is admitted.
 inline std::string run_admission(const Context& context, const FindObject& find, const WrittenObject& written,
                                  json::Value& object) {
   static const UserInfo anonymous;

@@ -64,7 +64,7 @@ std::vector<Violation> violations_of(PolicyWork& work, const AdmissionRequest& r
     fail(holds.error().message, false);
     if (run.out_of_budget()) return found;
   }
-  // There is no audit log for their values, but their failures count.
+  // There is no audit log for the values of auditAnnotations, but their errors count.
   if (!policy.annotations.empty()) run.start(api::cel::kObjectBudget);
   for (const PolicyExpression& annotation : policy.annotations) {
     if (const Result<json::Value> value = run.run(annotation); !value.ok())

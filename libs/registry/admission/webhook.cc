@@ -111,7 +111,7 @@ api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, 
   PolicyWork work(surroundings);
   const Result<bool> matches = PolicyRun(work, request, *version, *conditions, nullptr).matches();
   if (matches.ok()) return *matches ? version : nullptr;
-  // The error also ends the plugin when the request starts again.
+  // If the request starts again on a worker, the error must end the plugin even with Ignore.
   if (settings.get_string("failurePolicy") == "Ignore" && !work.starts_again) return nullptr;
   return forbidden_request(request, matches.error().message);
 }

@@ -21,7 +21,7 @@ struct Webhook {
   std::string key() const;  // unique among all webhooks
 };
 
-// The version of the resource in which the webhook gets this request; null: the request is not for it.
+// Returns the version of the resource in which the webhook gets this request, or null if it does not match.
 api::ApiResult<const CatalogueEntry*> match_webhook(Surroundings& surroundings, const Webhook& webhook,
                                                     const AdmissionRequest& request);
 
@@ -31,8 +31,8 @@ struct WebhookVerdict {
   std::vector<std::string> warnings;
 };
 
-// Asks the webhook, and passes its warnings on to the client. nullopt: its answer is not here yet. A call
-// that fails is a denial, or with the failurePolicy Ignore an empty verdict.
+// Calls the webhook, and passes its warnings on to the client. Returns nullopt while the response is pending.
+// A failed call is a denial, or an empty verdict with the failurePolicy Ignore.
 std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const Webhook& webhook,
                                               const AdmissionRequest& request, const CatalogueEntry& version);
 

@@ -127,7 +127,7 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
   known.due_ms = system_clock().now_ms() + (is_available ? kAvailableMs : kUnavailableMs);
 }
 
-// Messages have times and addresses in them, so another message alone is not worth a write. After a conflict,
+// Messages contain times and addresses, so a changed message alone does not cause a write. After a conflict,
 // the change of the object wakes the thread again.
 void ApiServiceWatch::report(const Known& known, std::stop_token stop) const {
   json::Value condition = known.condition;

@@ -15,7 +15,7 @@ namespace coxswain::registry {
 
 class ApiServiceWatch {
  public:
-  // `core` outlives it.
+  // `core` must outlive this object.
   ApiServiceWatch(Core& core, OwnCall call);
 
   // Call it before the first request is served, and not after start(). It asks no other server.
@@ -38,7 +38,7 @@ class ApiServiceWatch {
   Core& core_;
   const OwnCall call_;
   std::map<std::string, Known> known_;  // by the key in the store
-  PrefixFollower follower_;             // last: its thread uses the others
+  PrefixFollower follower_;             // last, because its thread uses the other members
 };
 
 }  // namespace coxswain::registry

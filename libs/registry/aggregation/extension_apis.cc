@@ -75,7 +75,7 @@ void add_to_discovery(const std::vector<ExtensionApi>& apis, Value& document) {
     Value& group = group_in(groups, api.group, is_aggregated);
     const json::Array& known = json::list_at(group, "versions");
     const auto is_same = [&](const Value& one) { return one.get_string("version") == api.version; };
-    if (std::any_of(known.begin(), known.end(), is_same)) continue;  // that of a custom resource
+    if (std::any_of(known.begin(), known.end(), is_same)) continue;  // a custom resource has this version
     Value version = Value::object({{"version", api.version}});
     if (is_aggregated) {
       if (!api.resources.is_null()) version.set("resources", api.resources);

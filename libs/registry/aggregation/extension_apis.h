@@ -22,8 +22,8 @@ struct ExtensionApi {
   bool operator==(const ExtensionApi&) const = default;
 };
 
-// The members of an APIResourceList in the form of aggregated discovery. It copies only what is known and has
-// the right type: one malformed member would break discovery for all clients. Pure.
+// Converts an APIResourceList to the form of aggregated discovery. Only known members of the right type are
+// copied, because one malformed member would break discovery for all clients. Pure.
 json::Value resources_for_discovery(const json::Value& list, const std::string& group,
                                     const std::string& version);
 
@@ -40,9 +40,9 @@ struct FrontProxy {
 // Thread-safe.
 class ExtensionApis {
  public:
-  FrontProxy front_proxy;  // constant when the first request is served
-  // Request slots, separate from those of the proxies, which users of pods can hold as long as they like:
-  // namespaces are not deleted, and pods not scaled, while an APIService cannot be reached.
+  FrontProxy front_proxy;  // does not change once requests are served
+  // Request slots, separate from those of the proxies, which users of pods can hold indefinitely. While an
+  // APIService cannot be reached, namespaces are not deleted and pods are not scaled.
   UserPlaces places{512, 128};
   NodeReports node_reports;  // for metrics.k8s.io, while no other server serves it
 
@@ -51,11 +51,11 @@ class ExtensionApis {
     const ExtensionApi* find(std::string_view group, std::string_view version) const;
     bool has_group(std::string_view group) const;
   };
-  // Null: there are none.
+  // Returns null if there are no extension APIs.
   std::shared_ptr<const Snapshot> get() const;
   void publish(std::vector<ExtensionApi> apis);
 
-  // For the discovery documents that are made of exactly these two.
+  // Returns the cache of the discovery documents for this snapshot and this catalogue.
   std::shared_ptr<DocumentCache> documents(const std::shared_ptr<const Snapshot>& snapshot,
                                            const std::shared_ptr<const Catalogue>& catalogue);
 

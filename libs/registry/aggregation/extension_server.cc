@@ -20,7 +20,7 @@ json::Value spec_for(const Core& core, const std::string& path) {
   if (snapshot == nullptr || !path.starts_with("/apis/")) return nullptr;
   const std::vector<std::string> parts = split(path, '/');
   if (parts.size() < 4) return nullptr;
-  // The server must not read another request out of the path than the one that the roles have allowed.
+  // The extension server must not interpret the path as a different request than the one that was authorized.
   for (std::size_t i = 4; i < parts.size(); ++i) {
     const std::string part = url_decode(parts[i]).value_or(".");
     const bool is_inner = i + 1 < parts.size();

@@ -1,6 +1,5 @@
-// Requests for the server of an APIService. The api-server has checked the user and the roles. It tells the
-// server who the user is in headers, which that server believes because of the certificate of the front
-// proxy.
+// Forwards requests to the server of an APIService, after authentication and authorization. The api-server
+// names the user in headers, which that server trusts because of the front proxy's certificate.
 #pragma once
 
 #include "libs/http/client.h"
@@ -8,11 +7,12 @@
 
 namespace coxswain::registry {
 
-// A client with that certificate. `spec`: of the APIService. kUnavailable.
+// Returns the options of a client with that certificate, or kUnavailable. `spec` is that of the APIService.
 Result<http::ClientOptions> client_of_extension(Core& core, const json::Value& spec);
 http::Headers identity_headers(const UserInfo& user);
 
-// Routes a request that matches nothing in the catalogue. True: it is for such a server, and has its handler.
+// Routes a request that matches nothing in the catalogue. Returns true, and sets the handler, if the request
+// is for the server of an APIService.
 bool route_to_extension(Call& call, const http::Request& head);
 
 }  // namespace coxswain::registry

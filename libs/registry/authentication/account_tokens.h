@@ -1,5 +1,5 @@
-// Tokens of ServiceAccounts, with which programs in pods speak to the API: JSON Web Tokens (RFC 7519) that
-// the api-servers sign. All of them have the same key, which is in the store.
+// Tokens of ServiceAccounts, with which programs in pods authenticate: JSON Web Tokens (RFC 7519) that the
+// api-servers sign. All api-servers use the same key, which is in the store.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ inline constexpr const char* kTokenIssuer = "https://kubernetes.default.svc.clus
 struct TokenClaims {
   std::string ns, account, account_uid;
   std::string pod, pod_uid;    // the token is valid while this pod exists; "": it has no pod
-  std::string node, node_uid;  // of the pod, when the token was made; they only inform
+  std::string node, node_uid;  // of the pod when the token was made; informational only
   std::string id;              // of this token; "": an earlier release has made it
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
@@ -34,11 +34,11 @@ struct TokenClaims {
 // Thread-safe.
 class AccountTokens {
  public:
-  // Reads the key, and makes it if there is none. Before the first request is served.
+  // Reads the key, or creates it if there is none. Call it before the first request is served.
   Result<void> load(store::Store& store);
 
   Result<std::string> issue(const TokenClaims& claims) const;
-  // Null: this cluster has not issued it, or it has expired.
+  // Returns null if this cluster did not issue the token, or if the token has expired.
   std::shared_ptr<const TokenClaims> verify(std::string_view token, std::int64_t now_s);
   // The documents with which other programs verify tokens: /openid/v1/jwks and its description.
   Result<json::Value> public_keys() const;
@@ -57,7 +57,7 @@ class AccountTokens {
   TextMap<std::shared_ptr<const TokenClaims>> verified_;  // signatures cost more than all other checks
 };
 
-// The user of a token whose ServiceAccount and pod are still there, in the store. nullopt: they are not.
+// Returns the user of a token, or nullopt if its ServiceAccount or its pod no longer exists.
 using FindUid =
     std::function<std::string(std::string_view resource, std::string_view ns, std::string_view name)>;
 std::optional<UserInfo> user_of(const TokenClaims& claims, const FindUid& find_uid);

@@ -17,10 +17,10 @@ struct Access {
   std::string_view resource;
   std::string_view subresource;
   std::string_view ns;    // "": cluster scope, or all namespaces
-  std::string_view name;  // "": no object by its name
+  std::string_view name;  // "": the request names no object
 };
 
-// The value that a field must have for this field selector; "": it may have several.
+// Returns the value that the selector requires of `field`, or "" if it allows several.
 std::string selected_value(std::string_view field_selector, std::string_view field);
 
 // "User "jane" cannot list resource "pods" in API group "" in the namespace "shop""
@@ -34,8 +34,8 @@ std::vector<PolicyRule> rules_of_role(const json::Value& role);
 json::Value to_json(const PolicyRule& rule);
 bool allows(const PolicyRule& rule, const Access& access);
 
-// The first of the rules in `wanted` that allows something which `owned` does not allow. Null: there is none.
-// A rule with too many combinations to compare counts as such a rule.
+// Returns the first rule in `wanted` that allows more than `owned` does, or null. A rule with too many
+// combinations to compare counts as such a rule.
 const PolicyRule* find_uncovered(const std::vector<PolicyRule>& owned, const std::vector<PolicyRule>& wanted);
 
 }  // namespace coxswain::registry

@@ -44,8 +44,8 @@ bool add_rules(json::Value& role, const json::Value& wanted) {
   return added;
 }
 
-// Also takes the rule for the aggregation away from a role that has rules of its own: a controller would
-// replace them.
+// Also removes the aggregationRule if the default role has none, because a controller would replace the
+// role's own rules.
 bool add_selectors(json::Value& role, const json::Value& wanted) {
   if (wanted.find("aggregationRule") == nullptr) return role.erase("aggregationRule");
   const auto selectors_of = [](const json::Value& from) -> const json::Array& {

@@ -13,8 +13,8 @@ namespace coxswain::registry {
 
 // The new object; nullopt: nothing is missing. `known` is the stored object, `wanted` the default one.
 std::optional<json::Value> update_default_role(const json::Value& known, const json::Value& wanted);
-// The role of a binding cannot be changed. When it is another one, the result is `wanted`, which must replace
-// the stored binding.
+// The roleRef of a binding is immutable. If it differs, the result is `wanted`, which must replace the stored
+// binding.
 std::optional<json::Value> update_default_binding(const json::Value& known, const json::Value& wanted);
 
 }  // namespace coxswain::registry

@@ -60,7 +60,7 @@ bool NodeRelations::find(const Catalogue& catalogue, std::string_view node, cons
 bool NodeRelations::find_volume(const Catalogue& catalogue, std::string_view node, std::string_view name) {
   const json::Value volume = read(store_, "/registry/core/persistentvolumes/" + std::string(name));
   if (api::is_on_disk_of(volume, node)) return true;
-  // The volume names its claim. A user can write the name of any volume into a claim.
+  // Only the volume's claimRef is trusted, because a user can write the name of any volume into a claim.
   const std::string ns = volume.get_string_path({"spec", "claimRef", "namespace"});
   const std::string claim = volume.get_string_path({"spec", "claimRef", "name"});
   return !claim.empty() &&
@@ -89,7 +89,7 @@ bool NodeRelations::names(const store::Entry& pod, std::string_view node, const 
   }
   const api::ApiResult<json::Value> object = decode_stored(pod);
   std::vector<PodReference> references;
-  // A node makes its mirror pods itself, so they give it nothing.
+  // A node creates its mirror pods itself, so they grant it no access.
   if (object.ok() && !api::is_mirror_pod(*object)) references = references_of(*object);
   const bool named = std::any_of(references.begin(), references.end(), [&](const PodReference& one) {
     return one.resource == access.resource && one.name == access.name;

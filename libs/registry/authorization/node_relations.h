@@ -2,10 +2,10 @@
 // their claims, the volumes on its disk, and its VolumeAttachments.
 //
 // Kubernetes keeps a graph of all pods for this, which lags behind the store. Here, each answer comes from
-// the store itself. So writes of pods do no work for it, and each api-server knows a pod as soon as its store
-// does. To find the pod that names an object takes a search through the pods of one namespace. The pod is
-// then remembered, and later questions only check that it still exists. A search parses only the node's pods
-// that have changed since the last one: see searched_pods.h.
+// the store itself. So writes of pods cost nothing extra, and each api-server knows a pod as soon as its
+// store does. Finding the pod that references an object takes a search through the pods of one namespace. The
+// pod is then cached, and later lookups only check that it still exists. A search parses only the node's pods
+// that have changed since the last search: see searched_pods.h.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +30,7 @@ class NodeRelations {
 
   // Whether the node is related to the object of `access`. It may search and parse.
   bool find(const Catalogue& catalogue, std::string_view node, const Access& access);
-  // The same without a search, for I/O threads. False: ask find().
+  // Like find(), but without a search, for I/O threads. If it returns false, call find().
   bool remembers(std::string_view node, const Access& access);
 
  private:
@@ -51,7 +51,7 @@ class NodeRelations {
   const store::Store& store_;
   SearchedPods searched_;
   std::mutex mutex_;
-  // Guarded by mutex_. When `recent_` is full, it replaces `older_`: what no node has asked for is forgotten.
+  // Guarded by mutex_. When `recent_` is full, it replaces `older_`, which evicts the unused entries.
   Pods recent_, older_;
   std::size_t recent_bytes_ = 0;
 };

@@ -22,8 +22,8 @@ struct PodReference {
 // names several times is in the list several times.
 std::vector<PodReference> references_of(const json::Value& pod);
 
-// The same references, each once, in little more memory than their names take. Their resources must be
-// literals, as those of references_of() are.
+// A set of references without duplicates, in little more memory than their names take. Their resources must
+// be literals, as those of references_of() are.
 class ReferenceSet {
  public:
   ReferenceSet() = default;

@@ -21,9 +21,9 @@ class RoleBindings {
   // deleted.
   void set(std::string_view resource, std::string_view ns, std::string_view name, const json::Value* object);
 
-  // The cost depends on the roles that this user and the groups have, in the request's namespace and for the
-  // whole cluster. Users decide how many there are, and how long. So a request looks at kMostRoles and
-  // kMostTexts of each of the two, and all others allow nothing.
+  // The cost depends on the roles of the user and the user's groups, and users control their number and size.
+  // So a request checks at most kMostRoles roles and kMostTexts strings in its namespace, and as many
+  // cluster-wide. Roles beyond these limits allow nothing.
   static constexpr std::size_t kMostRoles = 1'000, kMostTexts = 20'000;
   bool allows(const UserInfo& user, const Access& access) const;
   // Everything that the user may do in a namespace; "": in the whole cluster.
@@ -46,7 +46,7 @@ class RoleBindings {
   // Guarded by mutex_.
   TextMap<Role> roles_;
   TextMap<Binding> bindings_;
-  TextMap<std::map<std::string, std::size_t>> roles_by_subject_;  // and how often bindings name the subject
+  TextMap<std::map<std::string, std::size_t>> roles_by_subject_;  // with the number of bindings for each role
 };
 
 }  // namespace coxswain::registry

@@ -30,8 +30,8 @@ RoleWatch::RoleWatch(store::Store& store, RoleBindings& roles)
       roles_(roles),
       follower_(store, kPrefix, [this](const std::stop_token&) { return look(); }) {}
 
-// `known_` has each key before `roles_` has it. So a later call still removes it when an exception has ended
-// this one.
+// Each key is added to `known_` before `roles_`. So a later call can still remove the key if an exception has
+// interrupted this call.
 Result<void> RoleWatch::read() {
   COX_ASSIGN_OR_RETURN(const store::RangeResult all, store_.range({.prefix = std::string(kPrefix)}));
   TextViewSet stored;

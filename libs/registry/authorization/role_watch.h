@@ -12,10 +12,10 @@ namespace coxswain::registry {
 
 class RoleWatch {
  public:
-  // Both outlive it.
+  // Both arguments must outlive this object.
   RoleWatch(store::Store& store, RoleBindings& roles);
 
-  // Reads all that has changed. Before the first request is served, and not after start().
+  // Reads all changes. Call it before the first request is served, and not after start().
   Result<void> read();
   void start() { follower_.start(); }
   void stop() { follower_.stop(); }
@@ -26,7 +26,7 @@ class RoleWatch {
   store::Store& store_;
   RoleBindings& roles_;
   TextMap<store::Revision> known_;  // by the key in the store
-  PrefixFollower follower_;         // last: its thread uses the others
+  PrefixFollower follower_;         // last, because its thread uses the other members
 };
 
 }  // namespace coxswain::registry

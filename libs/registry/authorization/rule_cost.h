@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// The number of its texts. A long text counts as several.
+// Returns the number of strings in the rule. A long string counts as several.
 inline std::size_t texts_of(const PolicyRule& rule) {
   constexpr std::size_t kBytesOfText = 64;
   std::size_t count = 0;

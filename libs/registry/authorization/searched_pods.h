@@ -1,8 +1,8 @@
 // Caches the references of the pods that were searched on behalf of a node. So each version of a pod is
 // parsed once, also when the node asks again and again for an object that no pod names.
 //
-// It has no limit of its own, because a user could fill that and bring the parsing back. It grows with the
-// pods in the store, and forgets the others whenever its size has doubled.
+// The cache has no size limit, because a user could fill it and so force repeated parsing. It grows with the
+// pods in the store, and drops outdated entries whenever its size has doubled.
 #pragma once
 
 #include <cstddef>
@@ -16,12 +16,12 @@
 
 namespace coxswain::registry {
 
-// Thread-safe. Not for I/O threads: it takes time to forget.
+// Thread-safe. Not for I/O threads, because dropping outdated entries takes time.
 class SearchedPods {
  public:
   explicit SearchedPods(const store::Store& store) : store_(store) {}
 
-  // Whether the pod names the object. nullopt: this version of the pod is not here.
+  // Whether the pod references the object. Returns nullopt if this version of the pod is not cached.
   std::optional<bool> names(const store::Entry& pod, std::string_view resource, std::string_view name);
   void add(const store::Entry& pod, ReferenceSet references);
 

@@ -55,7 +55,7 @@ void run_backend_stream(const CallPtr& call, UserPlaces::Place place,
     const Result<std::shared_ptr<ByteQueue>> queue = ByteQueue::make(kMostUnsentBytes);
     if (!queue.ok()) return respond_status(call, api::service_unavailable(queue.error().message, 1));
     stream->sent = *queue;
-    // The queue does not keep the exchange, which keeps the queue.
+    // A weak pointer avoids a cycle, because the exchange owns the queue.
     stream->sent->on_room = [weak = std::weak_ptr(call->exchange)] {
       if (const auto exchange = weak.lock()) http::read_on(*exchange);
     };

@@ -17,7 +17,7 @@ namespace coxswain::registry {
 struct BackendStream : http::BlockingStream {
   explicit BackendStream(CallPtr c) : BlockingStream(c->exchange), call(std::move(c)) {}
   const CallPtr call;
-  std::shared_ptr<ByteQueue> sent;  // by the client after an upgrade; null: it has not asked for one
+  std::shared_ptr<ByteQueue> sent;  // the client's bytes after an upgrade; null without an upgrade
 
   // Answers 101 with these headers, and passes bytes on in both directions until one side ends the
   // connection.

@@ -52,7 +52,7 @@ class PageRewriter {
   }
 
  private:
-  // False: this is the end of the page.
+  // Returns false at the end of the page.
   bool go_to(std::size_t place) {
     at_ = std::min(place, html_.size());
     return at_ < html_.size() && out_.size() <= most_bytes_;

@@ -9,7 +9,7 @@ namespace coxswain::registry {
 
 struct LinkPlaces {
   std::string backend_host;  // HOST or HOST:PORT
-  std::string client_host;   // the same for the api-server, as its client calls it
+  std::string client_host;   // the api-server's host, as the client addresses it
   std::string prefix;        // "/api/v1/namespaces/a/pods/b/proxy"
 };
 

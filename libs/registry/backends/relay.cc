@@ -49,7 +49,7 @@ class RelayedAnswer {
     const std::string_view type = http::find_header(headers, "Content-Type");
     is_page_ = iequals(trim(type.substr(0, type.find(';'))), "text/html") &&
                http::find_header(headers, "Content-Encoding").empty();
-    // The client of a stream that is quiet wants to know that it has begun.
+    // Sends the headers at once, so that the client of a quiet stream knows that it has begun.
     if (status >= 200 && status < 300 && status != 204 && !is_page_) begin();
   }
 
@@ -63,7 +63,7 @@ class RelayedAnswer {
 
   void finish(Result<http::ClientResponse> response) {
     if (has_begun_) {
-      if (response.ok()) end_stream(call_);  // without its end, the client sees that the answer breaks off
+      if (response.ok()) end_stream(call_);  // otherwise the client sees a truncated response
       return;
     }
     if (!response.ok()) return respond_status(call_, unreachable(response.error().message));
@@ -76,7 +76,7 @@ class RelayedAnswer {
     }
     held_ += response->body;
     if (call_->request().method == "HEAD" && status_ != 204 && status_ != 304) {
-      begin();  // a whole answer would say that the length is 0
+      begin();  // a non-streamed response would have the length 0
       return end_stream(call_);
     }
     std::optional<std::string> rewritten = is_page_ ? rewrite_page(held_, places_) : std::nullopt;
@@ -119,7 +119,7 @@ void pass_request(BackendStream& stream, const Backend& backend) {
   const CallPtr& call = stream.call;
   const http::Request& from = call->request();
   const bool upgrades = stream.sent != nullptr;
-  // Relative links of the first page only work behind a slash.
+  // Relative links on the root page work only if its URL ends with a slash.
   if (backend.path.empty() && !upgrades && (from.method == "GET" || from.method == "HEAD"))
     return respond_raw(call, {301, {{"Location", backend.prefix + "/" + query_of(from)}}, {}});
   const std::string path = backend.path.empty() ? "/" : backend.path;

@@ -18,13 +18,12 @@ struct Backend {
   // it.
   std::string prefix;
   http::Headers headers;  // besides those of the client
-  // False for servers whose answers clients take for those of the API: they would follow with their
+  // False if clients treat the server's responses as the API's own: they would follow a redirect with their
   // credentials.
   bool may_redirect = true;
 };
 
-// The request holds one of `places` until it ends. `find` runs on the thread of the request, so it may take
-// its time.
+// The request holds one of `places` until it ends. `find` runs on the request's own thread, so it may block.
 void relay(const CallPtr& call, UserPlaces& places, std::function<api::ApiResult<Backend>(const Call&)> find);
 
 }  // namespace coxswain::registry

@@ -1,4 +1,4 @@
-// Which headers pass the api-server between a client and another server. Pure.
+// Decides which headers the api-server forwards between a client and another server. Pure.
 #pragma once
 
 #include "libs/http/server.h"

@@ -26,8 +26,8 @@ struct ReadyEndpoint {
 // The ready addresses of an Endpoints object that have the port with this name. Pure.
 std::vector<ReadyEndpoint> ready_endpoints(const json::Value& endpoints, std::string_view port_name);
 
-// "HOST:PORT" for a port of a Service. `endpoints`: null when it has no Endpoints object. `choice`: a random
-// number, which decides among them. kUnavailable. Pure.
+// Returns "HOST:PORT" for a port of a Service, or kUnavailable. `endpoints` is null if the Service has no
+// Endpoints object. `choice` is a random number that selects the endpoint. Pure.
 Result<std::string> address_of_service(const json::Value& service, const json::Value* endpoints,
                                        std::int64_t port, std::uint64_t choice);
 

@@ -121,7 +121,7 @@ class WebhookCaller::Impl {
     request.timeout_ms = open.server.connect_timeout_ms;
     request.max_body_bytes = call.max_answer_bytes;
     open.url = open.server.base_url + request.target;
-    // Connections belong to the loop, so the next call finds them although it has another client.
+    // Connections belong to the event loop, so the next call reuses them although it has a new client.
     COX_ASSIGN_OR_RETURN(open.client, http::make_async_client(open.server));
     return {};
   }

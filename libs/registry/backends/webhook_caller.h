@@ -1,5 +1,5 @@
-// Calls webhooks, for admission and for the conversion of custom resources. One thread makes all calls, and
-// it starts with the first one. Thread-safe.
+// Calls webhooks, for admission and for the conversion of custom resources. One thread makes all calls; it
+// starts with the first call. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -30,16 +30,16 @@ struct WebhookCall {
 
 class WebhookCaller {
  public:
-  // All three outlive it.
+  // All three arguments must outlive this object.
   WebhookCaller(store::Store& store, ParsedObjects& objects, Random& random);
   ~WebhookCaller();
 
-  // Gets the JSON of an answer with a status of 2xx. Two errors are not the fault of the webhook, so no
-  // failure policy may ignore them: kResourceExhausted (too many calls are open, try again) and kCancelled
-  // (the server stops). The messages of the others are for users: `Post "URL": context deadline exceeded`.
+  // Receives the JSON body of a 2xx response. Two errors are not the fault of the webhook, so no failure
+  // policy may ignore them: kResourceExhausted (too many calls are open, try again) and kCancelled (the
+  // server stops). The messages of all other errors are for users: `Post "URL": context deadline exceeded`.
   using Done = std::function<void(Result<json::Value>)>;
-  // Does not wait. `payer`: the user whose share of the open calls this one takes (Call::payer). `done` runs
-  // exactly once, perhaps before this function returns. It must not take long: all calls share its thread.
+  // Does not block. The call counts against the share of `payer` (Call::payer). `done` runs exactly once,
+  // perhaps before this function returns. It must not take long, because all calls share its thread.
   void call(const std::string& payer, WebhookCall call, Done done);
 
   // Cancels the open calls and all later ones, and returns when each `done` has run.

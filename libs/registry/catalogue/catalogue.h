@@ -41,7 +41,7 @@ class Catalogue {
 
   // Null: there is no such kind.
   const CatalogueEntry* find(std::string_view group, std::string_view version, std::string_view plural) const;
-  // In any of its versions; all of them are stored under the same keys.
+  // Finds a kind in any of its versions, which are all stored under the same keys.
   const CatalogueEntry* find(std::string_view group, std::string_view plural) const;
   const CatalogueEntry* find_kind(std::string_view api_version, std::string_view kind) const;
   DefinitionState definition(std::string_view name) const;

@@ -81,7 +81,7 @@ struct Strategy {
   bool allow_create_on_update = false;     // PUT of an absent name creates it (as for a Lease)
   bool allow_unconditional_update = true;  // PUT without resourceVersion
   bool deletion_returns_object = false;    // DELETE is answered with the object instead of a Status
-  bool orphans_by_default = false;         // a deletion that does not say so keeps what the object owns
+  bool orphans_by_default = false;         // a deletion without a propagation policy orphans the dependents
 
   // The Kubernetes behaviour that is not implemented yet, such as "no pods are created". A user who creates
   // an object gets a warning that says so. null: Coxswain does what this kind is for.
@@ -104,8 +104,8 @@ struct Strategy {
   // later. Each has metadata.name and what a client would send; kind and apiVersion are those of the kind.
   std::vector<json::Value> (*system_objects)() = nullptr;
   // Updates an existing system object when an api-server starts, because an earlier release may have made it.
-  // `wanted` is what system_objects() says. nullopt: it stays. A result without a uid replaces the object
-  // (delete and create). null: objects of this kind stay as they are.
+  // `wanted` comes from system_objects(). Returns nullopt to keep the object. A result without a uid replaces
+  // the object (delete and create). If this function is null, objects of the kind are never updated.
   std::optional<json::Value> (*update_system_object)(const json::Value& known,
                                                      const json::Value& wanted) = nullptr;
 
@@ -133,9 +133,9 @@ struct Strategy {
   // --- delete ----------------------------------------------------------------------------------
   // Why the object may never be deleted (403); null: it may.
   const char* (*forbids_deletion)(const json::Value& object) = nullptr;
-  // For objects without which the cluster does not work: what takes the place of the deleted one in the same
-  // transaction, so that there is always one. The pipeline gives it a new uid. null, or null returned:
-  // nothing.
+  // For objects that the cluster cannot work without: returns the object that replaces the deleted one in the
+  // same transaction. The pipeline gives it a new uid. If the function or its result is null, there is no
+  // replacement.
   json::Value (*successor)(const json::Value& deleted) = nullptr;
   // Seconds to keep the object, marked with deletionTimestamp, for a graceful end; 0: remove now.
   // `requested` is DeleteOptions.gracePeriodSeconds. null: always 0. (Pods: spec value; 0 when not
@@ -144,7 +144,8 @@ struct Strategy {
                                        std::optional<std::int64_t> requested) = nullptr;
   // Runs when deletionTimestamp is set for the first time (Namespace: status.phase Terminating).
   void (*on_terminating)(const Context&, json::Value& object) = nullptr;
-  // Besides metadata.finalizers being empty: may the object go? (Namespace: spec.finalizers empty.)
+  // Whether the object may be removed once metadata.finalizers is empty (Namespace: spec.finalizers is
+  // empty).
   bool (*may_be_removed)(const json::Value& object) = nullptr;
 
   // --- reading ---------------------------------------------------------------------------------

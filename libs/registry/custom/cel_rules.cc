@@ -65,7 +65,7 @@ struct Scope {
   bool is_root = false;
   std::optional<std::uint64_t> most_values =
       1;                                // in one object; nullopt: only the size of a request limits them
-  const Place* uncorrelated = nullptr;  // the list above it whose items have no earlier state
+  const Place* uncorrelated = nullptr;  // the enclosing list whose items have no old value
 
   Scope repeated(std::optional<std::int64_t> most) const {
     Scope inner{false, std::nullopt, uncorrelated};
@@ -144,7 +144,8 @@ class Compiler {
     if (bytes_ > kMostProgramBytes) return error(kTooLarge);
     const bool is_rule = key == "rule";
     Result<cel::Program> program = cel::Program::compile(settings.get_string(key), environment);
-    // A failure takes time, too. Only as many are compiled as an answer shows.
+    // A failed compilation takes time, too. Its cost stops the compiler after as many errors as a response
+    // shows.
     bytes_ += program.ok() ? copies_ * (kBytesOfRule + program->bytes())
                            : kMostProgramBytes / api::StatusCauses::kMax;
     if (!program.ok())
@@ -217,7 +218,7 @@ class Compiler {
   std::uint64_t total_cost_ = 0;
 };
 
-// The nearest value that has an earlier state: a value itself, or the list that it is in.
+// The nearest value that has an old value to compare with: the value itself, or the list that contains it.
 struct Change {
   const json::Value* value = nullptr;
   const json::Value* old = nullptr;

@@ -17,12 +17,12 @@ struct DefinitionCost;
 
 class CelRules {
  public:
-  // `root` is the compiled `schema`, and must stay where it is. A rule that does not compile refuses every
-  // object that it applies to.
+  // `root` is the compiled `schema`, and must not be moved. A rule that does not compile refuses every object
+  // that it applies to.
   CelRules(const json::Value& schema, const Node& root, DefinitionCost& cost);
 
-  // Appends a cause for each rule that `object` breaks. `old`: null when it is new. A broken rule is only a
-  // warning when its value has not changed, unless the rule compares the two.
+  // Appends a cause for each rule that `object` breaks. `old` is null for a new object. A broken rule is only
+  // a warning if its value has not changed, unless the rule compares the old and the new value.
   void check(const json::Value& object, const json::Value* old, api::StatusCauses& out,
              std::vector<std::string>& warnings) const;
 
@@ -33,8 +33,8 @@ class CelRules {
   std::shared_ptr<const Compiled> compiled_;  // null: there are no rules
 };
 
-// For a definition that is written: its rules must compile, must not be able to cost too much, and must
-// accept the defaults. `schema` is structural, and stands at `place`.
+// Validates the rules of a definition that is being written: they must compile, stay within the cost limits,
+// and accept the defaults. `schema` is structural, and `place` is its path.
 void check_cel_rules(const json::Value& schema, const Node& root, const Place& place, DefinitionCost& cost,
                      api::StatusCauses& out);
 

@@ -37,7 +37,7 @@ std::string failure_of(const CustomKind& to, const std::string& uid, const json:
   return message.empty() ? "response.result.status was '" + status + "', not 'Success'" : message;
 }
 
-// Gives `converted` the metadata of `original`. Returns what is wrong with it; empty: nothing.
+// Gives `converted` the metadata of `original`. Returns an error message, or an empty string.
 std::string adopt(const CustomKind& to, const json::Value& original, json::Value& converted) {
   if (const std::string version = converted.get_string("apiVersion"); version != to.api_version)
     return "invalid groupVersion (expected " + to.api_version + ", received " + version + ")";

@@ -43,12 +43,12 @@ class CustomKind : public api::schema::Resource {
   // Whether clients of this version get exactly these bytes. If not, the object was written in another
   // version or with an earlier schema.
   bool is_served_as_stored(const store::Entry& entry) const;
-  // Whether only the conversion webhook can make an object of this version of these bytes.
+  // Whether converting the stored object to this version requires the conversion webhook.
   bool needs_webhook(std::string_view stored) const;
 
-  // An object of any version in this version, with the defaults that its schema has today.
+  // Converts an object of any version to this version, and applies the current defaults of its schema.
   json::Value served_form(json::Value stored) const;
-  // An object of this version in the version that is stored, unless that needs the webhook.
+  // Converts an object of this version to the storage version, unless that needs the webhook.
   json::Value stored_form(json::Value object) const;
 
   // Appends the validation errors of an object, or only of its status. `old`: null when it is new.
@@ -80,10 +80,10 @@ class CustomKind : public api::schema::Resource {
   std::string stored_start_;  // how the stored bytes of an object of this version begin
 };
 
-// Null: the kind is built in.
+// Returns null if the kind is built in.
 const CustomKind* custom_kind(const api::schema::Resource& resource);
 
-// Constant but for retire(). Thread-safe.
+// Immutable, except for retire(). Thread-safe.
 class Definition {
  public:
   // `object`: the parsed `entry`, a definition whose names are accepted.
@@ -96,9 +96,9 @@ class Definition {
   const CustomKind* find_version(std::string_view api_version) const;  // null: there is none
   const CustomKind& storage_version() const { return *storage_; }
 
-  // Another state of the definition is served from now on, or none.
+  // Marks this state of the definition as no longer served.
   void retire() const;
-  // Calls `listener` once when that happens, on any thread, unless it is gone by then.
+  // Calls `listener` once, on any thread, when retire() is called, unless the listener was destroyed before.
   void on_retired(const std::shared_ptr<std::function<void()>>& listener) const;
 
   const store::EntryPtr entry;  // has the descriptions, which OpenAPI documents need

@@ -121,7 +121,7 @@ DefinitionController::Next DefinitionController::reconcile(const KnownDefinition
   return std::max(next, patch(known, "/status", status_patch(std::move(status)), stop));
 }
 
-// The store has the deletion of the definition, and so all of its objects: none is created after that.
+// The store has applied the deletion of the definition, so it has all its objects: none can be created later.
 DefinitionController::Next DefinitionController::delete_objects(const Definition& definition,
                                                                 std::string& failure, std::stop_token stop) {
   const CustomKind& kind = definition.storage_version();

@@ -1,6 +1,6 @@
 // Writes the status of CustomResourceDefinitions, and deletes the objects of a definition that is being
-// deleted. Every api-server does this, as in Kubernetes: they decide the same, and each write names the
-// resourceVersion that it was decided on.
+// deleted. Every api-server does this, as in Kubernetes: all reach the same decisions, and each write has the
+// resourceVersion that was read as its precondition.
 #pragma once
 
 #include <functional>
@@ -28,17 +28,18 @@ struct KnownDefinition {
   store::Revision created = 0;
   store::Revision revision = 0;
   json::Value summary;                       // see summary_of(); null: it cannot be read
-  std::shared_ptr<const Definition> served;  // null: it is not
+  std::shared_ptr<const Definition> served;  // null: it is not served
 };
 using KnownDefinitions = std::vector<std::shared_ptr<const KnownDefinition>>;
 
 class DefinitionController {
  public:
-  // The store and the clock outlive it.
+  // The store and the clock must outlive this object.
   DefinitionController(store::Store& store, Clock& clock, OwnCall call);
   ~DefinitionController() { stop(); }
 
-  // All definitions as they are now. The thread starts with the first one. From one thread at a time.
+  // Sets the current definitions. The controller's thread starts when there is a first definition. Call it
+  // from one thread at a time.
   void set(KnownDefinitions definitions);
   void stop();
 

@@ -10,7 +10,7 @@
 namespace coxswain::registry::custom {
 
 struct DefinitionCost {
-  // How many versions have the schema that is checked. It is checked once, but compiled for each of them.
+  // The number of versions that share the current schema. It is checked once, but compiled for each version.
   std::size_t copies = 1;
 
   std::size_t program_bytes = 0;       // of the compiled rules

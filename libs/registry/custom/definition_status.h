@@ -23,14 +23,14 @@ Approval approval_of(const json::Value& definition);
 
 bool is_established(const json::Value& definition);
 
-// Whether Coxswain itself has kinds in this group. No definition can add others to it.
+// Whether Coxswain has built-in kinds in this group. Definitions cannot add kinds to such a group.
 bool is_built_in_group(std::string_view group);
 
 // The parts of a definition that the functions of this file read: all but the schemas and most metadata.
 json::Value summary_of(const json::Value& definition);
 
-// The status that each definition should have, in the same order. The oldest definition comes first, and gets
-// a name that several ask for, unless another one has it already.
+// Returns the status that each definition should have, in the same order. `definitions` must be sorted oldest
+// first: if several ask for a name that is still free, the first one gets it.
 std::vector<json::Value> plan_statuses(const std::vector<const json::Value*>& definitions,
                                        std::int64_t now_unix_ms);
 

@@ -1,5 +1,5 @@
 // Keeps the catalogue of this api-server in sync with the CustomResourceDefinitions in the store, also when
-// another api-server changes them. Requests never see how far it lags: they wait for it
+// another api-server changes them. Requests never see a stale catalogue, because they wait for it to catch up
 // (request/definition.h).
 #pragma once
 
@@ -17,11 +17,11 @@ namespace coxswain::registry {
 
 class DefinitionWatch {
  public:
-  // The store, the catalogue and the clock outlive it.
+  // The store, the catalogue and the clock must outlive this object.
   DefinitionWatch(store::Store& store, CurrentCatalogue& catalogue, Clock& clock, OwnCall call);
 
-  // Publishes a catalogue if a definition has changed. Before the first request is served, and not after
-  // start().
+  // Publishes a catalogue if a definition has changed. Call it before the first request is served, and not
+  // after start().
   Result<void> read();
   void start() { follower_.start(); }
   void stop();

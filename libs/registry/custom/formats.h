@@ -8,7 +8,7 @@ namespace coxswain::registry::custom {
 
 using FormatCheck = bool (*)(std::string_view text);
 
-// Null: Kubernetes does not know this format, and accepts every string for it.
+// Returns null if Kubernetes does not know the format. Every string is valid then.
 FormatCheck find_format(std::string_view name);
 
 }  // namespace coxswain::registry::custom

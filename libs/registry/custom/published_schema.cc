@@ -29,7 +29,7 @@ void add_object_members(json::Value& schema, Dialect dialect) {
 }
 
 // OpenAPI v2 has neither alternatives nor nulls, and its clients refuse fields that are not listed.
-// Constraints that it cannot express are dropped, so that they accept all that the server does.
+// Constraints that v2 cannot express are dropped, so that these clients accept all that the server accepts.
 void loosen_for_v2(json::Value& schema) {
   for (const char* key : {"allOf", "oneOf", "anyOf", "not", "default"}) schema.erase(key);
   if (schema.get_bool("nullable") || schema.get_bool(kKeepsUnknown)) {

@@ -166,8 +166,8 @@ class Rules {
     if (!pattern.empty()) check_pattern(pattern, place.member("pattern"));
   }
 
-  // A short pattern can take milliseconds to compile, and a megabyte to keep. Each place that has it compiles
-  // it again when it is used, so each place counts. Even the smallest one may take 16 KiB then.
+  // A short pattern can take milliseconds to compile, and a megabyte to keep. Each occurrence is compiled
+  // separately when it is used, so each occurrence counts. Even the smallest pattern may take 16 KiB then.
   void check_pattern(const std::string& pattern, const Place& place) {
     constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 400;
     constexpr std::size_t kSizeOfWrongOne = 50'000;  // it may have failed because it is too large

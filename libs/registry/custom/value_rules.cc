@@ -129,7 +129,7 @@ class Checker {
     return steps_ <= kMostSteps;
   }
 
-  // Counts an error. False: its text is not needed.
+  // Counts an error. Returns false if its text is not needed.
   bool fail() {
     ++failures_;
     if (out_ == nullptr) return false;

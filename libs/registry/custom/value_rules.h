@@ -20,7 +20,7 @@ void check_value(const Node& schema, const json::Value& value, const json::Value
 void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
                  std::size_t& steps, api::StatusCauses& out);
 
-// Finds the earlier state of the items of a list. Only the items of a list of the type "map" have one.
+// Finds the old value of each item of a list. Only items of a list of the type "map" have an old value.
 class OldItems {
  public:
   OldItems(const Node& list, const json::Value* old);

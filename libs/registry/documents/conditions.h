@@ -5,8 +5,8 @@
 
 namespace coxswain::registry {
 
-// Puts `condition` in the place of the one with its type. `lastTransitionTime` changes only with the status
-// of the condition.
+// Replaces the condition of the same type with `condition`. `lastTransitionTime` changes only when the status
+// of the condition does.
 void set_condition(json::Value& status, json::Value condition);
 
 }  // namespace coxswain::registry

@@ -1,5 +1,5 @@
-// An object has a limited number of labels and the like. Daemons keep copies of objects, in which each such
-// entry takes about 100 bytes, however short it is. Pure.
+// Limits the number of labels and similar entries of an object. Daemons keep copies of objects, in which each
+// such entry takes about 100 bytes, however short it is. Pure.
 #pragma once
 
 #include <cstddef>

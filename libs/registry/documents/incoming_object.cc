@@ -47,7 +47,7 @@ api::ApiResult<void> report(const schema::Resource& resource, std::vector<std::s
   return {};
 }
 
-// A kind's group/version may differ from what was asked for only by being absent.
+// The kind and apiVersion of the body must match the request, or be absent.
 api::ApiResult<void> check_kind(const schema::Resource& resource, json::Value& object) {
   if (!object.is_object())
     return api::bad_request("the body must be an object, not " + std::string(json::to_string(object.type())));
@@ -59,7 +59,7 @@ api::ApiResult<void> check_kind(const schema::Resource& resource, json::Value& o
                             ") does not match the expected API version (" + wanted_version +
                             ", Kind=" + std::string(resource.kind) + ")");
   }
-  // In front, as readers expect.
+  // Puts kind and apiVersion first, as readers expect.
   json::Value ordered = json::Value::object();
   ordered.as_object().reserve(object.as_object().size() + 2);
   ordered.set("kind", resource.kind);

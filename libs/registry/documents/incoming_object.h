@@ -30,7 +30,7 @@ api::ApiResult<json::Value> decode_object(const api::schema::Resource& resource,
                                           BodyType type, FieldValidation validation,
                                           std::vector<std::string>* warnings,
                                           std::size_t most_default_bytes = kMaxDefaultBytes);
-// JSON that a client sent: its cost is bounded by its size. `duplicates` may be null.
+// Parses JSON from a client, at a cost that is bounded by its size. `duplicates` may be null.
 Result<json::Value> parse_json(std::string_view text, std::vector<std::string>* duplicates = nullptr);
 // A body of any known kind (DeleteOptions, Scale, Binding, Eviction): JSON, YAML or protobuf, unchecked.
 api::ApiResult<json::Value> decode_any(std::string_view body, BodyType type);

@@ -1,6 +1,6 @@
-// The current position of a walk over a document: a list on the C++ stack, which becomes text only when there
-// is something to report. Text made on the way would cost its length at every value, and a client chooses the
-// length of keys.
+// The current position of a walk over a document: a linked list on the C++ stack, which becomes text only
+// when there is something to report. Building the text during the walk would copy the path for every value,
+// and a client chooses the length of keys.
 #pragma once
 
 #include <cstdint>

@@ -31,8 +31,8 @@ void for_each_value(const schema::Field& field, Value& value, const Place& place
   }
 }
 
-// About how many bytes defaults add to an object of each type, be it `{}`: static ones, members that Go
-// always writes, and those that kinds say (kinds/kind.h).
+// Estimates the bytes that defaults add to an object of this type, even to `{}`: static defaults, members
+// that Go always writes, and members that kinds declare (kinds/kind.h).
 std::size_t default_bytes(const schema::Type& type) {
   constexpr std::size_t kMemberBytes = 2 * sizeof(json::Member);  // vectors have room to spare
   std::size_t bytes = 0;
@@ -114,7 +114,8 @@ void canonicalize(schema::Kind kind, json::Value& value) {
   constexpr std::size_t kCanonicalSize = 27;  // 2006-01-02T15:04:05.000000Z
   if (text.size() == kCanonicalSize && text.back() == 'Z') return;
   if (!parse_rfc3339(text, &unix_ms)) return;
-  // UTC by another name keeps its microseconds; other zones are rare, and moved by milliseconds.
+  // "+00:00" becomes "Z" and keeps its microseconds. Other zones are rare, and are converted with millisecond
+  // precision.
   const std::size_t zone = text.size() - 6;
   if (text.size() == kCanonicalSize + 5 && text.substr(zone) == "+00:00")
     text = text.substr(0, zone) + "Z";
@@ -160,7 +161,7 @@ std::string short_name(std::string_view name) {
   return std::string(dot == std::string_view::npos ? name : name.substr(dot + 1));
 }
 
-// The type of a field as Go's decoder, whose words clients know, calls it.
+// Returns the type of a field as Go's decoder names it, because clients know these messages.
 std::string go_type(const schema::Field& field, bool element) {
   std::string one;
   switch (field.kind) {

@@ -38,8 +38,8 @@ class Selectable {
   std::size_t bytes() const { return labels_.capacity() * sizeof(labels_[0]) + fields_.capacity(); }
 
  private:
-  // Where the keys of the labels are, sorted by key. Counted from the end of the text: the resourceVersion is
-  // put in before them.
+  // The offsets of the label keys, sorted by key. They count from the end of the text, because the
+  // resourceVersion is inserted before the labels.
   std::vector<std::uint32_t> labels_;
   std::string fields_;  // for each: the lengths of its name and its value, name, value
 };

@@ -52,8 +52,8 @@ api::Requirement combine(std::span<api::Requirement> same) {
   return one;
 }
 
-// At most one requirement for each key and operator, those that need a label first. Every event of a watch
-// has to pass them, so it must not matter how often a client says the same.
+// Returns at most one requirement for each key and operator; those that need a label come first. Every event
+// of a watch is checked against them, so duplicates from a client must not add to the cost.
 std::vector<api::Requirement> combined(std::vector<api::Requirement> requirements) {
   for (api::Requirement& requirement : requirements) {
     if (requirement.op == Op::kEquals) requirement.op = Op::kIn;
@@ -80,8 +80,8 @@ bool accepts(const api::Requirement& requirement, std::optional<std::string_view
   return requirement.matches(&text);
 }
 
-// Both are sorted by key, and each of the requirements matches an object without its label. So the shorter
-// list is searched for in the longer one.
+// The requirements and the labels are both sorted by key, and each requirement matches an object without its
+// label. So the items of the shorter list are looked up in the longer one.
 bool none_refuses(std::span<const api::Requirement> requirements, std::string_view text,
                   const Selectable& selectable) {
   if (requirements.size() <= selectable.labels()) {
@@ -145,7 +145,7 @@ bool Selection::matches(const store::Entry& entry, const Selectable& selectable)
     if (!accepts(*at, selectable.label(entry.value, at->key))) return false;
   }
   if (!none_refuses({refusing, labels_.end()}, entry.value, selectable)) return false;
-  // Here, too: a field has one value, so of two terms that ask for others the second one fails.
+  // This loop also ends early: a field has one value, so of two terms with different values, one fails.
   auto at = fields_.begin();
   for (; at != fields_.end() && at->equals; ++at) {
     if (field_value(entry, selectable, at->field) != at->value) return false;

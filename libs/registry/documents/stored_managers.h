@@ -23,7 +23,7 @@ std::size_t managed_fields_bytes(std::string_view list);
 // `bytes` and `splice_at` are what encode() has made of an object without the list.
 void insert_managed_fields(std::string_view list, std::size_t splice_at, std::string& bytes);
 
-// For an answer that is not made of stored bytes.
+// Adds the list to a parsed object, for a response that is not made of stored bytes.
 void set_managed_fields(std::string_view list, json::Value& object);
 
 }  // namespace coxswain::registry

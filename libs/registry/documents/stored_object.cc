@@ -162,8 +162,8 @@ bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_
 }
 
 api::ApiResult<json::Value> decode_stored(std::string_view bytes) {
-  // Deeper than what may be stored today: an object that an earlier version accepted must stay readable, or
-  // it could not even be deleted.
+  // The limit is higher than for new objects: an object that an earlier release accepted must stay readable,
+  // or it could not even be deleted.
   json::ParseOptions options;
   options.max_depth = 256;
   Result<json::Value> value = json::parse(bytes, options);

@@ -36,22 +36,22 @@ Encoded encode(const json::Value& object);
 // `skipped` bytes behind its resourceVersion that do not count (stored_managers.h).
 bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_t skipped = 0);
 
-// Parses stored bytes. What is stored has been checked before its commit, so only damage or a version of the
-// past can make this fail; the request is then answered with 500.
+// Parses stored bytes. They were validated before their commit, so only corruption or data of an old release
+// can make this fail; the request is then answered with 500.
 api::ApiResult<json::Value> decode_stored(std::string_view bytes);
 api::ApiResult<json::Value> decode_stored(const store::Entry& entry);
-// The last check before a commit, whatever way an object came: more than json::kMaxObjectDepth levels are
-// refused (400), as readers could not take them.
+// The last check before every commit. Refuses objects with more than json::kMaxObjectDepth levels (400),
+// because readers could not parse them.
 api::ApiResult<void> check_depth(const store::Txn& txn);
 // Converts a stored object to the form in which this group and version serve it.
 json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored);
 // Whether served_form() would not change it.
 bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,
                          const store::Entry& entry);
-// With resourceVersion `revision` instead of its own: an old state sent at a later revision.
+// Returns the object with `revision` as its resourceVersion, to send an old state at a later revision.
 std::string with_revision(const store::Entry& entry, store::Revision revision);
 
-// The last part of the key of an object, and the one before: its namespace, if its kind has them.
+// The last two parts of an object's key: its namespace, if the kind is namespaced, and its name.
 struct KeyParts {
   std::string_view ns;
   std::string_view name;
@@ -62,7 +62,8 @@ KeyParts split_key(std::string_view key);
 std::shared_ptr<const Selectable> make_selectable(const api::schema::Resource& resource,
                                                   const Strategy& strategy, const json::Value& stored,
                                                   std::string_view text);
-// With the fields of a custom kind. They depend on its version and its definition, so no attachment has them.
+// Returns a Selectable with the fields of a custom kind. They depend on its version and its definition, so
+// they are not cached in the entry's attachment.
 Selectable custom_selectable(const api::schema::Resource& resource, const Strategy& strategy,
                              const store::Entry& entry);
 // The entry's attachment, computed on first use.

@@ -15,9 +15,9 @@ namespace coxswain::registry {
 // that is added, required numbers, booleans and strings are there with their zero value. Idempotent.
 void add_zero_structs(const api::schema::Type& type, json::Value& object);
 
-// Removes what a client in Go leaves out or adds when it sends an object again: empty strings, lists, maps
-// and by-value structs, `false` and 0, at every depth. Fields stay in which an absent value means something
-// else. Documents that are equal afterwards mean the same.
+// Removes what a Go client omits or adds when it sends an object back: empty strings, lists, maps and
+// by-value structs, `false` and 0, at every depth. A field is kept if its absence means something else than
+// its zero value. Documents that are equal afterwards mean the same.
 void remove_zero_values(const api::schema::Type& type, json::Value& object);
 
 }  // namespace coxswain::registry

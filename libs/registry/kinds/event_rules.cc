@@ -59,7 +59,8 @@ void required_text(const json::Value& event, const char* key, std::size_t limit,
   at_most(event, key, limit, errors);
 }
 
-// Old events agree with the namespace of what they are about; new ones say who reports what.
+// An event without eventTime must be in the namespace of its involvedObject. An event with eventTime must
+// name its reporter, action and reason.
 void validate_always(const json::Value& event, FieldErrors& errors) {
   const std::string ns = event.get_string_path({"metadata", "namespace"});
   const std::string involved = event.get_string_path({"involvedObject", "namespace"});

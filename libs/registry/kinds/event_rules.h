@@ -8,8 +8,8 @@ namespace coxswain::registry {
 json::Value core_event_of(json::Value event);  // from the form of events.k8s.io/v1
 json::Value new_event_of(json::Value event);   // to it
 
-// `event` in its stored form. `strict`: it is written through events.k8s.io, whose rules are stricter; `old`
-// null: a new one. The messages have the names of the stored form, as those of Kubernetes do.
+// `event` is in its stored form, and `old` is null for a new event. `strict` selects the stricter rules of
+// events.k8s.io. The messages use the field names of the stored form, as in Kubernetes.
 void validate_event(const json::Value* old, const json::Value& event, bool strict, FieldErrors& errors);
 
 // Strategy::table_cell and Strategy::selectable_fields of both.

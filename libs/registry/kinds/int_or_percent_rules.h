@@ -9,7 +9,7 @@ namespace coxswain::registry {
 void validate_int_or_percent(const json::Value* value, const std::string& path, FieldErrors& errors);
 void validate_at_most_all(const json::Value* value, const std::string& path, FieldErrors& errors);
 
-// The number itself, or that of the percentage; what is neither counts as 0, as in Kubernetes.
+// Returns the number, or the number before the '%'. Any other value counts as 0, as in Kubernetes.
 std::int64_t int_or_percent(const json::Value* value);
 
 }  // namespace coxswain::registry

@@ -25,7 +25,7 @@ struct Kind {
   // much memory their defaults need before it fills them in. Each type is in the file of one kind; a test
   // finds those that are missing.
   std::vector<DefaultMembers> default_members = {};
-  // Only where versions of a kind differ; empty: all of them.
+  // Set only if the versions of a kind differ. Empty means all versions.
   std::string_view version = {};
 };
 

@@ -7,18 +7,18 @@
 
 namespace coxswain::registry {
 
-// spec.template, which is made if there is none.
+// Sets the defaults of spec.template, and creates it if it is missing.
 void default_pods(json::Value& object);
-// The same, and spec.replicas.
+// Sets the defaults of spec.template and spec.replicas.
 void default_workload(json::Value& object);
 
 // The names that Kubernetes uses for a kind in its messages about a selector and about a template.
 struct WorkloadNames {
   const char* of_selector;    // "deployment"
   const char* of_template;    // "ReplicaSet"
-  bool says_required = true;  // about a selector that is missing
+  bool says_required = true;  // a missing selector is reported as "Required"
 };
-// spec.selector, spec.template, and that the one selects the other.
+// Validates spec.selector and spec.template, and that the selector matches the template's labels.
 void validate_template(const json::Value& spec, const WorkloadNames& names, FieldErrors& errors);
 // A pod template at spec.template. Its pods run until they are deleted.
 void validate_lasting_pods(const json::Value& pod, const char* kind, FieldErrors& errors);
@@ -30,7 +30,7 @@ void validate_counts(const json::Value& status, Members counts, Members parts, F
 void validate_collisions(const json::Value& old, const json::Value& status, FieldErrors& errors);
 void validate_workload_status(const Context&, const json::Value& old, const json::Value& object, Causes& out);
 
-// Pods get their names from the object, and not every name can be that of a host.
+// Warns if the object's name is not a valid host name, because its pods are named after it.
 void warn_of_name(const Context& context, const json::Value& object);
 
 void warn_of_template(const Context& context, const json::Value* old, const json::Value& object);

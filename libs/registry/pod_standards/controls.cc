@@ -53,9 +53,9 @@ struct Subject {
   bool since(std::int64_t minor) const { return standard.minor >= minor; }
   bool is_restricted() const { return standard.level == Level::kRestricted; }
   bool has_own_users() const { return since(35) && !spec.get_bool("hostUsers", true); }
-  // Whether a restricted control holds that came with this version and means nothing on Windows. Where it
-  // does not, the baseline control of the same fields holds, so calling itself a Windows pod gains a pod no
-  // privilege.
+  // Whether a Linux-only control of the level `restricted`, introduced in version `minor`, applies. If not,
+  // the baseline control of the same fields applies, so a pod gains no privilege by claiming to be a Windows
+  // pod.
   bool restricts_linux(std::int64_t minor) const {
     return is_restricted() && since(minor) &&
            !(since(25) && spec.get_string_path({"os", "name"}) == "windows");

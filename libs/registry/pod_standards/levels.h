@@ -26,7 +26,7 @@ struct Standards {
   Standard warn;  // without a label of its own, the one that is enforced
 };
 
-// A level that cannot be read enforces `restricted` and warns of nothing. Such a version is `latest`.
+// An invalid level means `restricted` for enforcement, and no warnings. An invalid version means `latest`.
 Standards standards_of(const json::Value& ns);
 
 // Appends a cause for each label that cannot be read, unless `old` has the same one. `old` may be null.

@@ -16,7 +16,7 @@ namespace {
 namespace cel = api::cel;
 
 constexpr std::size_t kMaxPolicyBytes = 8 << 20;
-// A refused expression keeps nothing, but may have taken as long as one of this size.
+// The size that is charged for an invalid expression. It keeps no memory, but takes time to compile.
 constexpr std::size_t kMistakeBytes = 128 << 10;
 constexpr std::size_t kMaxRememberedBytes = 64 << 20;
 
@@ -24,7 +24,7 @@ cel::TypePtr built_in_type(std::string_view name) {
   return cel::SchemaTypes().of(*api::schema::find_type(name));
 }
 
-// A variable that an expression may not use keeps its place, with a name that cannot be written.
+// A variable that an expression may not use keeps its index, but gets an empty name.
 cel::Environment environment_of(const PolicyTypes& types, bool has_params, bool has_authorizer) {
   static const cel::TypePtr request = built_in_type("io.k8s.api.admission.v1.AdmissionRequest");
   static const cel::TypePtr ns = built_in_type("io.k8s.api.core.v1.Namespace");

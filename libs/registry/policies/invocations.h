@@ -15,7 +15,7 @@ namespace coxswain::registry {
 // Valid until the plugin returns.
 struct Invocation {
   const json::Value* policy = nullptr;
-  const json::Value* binding = nullptr;  // null: `failure` is one of the policy
+  const json::Value* binding = nullptr;  // null: `failure` concerns the policy itself
   std::string failure;                   // the configuration is wrong; the members below are not set then
   std::shared_ptr<const CompiledPolicy> compiled;
   const CatalogueEntry* version = nullptr;  // in which the policy sees the objects

@@ -13,19 +13,19 @@
 
 namespace coxswain::registry {
 
-// The state that all expressions of one plugin share. On a thread that serves many clients they get a small
-// budget. When it is spent, the request starts again on a worker, and all further results mean nothing.
+// The state that all expressions of one plugin share. On an I/O thread they get a small budget. When it is
+// spent, the request starts again on a worker, and the remaining results of this run are meaningless.
 struct PolicyWork {
   explicit PolicyWork(Surroundings& s) : surroundings(s) {}
   Surroundings& surroundings;
   std::uint64_t cost = 0;
   bool starts_again = false;
 
-  // Call it before each run of a binding. All its parameters share one budget, because the users of a
-  // namespace may be able to make many. The error is for the client whatever the failurePolicy is: else such
-  // users could keep the policy from running with the parameters of an administrator.
+  // Call it before each run of a binding. All parameters of a binding share one budget, because the users of
+  // a namespace may be able to create many. The error goes to the client regardless of the failurePolicy.
+  // Otherwise such users could keep the policy from running with an administrator's parameters.
   api::ApiResult<void> check_budget(const AdmissionRequest& request, const Invocation& invocation);
-  // Counts the time for copying a value this often.
+  // Adds the cost of making `copies` copies of `value`.
   void count_copies(const json::Value& value, std::uint64_t copies);
 
  private:
@@ -35,7 +35,8 @@ struct PolicyWork {
 
 class PolicyRun {
  public:
-  // All arguments must outlive it, and the object of the request must not change. `params` may be null.
+  // All arguments must outlive this object, and the object of the request must not change. `params` may be
+  // null.
   PolicyRun(PolicyWork& work, const AdmissionRequest& request, const CatalogueEntry& version,
             const CompiledPolicy& policy, const json::Value* params);
   PolicyRun(const PolicyRun&) = delete;  // the inputs refer to its members
@@ -46,7 +47,7 @@ class PolicyRun {
 
   // The expressions from now on share this budget, and the values of the policy's variables.
   void start(std::uint64_t budget);
-  // The error has the words of Kubernetes.
+  // Errors have the same wording as in Kubernetes.
   Result<json::Value> run(const PolicyExpression& expression);
   bool out_of_budget() const { return evaluation_->out_of_budget(); }
 

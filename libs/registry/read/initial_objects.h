@@ -22,13 +22,13 @@ class InitialObjects {
   const std::string& after() const { return after_; }
   // Whether the entry is unchanged since the watch began. Otherwise an event reports it.
   bool shows(const store::Entry& entry) const { return entry.mod_revision <= began_at_; }
-  // Everything up to `key` has been looked at, as it was at `revision`.
+  // Records that all keys up to `key` were read at `revision`.
   void read(std::string_view key, store::Revision revision) {
     after_ = key;
     if (parts_.empty() || parts_.back().revision != revision) parts_.push_back({{}, revision});
     parts_.back().last_key = key;
   }
-  // There was nothing more at `revision`.
+  // Records that no keys were left to read at `revision`.
   void end(store::Revision revision) {
     ended_ = true;
     ended_at_ = revision;
@@ -43,7 +43,7 @@ class InitialObjects {
                          [](const Part& each, std::string_view key) { return each.last_key < key; });
     return revision > (part == parts_.end() ? ended_at_ : part->revision);
   }
-  // Whether a client that has all events up to `revision` knows all that was there then.
+  // Whether a client that has all events up to `revision` knows all objects that existed at that revision.
   bool complete_at(store::Revision revision) const { return ended_ && revision >= ended_at_; }
   // All events up to `revision` were sent: they have covered the skipped objects.
   void caught_up(store::Revision revision) {
@@ -51,7 +51,7 @@ class InitialObjects {
   }
 
  private:
-  struct Part {  // the keys behind those of the part before
+  struct Part {  // the keys after those of the previous part
     std::string last_key;
     store::Revision revision = 0;
   };

@@ -57,7 +57,7 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
   while (true) {
     range.limit = options.limit == 0 ? 0 : options.limit - page.entries.size();
     if (range.limit != 0 && !selection.everything()) range.limit = std::max<std::size_t>(range.limit, 500);
-    if (by_name) range.limit = 1;  // the first key with this prefix; others only begin with the name
+    if (by_name) range.limit = 1;  // later keys only have the name as a prefix
     Result<store::RangeResult> result = call.core.store.range(range);
     if (!result.ok()) {
       if (options.continued && result.error().code == ErrorCode::kCompacted)

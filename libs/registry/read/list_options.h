@@ -15,7 +15,7 @@ struct ListOptions {
   bool revision_set = false;     // a resourceVersion was given ("0" included)
   bool exact = false;            // resourceVersionMatch=Exact
   std::size_t limit = 0;
-  std::string continue_after;  // key to go on behind
+  std::string continue_after;  // the list continues after this key
   bool continued = false;
   store::Revision continue_revision = 0;  // 0: inconsistent continuation, read at the latest
 };

@@ -28,7 +28,7 @@ ListWriter::ListWriter(http::Exchange& exchange, const Output& output, const jso
     return;
   }
   piece_ = output_.pretty ? json::write_pretty(head) : json::write(head);
-  piece_.resize(piece_.size() - (output_.pretty ? 2 : 1));  // it goes on before the bracket at its end
+  piece_.resize(piece_.size() - (output_.pretty ? 2 : 1));  // removes the closing bracket
   piece_ += output_.pretty ? ",\n  \"" + field_ + "\": [" : ",\"" + field_ + "\":[";
 }
 
@@ -38,7 +38,7 @@ bool ListWriter::add(json::Value object) {
     json::Value list;
     list[field_].push_back(std::move(object));
     const std::string text = yaml::write(list);
-    const std::size_t name_bytes = field_.size() + 2;  // "items:" and a line break, which stand there once
+    const std::size_t name_bytes = field_.size() + 2;  // "items:" and a line break, written only once
     piece_ += first ? std::string_view(text) : std::string_view(text).substr(name_bytes);
   } else {
     if (!first) piece_ += ',';

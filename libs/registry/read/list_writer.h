@@ -1,5 +1,5 @@
-// A list as text, written object by object: only one of them is in memory as a tree at a time, and the text
-// counts as an answer that its client has not read while it grows.
+// Writes a list as text, object by object, so that only one parsed object is in memory at a time. While the
+// text grows, it counts against the memory limit for unread responses.
 #pragma once
 
 #include <string>
@@ -15,11 +15,11 @@ namespace coxswain::registry {
 
 class ListWriter {
  public:
-  // `head`: the list without its objects, never empty. They come as its last field, `field`. `held_bytes`:
-  // what the answer takes anyway while it is made.
+  // `head` is the list without its objects, and is never empty. The objects become its last field, `field`.
+  // `held_bytes` is the other memory that the response needs while it is built.
   ListWriter(http::Exchange& exchange, const Output& output, const json::Value& head, std::string_view field,
              std::size_t held_bytes = 0);
-  // False: there is no room for it. Answer with no_room() then.
+  // Returns false if there is no memory for the object. Respond with no_room() then.
   bool add(json::Value object);
   bool add_text(std::string_view object);  // compact JSON, for an answer that is neither pretty nor YAML
   http::Response finish();

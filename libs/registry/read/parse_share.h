@@ -2,9 +2,9 @@
 // YAML, and those with a selector for objects that come from the disk. After such work, the thread serves
 // other clients for twice the time that it took. So these watches get a third of the thread at most.
 //
-// Users take turns for this third: when three of them have such watches, each of them waits three times as
-// long, and how many watches a user has makes no difference to the others. The daemons of the cluster have a
-// third of their own, because all users wait when the garbage collector does.
+// Users take turns within this third: if three users have such watches, each user waits three times as long.
+// The number of one user's watches does not affect other users. The daemons of the cluster have a separate
+// third, because a delayed garbage collector delays all users.
 #pragma once
 
 #include <algorithm>
@@ -31,7 +31,7 @@ struct ParsedInTurn {
     ++objects;
     bytes += object_bytes;
   }
-  // Others on the same thread have their turn before this watch goes on.
+  // Whether this watch must yield to the other clients of its thread.
   bool enough() const { return objects >= kObjects || bytes >= kBytes; }
 };
 
@@ -45,7 +45,7 @@ class ParseShares {
  private:
   struct Share {
     TextMap<std::int64_t> next_ms;                         // by user: when the user's watches may parse again
-    std::set<std::pair<std::int64_t, std::string>> order;  // the same, without those that are past
+    std::set<std::pair<std::int64_t, std::string>> order;  // the same by time, without times in the past
   };
   Share& share_of(std::string_view user);
 

@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// The usage of `total` at which this payer gets nothing more.
+// Returns how much of `total` may be in use before this payer is refused.
 template <typename Number>
 Number usable_part(Number total, std::string_view payer) {
   return payer.starts_with(kAccountUserPrefix) ? total - total / 4 : total;

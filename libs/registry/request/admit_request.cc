@@ -35,7 +35,8 @@ json::Value options_in_query(const schema::Type& type, const Call& call) {
     const schema::Field* field = type.find(key);
     if (field == nullptr || !is_option(*field)) continue;
     if (field->kind == schema::Kind::kBool) {
-      // Any of several values may take effect, so one that is true is shown.
+      // If the parameter is repeated, any of its values may take effect. So admission sees true if any is
+      // true.
       if (http::is_true(value)) out.set(key, true);
     } else if (field->container != schema::Container::kList) {
       if (out.find(key) == nullptr) out.set(key, utf8_repaired(value));

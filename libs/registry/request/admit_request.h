@@ -1,13 +1,14 @@
-// A step of a request: webhooks and admission policies see requests to subresources that are not plain writes
-// of an object. These are connections, such as pods/exec, and the creation of a Binding, an Eviction or a
-// TokenRequest. Their changes are put into the request, so its handler need not know of them.
+// A step of a request: shows webhooks and admission policies the requests to subresources that are not plain
+// writes of an object. These are connections, such as pods/exec, and the creation of a Binding, an Eviction
+// or a TokenRequest. Mutations are applied to the request, so its handler need not know of them.
 #pragma once
 
 #include "libs/registry/request/call.h"
 
 namespace coxswain::registry {
 
-// Whether this step is for the request. If so, the write path does not show it to the webhooks again.
+// Whether this step applies to the request. If so, the write path does not show the request to webhooks
+// again.
 bool is_admitted_as_request(const Call& call);
 
 // Runs `go_on`, at once or in a later turn of the request, or answers with the refusal.

@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// 403. A step of the request chain: only the headers are here.
+// A step of the request chain that runs before the body is read. Fails with 403.
 api::ApiResult<void> authorize(Call& call, const http::Request& head);
 
 // The step after when_fresh(). A node may read most kinds only when it is related to the object, and the
@@ -17,7 +17,7 @@ void when_related(const CallPtr& call, void (*go_on)(const CallPtr&));
 
 bool is_administrator(const UserInfo& user);
 
-// The same question for something that is not this request.
+// Whether `user` is authorized for `access`, independently of the current request.
 bool may(const Core& core, const UserInfo& user, const Access& access);
 
 }  // namespace coxswain::registry

@@ -1,12 +1,14 @@
-// Logs, proxies and webhooks open connections to other servers. These have a quarter of the file descriptors
-// of the process, which clients do not get. So the two together cannot take the descriptors of the store.
+// Logs, proxies and webhooks open connections to other servers. A quarter of the process's file descriptors
+// is reserved for these connections, and clients get none of it. So clients and backends together cannot use
+// up the descriptors that the store needs.
 #pragma once
 
 #include <cstddef>
 
 namespace coxswain::registry {
 
-// At most: the socket, two with which curl is woken, and one for the queue of an upgraded connection.
+// The most descriptors of one connection: the socket, two to wake curl, and one for the queue after an
+// upgrade.
 inline constexpr std::size_t kDescriptorsOfPlace = 4;
 
 constexpr std::size_t descriptors_for_backends(std::size_t limit_of_process) { return limit_of_process / 4; }

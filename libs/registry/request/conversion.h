@@ -13,8 +13,8 @@ namespace coxswain::registry {
 // Whether the request can use this entry only after convert_entries().
 bool needs_conversion(const Call& call, const store::Entry& entry);
 
-// Replaces the entries that need it by entries in the version of the request, which are not in the store.
-// Null entries stay. `done` runs as go_on_in_turn() says.
+// Replaces the entries that need conversion with entries in the version of the request, which are not stored.
+// Null entries stay null. `done` runs as described at go_on_in_turn().
 using EntriesDone = std::function<void(api::ApiResult<std::vector<store::EntryPtr>>)>;
 void convert_entries(const CallPtr& call, std::vector<store::EntryPtr> entries, EntriesDone done);
 

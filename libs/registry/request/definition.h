@@ -16,11 +16,11 @@ void handle_unknown_kind(const CallPtr& call);
 // Whether the stored definition is the one in the catalogue of the request.
 bool has_current_definition(const Call& call);
 
-// After when_fresh(): calls `go_on` at once, or else start_again().
+// Runs after when_fresh(). Calls `go_on` at once if the definition is current, and start_again() otherwise.
 void with_current_definition(const CallPtr& call, void (*go_on)(const CallPtr&));
 
-// Waits until the catalogue of this server has the stored definition, and then passes all steps of the
-// request again. 503 when that takes too long. From any thread; nothing may have been answered.
+// Waits until the catalogue of this server has the stored definition, and then runs all steps of the request
+// again. Responds with 503 if that takes too long. Call it from any thread, before any response was sent.
 void start_again(const CallPtr& call);
 
 }  // namespace coxswain::registry

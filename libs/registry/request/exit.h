@@ -20,7 +20,7 @@ void note_transport_error(Core& core, int status);
 // ended, so that its client notices.
 void begin_stream(const CallPtr& call, std::string content_type);
 void begin_stream(const CallPtr& call, int code, http::Headers headers);
-// The same for a client that leaves HTTP: see http::upgrade(). False: nothing is answered yet.
+// Like begin_stream(), for a protocol upgrade (see http::upgrade()). Returns false if no response was sent.
 bool begin_upgrade(const CallPtr& call, http::Headers headers, http::Upgradable::OnBytes on_bytes);
 void end_stream(const CallPtr& call);
 

@@ -30,7 +30,7 @@ bool FairQueue::has_work() const {
 }
 
 std::optional<FairQueue::Turn> FairQueue::pop() {
-  // Each user that is passed over has a running task, so there are fewer of them than threads.
+  // Each skipped user has a running task, so fewer users are skipped than there are threads.
   const auto next =
       std::find_if(turns_.begin(), turns_.end(), [this](const std::string& user) { return may_run(user); });
   if (next == turns_.end()) return std::nullopt;

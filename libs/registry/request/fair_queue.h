@@ -17,7 +17,7 @@ class FairQueue {
  public:
   struct Limits {
     std::size_t waiting = 1024;          // in all
-    std::size_t waiting_per_user = 128;  // above: the user has to come again later
+    std::size_t waiting_per_user = 128;  // further tasks of the user are refused
     int running_per_user = 1;
   };
   using Task = std::function<void()>;
@@ -29,10 +29,11 @@ class FairQueue {
   explicit FairQueue(Limits limits) : limits_(limits) {}
   bool has_room(const std::string& user) const;
   bool push(const std::string& user, Task task);  // false: there is no room
-  // The next task of the user whose turn it is; nothing when no user may run one more. done() must follow.
+  // Returns the next task of the user whose turn it is, or nothing if no user may run another task. Call
+  // done() after the task.
   std::optional<Turn> pop();
   void done(const std::string& user);
-  bool has_work() const;  // pop() would answer something
+  bool has_work() const;  // whether pop() would return a task
 
  private:
   struct User {

@@ -25,9 +25,9 @@ std::int64_t clock_us(clockid_t clock) {
   return time.tv_sec * 1'000'000 + time.tv_nsec / 1000;
 }
 
-// How much processor time `work` takes, if that is not very little. The clock for that needs a system call,
-// which would cost small requests 2 %. So it is read once a millisecond, and after what has taken long enough
-// by the other clock.
+// Returns the CPU time of `work`, or 0 if it is very short. Reading the CPU clock needs a system call, which
+// would cost small requests 2 %. So that clock is read once a millisecond, and after work that has taken long
+// by the monotonic clock.
 template <typename Work>
 std::int64_t processor_us(const Work& work) {
   constexpr std::int64_t kOldUs = 1'000;
@@ -42,7 +42,7 @@ std::int64_t processor_us(const Work& work) {
   const std::int64_t ended_us = clock_us(CLOCK_MONOTONIC);
   if (ended_us - began_us < SlowUsers::kLittleUs) return 0;
   const std::int64_t now_spent_us = clock_us(CLOCK_THREAD_CPUTIME_ID);
-  // Until this request began, others may have used the processor ever since that clock was read.
+  // Subtracts the time between the last reading and this request, which other requests may have used.
   const std::int64_t used_us = now_spent_us - spent_us - (began_us - read_us);
   read_us = ended_us;
   spent_us = now_spent_us;
@@ -56,7 +56,7 @@ std::size_t stored_bytes(const Call& call, const std::string& key) {
 
 std::size_t plus(std::size_t a, std::size_t b) { return a > kUnknown - b ? kUnknown : a + b; }
 
-// A list or watch of one object by its name, as kubelets have many; empty: of more than that.
+// Returns the key for a list or watch of one object by name, which kubelets often use. Otherwise returns "".
 std::string only_key(const Call& call) {
   constexpr std::string_view kByName = "metadata.name=";
   const http::Request& request = call.request();
@@ -144,7 +144,7 @@ void take_turn(const CallPtr& call, void (*handle)(const CallPtr&)) {
   Core& core = call->core;
   const std::size_t bytes = bytes_to_parse(*call);
   if (bytes == 0 && call->info.verb != "list") return handle(call);
-  // The time at which the request began would be wrong: a client can hold back its body.
+  // Uses the current time, not the start of the request, because a client can delay its body.
   if (bytes <= kInlineBytes && !core.slow_users.contains(call->payer, core.clock.now_ms())) {
     const std::int64_t took_us = processor_us([&] { handle(call); });
     if (took_us > 0) core.slow_users.add(call->payer, took_us, core.clock.now_ms());

@@ -8,8 +8,8 @@
 namespace coxswain::registry {
 namespace {
 
-// A revision that is not here yet is looked for again and again. The client has seen it at another server, so
-// it comes within milliseconds, or it does not exist.
+// A revision that has not arrived yet is polled for. The client has seen it at another server, so it either
+// arrives within milliseconds or does not exist.
 constexpr std::int64_t kLookEveryMs = 20;
 constexpr int kLooks = 3'000 / kLookEveryMs;
 
@@ -24,7 +24,7 @@ Freshness of_continuation(const http::Request& request) {
   return {Freshness::Need::kRevision, options->continue_revision};
 }
 
-// One request that waits. Shared by the thread that asks and the one that is told.
+// A waiting request. It is shared by the thread that requests the barrier and the thread of the callback.
 struct Wait {
   CallPtr call;
   void (*go_on)(const CallPtr&);
@@ -35,8 +35,8 @@ struct Wait {
   int looks_left = kLooks;
 };
 
-// The barrier has shown that this store has not given the revision. So the client has it from another
-// history, for example from before a restore, and must list again.
+// The barrier has shown that this store never had the revision. So the client has it from another history,
+// for example from before a restore, and must list again.
 bool resumes_watch(const Call& call) {
   return call.info.verb == "watch" && !query_bool(call.request(), "sendInitialEvents");
 }

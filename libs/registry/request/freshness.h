@@ -18,14 +18,14 @@ struct Freshness {
   bool operator==(const Freshness&) const = default;
 };
 
-// Writes need the latest state too: what they refuse or find unchanged is decided by what is read. Options
-// that the verb will refuse need nothing. Pure.
+// Writes need the latest state too, because the data that they read decides whether they are refused or
+// change nothing. A request with options that its verb will refuse need not wait. Pure.
 Freshness freshness_of(const RequestInfo& info, const http::Request& request);
 
-// Calls `go_on` as soon as the local data is fresh enough: at once, on this thread, when it is, else on the
-// connection's thread. Answers instead when that is not possible: 503 when the store cannot confirm
-// freshness, 504 when a revision does not come within 3 s (Kubernetes' bound). A watch from such a revision
-// goes on, and ends with 410. Does nothing when the client has gone meanwhile.
+// Calls `go_on` as soon as the local data is fresh enough: at once on this thread, or later on the
+// connection's thread. Otherwise it responds with 503 if the store cannot confirm freshness, or with 504 if a
+// revision does not arrive within 3 s (Kubernetes' bound). A watch from such a revision proceeds, and ends
+// with 410. Does nothing if the client has disconnected meanwhile.
 void when_fresh(const CallPtr& call, void (*go_on)(const CallPtr&));
 
 }  // namespace coxswain::registry

@@ -32,7 +32,7 @@ std::string_view bearer_token(const http::Request& head) {
                                                            : std::string_view();
 }
 
-// A finalizer keeps a deleted pod or ServiceAccount, but must not keep its tokens good.
+// A finalizer keeps a deleted pod or ServiceAccount, but must not keep its tokens valid.
 bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
   constexpr std::int64_t kLeewayMs = 60'000;  // as in Kubernetes
   // encode() writes it just behind the uid, so the check costs the same however large the object is.
@@ -96,7 +96,8 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
           "only Impersonate-User and Impersonate-Group are supported, not " + name.substr(0, 64));
     const Access access = is_user ? impersonation_of(value)
                                   : Access{.verb = "impersonate", .resource = "groups", .name = value};
-    // Without roles, every user may do everything, but does not become an administrator.
+    // With authorization off, only administrators may impersonate, so that no user can become an
+    // administrator.
     const bool allowed =
         call.core.options.authorize ? may(call.core, call.user, access) : is_administrator(call.user);
     if (!allowed)

@@ -15,7 +15,7 @@ inline constexpr std::string_view kApiServerUser = "system:apiserver";
 
 struct TokenUser {
   UserInfo user;
-  std::vector<std::string> audiences;  // those of the question that the token is meant for
+  std::vector<std::string> audiences;  // the requested audiences for which the token is valid
 };
 // The user of a ServiceAccount's token that is meant for one of these audiences; nullopt: it is not valid.
 std::optional<TokenUser> user_of_token(Core& core, std::string_view token,

@@ -38,7 +38,7 @@ void LocalExchange::end() {
   const std::lock_guard lock(mutex_);
   dropped.swap(on_closed_);
   done_ = true;
-  // The callback may own the caller: let it go on this exchange's own thread.
+  // The callback may own the caller, so it is destroyed on this exchange's own thread.
   if (dropped != nullptr) tasks_.push_back([dropped] {});
   changed_.notify_all();
 }
@@ -100,7 +100,7 @@ bool LocalExchange::wait_body(const std::function<bool(const std::string&)>& eno
 
 void LocalExchange::close() {
   std::function<void()> callback;
-  std::deque<std::function<void()>> tasks;  // may own what must not die under the lock
+  std::deque<std::function<void()>> tasks;  // may own objects that must not be destroyed under the lock
   decltype(timers_) timers;
   {
     const std::lock_guard lock(mutex_);

@@ -1,6 +1,5 @@
-// An Exchange without a socket: in-process requests of the server to itself, and of tests.
-// Answers and stream bytes are collected; posted tasks run on the thread that waits, for as long as
-// it does.
+// An Exchange without a socket, for the server's requests to itself and for tests. It collects responses and
+// stream bytes. Posted tasks run on the waiting thread, and only while it waits.
 #pragma once
 
 #include <chrono>

@@ -5,8 +5,8 @@
 
 namespace coxswain::registry {
 
-// Browsers and curl get readable answers, as kubectl's users expect. Errors are answered like that, too, so
-// it is known before the first step.
+// Whether to pretty-print the response, as for browsers and curl. This also applies to errors, so it is
+// decided before the first step.
 bool wants_pretty(const http::Request& head);
 
 // 406, 422.

@@ -5,8 +5,9 @@
 
 namespace coxswain::registry {
 
-// For a request that Registry::gate() has let in, this is Call::payer. For others it is the user of the
-// certificate. Only a certificate gives more than the rank of a user, and impersonation does not change it.
+// Returns Call::payer for a request that Registry::gate() has accepted, and otherwise the user of the client
+// certificate. Only a certificate gives a higher rank than that of ordinary users, and impersonation does not
+// change the rank.
 http::NamedPayer payer_of_request(const http::Request& head);
 
 }  // namespace coxswain::registry

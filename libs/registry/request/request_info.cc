@@ -10,7 +10,8 @@ namespace {
 
 using std::string_view_literals::operator""sv;  // a comparison with a char* measures it each time
 
-// False: a part is not valid UTF-8. It can become the name of an object, which is stored as JSON.
+// Returns false if a part is not valid UTF-8. A part can become the name of an object, which is stored as
+// JSON.
 bool split_path(std::string_view path, std::vector<std::string>& out) {
   while (!path.empty() && path.front() == '/') path.remove_prefix(1);
   while (!path.empty() && path.back() == '/') path.remove_suffix(1);
@@ -102,7 +103,7 @@ RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& 
     if (!info.subresource.empty()) info.subresource += '/';
     info.subresource += parts[at];
   }
-  // A namespace is its own namespace in Kubernetes' eyes only for authorisation; not for storage.
+  // Kubernetes treats a Namespace as being in its own namespace only for authorization, not for storage.
   info.is_resource = true;
   info.verb = verb_of(request, info, watch_path);
   // POST .../bindings is how old schedulers bind.

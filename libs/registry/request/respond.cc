@@ -137,12 +137,13 @@ api::Status status_of_store_error(const Error& error) {
     case ErrorCode::kOutOfRange:
       return api::timeout("Too large resource version: " + error.message, 1);
     case ErrorCode::kResourceExhausted:
-      // The store says which bound it was: a full queue passes, a full disk needs an operator.
+      // The message says which limit was reached: a full queue is temporary, but a full disk needs an
+      // operator.
       if (error.message.rfind("too many writes", 0) == 0) return api::too_many_requests(error.message, 1);
       return api::insufficient_storage(error.message);
     case ErrorCode::kDeadlineExceeded:
-      // The write may have been done or not. Without Retry-After, or clients would send it again by
-      // themselves.
+      // The outcome of the write is unknown. There is no Retry-After, because clients would repeat the write
+      // automatically.
       return api::timeout(error.message);
     case ErrorCode::kInvalidArgument:
       return api::request_too_large(error.message);

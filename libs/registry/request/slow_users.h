@@ -1,5 +1,5 @@
-// Remembers users whose small requests took long on I/O threads. The other clients of these threads had to
-// wait for them; the next requests of that user are handled by workers, where users take turns. Thread-safe.
+// Remembers users whose small requests took long on I/O threads, and so delayed other clients. The next
+// requests of such a user are handled by workers, where users take turns. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -28,7 +28,7 @@ class SlowUsers {
     std::int64_t took_us = 0;  // in the window
     std::int64_t slow_until_ms = 0;
   };
-  // No user is slow after this time: mostly it is past, and contains() needs no lock.
+  // No user is slow after this time. It is usually in the past, and then contains() needs no lock.
   std::atomic<std::int64_t> last_until_ms_{0};
   std::mutex mutex_;
   TextMap<Use> uses_;  // guarded by mutex_

@@ -10,7 +10,8 @@ namespace coxswain::registry {
 class UserPlaces {
  public:
   UserPlaces(int total, int share);
-  // Null: this user has its share, or none is left. The place is free again when the last copy is gone.
+  // Null if the user's share is used up, or no place is left. The place is freed when the last copy is
+  // destroyed.
   using Place = std::shared_ptr<const void>;
   Place take(const std::string& user);
 

@@ -13,7 +13,7 @@ constexpr std::size_t kMaxHeaders = 50;  // Python's http.client refuses answers
 
 bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }  // of UTF-8
 
-// The first `most` characters; `count` says how many that are.
+// Returns at most the first `most` characters, and sets `count` to their number.
 std::string_view cut(std::string_view text, std::size_t most, std::size_t& count) {
   count = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -35,7 +35,7 @@ std::string quote(std::string_view text) {
   return out + "\"";
 }
 
-// False: they have more than kMaxAll characters, and what is in `out` must not be sent.
+// Returns false if the warnings have more than kMaxAll characters. `out` must not be sent then.
 bool add(const std::vector<std::string>& warnings, std::size_t most_of_one, http::Headers& out) {
   TextViewSet seen;
   std::size_t written = 0;

@@ -8,9 +8,9 @@
 
 namespace coxswain::registry {
 
-// Each text once. If they have more than 4,096 characters together, each is cut to 256, and those that do not
-// fit even so are left out: proxies and clients refuse answers with large headers. The limits are Kubernetes'
-// own; beside them there are at most 50 headers.
+// Adds each warning once. If they have more than 4,096 characters together, each is cut to 256, and those
+// that still do not fit are left out, because proxies and clients refuse large headers. These are the limits
+// of Kubernetes. In addition, there are at most 50 headers.
 void add_warnings(const std::vector<std::string>& warnings, http::Headers& headers);
 
 }  // namespace coxswain::registry

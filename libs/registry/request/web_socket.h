@@ -5,9 +5,9 @@
 
 namespace coxswain::registry {
 
-// Does nothing when the client asks for an ordinary answer, or for something that has no stream. Otherwise
-// what the handler streams through call.exchange is sent over a WebSocket; errors stay ordinary answers.
-// 400 when the handshake is damaged, 403 when it is refused.
+// Does nothing if the client does not ask for a WebSocket, or if the request has no stream. Otherwise the
+// handler's stream on call.exchange is sent over a WebSocket; errors stay ordinary responses. Returns 400 if
+// the handshake is malformed, and 403 if it is refused.
 api::ApiResult<void> open_web_socket(Call& call);
 
 }  // namespace coxswain::registry

@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Half of the threads: so there is always one for another user.
+// One user gets half of the threads, so that a thread is always left for another user.
 FairQueue::Limits shared_among(int threads, FairQueue::Limits limits) {
   limits.running_per_user = std::max(1, threads / 2);
   return limits;
@@ -56,8 +56,8 @@ bool WorkerPool::submit(Lane lane, const std::string& user, std::function<void()
   return true;
 }
 
-// Ordinary work first: the system's has a thread that does nothing else, and gets the others when they are
-// free.
+// Ordinary work comes first. The system lane has its own thread, and gets the other threads when they are
+// idle.
 FairQueue* WorkerPool::next_lane(bool system_only) {
   if (!system_only && ordinary_.has_work()) return &ordinary_;
   return system_.has_work() ? &system_ : nullptr;

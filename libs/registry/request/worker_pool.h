@@ -17,14 +17,15 @@ enum class Lane { kOrdinary, kSystem };
 
 class WorkerPool {
  public:
-  // One more thread than `threads` is for the system's lane only.
+  // Besides `threads`, there is one thread that serves only the system lane.
   explicit WorkerPool(int threads, FairQueue::Limits limits = {});
   ~WorkerPool() { stop(); }
   // Whether submit() would take a task of this user now.
   bool has_room(Lane lane, const std::string& user);
-  // False when there is no more room for this user: answer 429. Threads start with the first task.
+  // Returns false if this user's queue is full; respond with 429 then. Threads start with the first task.
   bool submit(Lane lane, const std::string& user, std::function<void()> task);
-  // Drops queued tasks and waits for running ones; from then on submit() is false. Once, or from one thread.
+  // Drops queued tasks and waits for running ones. After that, submit() returns false. Call it only once, or
+  // always from the same thread.
   void stop();
   static bool runs_this_thread();
 

@@ -19,7 +19,7 @@ struct DataKeys {
   std::optional<Error> problem;  // why a row has no `keys`
 
   KeyNumber newest() const { return ring.keys.empty() ? 0 : ring.keys.back().number; }
-  // Holds as long as this is the ring in the store.
+  // Returns a transaction condition that holds while the stored ring is unchanged.
   store::Compare unchanged() const {
     return {std::string(kKeyRingKey), row == nullptr ? 0 : row->mod_revision};
   }
@@ -31,7 +31,7 @@ struct DataKeys {
 };
 using DataKeysPtr = std::shared_ptr<const DataKeys>;
 
-// Any thread. The store and the wrapper outlive it.
+// Thread-safe. The store and the wrapper must outlive this object.
 class CurrentKeys {
  public:
   CurrentKeys(const store::Store& store, const KeyWrapper& wrapper) : store_(store), wrapper_(wrapper) {}

@@ -17,10 +17,10 @@ struct MasterKey {
 // At least one key. Errors never quote the text.
 Result<std::vector<MasterKey>> parse_key_file(std::string_view text);
 
-// While the file is missing, the only master key is one that is derived from the file `seed_path`, unless
-// that is empty. So api-servers that share the key of their CA have the same master key without copying
-// another file. keep() writes that key to `path`, and the seed is not needed any more. A key that was read
-// once can unwrap until the process ends, whatever happens to the file.
+// While the file is missing, the only master key is derived from the file `seed_path`, unless that path is
+// empty. So api-servers that share their CA key have the same master key without copying another file. keep()
+// writes that key to `path`, after which the seed is not needed. A key that was read once can unwrap until
+// the process ends, whatever happens to the file.
 std::unique_ptr<KeyWrapper> open_key_file(std::string path, std::string seed_path);
 
 }  // namespace coxswain::registry::sealing

@@ -36,7 +36,7 @@ Result<T> await_store(const std::stop_token& stop, const Ask& ask) {
   return *std::move(pending->result);
 }
 
-// False: a condition does not hold.
+// Returns false if a condition of the transaction does not hold.
 Result<bool> commit_txn(store::Store& store, store::Txn txn, const std::stop_token& stop) {
   const Result<store::TxnResult> result = await_store<store::TxnResult>(
       stop, [&](store::Store::TxnDone done) { store.txn(std::move(txn), std::move(done)); });
@@ -116,7 +116,8 @@ Result<std::vector<LiveServer>> KeyKeeper::others() const {
   return servers;
 }
 
-// The errors are those of check_all_can_read(). Only the level also knows of members that are down.
+// The errors are those of check_all_can_read(). The store's level is checked too, because only it covers
+// members that are down.
 Result<void> KeyKeeper::check_readers(const std::string& master) const {
   if (options_.admin != nullptr && options_.admin->status().level < kSealingLevel) {
     return make_error(
@@ -155,7 +156,7 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
   ring.keys.push_back({keys.newest() + 1, std::move(wrapped), system_clock().unix_ms(), 0});
   store::Txn txn{{keys.unchanged()},
                  {{store::Op::Type::kPut, std::string(kKeyRingKey), encode_key_ring(ring)}}};
-  // A store with one member does not record its level. With this row, earlier releases refuse it.
+  // A store with one member does not record its level. This row makes earlier releases refuse the store.
   if (keys.row == nullptr && options_.server.empty() && options_.admin != nullptr)
     txn.ops.push_back({store::Op::Type::kPut, std::string(store::kLevelKey),
                        std::to_string(options_.admin->status().level)});
@@ -222,7 +223,8 @@ Result<void> KeyKeeper::rewrite(const DataKeysPtr& keys, const std::stop_token& 
   bool has_older = false;
   for (const LiveServer& server : servers) {
     has_older = has_older || !server.masters;
-    // One api-server rewrites: the first of those that can. When it dies, its lease ends.
+    // Only one api-server rewrites: the one with the lowest address that has the master key. When it dies,
+    // its lease ends.
     if (server.address < options_.server && server.has(keys->ring.master)) {
       rewriting_ = {};
       return {};
@@ -245,7 +247,7 @@ Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const Da
                                const std::stop_token& stop) {
   if (options_.server.empty()) return {};
   const Result<store::EntryPtr> lease = store_.get(std::string(kServerLeasePrefix) + options_.server);
-  if (!lease.ok()) return {};  // the next look follows when it is there
+  if (!lease.ok()) return {};  // the creation of the lease triggers the next check
   const store::Op own{
       store::Op::Type::kPut, std::string(kReportPrefix) + options_.server,
       encode_report((*lease)->create_revision, masters, keys.problem ? "" : keys.ring.master)};
@@ -260,7 +262,7 @@ Result<void> KeyKeeper::report(const std::vector<std::string>& masters, const Da
   }
   if (const Result<store::EntryPtr> row = store_.get(own.key); !row.ok() || (*row)->value != own.value)
     txn.ops.push_back(own);
-  // When a condition fails, a report has changed, so the next look follows.
+  // A failed condition means that a report has changed, which triggers the next check.
   if (!txn.ops.empty()) COX_RETURN_IF_ERROR(commit_txn(store_, std::move(txn), stop));
   return {};
 }
@@ -390,7 +392,7 @@ Result<std::int64_t> KeyKeeper::delete_unreadable(const DataKeys& keys, bool dry
       if (!is_sealed(entry->value)) continue;
       const Result<PlainValue> plain = keys.open(*entry);
       if (plain.ok()) continue;
-      // Other errors may pass, and say nothing about the value.
+      // Other errors may be temporary, and say nothing about the value.
       if (plain.error().code != ErrorCode::kCorruption && plain.error().code != ErrorCode::kCompacted)
         return plain.error();
       txns.push_back({{keys.unchanged(), {std::string(entry->key), entry->mod_revision}},

@@ -1,6 +1,6 @@
-// Maintains the key ring: makes the first one when all api-servers can read it, rotates it, and rewrites the
-// values that do not have its newest key. All that it does follows from the store, so any api-server can
-// continue after a crash.
+// Maintains the key ring: creates it when all api-servers can read it, rotates it, and re-encrypts the values
+// that do not use its newest key. All its decisions depend only on the store, so any api-server can continue
+// after a crash.
 #pragma once
 
 #include <cstdint>
@@ -36,18 +36,19 @@ struct KeyStatus {
   std::map<KeyNumber, std::int64_t> sealed;  // how many values each data key has; 0: unknown formats
   std::int64_t plain = 0;
   std::string place;                 // of the master keys of this api-server
-  std::vector<std::string> masters;  // that are there
+  std::vector<std::string> masters;  // the master keys that are in `place`
   std::vector<LiveServer> others;
-  std::string problem;  // and what to do; empty: none
+  std::string problem;  // includes the remedy; empty: no problem
 };
 
 class KeyKeeper {
  public:
-  // Says what to do with writes while the store has no ring. Success: store them in plain text, as an earlier
-  // release needs it. Otherwise: refuse them. It is also called when there is a ring.
+  // Receives the decision for writes while the store has no ring. On success they are stored in plain text,
+  // as an earlier release requires; on an error they are refused. It is also called when there is a ring.
   using Decided = std::function<void(Result<void>)>;
 
-  // `store` has the values as they are stored. All references outlive it. Its thread starts at once.
+  // `store` is the underlying store, with the encrypted values. All references must outlive this object. Its
+  // thread starts at once.
   KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys, SealingOptions options,
             Decided decided);
 
@@ -55,15 +56,15 @@ class KeyKeeper {
 
   // These are for the operator. They wait for the store, and may be called from any thread.
   Result<KeyStatus> status();
-  // Adds a data key, and wraps all of them with the first master key. Values are rewritten afterwards.
-  // kConflict: not now; the message says why.
+  // Adds a data key, and wraps all data keys with the first master key. Values are rewritten afterwards.
+  // Returns kConflict, with the reason, if a rotation is not possible now.
   Result<void> rotate(const std::stop_token& stop);
-  // Deletes the values that cannot be decrypted, and then rotates without the data keys that are lost.
-  // Returns how many there are. With `dry_run` it only counts them.
+  // Deletes the values that cannot be decrypted, and then rotates without the lost data keys. Returns the
+  // number of these values. With `dry_run` it only counts them.
   Result<std::int64_t> reset(bool dry_run, const std::stop_token& stop);
 
  private:
-  // A place in the values that are sealed.
+  // A position in the scan of the sealed values.
   struct Cursor {
     std::size_t prefix = 0;
     std::string after;
@@ -89,10 +90,10 @@ class KeyKeeper {
   Result<std::vector<LiveServer>> others() const;
   Result<void> check_readers(const std::string& master) const;
   std::string problem_of(const DataKeys& keys, const Result<std::vector<std::string>>& masters) const;
-  // False: another api-server has changed the ring meanwhile.
+  // Returns false if another api-server has changed the ring meanwhile.
   Result<bool> add_key(const DataKeys& keys, const std::string& master, const std::stop_token& stop);
   Result<std::int64_t> delete_unreadable(const DataKeys& keys, bool dry_run, const std::stop_token& stop);
-  // The next few entries, and the cursor behind them. Empty: there are no more.
+  // Returns the next few entries, and advances the cursor. The result is empty at the end.
   Result<std::vector<store::EntryPtr>> read_some(Cursor& cursor) const;
 
   store::Store& store_;
@@ -104,7 +105,7 @@ class KeyKeeper {
   LogThrottle throttle_{60'000};
   std::optional<std::int64_t> serving_since_ms_;
   Rewriting rewriting_;
-  PrefixFollower follower_;  // last: it uses the others
+  PrefixFollower follower_;  // last, because its thread uses the other members
 };
 
 }  // namespace coxswain::registry::sealing

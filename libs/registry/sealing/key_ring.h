@@ -47,9 +47,9 @@ std::string encode_report(store::Revision lease_created, const std::vector<std::
 
 struct LiveServer {
   std::string address;
-  // None: it runs a release that cannot read sealed values, or has only just started.
+  // nullopt: the server runs a release that cannot read sealed values, or has only just started.
   std::optional<std::vector<std::string>> masters;
-  // The master key of the ring, if the server has it in memory, where it outlasts the file. Otherwise empty.
+  // The ring's master key if the server has it in memory, even if the file has lost it. Otherwise empty.
   std::string in_use;
   bool has(const std::string& master) const;
 };

@@ -19,7 +19,7 @@ class KeyWrapper {
 
   // Reloads the master keys, and returns their ids: at least one. The first is for new data keys.
   virtual Result<std::vector<std::string>> refresh() = 0;
-  // The cluster depends on this master key, or is about to: it must survive a power loss from now on.
+  // Makes this master key durable, because the cluster depends on it or is about to.
   virtual Result<void> keep(const std::string& id) = 0;
 
   virtual Result<std::string> wrap(const std::string& id, const pki::CipherKey& data_key) const = 0;

@@ -13,8 +13,8 @@ class EntryOpener {
   explicit EntryOpener(const CurrentKeys& current) : current_(&current) {}
   explicit EntryOpener(DataKeysPtr keys) : keys_(std::move(keys)) {}
 
-  // The plain entry is the attachment of the sealed one. So each version is decrypted once, and all readers
-  // share it and its own attachment, as they do for other kinds.
+  // The decrypted entry is cached as the attachment of the sealed entry. So each version is decrypted once,
+  // and all readers share the decrypted entry and its own attachment, as for other kinds.
   Result<void> open(store::EntryPtr& entry) {
     if (entry == nullptr || !is_sealed(entry->value)) return {};
     if (entry->attachment() == nullptr) {
@@ -34,7 +34,7 @@ class EntryOpener {
   DataKeysPtr keys_;
 };
 
-// A key that the ring has dropped is like a compaction only for old versions.
+// A missing data key counts as a compaction only for old versions. For the current version it is corruption.
 Error error_at(store::Revision revision, Error error) {
   if (revision == 0 && error.code == ErrorCode::kCompacted) error.code = ErrorCode::kCorruption;
   return error;
@@ -46,7 +46,7 @@ class OpeningWatcher : public store::Watcher {
       : below_(std::move(below)), keys_(keys) {}
 
   Result<store::WatchBatch> poll(std::size_t max_events) override {
-    if (failed_) return *failed_;  // it must not go on behind the events that it has lost
+    if (failed_) return *failed_;  // the watch must not continue after it has lost events
     COX_ASSIGN_OR_RETURN(store::WatchBatch batch, below_->poll(max_events));
     EntryOpener opener(keys_);
     for (std::shared_ptr<const store::Event>& event : batch.events) {
@@ -56,7 +56,8 @@ class OpeningWatcher : public store::Watcher {
       auto plain = std::make_shared<store::Event>(*event);
       Result<void> opened = opener.open(plain->entry);
       if (opened.ok()) opened = opener.open(plain->previous);
-      // To repeat the watch cannot help. Its client lists again, and that works or reports the reason.
+      // Retrying the watch cannot help. Its client lists again, and the list either works or reports the
+      // reason.
       if (!opened.ok()) return failed_.emplace(make_error(ErrorCode::kCompacted, opened.error().message));
       event = std::move(plain);
     }
@@ -135,7 +136,8 @@ Result<std::unique_ptr<store::Watcher>> SealedStore::watch(std::string_view pref
 void SealedStore::txn(store::Txn txn, TxnDone done) {
   if (std::none_of(txn.ops.begin(), txn.ops.end(), [this](const store::Op& op) { return seals(op.key); }))
     return below_.txn(std::move(txn), std::move(done));
-  // The keeper decides after it has seen the ring. So with this lock, no write begins to wait too late.
+  // The keeper decides after it has seen the ring. With this lock, no write begins to wait after that
+  // decision.
   std::unique_lock lock(mutex_);
   Result<DataKeysPtr> keys = keys_.get();
   if (keys.ok() && (*keys)->row == nullptr) {

@@ -1,8 +1,8 @@
 // A store that encrypts the values of some keys before they reach the store below it, and decrypts them for
 // all who read (decision 0034). All other keys cost one comparison of their prefix.
 //
-// A transaction with such a value gets one more condition behind its own: the key ring is the one that sealed
-// it. When `failed_compare` names that one, the caller tries again, as after any conflict.
+// A transaction that writes such a value gets an extra last condition: the key ring is unchanged since the
+// value was sealed. If `failed_compare` names that condition, the caller retries, as after any conflict.
 //
 // Reads of a value that cannot be decrypted fail with kCorruption, or with kCompacted for an old version.
 #pragma once
@@ -53,7 +53,7 @@ class SealedStore final : public store::Store, public store::HealthReport {
   // The decision for writes while there is no ring (KeyKeeper::Decided). None: they wait. Guarded by mutex_.
   std::optional<Result<void>> without_ring_;
   std::vector<std::pair<store::Txn, TxnDone>> waiting_;  // guarded by mutex_
-  KeyKeeper keeper_;                                     // last: its thread uses the others
+  KeyKeeper keeper_;                                     // last, because its thread uses the other members
 };
 
 }  // namespace coxswain::registry::sealing

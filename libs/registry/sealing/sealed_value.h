@@ -27,12 +27,12 @@ struct PlainValue {
 
 // Also true for formats of later releases, which cannot be opened.
 inline bool is_sealed(std::string_view value) { return value.starts_with("sealed:"); }
-// None: the value is not sealed in a format that this release knows.
+// Returns nullopt if the value is not sealed in a format that this release knows.
 std::optional<KeyNumber> key_number_of(std::string_view value);
 
 Result<std::string> seal_value(KeyNumber number, const pki::CipherKey& data_key, std::string_view store_key,
                                std::string_view bytes, std::size_t splice_at);
-// kCorruption: it was changed, or belongs to another data key or another key of the store.
+// Returns kCorruption if the value was altered, or belongs to another data key or another key of the store.
 Result<PlainValue> open_value(const pki::CipherKey& data_key, std::string_view store_key,
                               std::string_view value);
 

@@ -113,7 +113,8 @@ api::ApiResult<json::Value> read_body(const Call& call, std::initializer_list<st
   return *std::move(parsed);
 }
 
-// A positive number, as one or as decimal text. None: the field is not there.
+// Reads a positive integer, given as a JSON number or as decimal text. Returns nullopt if the field is
+// missing.
 api::ApiResult<std::optional<std::uint64_t>> read_number(const json::Value& body, const std::string& field) {
   const json::Value* value = body.find(field);
   if (value == nullptr || value->is_null()) return std::optional<std::uint64_t>();
@@ -143,7 +144,7 @@ api::ApiResult<std::string> read_text(const json::Value& body, const std::string
 
 // ---- how it is answered ----
 
-// `id`: of the member that it is about; empty: none in particular.
+// `id` names the member that the error is about, or is empty.
 api::Status status_of_change(const Error& error, const std::string& id) {
   if (id.empty() && error.code == ErrorCode::kConflict) return {409, "Conflict", error.message};
   if (id.empty() && error.code == ErrorCode::kNotFound) return {404, "NotFound", error.message};

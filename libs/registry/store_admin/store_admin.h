@@ -12,7 +12,7 @@ namespace coxswain::registry {
 bool is_store_admin_path(std::string_view path);
 void handle_store_admin(const CallPtr& call);
 
-// One field of a request is wrong; `what` is the kind that is complained of.
+// Returns the error for one invalid field of a request. `what` is the kind that the message names.
 api::Status bad_store_field(const std::string& what, const std::string& field, const std::string& reason,
                             const std::string& message);
 

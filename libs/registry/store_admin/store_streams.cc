@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t kMaxTasks = 4;
 constexpr std::size_t kPieceBytes = 256 * 1024;
 constexpr auto kPoll = std::chrono::milliseconds(20);
-constexpr int kPolls = 500;  // 10 s: for a barrier, for the rows of what was read
+constexpr int kPolls = 500;  // 10 s, for a barrier or for the engine to catch up
 
 struct Task : http::BlockingStream {
   explicit Task(CallPtr c) : BlockingStream(c->exchange), call(std::move(c)) {}
@@ -65,8 +65,8 @@ Result<void> catch_up(const Task& task) {
       "no quorum has answered; try again, or add local=true to read this member's data, which may be stale");
 }
 
-// Opens the live entries as of `revision` (0: now). The engine follows the state that is read from: it may
-// need a moment.
+// Opens the live entries as of `revision` (0: now). The engine lags behind the state in memory, so this may
+// wait a moment.
 Result<std::unique_ptr<store::LiveEntries>> open_state(const Task& task, store::Revision revision) {
   COX_RETURN_IF_ERROR(catch_up(task));
   const store::Revision now = task.core().store.revision();

@@ -10,7 +10,8 @@
 
 namespace coxswain::registry {
 
-// Runs `body` on such a thread, or answers 429. It is asked to stop when the client or the server goes.
+// Runs `body` on such a thread, or responds with 429. Its stop token is set when the client disconnects or
+// the server stops.
 void run_store_task(const CallPtr& call, std::function<void(const std::stop_token&)> body);
 
 void handle_store_snapshot(const CallPtr& call);

@@ -6,8 +6,8 @@
 
 namespace coxswain::registry {
 
-// Answers with the object that the client has sent and its status. `kind` is that object's; without `user`,
-// the question is about the one in its spec.
+// Responds with the client's review object, of the kind `kind`, and its status. If `user` is null, the review
+// is about the user in its spec.
 void answer_access_review(const CallPtr& call, const char* kind, const UserInfo* user);
 
 }  // namespace coxswain::registry

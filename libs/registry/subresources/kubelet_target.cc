@@ -16,7 +16,7 @@ bool on_loopback(const std::string& address) {
   return traits && traits->loopback;
 }
 
-// Empty: a kubelet may be there.
+// Returns why no kubelet can be at this address, or an empty string.
 std::string why_not_there(const std::string& address, std::int64_t port, const ServerPlace& self) {
   const std::optional<api::AddressTraits> traits = api::address_traits(address);
   if (!traits) {

@@ -1,5 +1,5 @@
-// Requests that make a connection between a client and a pod: exec, attach and port-forward. The client
-// leaves HTTP, and its kubelet speaks the protocol that follows. This server only passes the bytes on.
+// Requests that connect a client to a pod: exec, attach and port-forward. The client upgrades from HTTP to a
+// protocol that the kubelet speaks. This server only forwards the bytes.
 #pragma once
 
 #include <initializer_list>

@@ -15,7 +15,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Empty: it may be called.
+// Returns why the address must not be called, or an empty string.
 std::string why_not_called(const std::string& address, const OwnAddresses& own) {
   const std::optional<api::AddressTraits> traits = api::address_traits(address);
   if (!traits) return "is not an IP address";
@@ -106,7 +106,8 @@ void relay_to(const CallPtr& call, FindServer find) {
     Backend backend;
     COX_ASSIGN_OR_RETURN(backend.server, find(asked, *named));
     backend.path = with_plain_slashes(info.proxy_path);
-    // Not the text of the request: the names have been found, so they are safe in a header and in HTML.
+    // Uses the names of the objects that were found, not the raw path, so the prefix is safe in a header and
+    // in HTML.
     backend.prefix = "/api/v1/" + (info.ns.empty() ? "" : "namespaces/" + info.ns + "/") + info.resource +
                      "/" + info.name + "/proxy";
     return backend;

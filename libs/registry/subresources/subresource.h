@@ -29,8 +29,8 @@ struct Subresource {
   Body body;
   // The answer is a stream of bytes. It has no other form, and browsers can also get it over a WebSocket.
   bool streams = false;
-  // The connection leaves HTTP, and the rest of it belongs to another protocol. Such a request needs the
-  // right to `create`, even if it is a GET.
+  // The connection is upgraded from HTTP to another protocol. Such a request needs the permission to
+  // `create`, even if it is a GET.
   bool leaves_http = false;
   // The request is passed on to another server, with any method. Its query and its body belong to that
   // server.
@@ -47,10 +47,10 @@ struct Subresource {
                     json::Value& object) = nullptr;
 };
 
-// Null: there is none.
+// Returns null if there is no such subresource.
 const Subresource* find_subresource(std::string_view resource, std::string_view name);
 
-// Null: it does not have this verb.
+// Returns null if the subresource does not have this verb.
 Call::Handler find_handler(const Subresource& subresource, std::string_view verb);
 
 // Describes a subresource for discovery.

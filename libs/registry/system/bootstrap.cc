@@ -34,8 +34,8 @@ json::Value kubernetes_service(const std::string& cluster_ip, std::int32_t port)
 bool leads_to_the_api(const json::Value& spec, const json::Value& wanted, const Ipv4Range& service_range) {
   const json::Value* ports = spec.find("ports");
   if (ports == nullptr || !ports->is_array() || ports->as_array().size() != 1) return false;
-  // Servers with different ports may share the Service, so no target port is wrong. It has no effect: the
-  // servers write the endpoints themselves.
+  // Servers with different ports may share the Service, so any targetPort is accepted. It has no effect,
+  // because the servers write the endpoints themselves.
   json::Value port = ports->as_array().front(), wanted_port = wanted.find("ports")->as_array().front();
   port.erase("targetPort");
   wanted_port.erase("targetPort");
@@ -53,15 +53,15 @@ void leave_out_extras(const OwnCall& call, const std::string& target, json::Valu
   metadata.set("resourceVersion", object.get_string_path({"metadata", "resourceVersion"}));
   object.set("metadata", std::move(metadata));
   object.set("status", json::Value::object());
-  // Only this request changes the status.
+  // The status can only be changed through its subresource.
   const Registry::Answer answer = call("PUT", target + "/status", json::write(object), stop);
   const Result<json::Value> written = json::parse(answer.body);
   if (answer.code != 200 || !written.ok()) return;
   object["metadata"].set("resourceVersion", written->get_string_path({"metadata", "resourceVersion"}));
 }
 
-// Repairs the fields that pods need to reach the API. The rest of the Service belongs to its users, unless it
-// leaves no room for that.
+// Repairs the fields that pods need to reach the API. Other fields belong to users, and are kept unless they
+// make the Service too large for the repair.
 Result<void> repair_service(const OwnCall& call, const json::Value& service_at_first,
                             const Ipv4Range& service_range, std::stop_token stop) {
   const json::Value& wanted = *service_at_first.find("spec");
@@ -82,7 +82,7 @@ Result<void> repair_service(const OwnCall& call, const json::Value& service_at_f
     refused = call("PUT", target, json::write(service), stop);
     if (refused.code < 300) log_warning("the Service kubernetes was changed, and is restored");
     if (refused.code != 422) continue;  // another server may have changed it meanwhile, so look again
-    // A Service cannot change its address, but it can give it up.
+    // The cluster IP of a Service is immutable, but a change of the type to ExternalName releases it.
     service.set("spec", json::Value::object({{"type", "ExternalName"}, {"externalName", "kubernetes"}}));
     refused = call("PUT", target, json::write(service), stop);
   }

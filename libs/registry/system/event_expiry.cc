@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 namespace {
 
-// By the event's own clock.
+// Returns the time of the last write according to the event's own timestamps.
 std::int64_t last_written_unix_ms(const store::Entry& entry) {
   const Result<json::Value> event = json::parse(entry.value);
   if (!event.ok()) return 0;

@@ -26,7 +26,7 @@ class EventExpiry {
   Clock& clock_;
   const std::int64_t ttl_ms_;
   std::mutex mutex_;
-  // When revisions were reached, sampled at each run: tells how old a write is without looking into it.
+  // The store's revision at each run. It tells the age of a write without parsing the object.
   std::vector<std::pair<std::int64_t, store::Revision>> samples_;  // guarded by mutex_; (now_ms, revision)
 };
 

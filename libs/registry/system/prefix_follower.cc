@@ -27,7 +27,7 @@ void PrefixFollower::stop() {
   thread_.join();
 }
 
-// After the next change, the store wakes the thread. False: the store has no watch to give now.
+// Makes the store wake the thread after the next change. Returns false if the store cannot start a watch now.
 bool PrefixFollower::arm() {
   if (watcher_ != nullptr && !watcher_->poll(256).ok()) watcher_.reset();
   if (watcher_ == nullptr) {

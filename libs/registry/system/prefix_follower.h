@@ -26,7 +26,7 @@ class PrefixFollower {
   // or an exception.
   using Look = std::function<Result<Next>(const std::stop_token& stop)>;
 
-  // The store and the text of the prefix outlive it.
+  // The store and the text of the prefix must outlive this object.
   PrefixFollower(store::Store& store, std::string_view prefix, Look look);
 
   // From one thread at a time. It may be started again after stop(). Its destructor stops it, too.
@@ -42,7 +42,7 @@ class PrefixFollower {
   const Look look_;
   const std::shared_ptr<Wake> wake_ = std::make_shared<Wake>();
   std::unique_ptr<store::Watcher> watcher_;
-  std::jthread thread_;  // last: it uses the others
+  std::jthread thread_;  // last, because it uses the other members
 };
 
 }  // namespace coxswain::registry

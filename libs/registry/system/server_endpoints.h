@@ -1,5 +1,5 @@
-// Keeps this api-server among the endpoints of the Service `kubernetes`, and the dead ones out of them. Makes
-// the Service, its endpoints and the system namespaces again when they were deleted.
+// Keeps this api-server in the endpoints of the Service `kubernetes`, and removes dead api-servers from them.
+// Recreates the Service, its endpoints and the system namespaces if they were deleted.
 #pragma once
 
 #include <cstdint>
@@ -20,33 +20,34 @@
 
 namespace coxswain::registry {
 
-// Why a call from inside was refused: kUnavailable when it may be asked again later.
+// Converts the refusal of an internal request to an error, which is kUnavailable if a retry may succeed.
 Error error_of(const std::string& what, const Registry::Answer& answer);
 
 class ServerEndpoints {
  public:
   struct Settings {
     ServerAddress self;
-    // Whether others may share the store. If not, there are no leases: any other endpoint is left over from
-    // an earlier start.
+    // Whether other api-servers may share the store. If not, there are no leases, and any other endpoint is
+    // left over from an earlier start.
     bool shared = false;
     // Makes the Service and the system namespaces, each unless it is there.
     std::function<Result<void>(std::stop_token)> make_objects;
     std::int64_t look_every_ms = kServerLeaseRenewMs;
     std::int64_t removal_timeout_ms = 3'000;
   };
-  // `store` and `clock` outlive it.
+  // `store` and `clock` must outlive this object.
   ServerEndpoints(store::Store& store, Clock& clock, OwnCall call, Settings settings);
   ~ServerEndpoints();
 
-  // Renews the lease and brings the objects into line: before the first request is served. Waits for the
-  // store; kUnavailable: try again. After any other error start() tries again.
+  // Renews the lease and reconciles the objects. Call it before the first request is served. It waits for the
+  // store. Retry after kUnavailable; after any other error, start() retries.
   Result<void> register_self(std::stop_token stop);
-  // From then on: looks every 10 s, and renews the lease then; looks also when any lease comes, goes or
-  // expires, and when others change the objects.
+  // Starts the thread, which renews the lease and reconciles every 10 s. It also reconciles when a lease is
+  // added, removed or expires, and when a client changes the objects.
   void start();
-  // Takes this server out; bounded by removal_timeout_ms, so that a store without quorum does not hold up a
-  // shutdown: then the others notice by themselves. Safe to call again. Nothing happens before start().
+  // Removes this server from the endpoints. It gives up after removal_timeout_ms, so that a store without
+  // quorum does not delay a shutdown; the other api-servers then see the lease expire. Safe to call again.
+  // Does nothing before start().
   void stop();
 
  private:
@@ -60,7 +61,8 @@ class ServerEndpoints {
   // `leaving`: leaves this server out of the endpoints.
   Result<void> look(std::stop_token stop, bool leaving);
   Result<std::vector<ServerLease>> read_leases() const;
-  // True when everything was done; false: something moved meanwhile, read again.
+  // Returns true if all changes were made, and false if an object has changed meanwhile and must be read
+  // again.
   Result<bool> settle(const std::vector<ServerAddress>& live, std::stop_token stop);
   Result<store::TxnResult> commit(store::Txn txn, std::stop_token stop);
   void remove_expired(const std::vector<ServerLease>& expired, std::stop_token stop);
@@ -71,7 +73,7 @@ class ServerEndpoints {
   const OwnCall call_;
   const Settings settings_;
   const std::shared_ptr<Wake> wake_;
-  // Used by the thread, once start() has started it; before that and after its end, by the caller.
+  // Used by the thread while it runs, and otherwise by the caller.
   ServerLeases leases_;
   std::vector<Watched> watched_;
   bool registered_ = false;  // register_self() has succeeded

@@ -175,7 +175,7 @@ std::vector<ObjectChange> plan_server_endpoints(std::vector<ServerAddress> live,
            out);
     if (current != left.end()) left.erase(current);
   }
-  // Last, so that no server is out of every slice for a moment.
+  // Slices are removed last, so that every live server is in some slice at all times.
   for (const auto& [name, slice] : left) out.push_back(removal(*slice));
   return out;
 }

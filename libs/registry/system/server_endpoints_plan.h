@@ -68,19 +68,19 @@ struct ObjectChange {
   json::Value body;  // kDelete: the DeleteOptions
 };
 
-// Whether Endpoints or an EndpointSlice say where the api-servers are, which kube-proxy believes on every
-// node. In the namespace `default` that is so for the Endpoints `kubernetes`, and for the slices that belong
+// Whether Endpoints or an EndpointSlice give the addresses of the api-servers, which kube-proxy trusts on
+// every node. These are, in the namespace `default`, the Endpoints `kubernetes`, and the slices that belong
 // to the Service `kubernetes` or have a name that the api-servers use.
 bool are_server_endpoints(const json::Value& endpoints);
 bool is_server_slice(const json::Value& slice);
 // Whether a slice is as the api-servers make it: it has such a name, and belongs to the Service.
 bool is_made_by_servers(const json::Value& slice);
 
-// The changes after which the objects have the addresses of all of `live`. `endpoints`: as it is, null when
-// there is none; `slices`: all those of the Service, also what others made with an earlier release. An object
-// is replaced only if it still is as it was read. Endpoints have one subset for each port, and there is one
-// slice for each port: `kubernetes` has the lowest, the others carry theirs in the name. If no server is
-// alive, nothing changes: there is no better address.
+// Returns the changes that give the objects the addresses of `live`. `endpoints` is the stored object, or
+// null. `slices` are all slices of the Service, including those that others created under an earlier release.
+// An object is replaced only if it is unchanged since it was read. Endpoints have one subset for each port,
+// and there is one slice for each port: `kubernetes` has the lowest port, and the other slices have their
+// port in the name. If no server is alive, nothing changes, because there is no better address.
 std::vector<ObjectChange> plan_server_endpoints(std::vector<ServerAddress> live, const json::Value& endpoints,
                                                 const std::vector<json::Value>& slices);
 

@@ -42,8 +42,8 @@ bool has_port(const std::set<std::string>& claims, std::int64_t number) {
   return is_claimed("TCP") || is_claimed("UDP") || is_claimed("SCTP");
 }
 
-// Where a search starts: spread, so that parallel creators rarely meet; derived from the object, not
-// from chance, so that the function stays pure.
+// Returns where a search starts. Starts are spread out, so that concurrent creations rarely conflict. They
+// are derived from the object instead of being random, so that the function stays pure.
 std::uint32_t start_of(const json::Value& service, std::uint32_t span) {
   return span == 0 ? 0 : fnv1a_32(service.get_string_path({"metadata", "uid"})) % span;
 }
@@ -97,7 +97,7 @@ std::string first_ip(const json::Value& spec) {
   return ips.empty() || !ips.front().is_string() ? std::string() : ips.front().as_string();
 }
 
-// clusterIP and clusterIPs[0] are one thing: the one that the user changed counts.
+// clusterIP and clusterIPs[0] are two names for one value. The field that the user changed wins.
 std::string wanted_ip(const json::Value* old, const json::Value& spec, Causes& out) {
   const std::string single = spec.get_string("clusterIP");
   const std::string listed = first_ip(spec);
@@ -185,7 +185,7 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
 constexpr std::int64_t kKeptPorts = 256;
 constexpr std::int64_t kKeptForNamespace = 32;
 
-// Behind the range when that is too small to keep any.
+// Returns the first reserved port. It is past the end of the range if the range is too small to reserve any.
 std::int64_t first_kept_port(const ClusterSettings& settings) {
   const bool small = settings.node_port_last - settings.node_port_first < 4 * kKeptPorts;
   return settings.node_port_last + 1 - (small ? 0 : kKeptPorts);
@@ -225,15 +225,15 @@ class NodePorts {
            " on, and may not have more of them: choose a lower one";
   }
 
-  // False: someone else's, or an earlier port's of this Service.
+  // Returns false if another Service, or an earlier port of this Service, has the number.
   bool take(const std::string& protocol, std::int64_t number) {
     const std::string claim = node_port_claim(protocol, number);
     if (mine_.count(claim) != 0 || (owned_.count(claim) == 0 && taken_(claim))) return false;
     mine_.insert(claim);
     return true;
   }
-  // Takes a port that the Service neither has nor had: another port or the health check may keep it. 0: the
-  // range is full.
+  // Takes a number that the Service neither has nor had, because another port or the health check may keep an
+  // old number. Returns 0 if the range is full.
   std::int64_t take_any(const std::string& protocol) {
     std::int64_t& tried = tried_[protocol];
     while (tried < count_) {
@@ -246,7 +246,7 @@ class NodePorts {
 
  private:
   const std::int64_t first_;
-  const std::int64_t kept_;  // from here on
+  const std::int64_t kept_;  // the first reserved port
   const std::int64_t count_;
   const std::int64_t start_;
   const ClaimTaken& taken_;
@@ -295,8 +295,8 @@ void release_node_ports(const json::Array& before, json::Array& ports) {
   }
 }
 
-// Users may write any text there, which the validation refuses only later. A search for a free number for
-// each text would take hours.
+// Users may write any text as the protocol, which validation refuses only later. A search for a free number
+// for each such text would take hours.
 bool has_known_protocol(const json::Value& port) {
   const std::string protocol = port.get_string("protocol", "TCP");
   return protocol == "TCP" || protocol == "UDP" || protocol == "SCTP";
@@ -362,7 +362,8 @@ void allocate_health_check(const Context& context, const json::Value* old, json:
   };
   const std::string field = "spec.healthCheckNodePort";
   const bool is_new = number != 0 && number != before;
-  // The Service could make a node port of it later, and take the port of a program on all nodes.
+  // Otherwise the Service could later turn this port into a node port, and take a program's port on all
+  // nodes.
   if (is_new && (number < first || number >= first + count))
     return refuse(out, field, std::to_string(number), not_in_range(first, count));
   if (is_new && busy(number))

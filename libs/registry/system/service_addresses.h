@@ -24,21 +24,21 @@ Result<Ipv4Range> service_range(const ClusterSettings& settings);
 // "clusterip/10.96.0.10", "nodeport/TCP/30080".
 void service_claims(const json::Value& service, std::vector<std::string>& out);
 
-// Keeps the last node ports of the range for all namespaces: each gets a few of them only. So no user can
-// take all ports. One object is for one request.
+// Reserves the last node ports of the range, and gives each namespace only a few of them. So no user can take
+// all ports. Each request has its own instance.
 class NodePortShare {
  public:
   // The "namespace/name" of the object that has a claim; "": it is free.
   using Owner = std::function<std::string(const std::string& claim)>;
   NodePortShare(const ClusterSettings& settings, std::string ns, Owner owner);
-  // Whether the namespace may not have this free port. Otherwise it takes it.
+  // Returns true if the namespace may not have this free port. Otherwise the port is counted as used.
   bool denies(const std::string& claim);
 
  private:
-  const std::int64_t first_, last_;  // kept ports
+  const std::int64_t first_, last_;  // the reserved ports
   const std::string ns_;
   const Owner owner_;
-  std::map<std::string, std::int64_t> used_;  // kept ports of the namespace, by protocol
+  std::map<std::string, std::int64_t> used_;  // reserved ports that the namespace has, by protocol
 };
 
 // Fills clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy, nodePort; on update keeps what the old

@@ -1,5 +1,5 @@
-// With this, the thread of the store wakes a thread that waits for changes. Hold it by a weak pointer in
-// callbacks of the store, because a watcher can call them after its end.
+// Lets the store's thread wake a thread that waits for changes. Store callbacks must hold it by a weak
+// pointer, because they can run after their watcher has ended.
 #pragma once
 
 #include <chrono>

@@ -85,7 +85,7 @@ api::ApiResult<std::vector<MeasuredObject>> measured_objects(const Call& call) {
   return out;
 }
 
-// Null: its node has said nothing about it.
+// Returns null if the node has not reported on the object.
 json::Value metrics_object(const Call& call, const MeasuredObject& measured) {
   const std::shared_ptr<const NodeReport> report = call.core.extensions->node_reports.find(measured.node);
   if (report == nullptr) return nullptr;

@@ -12,10 +12,10 @@ namespace coxswain::registry {
 // Its kinds are in api/openapi.yaml, but not in the store. So it is routed like the group of an APIService.
 inline constexpr const char* kMetricsGroup = "metrics.k8s.io";
 
-// Adds it to `apis`, unless they have it.
+// Adds metrics.k8s.io to `apis`, unless it is already there.
 void add_metrics_api(std::vector<ExtensionApi>& apis);
 
-// For a request below /apis/metrics.k8s.io/v1beta1. False: there is no such path.
+// Routes a request below /apis/metrics.k8s.io/v1beta1. Returns false if there is no such path.
 bool route_to_metrics_api(Call& call);
 
 }  // namespace coxswain::registry

@@ -14,7 +14,7 @@ namespace {
 constexpr std::int64_t kMostReported = std::int64_t{1} << 50;
 constexpr std::size_t kMostReportedContainers = 1'000;
 constexpr std::size_t kMostSummaryValues = 200'000;  // a container has eleven
-constexpr std::int64_t kUsualWindowMs = 10'000;      // Kubernetes' kubelet does not say which it has
+constexpr std::int64_t kUsualWindowMs = 10'000;      // Kubernetes' kubelet does not report its window
 constexpr std::int64_t kMostWindowMs = 3'600'000;
 
 std::optional<ReportedUsage> read_reported_usage(const json::Value& stats) {

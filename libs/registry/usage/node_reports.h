@@ -27,11 +27,11 @@ class NodeReports {
 
   UserPlaces places{4'096, 32};  // of the requests that wait for kubelets
 
-  // Asks those of the nodes whose reports are old, and keeps copies of `waiter` until they have answered or
-  // failed. Call it on a worker: the threads that it starts are stopped after the workers.
+  // Asks the kubelets of those `nodes` whose reports are stale, and keeps copies of `waiter` until they have
+  // answered or failed. Call it on a worker: the threads that it starts are stopped after the workers.
   void refresh(Core& core, const std::set<std::string>& nodes, const std::shared_ptr<void>& waiter);
 
-  // Null: the node has not answered in the last minute.
+  // Returns null if the node has not answered in the last minute.
   std::shared_ptr<const NodeReport> find(const std::string& node) const;
 
  private:

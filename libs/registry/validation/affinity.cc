@@ -183,7 +183,7 @@ std::string identity(const json::Value& constraint) {
   return "{" + constraint.get_string("topologyKey") + ", " + constraint.get_string("whenUnsatisfiable") + "}";
 }
 
-// `repeated`: another of the same kind follows.
+// `repeated` is true if a later constraint has the same identity().
 void validate_constraint(const json::Value& constraint, bool repeated, const std::string& path,
                          FieldErrors& errors) {
   const std::int64_t skew = constraint.get_int("maxSkew");

@@ -41,7 +41,8 @@ class FieldErrors {
   void immutable(const std::string& path, const json::Value* before, const json::Value* now);
 
  private:
-  // Counts the error and says so when its text would not be kept: texts can be as long as the object.
+  // If the error's text would not be kept, counts the error and returns true. Texts can be as long as the
+  // object.
   bool only_count();
   void add(const char* reason, const std::string& path, std::string message);
   api::StatusCauses& out_;

@@ -10,8 +10,8 @@ namespace {
 // In the order in which Kubernetes looks.
 struct Source {
   const char* name;               // the member
-  const char* second = nullptr;   // where it is reported as the one too many; null: at its name
-  const char* checked = nullptr;  // where its own mistakes are reported; null: at its name
+  const char* second = nullptr;   // the field path if it is a second source; null: `name`
+  const char* checked = nullptr;  // the field path of its own errors; null: `name`
 };
 constexpr Source kSources[] = {{"hostPath"},
                                {"gcePersistentDisk", nullptr, "persistentDisk"},
@@ -112,7 +112,7 @@ void validate_capacity(const json::Value& spec, const std::string& path, FieldEr
   }
 }
 
-// A VolumeAttachment can have the volume of a driver in itself. Such a volume has no claim and no size.
+// A VolumeAttachment can contain an inline volume of a driver. Such a volume has no claim and no size.
 void validate_inline(const json::Value& spec, const std::string& path, FieldErrors& errors) {
   for (const char* member : {"claimRef", "capacity", "nodeAffinity", "storageClassName"}) {
     const json::Value* value = spec.find(member);

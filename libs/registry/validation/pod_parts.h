@@ -42,7 +42,7 @@ void validate_field_ref(const json::Value& reference, FieldRefUse use, const std
                         FieldErrors& errors);
 void validate_resource_field_ref(const json::Value& reference, FieldRefUse use, const std::string& path,
                                  FieldErrors& errors);
-// A NUL would end the name for the kernel, and a line break an entry of a table.
+// Rejects NUL, which would end the name for the kernel, and line breaks, which would end an entry of a table.
 void validate_file_name(const std::string& target, const std::string& path, FieldErrors& errors);
 void validate_no_backsteps(const std::string& target, const std::string& path, FieldErrors& errors);
 void validate_descending_path(const std::string& target, const std::string& path, FieldErrors& errors);

@@ -8,7 +8,8 @@
 
 namespace coxswain::registry {
 
-// Nothing when there is none, or when it cannot be read: the schema's checks have named it then.
+// Returns nullopt if the value is missing or invalid. The schema checks have already reported an invalid
+// value.
 std::optional<api::Quantity> quantity_of(const json::Value* value);
 inline std::optional<api::Quantity> quantity_at(const json::Value& object, std::string_view key) {
   return quantity_of(object.find(key));

@@ -97,7 +97,7 @@ void validate_sysctls(const json::Value& context, const json::Value& spec, const
   }
 }
 
-// Names that are there but not listed; empty ones included.
+// Rejects a value that is present but not in `supported`, even an empty one.
 void known_value(const json::Value& context, const char* key, const std::string& path,
                  std::initializer_list<std::string_view> supported, FieldErrors& errors) {
   const json::Value* value = context.find(key);

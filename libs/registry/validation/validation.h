@@ -27,7 +27,7 @@ void validate_label_selector(const json::Value& selector, const std::string& pat
 // metadata of a new or changed object.
 void validate_object_meta(const json::Value& metadata, NameCheck name, bool namespaced, FieldErrors& errors);
 
-// A whole pod, with what only new ones must obey, and a template.
+// Validate a whole pod, the additional rules for a new pod, and a pod template.
 void validate_pod(const json::Value& pod, FieldErrors& errors);
 void validate_new_pod(const json::Value& pod, FieldErrors& errors);
 void validate_pod_template(const json::Value& pod_template, const std::string& path, FieldErrors& errors);

@@ -64,7 +64,7 @@ void validate_items(const json::Value& source, const std::string& path, FieldErr
   }
 }
 
-// One file of a downwardAPI volume: `path` is the list's, as upstream has it.
+// Validates one file of a downwardAPI volume. `path` is the path of the list, as in Kubernetes.
 void validate_downward_file(const json::Value& file, const std::string& path, FieldErrors& errors) {
   if (file.get_string("path").empty()) errors.required(path + ".path");
   validate_non_reserved_path(file.get_string("path"), path + ".path", errors);
@@ -191,7 +191,7 @@ void validate_trust_bundle(const json::Value& bundle, const std::string& at, con
 
 using SourceCheck = void (*)(const json::Value&, const std::string&, FieldErrors&);
 
-// The kubelet asks for the object by this name: one that no object can have leads elsewhere, or nowhere.
+// The kubelet requests the object by this name, so an invalid name could lead to another URL.
 void validate_object_name(const json::Value& source, const char* member, const std::string& path,
                           FieldErrors& errors) {
   const std::string name = source.get_string(member);

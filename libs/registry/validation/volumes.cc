@@ -4,7 +4,7 @@
 namespace coxswain::registry {
 namespace {
 
-// In the order in which Kubernetes looks: the second source it meets is the one too many.
+// The sources in the order in which Kubernetes checks them. The second source of a volume gets the error.
 struct Source {
   std::string_view name;  // the member
   const char* path;       // where a second source is reported
@@ -66,7 +66,7 @@ void validate_ephemeral_claim(const json::Value& volume, const std::string& path
 
 Volumes validate_volumes(const json::Value& spec, const std::string& path, const std::string& name_of_pod,
                          FieldErrors& errors) {
-  // A name that no pod can have is refused as such; it is not repeated for every volume.
+  // A pod name that is too long is reported once elsewhere, and not again for every volume.
   constexpr std::size_t kMaxNameBytes = 253;
   const std::string pod_name = name_of_pod.size() > kMaxNameBytes ? std::string() : name_of_pod;
   Volumes good;
@@ -82,7 +82,7 @@ Volumes validate_volumes(const json::Value& spec, const std::string& path, const
     const std::size_t before = errors.count();
     validate_sources(volume, at, errors);
     validate_ephemeral_claim(volume, at, pod_name, errors);
-    // A template may leave it to the controller that makes the pods.
+    // A template may leave the image reference to the controller that creates the pods.
     if (const json::Value* image = object_at(volume, "image");
         image != nullptr && !name_of_pod.empty() && image->get_string("reference").empty())
       errors.required(at + ".image.reference");

@@ -10,15 +10,15 @@ namespace coxswain::registry {
 // The plugins that are built in and `more`, in their order.
 std::vector<AdmissionPlugin> admission_plugins(std::vector<AdmissionPlugin> more);
 
-// A step of the write path (path.h): plugins change the object. The first one that asks a question ends the
-// attempt, because the plugins after it see what it does with the answer.
+// A step of the write path (path.h): plugins change the object. The first plugin that asks a question ends
+// the attempt, because later plugins must see the changes that result from the answer.
 api::ApiResult<void> mutate(Attempt& attempt);
 
 // The last part of validate(): plugins refuse the write. Their questions are sent at the same time.
 api::ApiResult<void> run_validating_plugins(Attempt& attempt);
 
-// Whether there are webhooks or admission policies that may want to see this request. Every write asks, so it
-// only counts keys.
+// Whether any webhooks or admission policies may apply to this request. Every write calls this function, so
+// it only counts keys.
 bool has_configured_admission(const Call& call);
 
 // One round of AdmissionPlugin::mutate_request and validate_request. They end early like the two above.

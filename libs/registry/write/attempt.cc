@@ -12,7 +12,7 @@ namespace {
 
 // The errors of a write reveal something about the stored object: a patch can test a value or copy it to a
 // place that an error quotes, and a conflict names the UID. Nodes are the only users that may write what they
-// may not read, and admission refuses them too late for this.
+// may not read, and admission would refuse them too late to prevent this leak.
 api::ApiResult<void> check_may_read_old(const Attempt& attempt) {
   const std::optional<std::string_view> node = node_of(attempt.call.user);
   if (!node || !attempt.resource().group.empty() || attempt.resource().plural != "pods" ||

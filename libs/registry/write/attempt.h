@@ -33,8 +33,8 @@ struct Attempt {
   Operation operation;
   store::EntryPtr current;          // the object as it is stored; null: it is new
   json::Value old;                  // the same, as it is served
-  bool removes = false;             // the object goes with this write
-  bool is_shown = false;            // to webhooks and admission policies
+  bool removes = false;             // this write removes the object
+  bool is_shown = false;            // webhooks and admission policies see this write
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
   json::Value converted;            // what a webhook has made of the object for the store; else null
   Causes causes;                    // what is wrong with the object so far
@@ -59,19 +59,20 @@ struct Attempt {
 // Reads the object that is written: `current`, `old` and `operation.old`. 404, or the store's error.
 api::ApiResult<void> read_old(Attempt& attempt);
 
-// Makes a PUT or a PATCH of an object that does not exist its creation. 403: the user may not create it.
+// Turns a PUT or PATCH of a missing object into a creation. Returns 403 if the user may not create it.
 api::ApiResult<void> create_instead(Attempt& attempt);
 
 // 400: `body` names another object than the URL. A missing name or namespace is accepted.
 api::ApiResult<void> check_target(const Attempt& attempt, const json::Value& body);
 
-// 409: `body` has the uid of another object, which had the same name before. Without a uid it fits.
+// Returns 409 if `body` has the uid of an earlier object of the same name. A missing uid is accepted.
 api::ApiResult<void> check_uid(const Attempt& attempt, const json::Value& body);
 
-// 409: `object` was made from another state than that which is stored. Without a resourceVersion it fits any.
+// Returns 409 if the resourceVersion of `object` is not the stored one. A missing resourceVersion is
+// accepted.
 api::ApiResult<void> check_revision(const Attempt& attempt, const json::Value& object);
 
-// 409: another writer was first.
+// Returns the 409 for a conflict with another writer.
 api::Status modified(const Attempt& attempt);
 
 // 422 with all `causes`.

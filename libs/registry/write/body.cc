@@ -9,7 +9,7 @@ api::ApiResult<json::Value> read_body(Call& call) {
   const std::optional<BodyType> type = body_type(http::find_header(request.headers, "Content-Type"));
   if (!type) return api::unsupported_media_type(std::string(kSupportedBodyTypes));
   COX_ASSIGN_OR_RETURN(const FieldValidation validation, field_validation(call));
-  // An object that is there has its status, which daemons have written into it.
+  // An existing object includes the status that daemons have written, so it gets a higher limit.
   const bool with_status = request.method == "PUT";
   return decode_object(*call.resource, request.body, *type, validation, &call.warnings,
                        with_status ? kMaxDefaultBytesWithStatus : kMaxDefaultBytes);

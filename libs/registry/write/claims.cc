@@ -30,7 +30,7 @@ api::ApiResult<void> allocate(Attempt& attempt) {
 api::ApiResult<void> take_claims(Attempt& attempt) {
   const Strategy& strategy = attempt.strategy();
   if (strategy.claims == nullptr) return {};
-  if (attempt.rules != Rules::kObject && !attempt.removes) return {};  // they stay the same
+  if (attempt.rules != Rules::kObject && !attempt.removes) return {};  // the claims do not change
   const Operation& operation = attempt.operation;
   std::vector<std::string> before;
   std::vector<std::string> after;

@@ -37,7 +37,7 @@ void add_object(store::Txn& txn, const std::string& key, store::Revision revisio
   txn.ops.insert(txn.ops.begin(), {type, key, std::move(encoded.bytes), encoded.splice_at});
 }
 
-// Objects that are there from the first moment of the new one.
+// Adds the objects that are created together with the new object.
 void add_companions(Attempt& attempt) {
   if (attempt.strategy().companions == nullptr) return;
   Call& call = attempt.call;
@@ -57,8 +57,8 @@ void add_companions(Attempt& attempt) {
   }
 }
 
-// How many bytes an object may have after a write. Users leave room for what daemons add: its status and its
-// node. These leave room for its deletion.
+// Returns how many bytes an object may have after a write. Writes of users leave room for what daemons add:
+// the status and the node. Writes of daemons leave room for the deletion.
 std::size_t largest(const Attempt& attempt) {
   constexpr std::size_t kRoomForDaemons = 64u << 10, kRoomForDeletion = 4u << 10;
   constexpr std::size_t kMost = store::StoreLimits().max_value_bytes;
@@ -150,8 +150,8 @@ Outcome plan_update(Attempt& attempt) {
   return std::optional<Written>();
 }
 
-// The store's thread has all other writes to serve. So what selectors look at is found out before the commit,
-// and documents that the answer does not need are freed.
+// The store's thread must serve all other writes. So the data for selectors is computed before the commit,
+// and documents that the response does not need are freed.
 void relieve_store_thread(Attempt& attempt) {
   attempt.old = nullptr;
   if (attempt.removes) return;
@@ -171,7 +171,8 @@ Outcome plan_commit(Attempt& attempt) {
   // An object that an earlier release accepted can still be deleted.
   if (attempt.operation.action != Action::kDelete) COX_RETURN_IF_ERROR(check_depth(attempt.txn));
   relieve_store_thread(attempt);
-  // Last, so that the two above need not look through the list. Labels are counted from the end of the text.
+  // managedFields are inserted last, so that the two calls above need not scan them. Label offsets stay
+  // valid, because they count from the end of the text.
   Op& own = attempt.txn.ops.front();
   insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
   return outcome;

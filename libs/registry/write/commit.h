@@ -7,8 +7,8 @@
 
 namespace coxswain::registry {
 
-// Completes `attempt.txn`. A value: nothing has to be committed, because it is a dry run or nothing changes.
-// The value is the outcome of the write.
+// Completes `attempt.txn`. If nothing has to be committed, because it is a dry run or nothing changes,
+// returns the outcome of the write.
 api::ApiResult<std::optional<Written>> plan_commit(Attempt& attempt);
 
 // The outcome of a write whose transaction is done.

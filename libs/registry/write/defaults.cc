@@ -38,7 +38,7 @@ void complete_new(Attempt& attempt) {
   const std::string prefix = metadata.get_string("generateName");
   if (metadata.get_string("name").empty() && !prefix.empty()) {
     if (remembered.name_suffix.empty()) remembered.name_suffix = make_name_suffix(call.core.random);
-    // Room for the suffix: names end at 63.
+    // Leaves room for the suffix within 63 characters.
     metadata.set("name", std::string(utf8_start(prefix, 58)) + remembered.name_suffix);
   }
   attempt.operation.name = metadata.get_string("name");
@@ -52,9 +52,9 @@ void complete_new(Attempt& attempt) {
 
 // --- changed objects -------------------------------------------------------------------------------
 
-// They may be left out, not changed. An object that is being deleted keeps its deletionTimestamp, whatever a
-// client sends. Every object keeps its creationTimestamp: people apply files with that of an object that they
-// have deleted since.
+// The uid and the deletionTimestamp may be omitted, but not changed. An object that is being deleted keeps
+// its deletionTimestamp, whatever a client sends. A different creationTimestamp is ignored, because users
+// apply files that were saved from an object that they have since deleted.
 void check_unchanged(const json::Value& old, const json::Value& object, Causes& causes) {
   for (const char* member : {"uid", "deletionTimestamp"}) {
     const std::string now = object.get_string_path({"metadata", member});

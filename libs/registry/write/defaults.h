@@ -5,12 +5,12 @@
 
 namespace coxswain::registry {
 
-// The defaults of the schema and of the kind; uid, timestamps and the like; and the parts that this request
-// may not change, as they are stored. Then the kind's prepare functions.
+// Sets the defaults of the schema and of the kind, and the uid, timestamps and the like. Restores the parts
+// that this request may not change. Then calls the kind's prepare functions.
 api::ApiResult<void> set_defaults(Attempt& attempt);
 
-// The same after a webhook or a policy has changed the object. The manager of the request does not own what
-// they or the server have added.
+// Repeats this step after a webhook or a policy has changed the object. The request's field manager does not
+// own the fields that webhooks, policies or the server have added.
 api::ApiResult<void> set_defaults_again(Attempt& attempt);
 
 // metadata.generation counts the changes of the specification. Call it when the object is complete.

@@ -5,8 +5,8 @@
 
 namespace coxswain::registry {
 
-// The transaction compares the key of the definition, too. So no object is created while the objects of a
-// definition are being deleted (403), and each stored object has the shape of the schema of its time.
+// Makes the transaction depend on an unchanged definition. So no object is created while the objects of a
+// definition are being deleted (403), and each object fits the schema that was current when it was stored.
 api::ApiResult<void> hold_definition(Attempt& attempt);
 
 // Whether an attempt has failed because the definition has changed. The request starts again then.

@@ -27,7 +27,7 @@ json::Value list_head(const Call& call, store::Revision revision) {
 }
 
 struct Sweep : std::enable_shared_from_this<Sweep> {
-  // `key_bytes`: what the keys take meanwhile.
+  // `key_bytes` is the memory that the keys take during the deletion.
   Sweep(CallPtr c, const DeleteOptions& o, store::Revision revision, std::vector<std::string> keys,
         std::size_t key_bytes)
       : call(std::move(c)),
@@ -83,7 +83,8 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
     });
   }
 
-  // False: it has answered. Deleted objects stay deleted, and the client repeats the request for the rest.
+  // Returns false if it has sent the response. Deleted objects stay deleted, and the client repeats the
+  // request for the rest.
   bool take_result() {
     ++next;
     if (!result.ok()) {

@@ -10,11 +10,11 @@ namespace coxswain::registry {
 // A deletion of the object that the request names. It is answered as Write::done says.
 Write deletion_of(const CallPtr& call, const DeleteOptions& options);
 
-// Whether a change marks the object for deletion, or takes one of its last finalizers off one that is marked.
+// Whether a change marks the object for deletion, or removes one of the last finalizers of a marked object.
 // This happens only a few times for each object.
 bool advances_deletion(const json::Value& before, const json::Value& now);
 
-// If the object goes with this write, and its kind has a successor for it, that one takes its place.
+// If this write removes the object, and its kind has a successor for it, stores the successor instead.
 api::ApiResult<void> put_successor(Attempt& attempt);
 
 // Whether nothing blocks the removal of a terminating object any more.

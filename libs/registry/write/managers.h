@@ -15,14 +15,15 @@ api::apply::KindSchema schema_for_apply(const Call& call);
 // The list that the object has after the write, as JSON text.
 std::string_view managed_fields(const Attempt& attempt);
 
-// Takes the list out of the object that a client has sent. It replaces the stored one, unless it is malformed
-// or the request is for a subresource. 422: the request names its manager wrongly.
+// Takes managedFields out of the client's object. The list replaces the stored one, unless it is malformed or
+// the request is for a subresource. Returns 422 if the request's fieldManager is invalid.
 api::ApiResult<void> take_managed_fields(Attempt& attempt);
 
 // The manager of the request owns what `operation.object` changes. After an apply this does nothing.
 void record_manager(Attempt& attempt);
 
-// Makes `operation.object` of `old` and a checked configuration. 409: a conflict with other managers.
+// Merges a validated configuration with `old` into `operation.object`. Returns 409 for a conflict with other
+// managers.
 api::ApiResult<void> apply_as_manager(Attempt& attempt, const json::Value& configuration);
 
 // 422: fieldManager or force do not fit a patch of this type.

@@ -24,7 +24,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
     if (entry.error().code == ErrorCode::kNotFound) return api::not_found({"", "namespaces"}, operation.ns);
     return status_of_store_error(entry.error());
   }
-  // A cheap look before the parse: only a namespace that is going away has the member.
+  // A cheap check before parsing: only a terminating namespace has a deletionTimestamp.
   bool going = false;
   if ((*entry)->value.find("\"deletionTimestamp\"") != std::string::npos) {
     COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer ns, attempt.call.core.parsed_objects.get(**entry));

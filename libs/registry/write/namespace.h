@@ -9,8 +9,9 @@ namespace coxswain::registry {
 // that no object gets into a namespace that is emptied at the same moment.
 api::ApiResult<void> enter_namespace(Attempt& attempt);
 
-// For the commit of a Namespace that is new, and of one that is being deleted. They do nothing for other
-// kinds. They write and delete the key that creations compare. The Namespace itself may change all the time.
+// These run at the commit of a Namespace that is new or being deleted, and do nothing for other kinds. They
+// write or delete the key that creations compare. It is a separate key, because the Namespace itself may
+// change all the time.
 void open_namespace(Attempt& attempt);
 void close_namespace(Attempt& attempt);
 

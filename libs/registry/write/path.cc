@@ -64,7 +64,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     commit(attempt);
   }
 
-  // False: other writes come first. They change what this one has read, so its steps run again after them.
+  // Returns false if this write must wait for other writes. They change what it has read, so its steps run
+  // again after them.
   bool take_turn(const std::string& ns) {
     WriteTurns::Turn free = call->core.turns.take(ns, [self = shared_from_this()](WriteTurns::Turn next) {
       self->turn = std::move(next);
@@ -124,7 +125,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     if (!result.ok()) return write.done(status_of_store_error(result.error()));
     if (result->succeeded) turn.reset();
     if (result->succeeded) return answer(attempt, committed(*attempt, *result));
-    // An apply that wanted to create the object changes the one that another writer has created meanwhile.
+    // If another writer has created the object meanwhile, an apply updates the object instead of creating it.
     if (attempt->operation.action == Action::kCreate && result->failed_compare == 0 &&
         !attempt->managers.applied) {
       if (remembered.name_suffix.empty())

@@ -9,8 +9,8 @@
 namespace coxswain::registry {
 namespace {
 
-// A deletion or a change of a status does not fail because other writes change the quota all the time. After
-// so many attempts, it leaves the quota alone, whose numbers are too high until the controller counts again.
+// A deletion or a status update must not fail because other writes keep changing the quota. After this many
+// attempts it skips the quota, whose usage then stays too high until the controller recounts.
 constexpr int kMostLenientAttempts = 16;
 
 bool may_change_use(const Attempt& attempt, const api::QuotaKind& kind) {

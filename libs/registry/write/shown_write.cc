@@ -107,7 +107,8 @@ void ShownWrite::show_object() {
 }
 
 api::ApiResult<void> ShownWrite::take_changes() {
-  // Such a write has checked the little that it changes. No rules would check anything else.
+  // A write with Rules::kOwn has validated only its own changes. Nothing would validate the changes of a
+  // plugin.
   if (attempt_.rules == Rules::kOwn) return {};
   if (!is_presented(attempt_.call)) {
     COX_RETURN_IF_ERROR(replace_object(attempt_, request_.changed));

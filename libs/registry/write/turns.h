@@ -1,6 +1,6 @@
-// Turns for writes that also change a shared object, such as a ResourceQuota. Only one of them can commit at
-// a time. Without turns, all others of this api-server would fail each time, and repeat all of their
-// steps. Thread-safe.
+// Serializes writes that also change a shared object, such as a ResourceQuota. Only one such write can commit
+// at a time. Without turns, the other writes of this api-server would conflict each time, and repeat all of
+// their steps. Thread-safe.
 #pragma once
 
 #include <deque>
@@ -17,15 +17,15 @@ class WriteTurns {
   using Turn = std::shared_ptr<const void>;  // ends with its last copy
   using Go = std::function<void(Turn)>;
 
-  // The turn for `key`, if it is free. Null: others have it, and `go` gets it after them. `go` runs on the
-  // thread that ends the turn before, and must not take long.
+  // Returns the turn for `key` if it is free. Otherwise returns null, and `go` gets the turn later. `go` runs
+  // on the thread that ends the previous turn, and must not take long.
   Turn take(const std::string& key, Go go);
 
  private:
   struct Line {
     std::deque<Go> waiting;
     bool handing_over = false;
-    bool ended = false;  // meanwhile
+    bool ended = false;  // the turn has ended during the handover
   };
   Turn make(const std::string& key);
   void end(const std::string& key);

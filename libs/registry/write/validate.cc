@@ -50,8 +50,8 @@ bool same_without(std::string_view name, const json::Value& a, const json::Value
          });
 }
 
-// Whether the write only takes finalizers off an object that is being deleted. The rules do not apply then:
-// some refuse an object that is stored already, and it could never go.
+// Whether the write only removes finalizers from an object that is being deleted. Validation is skipped then,
+// because some rules refuse an object that is already stored, which could then never be removed.
 bool only_frees(const Attempt& attempt) {
   const json::Value& old = attempt.old;
   const json::Value& object = attempt.operation.object;

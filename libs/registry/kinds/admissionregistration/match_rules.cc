@@ -23,7 +23,7 @@ void validate_rule_resources(const json::Value& rule, const std::string& path, F
   if (list.empty()) return errors.required(path);
   const std::vector<std::string> resources = json::strings_in(list);
   TextSet with_all_subresources, of_all_resources;
-  bool last_is_named = false;  // of those without a subresource; Kubernetes looks at no other
+  bool last_is_named = false;  // of the entries without a subresource; Kubernetes checks only the last
   for (std::size_t i = 0; i < resources.size(); ++i) {
     const std::string& text = resources[i];
     const std::size_t slash = text.find('/');

@@ -13,7 +13,7 @@ namespace coxswain::registry {
 void default_policy(json::Value& policy);
 void default_policy_binding(json::Value& binding);
 
-// An empty object when there is none.
+// Returns the spec, or an empty object if there is none.
 const json::Value& spec_of_policy(const json::Value& object);
 
 // Validates the fields that both kinds of policy have. Returns the expressions, for the rules of that kind.

@@ -50,7 +50,7 @@ void check_deprecation(const json::Value& version, const std::string& path, Fiel
                      std::to_string(control - text.begin()));
 }
 
-// False: it is none.
+// Returns false if `text` is not a JSON path.
 bool check_json_path(const std::string& text, const std::string& path, FieldErrors& errors) {
   if (text.empty())
     errors.required(path);

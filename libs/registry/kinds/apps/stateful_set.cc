@@ -119,7 +119,7 @@ void validate_spec(const json::Value& spec, bool is_new, FieldErrors& errors) {
   validate_policies(spec, errors);
   std::size_t index = 0;
   for (const json::Value& claim : list_at(spec, "volumeClaimTemplates")) {
-    if (!is_new) break;  // they cannot change
+    if (!is_new) break;  // the templates are immutable
     validate_claim_spec(spec_of(claim), indexed("spec.volumeClaimTemplates", index++) + ".spec", errors);
   }
   errors.non_negative("spec.replicas", spec.get_int("replicas"));

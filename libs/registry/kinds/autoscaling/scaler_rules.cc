@@ -14,7 +14,7 @@ constexpr std::int64_t kMostWindowSeconds = 3600;
 // --- references ------------------------------------------------------------------------------------
 
 struct References {
-  bool any_version = false;  // of an object that has it already
+  bool any_version = false;  // the stored object already has this reference
   bool core_group = false;   // kinds of the core group are allowed
 };
 

@@ -6,8 +6,8 @@
 
 namespace coxswain::registry {
 
-// `scaler` has the form of autoscaling/v2. Of `old`, only the scaleTargetRef matters, which all versions
-// have. Null: it is new.
+// `scaler` has the form of autoscaling/v2. `old` is null for a new object. Only its scaleTargetRef is read,
+// which all versions have.
 void validate_scaler(const json::Value* old, const json::Value& scaler, FieldErrors& errors);
 void validate_scaler_status(const Context&, const json::Value& old, const json::Value& object, Causes& out);
 

@@ -52,7 +52,7 @@ void add_label(json::Value& labels, const char* key, const std::string& value) {
   if (labels.is_object() && labels.find(key) == nullptr) labels.set(key, value);
 }
 
-// The uid is unique, so no other pods have these labels. A user who has set others is told so by the rules.
+// The uid is unique, so no other pods have these labels. Validation rejects other values that a user has set.
 void make_selector(json::Value& object) {
   const std::string name = object.get_string_path({"metadata", "name"});
   const std::string uid = object.get_string_path({"metadata", "uid"});

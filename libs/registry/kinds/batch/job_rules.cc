@@ -10,7 +10,7 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::int64_t kMostCompletions = 100'000;  // above it, there are limits for the others
+constexpr std::int64_t kMostCompletions = 100'000;  // above this, the limits k...ForMany apply
 constexpr std::int64_t kMostParallel = 100'000;
 constexpr std::int64_t kMostParallelForMany = 10'000;
 constexpr std::int64_t kMostFailed = 100'000;

@@ -8,9 +8,9 @@ namespace coxswain::registry {
 
 // `job`: has the member `spec`.
 void default_job_pods(json::Value& job);
-// `path`: where `spec` is. All but its selector.
+// Validates all of `spec` except its selector. `path` is the field path of `spec`.
 void validate_job_spec(const json::Value& spec, const std::string& path, FieldErrors& errors);
-// `old` null: it is new.
+// `old` is null for a new object.
 void warn_of_job_spec(const Context& context, const json::Value* old, const json::Value& spec,
                       const std::string& path);
 

@@ -13,7 +13,7 @@ void prepare_request_change(const Context& context, RequestPart part, const json
                             json::Value& object);
 void validate_request_change(RequestPart part, const json::Value& old, const json::Value& object,
                              FieldErrors& errors);
-// `old` null: it is new.
+// `old` is null for a new object.
 void validate_request(const json::Value* old, const json::Value& object, FieldErrors& errors);
 
 }  // namespace coxswain::registry

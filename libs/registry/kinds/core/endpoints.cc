@@ -68,7 +68,7 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
     if (ports.empty()) {  // a headless Service
       for (const json::Value& address : addresses) items.add(address.get_string("ip"));
     }
-    // Every port with every address: their product is counted, not made.
+    // Each combination of a port and an address is an item. Items that are not shown are only counted.
     for (const json::Value& port : ports) {
       std::size_t shown = 0;
       for (; shown < addresses.size() && !items.full(); ++shown)

@@ -9,7 +9,8 @@
 namespace coxswain::registry {
 namespace {
 
-// The most resources in one list. Defaults copy a list twice, so a longer one is refused without them.
+// The most resources in one list. Defaulting copies a list twice, so a longer list gets no defaults, and is
+// refused.
 constexpr std::size_t kMostResources = 10'000;
 
 std::size_t count_resources(const json::Value& item, const char* member) {

@@ -26,8 +26,8 @@ void prepare_update(const Context&, const json::Value& old, json::Value& object)
   if (const json::Value* spec = old.find("spec")) object.set("spec", *spec);
 }
 
-// Pods need it, and the controller that keeps it may be a moment late: `kubectl run` right after `kubectl
-// create namespace` works.
+// Creates the ServiceAccount "default" with the namespace, because pods need it and its controller may be
+// late. So `kubectl run` works right after `kubectl create namespace`.
 std::vector<json::Value> companions(const json::Value& object) {
   json::Value account = json::Value::object({{"kind", "ServiceAccount"}, {"apiVersion", "v1"}});
   account["metadata"].set("name", "default");

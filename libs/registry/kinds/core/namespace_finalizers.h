@@ -6,8 +6,8 @@
 
 namespace coxswain::registry {
 
-// spec.finalizers of a Namespace; `per_element`: the finalize subresource names the element, creation the
-// list.
+// Validates spec.finalizers of a Namespace. With `per_element`, errors name the element (as for the finalize
+// subresource) instead of the list (as for a creation).
 void validate_namespace_finalizers(const json::Value& object, bool per_element, FieldErrors& errors);
 
 }  // namespace coxswain::registry

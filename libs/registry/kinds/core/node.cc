@@ -66,8 +66,8 @@ void selectable_fields(const json::Value& object, FieldValues& out) {
                    spec != nullptr && spec->get_bool("unschedulable") ? "true" : "false");
 }
 
-// podCIDR and the first of podCIDRs are one thing, by two names. If they differ, podCIDR counts, as in
-// Kubernetes. Only podCIDRs is validated, so they must never differ afterwards.
+// podCIDR and podCIDRs[0] are two names for one value. If they differ, podCIDR wins, as in Kubernetes. Only
+// podCIDRs is validated, so they must never differ afterwards.
 void default_object(json::Value& object) {
   json::Value* spec = object.find("spec");
   if (spec == nullptr || !spec->is_object()) return;
@@ -81,7 +81,7 @@ void default_object(json::Value& object) {
     spec->set("podCIDRs", json::Value::array({cidr}));
 }
 
-// The path is metadata's, as upstream has it.
+// Errors have a field path under metadata, as in Kubernetes.
 void validate_taints(const json::Value& node, FieldErrors& errors) {
   const json::Value* spec = object_at(node, "spec");
   if (spec == nullptr) return;
@@ -118,8 +118,8 @@ const json::Array& addresses_of(const json::Value& node) {
   return list_at_path(node, {"status", "addresses"});
 }
 
-// Others look for the kubelet at these addresses, with rights of their own. Addresses that were stored before
-// this rule may stay; `old` null: a new Node.
+// Other components connect to the kubelet at these addresses, with their own privileges. Addresses that were
+// stored before this rule may stay. `old` is null for a new Node.
 void validate_addresses(const json::Value* old, const json::Value& node, FieldErrors& errors) {
   std::set<std::string> known;
   if (old != nullptr) {

@@ -58,7 +58,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
 
 // --- updates ---------------------------------------------------------------------------------------
 
-// The spec without what may change once the claim has a volume, or before.
+// Returns the spec without the fields that may change in the claim's current state.
 json::Value fixed_part(const json::Value& object, const json::Value& old) {
   json::Value spec = spec_of(object);
   const json::Value& before = spec_of(old);

@@ -88,7 +88,7 @@ void validate_create(const Context& context, const json::Value& object, Causes& 
                    "must set spec.nodeName if mirror pod annotation is set");
 }
 
-// Kubelets do not run mirror pods, so a pod is one for its whole life, or never.
+// Kubelets do not run mirror pods, so a pod can neither become a mirror pod nor stop being one.
 void validate_mirror_update(const json::Value& old, const json::Value& object, FieldErrors& errors) {
   const json::Value *was_mirror = api::mirror_annotation(old), *mirror = api::mirror_annotation(object);
   if (was_mirror == nullptr && mirror != nullptr)

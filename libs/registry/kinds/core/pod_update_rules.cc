@@ -89,8 +89,8 @@ json::Value frozen(const json::Value& source, bool gated) {
   return spec;
 }
 
-// Are the containers the same but for their images? Their number is. Not compared by copies: they are most of
-// a pod.
+// Whether the containers are the same except for their images. Both lists have the same length. They are
+// compared in place, because containers are most of a pod and costly to copy.
 bool same_containers(const json::Value& before, const json::Value& now, const char* list) {
   const auto same = [](const json::Value& a, const json::Value& b) {
     if (!a.is_object() || !b.is_object()) return a == b;
@@ -121,7 +121,7 @@ bool contains_all(const json::Array& now, const json::Array& before) {
                      [&](const json::Value& requirement) { return kept.count(identity(requirement)) != 0; });
 }
 
-// A pod that waits behind a gate may be narrowed, never widened.
+// While a pod has scheduling gates, its choice of nodes may be narrowed, but never widened.
 void validate_gated(const json::Value& before, const json::Value& now, FieldErrors& errors) {
   if (const json::Value* old = object_at(before, "nodeSelector")) {
     const json::Value& selector = part_of(now, "nodeSelector");
@@ -174,7 +174,7 @@ std::string state_of(const json::Value& status) {
   return {};
 }
 
-// A container that has ended for good stays ended.
+// A container that has terminated and will not be restarted must stay terminated.
 void validate_states(const json::Value& old, const json::Value& pod, const char* list, FieldErrors& errors) {
   const bool ephemeral = std::string_view(list) == "ephemeralContainerStatuses";
   const std::string policy = ephemeral ? "Never" : old.get_string_path({"spec", "restartPolicy"});

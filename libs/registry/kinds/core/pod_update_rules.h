@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 
 void validate_pod_update(const json::Value& old_spec, const json::Value& spec, FieldErrors& errors);
-// Through the subresource ephemeralcontainers: some are added, and the others stay the same.
+// Validates an update through the subresource ephemeralcontainers, which may only add containers.
 void validate_ephemeral_containers_update(const json::Value& old_spec, const json::Value& spec,
                                           FieldErrors& errors);
 void validate_pod_status(const json::Value& old, const json::Value& pod, FieldErrors& errors);

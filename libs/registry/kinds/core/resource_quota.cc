@@ -39,7 +39,7 @@ bool fits(std::string_view scope, const std::string& resource) {
   return false;
 }
 
-// `shown`: what the message has as value.
+// `shown` is the value that error messages quote.
 void validate_scopes(const std::set<std::string>& scopes, const json::Value& spec, const std::string& path,
                      const json::Value& shown, FieldErrors& errors) {
   for (const std::string& scope : scopes) {

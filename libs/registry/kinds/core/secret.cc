@@ -20,7 +20,7 @@ void require_key(const json::Value* data, const char* key, FieldErrors& errors) 
 void require_json(const json::Value* data, const char* key, FieldErrors& errors) {
   if (!has_key(data, key)) return errors.required(keyed("data", key));
   const std::optional<std::string> text = base64_decode(data->get_string(key));
-  if (!text) return;  // said already
+  if (!text) return;  // already reported
   const Result<json::Value> parsed = json::parse(*text);
   if (!parsed.ok())
     errors.invalid(keyed("data", key), kHidden, parsed.error().message);

@@ -66,8 +66,8 @@ void drop_if_same(json::Value& spec, const json::Value& before, const char* key)
   if (was != nullptr && is != nullptr && *was == *is) spec.erase(key);
 }
 
-// Fields that only the old type needs go with that type if they are unchanged. Changed ones stay, and the
-// validation refuses them.
+// Drops the fields that only the old type needs, if they are unchanged. Changed fields stay, and validation
+// refuses them.
 void prepare_update(const Context&, const json::Value& old, json::Value& object) {
   json::Value* spec = object.find("spec");
   const json::Value* before = old.find("spec");
@@ -82,7 +82,8 @@ void prepare_update(const Context&, const json::Value& old, json::Value& object)
   object["status"].set("loadBalancer", json::Value::object());
 }
 
-// The addresses that `old` does not have; `old` null: all. So what was stored before a rule existed may stay.
+// Returns the addresses that `old` does not have, or all if `old` is null. So addresses that were stored
+// before a rule existed may stay.
 std::vector<ChosenAddress> new_addresses(const json::Value* old, const json::Value& object) {
   std::vector<ChosenAddress> out = chosen_addresses(object);
   if (old == nullptr || out.empty()) return out;

@@ -25,7 +25,7 @@ void validate_type(const json::Value& spec, FieldErrors& errors) {
   for (const char* member : {"clusterIPs", "ipFamilies", "ipFamilyPolicy"}) {
     if (spec.find(member) != nullptr) errors.forbidden(std::string("spec.") + member, kNotForExternal);
   }
-  // The first of the clusterIPs, by its earlier name.
+  // clusterIP is the older name of clusterIPs[0].
   if (spec.find("clusterIPs") == nullptr && !spec.get_string("clusterIP").empty())
     errors.forbidden("spec.clusterIPs", kNotForExternal);
   std::string name = spec.get_string("externalName");

@@ -20,7 +20,8 @@ bool has_star(const json::Array& list) {
   return std::find(list.begin(), list.end(), json::Value("*")) != list.end();
 }
 
-// A list in which "*" must stand alone. `others`: what it must not stand with. True: there is one.
+// Validates that "*" is alone in its list. `others` names the other entries in the message. Returns whether
+// the list has "*".
 bool validate_star(const json::Value& rule, const char* member, const char* others, const std::string& path,
                    FieldErrors& errors) {
   const json::Array& list = list_at(rule, member);

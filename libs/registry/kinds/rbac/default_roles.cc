@@ -137,7 +137,8 @@ constexpr Line kLines[] = {
      "storageclasses,csinodes,csidrivers,csistoragecapacities,volumeattachments"},
     {"system:kube-scheduler", kRead, "resource.k8s.io", "deviceclasses,resourceclaims,resourceslices"},
 
-    // It works for all of its controllers, which delete and change objects of every kind.
+    // The controller-manager has one role for all of its controllers, which delete and change objects of
+    // every kind.
     {"system:kube-controller-manager", kReadWrite, "*", "*"},
     {"system:kube-controller-manager", "escalate,bind", "rbac.authorization.k8s.io", "clusterroles,roles"},
     {"system:kube-controller-manager", "sign", "certificates.k8s.io", "signers"},

@@ -6,7 +6,7 @@
 
 namespace coxswain::registry {
 
-// The member `rules`. `namespaced`: of a Role, which has nothing to say about URLs.
+// Validates the member `rules`. `namespaced` is true for a Role, whose rules cannot have nonResourceURLs.
 void validate_policy_rules(const json::Value& role, bool namespaced, FieldErrors& errors);
 
 void default_binding(json::Value& binding);

@@ -10,7 +10,7 @@ namespace coxswain::registry {
 class RequestNames {
  public:
   explicit RequestNames(const json::Value& claim_spec);
-  // A text that should name one.
+  // Validates that `name` refers to one of the requests.
   void validate(const std::string& name, const std::string& path, FieldErrors& errors) const;
   // The member `requests` of a constraint or a configuration.
   void validate_list(const json::Value& object, const std::string& path, FieldErrors& errors) const;

@@ -10,10 +10,10 @@ namespace coxswain::registry {
 
 inline constexpr std::size_t kMostDeviceParts = 32;  // requests, selectors, constraints, configurations
 
-// A member that is a list; an empty one, and a cause, when it has more than `most` elements.
+// Returns the list `key`. If it has more than `most` elements, adds a cause and returns an empty list.
 const json::Array& bounded_list(const json::Value& object, const char* key, std::size_t most,
                                 const std::string& path, FieldErrors& errors);
-// All elements of a list have different values of the member `key`; "": all elements differ.
+// Validates that the elements of a list differ in the member `key`, or as a whole if `key` is "".
 void validate_unique(const json::Array& list, const char* key, const std::string& path, FieldErrors& errors);
 
 void validate_device_label(const json::Value& object, const char* key, const std::string& path,

@@ -45,7 +45,7 @@ bool is_version(const std::string& text) {
   };
   if (numbers.size() != 3 || !all_fit(numbers, false, "")) return false;
   if (dash != std::string::npos && !all_fit(split(core.substr(dash + 1), '.'), true, "")) return false;
-  // Zeros may begin the numbers of a build: as a part of a word, they do no harm.
+  // Numbers in the build part may have leading zeros, so they are checked as parts of a word.
   return plus == std::string::npos || all_fit(split(text.substr(plus + 1), '.'), true, "x");
 }
 
@@ -112,7 +112,7 @@ void validate_taint(const json::Value& taint, const std::string& path, FieldErro
 
 // --- nodes -----------------------------------------------------------------------------------------
 
-// Which of the members that choose nodes are set: "`nodeName`".
+// Returns the names of the node-selecting members that are set, such as "`nodeName`".
 std::vector<std::string> validate_nodes(const json::Value& object, const char* no_name,
                                         const std::string& path, FieldErrors& errors) {
   std::vector<std::string> set;

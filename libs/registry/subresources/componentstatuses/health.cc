@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kMostLeaseBytes = 16 << 10;  // a Lease is parsed on an I/O thread
 
-// Empty: the daemon is healthy.
+// Returns an empty string if the daemon is healthy.
 std::string problem_of_daemon(const Call& call, const std::string& daemon) {
   const std::string name = "kube-" + daemon, about = "the Lease kube-system/" + name;
   const CatalogueEntry* leases = call.catalogue->find("coordination.k8s.io", "v1", "leases");

@@ -45,9 +45,9 @@ api::ApiResult<json::Value> read_binding(Attempt& attempt) {
   const std::string node = binding.get_string_path({"target", "name"});
   if (node.empty())
     errors.required("target.name");
-  else  // The pod could not be changed any more, and no controller could ask for its node.
+  else  // With an invalid name, the pod could not be updated, and no controller could get its node.
     errors.invalid_each("target.name", node, api::check_dns1123_subdomain(node));
-  // The pod would get it, and its kubelet would delete it.
+  // The pod would get the mirror annotation, and its kubelet would delete the pod.
   if (api::mirror_annotation(binding) != nullptr)
     errors.forbidden(api::kMirrorAnnotationField, "may not add mirror pod annotation");
   if (!causes.empty()) return api::invalid({"", "Binding"}, pod, std::move(causes));

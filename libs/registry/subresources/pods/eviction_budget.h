@@ -8,8 +8,8 @@
 
 namespace coxswain::registry {
 
-// `changed`: the budget of the pod, with one disruption less; null: no budget changes. The error says why the
-// pod must stay for now.
+// Returns the pod's budget with one allowed disruption less, or null if no budget changes. An error says why
+// the pod cannot be evicted now.
 api::ApiResult<json::Value> ask_budgets(const ObjectList& budgets, const json::Value& pod,
                                         std::int64_t now_unix_ms);
 

@@ -82,7 +82,7 @@ void pump_log(const std::shared_ptr<LogStream>& stream) {
       },
       stream->token());
   if (begun) {
-    // Without its end, the client sees that the log breaks off.
+    // After an error the stream is not ended, so the client sees that the log is truncated.
     if (response.ok()) end_stream(call);
     return;
   }

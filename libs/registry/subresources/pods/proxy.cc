@@ -5,7 +5,7 @@
 namespace coxswain::registry {
 namespace {
 
-// "": no container names a port.
+// Returns "" if no container names a port.
 std::string first_port(const json::Value& pod) {
   for (const json::Value& container : json::list_at_path(pod, {"spec", "containers"})) {
     const json::Array& ports = json::list_at(container, "ports");
