@@ -16,7 +16,7 @@ using api::service_of;
 
 namespace {
 
-// None when they cannot be read.
+// Returns an empty list if the addresses cannot be read.
 std::vector<InterfaceAddress> own_ipv4_addresses() {
   Result<std::vector<InterfaceAddress>> all = own_addresses();
   if (!all.ok()) return {};
@@ -68,11 +68,11 @@ void from_json(const json::Value& value, NodeView& node) {
 }
 
 std::optional<std::vector<Range>> client_networks(const std::vector<std::string>& networks) {
-  // No packet from another machine has such an address.
+  // "none" becomes the loopback range, which matches no packet from another machine.
   if (networks == std::vector<std::string>{"none"}) return std::vector{Range::parse("127.0.0.0/8")};
   std::vector<Range> out;
   for (const std::string& network : networks) {
-    if (network == "0.0.0.0/0") {  // a Range cannot say this
+    if (network == "0.0.0.0/0") {  // a single Range cannot express this network
       for (const char* half : {"0.0.0.0/1", "128.0.0.0/1"}) out.push_back(Range::parse(half));
     } else {
       out.push_back(Range::parse(network));

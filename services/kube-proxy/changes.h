@@ -31,10 +31,10 @@ struct NodeView;
 // Thread-safe.
 class ClusterChanges {
  public:
-  // Adds its informers to the set. `options` must outlive it.
+  // Adds its informers to `informers`. `options` must outlive this object.
   ClusterChanges(const ClusterOptions& options, client::InformerSet& informers);
 
-  // `notify` is called after each change, on an informer's thread. Call it before the informers start.
+  // `notify` is called after each change, on an informer's thread. Call watch() before the informers start.
   void watch(const std::function<void()>& notify);
   std::vector<ServiceInput> take();  // the Services that have changed since the last call
   Surroundings surroundings() const;

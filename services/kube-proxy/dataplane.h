@@ -20,7 +20,7 @@ struct Client {
   std::uint16_t endpoint_port = 0;
 };
 
-// Calls a function for each element of a map. An error can come after some of them.
+// Calls a function for each element of a map. An error can come after some elements were visited.
 using ReadElements =
     std::function<Result<void>(const std::function<void(const netfilter::Table::Element&)>&)>;
 // Returns the clients in a map of client_maps() that are not `stale`, as commands that add them to a new map
@@ -33,8 +33,8 @@ class Dataplane {
   virtual ~Dataplane() = default;
   // Applies all commands atomically.
   virtual Result<void, netfilter::Failure> commit(const netfilter::Transaction& commands) = 0;
-  // False when the table does not hold what was committed: another program flushed or deleted something.
-  // Cheap.
+  // Returns false if another program has flushed or deleted a part of the committed table. The check is
+  // cheap.
   virtual Result<bool> intact() = 0;
   // Makes the kernel forget the UDP flows for which `stale` holds (TCP connections end by themselves).
   virtual Result<void> forget_udp(const std::function<bool(const netfilter::Flow&)>& stale) = 0;
@@ -47,6 +47,6 @@ class Dataplane {
 };
 
 Result<std::unique_ptr<Dataplane>> make_nft_dataplane();
-Result<void> remove_table();  // also when it is not there
+Result<void> remove_table();  // succeeds if the table does not exist
 
 }  // namespace coxswain::proxy

@@ -136,8 +136,8 @@ std::size_t FakeKernel::size() const {
   return out;
 }
 
-// One packet on its way. A register holds every value that it may have; all but the results of
-// NumberGenerator have one.
+// The path of one packet through the rules. A register holds the set of its possible values; only the results
+// of NumberGenerator have more than one.
 struct FakeKernel::Walk {
   enum Step { kNext, kNoMatch, kLeavesChain, kDecided };
   using Values = std::set<std::string>;
@@ -150,7 +150,7 @@ struct FakeKernel::Walk {
   Values priority{};
   bool always = true;  // the rule matches whatever the random numbers are
 
-  // True when the packet's way is decided.
+  // Returns true if the chain has decided what happens to the packet.
   bool follow(const std::string& chain) {
     for (const Rule& rule : kernel.chains_.at(chain)) {
       r.clear();

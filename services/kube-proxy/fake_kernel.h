@@ -1,6 +1,6 @@
 // A model of nftables for tests: takes transactions as the kernel does, with the same refusals, and says
-// where a packet would go. Every random choice is followed, so one look shows all endpoints that a client may
-// get.
+// where a packet would go. Every random choice is followed, so one call of route() shows all endpoints that a
+// client may get.
 #pragma once
 
 #include <map>
@@ -42,14 +42,14 @@ class FakeKernel final : public Dataplane {
                                                 const std::function<bool(const Client&)>&) override;
 
   Outcome route(const Packet& packet) const;
-  // Masqueraded behind the translation, because a pod reached itself.
+  // Whether a pod that reaches itself through a Service is masqueraded after the translation.
   bool reaches_itself(Address pod) const;
   std::size_t size() const;  // chains, rules and elements
   std::size_t sets() const { return sets_.size(); }
   std::size_t size_of(const std::string& set) const { return sets_.at(set).rows.size(); }
 
   std::set<Address> own_addresses;                     // of the node
-  std::vector<netfilter::Transaction> transactions;    // that were taken
+  std::vector<netfilter::Transaction> transactions;    // those that were accepted
   std::string poison;                                  // commands with this text are refused
   bool flushed = false;                                // another program removed the table
   std::vector<netfilter::Flow> flows;                  // what conntrack knows

@@ -16,7 +16,7 @@
 
 namespace coxswain::proxy {
 
-// One thread serves all ports. It starts with the first one.
+// One thread serves all ports. It starts when the first port is opened.
 class HealthPorts {
  public:
   // Opens and closes ports. A port that another program uses is tried again by the next call. `in_place`: the

@@ -14,7 +14,7 @@ using netfilter::Failure;
 using netfilter::Table;
 using netfilter::Transaction;
 
-constexpr std::uint64_t kLeastMs = 1'000;  // the kernel would keep an element without time for ever
+constexpr std::uint64_t kLeastMs = 1'000;  // the kernel would keep an element without a timeout for ever
 constexpr int kReadAttempts = 3;           // another program may change nftables during each of them
 
 // The key has four registers: address, protocol, port, endpoint's port.

@@ -49,7 +49,8 @@ struct Group {
   Members ready, draining;  // draining: they terminate and still serve
 };
 
-// Chains are named after Services. The api-server allows no other names; this does not rely on it.
+// Chains are named after Services. The api-server validates their names, but kube-proxy does not rely on
+// that.
 bool may_name_a_chain(const std::string& name) {
   return name.size() <= 200 &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-./") == std::string::npos &&
@@ -111,7 +112,7 @@ class Planner {
   }
 
  private:
-  // All pods need the Service of the api-servers, so a label does not take it away.
+  // All pods need the Service `kubernetes`, so kube-proxy routes it whatever labels it has.
   bool belongs_to_another_proxy() const {
     const auto& labels = service_.metadata.labels;
     return out_.name != "default/kubernetes" &&
@@ -157,7 +158,7 @@ class Planner {
     return std::nullopt;
   }
 
-  // Reports it when a program of this machine listens at this address and port.
+  // Returns true, and reports the conflict, if a program of this machine listens at this address and port.
   bool is_of_a_program(const char* field, Address ip, const PortPlan& port) {
     if (!surroundings_.own.contains(ip) ||
         !netfilter::is_listening(surroundings_.listeners, {ip, port.protocol, port.port}))
@@ -223,7 +224,7 @@ class Planner {
     }
   }
 
-  // A network that cannot be used allows no client, so a list of such networks allows none at all.
+  // An invalid source range allows no client, so a list of only invalid ranges blocks all clients.
   void add_sources() {
     std::vector<std::string> texts = service_.spec.loadBalancerSourceRanges;
     const auto& annotations = service_.metadata.annotations;
@@ -316,7 +317,7 @@ class Planner {
     if (node.empty() || node == surroundings_.node_name) out_.neighbours.push_back(*address);
   }
 
-  // The first address of such a network is the machine's own. An api-server may run in a container. The
+  // The first address of a Docker network is the machine's own. An api-server may run in a container. The
   // addresses of other nodes are no exception, because a node can claim any address.
   bool is_foreign_container(Address address) const {
     const auto& networks = surroundings_.containers;
@@ -346,8 +347,8 @@ class Planner {
     PortPlan plan{.protocol = *protocol, .port = *number};
     if (port.nodePort != 0) plan.node_port = node_port(port.nodePort, *protocol);
     if (const auto found = by_port_.find({port.name, *protocol}); found != by_port_.end()) {
-      // KEP-1669: with a Local policy the choice between ready and draining is made among the node's own, so
-      // that a node drains what a load balancer still sends.
+      // KEP-1669: with a Local policy the choice between ready and draining is made among the node's own
+      // endpoints, so that a node drains what a load balancer still sends.
       plan.anywhere = choose(found->second, &Group::Members::anywhere);
       plan.here = choose(found->second, &Group::Members::here);
     }

@@ -54,11 +54,11 @@ struct Surroundings {
   std::set<std::pair<Address, std::uint16_t>> machines;
   std::set<std::uint16_t> reserved_ports = kDaemonPorts;
   std::set<Address> nodes;  // the addresses of all nodes
-  // Networks outside of the cluster whose machines may connect to pods and ClusterIPs without a node port.
-  // None: all machines that have a route there, as in most Kubernetes clusters.
+  // Networks outside of the cluster whose machines may connect to pods and ClusterIPs without a node port. If
+  // the list is empty, any machine with a route may connect, as in most Kubernetes clusters.
   std::vector<Range> clients{};
-  // Docker's other networks on this machine. Their containers may connect to pods, too. No Service leads to
-  // them, because Docker would take it for a published port.
+  // Docker's other networks on this machine. Their containers may connect to pods, too. No Service routes to
+  // them, because Docker would treat that traffic as traffic to a published port.
   std::vector<DockerNetwork> containers{};
   std::set<Address> own{};                    // the addresses of this machine's network cards
   std::set<netfilter::Listener> listeners{};  // no Service takes the clients of these programs
@@ -68,8 +68,9 @@ struct Surroundings {
 // "docker0", or "br-" with the first characters of the network's id.
 bool is_docker_bridge(std::string_view interface);
 
-// Adds the addresses that a Node reports. Those of this machine's own Node do not count, because it may still
-// have one from a network that the machine has left: the caller takes them from the network cards.
+// Adds the addresses that a Node reports. This machine's own Node is ignored, because it may still list an
+// address from a network that the machine has left. The caller reads the local addresses from the network
+// cards.
 void add_node(std::string_view name, const std::vector<Address>& addresses, Surroundings& out);
 
 // Adds the addresses of the api-servers, from the slices of the Service `kubernetes`. It trusts only slices
@@ -88,8 +89,8 @@ struct PortPlan {
   std::uint16_t node_port = 0;   // 0: none
   std::vector<Choice> anywhere;  // all endpoints to use
   std::vector<Choice> here;      // those on this node
-  // The addresses of its load balancer. Those of other nodes are left to these nodes, which know their own
-  // programs and endpoints.
+  // The addresses of the load balancer. `balancer_nodes` are addresses of other nodes; those nodes route the
+  // traffic, because they know their own programs and endpoints.
   std::vector<Address> balancer_ips{}, balancer_nodes{};
   bool operator==(const PortPlan&) const = default;
 };

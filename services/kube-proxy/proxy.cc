@@ -12,7 +12,7 @@ namespace coxswain::proxy {
 namespace {
 
 constexpr std::int64_t kVerifyMs = 4'500;      // how soon rules that another program removed are back
-constexpr std::int64_t kCollectMs = 1'000;     // how long what is not used any more stays at least
+constexpr std::int64_t kCollectMs = 1'000;     // the minimum time before unused objects are deleted
 constexpr std::size_t kMaxCommands = 500'000;  // in one transaction: some 100 MB of memory for a moment
 constexpr std::size_t kHuge = 10'000;          // ports and endpoints of one Service
 constexpr std::size_t kMostClients = 200'000;  // with session affinity, that a new table remembers
@@ -192,7 +192,7 @@ Result<void> Proxy::rebuild() {
   return make_error(ErrorCode::kInternal, "nftables refuses the rules of too many Services");
 }
 
-// False when it was not the fault of any Service.
+// Returns false if none of the refused commands belongs to a Service.
 bool Proxy::leave_out_refused(const Changes& changes, const netfilter::Failure& failure) {
   bool any = false;
   for (const std::size_t command : failure.refused) {
@@ -224,11 +224,11 @@ void Proxy::collect(std::int64_t now_ms) {
   if (done.ok()) return;
   log_warning("cannot delete rules that are not used any more: replacing the whole table",
               {{"error", done.error().message}});
-  standing_ = false;  // by the next call
+  standing_ = false;  // the next sync() replaces the table
 }
 
-// A flow to a Service goes on to the endpoint that it began with, also when that one is gone or when there
-// was no rule yet.
+// A UDP flow keeps its first destination, even if that endpoint is gone or the Service had no rule when the
+// flow began.
 void Proxy::forget_udp() {
   if (!udp_to_forget_) return;
   std::map<UdpDestination, std::pair<const ServicePlan*, const PortPlan*>> known;
@@ -247,8 +247,8 @@ void Proxy::forget_udp() {
     const bool is_node_port = surroundings_.nodes.contains(flow.destination) && known.contains(node_port);
     if (!is_node_port && (known.contains(service) || old_udp_.contains(service)))
       return is_stale(service, flow.answers);
-    // A node port may be reached by any address of this machine. A flow that was not translated is none of
-    // ours.
+    // A node port may be reached by any address of this machine. A flow that was not translated does not
+    // belong to a Service.
     return flow.destination != flow.answers && is_stale(node_port, flow.answers);
   });
   if (!done.ok()) return log_warning("cannot look for old UDP flows", {{"error", done.error().message}});

@@ -13,7 +13,7 @@ namespace coxswain::proxy {
 
 struct ServiceInput {
   std::string name;    // "namespace/name"
-  ServicePtr service;  // nullptr: there is none of that name any more
+  ServicePtr service;  // nullptr: the Service no longer exists
   std::vector<EndpointSlicePtr> slices;
 };
 
@@ -32,7 +32,7 @@ class Proxy {
   // The first call gets all Services, later ones those that changed. The table is replaced as a whole by the
   // first call, after a failure, and when another program changed it; else only what differs is touched. If
   // the kernel refuses the rules of a Service, that Service is left out until it changes, and all others are
-  // applied. After an error call again soon; the Services given are not needed again.
+  // applied. After an error, call it again soon; the same Services need not be passed again.
   Result<void> sync(const Surroundings& surroundings, const std::vector<ServiceInput>& changed,
                     std::int64_t now_ms);
 

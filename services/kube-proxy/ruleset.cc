@@ -73,7 +73,7 @@ Rule to_this_node() {
          address_is_local(PacketField::kDestinationAddress);
 }
 
-// A node port of another node, which knows where that leads.
+// Matches a node port of another node. That node routes the packet itself.
 Rule to_other_node() {
   return kLoadDestination + Rule{InSet{"node_ips", 0}, LoadProtocol{0},
                                  LoadField{PacketField::kDestinationPort, 1}, InSet{"taken_node_ports", 0}};
@@ -86,7 +86,7 @@ void add_clients(const Surroundings& around, Transaction& out) {
   if (around.pods.length == 0) return rule("cluster_ip_services", follow(kServices));
   const Rule from_pods = address_in(PacketField::kSourceAddress, around.pods);
   rule("cluster_ip_services", from_pods + follow(kServices));
-  // A client outside of the pods' network may not be able to take an answer from a pod.
+  // A client outside of the pods' network may not be able to receive a reply from a pod's address.
   rule("from_outside", jump("mark_masquerade"));
   rule("from_outside", follow(kServices));
   if (around.clients.empty()) return rule("cluster_ip_services", go_to("from_outside"));  // all may connect
@@ -114,7 +114,8 @@ void add_routing(const Surroundings& around, Transaction& out) {
   // the Service that it was given to, so node ports come first.
   rule("services", to_this_node() + follow(kNodePorts));
   rule("services", to_other_node() + go_to("leave"));
-  // A load balancer was given to its Service, too, while users choose their externalIPs themselves.
+  // Load balancers also come before externalIPs: their addresses are assigned, while users choose externalIPs
+  // themselves.
   rule("services", follow(kBalancers));
   rule("services", follow(kExternalServices));
   add_clients(around, out);
@@ -146,7 +147,7 @@ void add_hooks(Transaction& out) {
   hook("nat_prerouting", {Hook::kPrerouting, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("nat_output", {Hook::kOutput, Hook::kNat, kBeforeDocker}, jump("services"));
   hook("filter_input", {Hook::kInput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
-  // A pod may take a packet that is invalid for conntrack, and its answer would open the way.
+  // A pod may accept a packet that conntrack considers invalid, and the pod's reply would open a connection.
   hook("filter_forward", {Hook::kForward, Hook::kFilter, 0}, connection_is_unknown() + jump("strangers"));
   out.push_back(AddRule{"filter_forward", connection_is_new() + jump("unserved")});
   hook("filter_output", {Hook::kOutput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
@@ -194,8 +195,8 @@ bool uses_here(const ServicePlan& plan, const PortPlan& port) {
 
 std::string endpoints_name(std::uint32_t map) { return "endpoints/" + std::to_string(map); }
 
-// One map for all ports of a Service: with one for each port and endpoint port, a Service of 100 ports made
-// thousands, and the kernel walks through them for minutes.
+// All ports of a Service share one map. With a map for each port and endpoint port, a Service of 100 ports
+// needed thousands of maps, and the kernel took minutes to walk through them.
 std::string clients_name(const char* kind, const ServicePlan& plan) {
   return std::string("clients/") + kind + plan.name;
 }
@@ -236,7 +237,7 @@ std::vector<Row> rows_of(const ServicePlan& plan) {
     }
     if (port.node_port == 0) continue;
     const std::string node_key = key_of(port.protocol, port.node_port);
-    // Without endpoints it is refused, and not left to a pod with this host port.
+    // A node port without endpoints is refused; it does not fall through to a pod with the same host port.
     add(kNodePorts, node_key, served ? external : "keep_destination");
     if (!served) add(kUnservedNodePorts, node_key, external);
     add(kTakenNodePorts, node_key);
@@ -291,7 +292,7 @@ class ChainWriter {
     std::vector<Rule> out;
     if (pods_.length != 0) out.push_back(address_in(PacketField::kSourceAddress, pods_) + to_all);
     out.push_back(address_is_local(PacketField::kSourceAddress) + set_mark(kMasquerade) + to_all);
-    // Without an endpoint here the load balancer is to try another node.
+    // Without a local endpoint the packet is dropped, so that the load balancer tries another node.
     out.push_back(port.here.empty() ? Rule{Verdict{Verdict::kDrop, ""}}
                                     : go_to(chain_name("here/", plan_, port)));
     return out;
@@ -401,8 +402,8 @@ void Ruleset::reset(const Surroundings& surroundings, Clients clients, Changes& 
   *this = {};
   surroundings_ = surroundings;
   clients_ = std::move(clients);
-  // "Add" first, so that there is a table to delete; all in one transaction, so that nothing passes in
-  // between.
+  // The table is added first, so that deleting it cannot fail. One transaction does all three steps, so no
+  // packet passes in between.
   out.commands = {AddTable{}, DeleteTable{}, AddTable{}};
   for (const AddSet& table : kTables) out.commands.push_back(table);
   for (const char* chain : {"services", "cluster_ip_services", "unserved", "unserved_cluster_ip",

@@ -25,8 +25,9 @@ inline constexpr const char* kTable = "coxswain";  // an IPv4 table
 // Commands, and the Service that each one belongs to.
 struct Changes {
   netfilter::Transaction commands;
-  std::vector<std::pair<std::size_t, std::string>> ends;  // behind the last command of a Service; its name
-  // "": the command belongs to no Service.
+  // For each Service: the index after its last command, and its name.
+  std::vector<std::pair<std::size_t, std::string>> ends;
+  // Returns the name of the command's Service, or "" if it belongs to none.
   std::string owner_of(std::size_t command) const;
 };
 
@@ -40,7 +41,7 @@ class Ruleset {
   // The commands that replace the table by one without Services. Call it first, and when the kernel's table
   // is unknown. New maps of clients begin with those in `clients`.
   void reset(const Surroundings& surroundings, Clients clients, Changes& out);
-  // Makes the rules of one Service what `plan` says; a plan without ports removes them.
+  // Updates the rules of one Service to match `plan`; a plan without ports removes them.
   void set(PlanPtr plan, Changes& out);
   // Says which addresses belong to nodes; there are none after a reset().
   void set_nodes(const std::set<Address>& nodes, Changes& out);
@@ -61,7 +62,7 @@ class Ruleset {
     }
   };
   using Claimants =
-      std::map<const ServicePlan*, std::string, ByAge>;  // and the chain that each wants to lead to
+      std::map<const ServicePlan*, std::string, ByAge>;  // with the target chain of each claimant
   // The position of a Service's endpoints: one of the maps `endpoints/N`, and the first key in it. When the
   // kernel adds a rule that uses a map, it checks all elements, and when it adds an element, it checks all
   // such rules. So a single map for all endpoints would take quadratic time.
@@ -87,12 +88,13 @@ class Ruleset {
   Clients clients_;                                     // of maps that do not exist yet
   TextMap<Place> places_;                               // by Service
   TextMap<Claimants> claims_;                           // by set and key
-  std::map<std::uint32_t, std::size_t> endpoint_maps_;  // which are there, and how many elements each has
+  std::map<std::uint32_t, std::size_t> endpoint_maps_;  // the element count of each existing map
   std::uint32_t last_map_ = 0, next_key_ = 0;
   Unused young_, old_;
 };
 
-// The maps that remember which client had which endpoint, and among which choices of a port.
+// client_maps() returns the names of the session affinity maps, which remember the endpoint of each client. A
+// ClientMap says which endpoints of a port (`anywhere` or `here`) such a map chooses from.
 using ClientMap = std::vector<Choice> PortPlan::*;
 std::map<std::string, ClientMap> client_maps(const ServicePlan& plan);
 

@@ -102,7 +102,7 @@ std::optional<Rejection> no_room(const api::Resources& wanted, const api::Resour
   return std::nullopt;
 }
 
-// One look at every port, however many there are.
+// Visits each port only once, however many there are.
 bool port_taken(const PodRoom& room, const std::map<std::string, PodRoom>& others) {
   if (room.ports.empty()) return false;
   std::map<std::pair<std::string, std::int32_t>, std::set<std::string>> wanted;  // addresses by port
@@ -118,7 +118,7 @@ bool port_taken(const PodRoom& room, const std::map<std::string, PodRoom>& other
   return false;
 }
 
-// Runtimes forward what comes over IPv6 by processes of their own, outside of any limit.
+// Runtimes forward IPv6 traffic through helper processes, to which no limit applies.
 std::optional<Rejection> not_ipv4(const PodRoom& room) {
   if (room.forwarded_ports == 0) return std::nullopt;
   for (const auto& port : room.ports) {

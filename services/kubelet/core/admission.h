@@ -1,5 +1,5 @@
 // Whether a new pod may run on this node. The rules, their order, reasons and messages are those of
-// Kubernetes' kubelet; it makes no room for critical pods by ending others. Pure.
+// Kubernetes' kubelet; but this kubelet does not preempt other pods for critical ones. Pure.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@ bool is_critical(const v1::Pod& pod);
 
 struct Rejection {
   std::string reason;   // "OutOfcpu"
-  std::string message;  // of the event; the pod's status says before it that the pod was rejected
+  std::string message;  // of the event; the pod's status adds a prefix that says the pod was rejected
 };
 
 // A runtime may start processes for each host port.

@@ -15,7 +15,7 @@ namespace coxswain::kubelet {
 // The size of the data that the runtime stores for a container: command, arguments, environment and all other
 // settings.
 struct ProgramSize {
-  std::size_t bytes = 0;   // of all
+  std::size_t bytes = 0;   // of all settings
   std::size_t listed = 0;  // of the command and arguments in the runtime's list of all containers
   void add(const ProgramSize& other) {
     bytes += other.bytes;
@@ -32,7 +32,7 @@ struct ContainerRequest {
   std::int64_t backoff_ms = 0;
   std::string sandbox_id;
   std::string runtime_handler;  // ObservedContainer::runtime_handler of the sandbox
-  std::string target_id;        // of the container whose processes it sees; "": as the pod says
+  std::string target_id;        // the container whose PID namespace it joins; "": the pod's spec decides
   Environment environment;
   std::vector<Mount> mounts;
   std::string termination_message_path;  // on the host
@@ -49,7 +49,8 @@ const char* missing_feature(const v1::Pod& pod);
 SandboxSpec sandbox_spec(const v1::Pod& pod, int attempt, const NodeCapacity& node);
 // The error is a CreateContainerConfigError message.
 Result<ContainerSpec> container_spec(const ContainerRequest& request);
-// Its seccomp profile, a file that the owner of the node has made; nullopt: it needs none.
+// Returns the file of the container's Localhost seccomp profile, which the node's owner provides, or nullopt
+// if the container needs none.
 std::optional<std::string> seccomp_file(const v1::Pod& pod, const v1::Container& container);
 ProgramSize program_size(const ContainerSpec& spec);
 ProgramSize program_size(const SandboxSpec& spec);

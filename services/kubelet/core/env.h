@@ -18,7 +18,7 @@ namespace coxswain::kubelet {
 
 // Where the files of a PersistentVolumeClaim are on this node: in a folder of the kubelet, or of the host.
 struct ClaimedVolume {
-  std::string local_volume;  // its name; "": `host_path` has the folder
+  std::string local_volume;  // the name of the kubelet's folder; "": the files are in `host_path`
   std::string host_path;
 };
 
@@ -28,9 +28,9 @@ struct ObjectSource {
       config_map;
   std::function<std::shared_ptr<const v1::Secret>(const std::string& ns, const std::string& name)> secret;
   std::function<std::vector<std::shared_ptr<const v1::Service>>()> services;
-  // It asks the api-server, and waits for it.
+  // Finds the volume of a claim. It blocks while it asks the api-server.
   std::function<Result<ClaimedVolume>(const std::string& ns, const std::string& claim)> claim;
-  // A token of the pod's ServiceAccount. It may ask the api-server, and waits then.
+  // Returns a token of the pod's ServiceAccount. It may block while it asks the api-server.
   std::function<Result<std::string>(const v1::Pod& pod, const v1::ServiceAccountTokenProjection& wanted)>
       token;
   // The handler of a RuntimeClass; nullopt: there is no such class.
@@ -72,7 +72,7 @@ class Environment {
   void set(const std::string& name, std::string value);
   const std::string* find(const std::string& name) const;  // null: not set
   std::size_t bytes() const { return bytes_; }
-  std::size_t written_bytes() const { return written_bytes_; }  // also of what was replaced later
+  std::size_t written_bytes() const { return written_bytes_; }  // includes replaced values
   auto begin() const { return variables_.begin(); }
   auto end() const { return variables_.end(); }
 
@@ -88,8 +88,8 @@ class Environment {
 Result<Environment> make_environment(const v1::Pod& pod, const v1::Container& container,
                                      const PodFacts& facts, const ObjectSource& objects);
 
-// "$(NAME)" becomes its value when known, else stays; "$$(NAME)" is a literal "$(NAME)". The error: the
-// result has more than kMostArgumentBytes.
+// "$(NAME)" becomes its value when known, else stays; "$$(NAME)" is a literal "$(NAME)". Fails if the result
+// has more than kMostArgumentBytes.
 Result<std::string> expand(const std::string& text, const Environment& environment);
 
 // fieldRef of the downward API. The error says which path is not supported.

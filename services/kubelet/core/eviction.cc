@@ -12,7 +12,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr const char* kEphemeralStorage = "ephemeral-storage";
-// The pods that are spared use a quarter of the threshold together, and at most this.
+// Together, the spared pods use at most a quarter of the threshold, and never more than this.
 constexpr std::int64_t kMostSparedBytes = 256 << 20;
 constexpr std::int64_t kMostSparedFiles = 65'536;
 constexpr std::int64_t kUncounted = std::int64_t{1} << 62;
@@ -64,7 +64,7 @@ std::int64_t requested_by(const Shortage& shortage, const v1::Pod& pod) {
   return shortage.what == Shortage::Of::kMemory ? requests.memory_bytes : requests.ephemeral_bytes;
 }
 
-// The pods that may have to go, the smallest first.
+// Returns the pods that may be evicted, the smallest first.
 std::vector<const Candidate*> not_spared(const Shortage& shortage, const std::vector<Candidate>& pods) {
   std::vector<std::pair<std::int64_t, const Candidate*>> sizes;
   const auto is_exempt = shortage.what == Shortage::Of::kMemory ? is_critical : is_exempt_from_disk_pressure;

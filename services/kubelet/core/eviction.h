@@ -1,5 +1,5 @@
-// Decides which pods are evicted: those that exceed their limits on the disk, and those that take what the
-// node is short of. The messages and the ranking are those of Kubernetes. Pure.
+// Decides which pods are evicted: those that exceed their limits on the disk, and those that use a resource
+// that the node is short of. The messages and the ranking are those of Kubernetes. Pure.
 #pragma once
 
 #include <cstdint>
@@ -62,7 +62,7 @@ std::string resource_name(const Shortage& shortage);  // "memory", "ephemeral-st
 
 struct Candidate {
   const v1::Pod* pod = nullptr;
-  bool over = false;          // it has finished, or has been evicted, and still holds something
+  bool over = false;          // it has finished or was evicted, and still holds resources
   std::optional<PodUse> use;  // nullopt: it has so many files that they could not be counted in time
 };
 

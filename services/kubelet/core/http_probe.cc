@@ -135,7 +135,7 @@ std::optional<HttpProbe> redirected(const HttpProbe& from, std::string_view loca
                : out.tls ? 443
                          : 80;
     if (out.port <= 0 || out.port > 65535) return std::nullopt;
-  } else if (!location.empty() && location[0] != '/') {  // beside what was asked for
+  } else if (!location.empty() && location[0] != '/') {  // a relative reference
     const std::string path = from.target.substr(0, from.target.find('?'));
     out.target =
         target_of((location[0] == '?' ? path : path.substr(0, path.rfind('/') + 1)) + std::string(location));

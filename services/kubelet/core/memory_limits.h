@@ -22,7 +22,7 @@ std::int64_t memory_volume_files(const v1::Pod& pod, std::int64_t bytes);
 
 // The sysctls for System V shared memory, message queues and semaphores. They belong to the sandbox: what an
 // ended container has left there stays until the end of the pod, and no longer counts for any container's
-// limit. So a pod gets as much as in volumes.
+// limit. So they have the same limit as the pod's memory volumes.
 std::map<std::string, std::string> ipc_settings(const v1::Pod& pod, std::int64_t node_memory_bytes);
 
 }  // namespace coxswain::kubelet

@@ -65,7 +65,7 @@ struct KillState {
   bool hook_done = false;
 };
 
-// The postStart hook of a container. It is not up before the hook has succeeded.
+// The postStart hook of a container. The container does not count as started until the hook has succeeded.
 enum class PostStart { kRunning, kFailed };
 
 // Why the kubelet ended a pod, or never started it: what the pod's status says.
@@ -77,7 +77,7 @@ struct Ended {
 
 // Why the node has not given a pod the resources that it asks for now.
 struct PendingResize {
-  std::string reason;  // Deferred: when other pods have ended; Infeasible: never
+  std::string reason;  // Deferred: it fits when other pods end; Infeasible: it never fits
   std::string message;
   bool operator==(const PendingResize&) const = default;
 };
@@ -108,7 +108,7 @@ struct PodMemory {
   StartNote sandbox;               // why it could not be made
   std::int64_t first_seen_ms = 0;  // unix time: startTime when the API has none yet
   bool removed = false;            // the object is gone from the API
-  bool object_deleted = false;     // we asked the API to drop the object
+  bool object_deleted = false;     // the kubelet has asked the API to delete the object
 };
 
 }  // namespace coxswain::kubelet

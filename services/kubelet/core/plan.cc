@@ -43,7 +43,7 @@ class Planner {
     if (!pod_.spec.activeDeadlineSeconds) return;
     wake_at(now_ms_ + start_time_ms(pod_, memory_) + to_ms(*pod_.spec.activeDeadlineSeconds) - unix_ms_);
   }
-  // True when `note` asks to wait; arranges the next look.
+  // Returns true if `note` asks to wait, and then schedules the next plan.
   bool held_back(const StartNote& note) {
     if (note.reason.empty() || note.retry_at_ms <= now_ms_) return false;
     wake_at(note.retry_at_ms);
@@ -75,7 +75,8 @@ class Planner {
         }
         break;
       case KillStage::kTermSent: {
-        // A hook may have eaten the grace period: SIGTERM still gets a moment, unless the grace period is 0.
+        // Even if a hook has used up the grace period, the container gets a moment after SIGTERM, unless the
+        // grace period is 0.
         const std::int64_t due =
             grace_ms == 0 ? deadline : std::max(deadline, state.signalled_ms + kMinimumGraceMs);
         if (now_ms_ >= due) {
@@ -109,7 +110,7 @@ class Planner {
     return c && init && is_sidecar(*c);
   }
 
-  // All containers of the pod share its grace period: `c` has what is left of it when its turn comes.
+  // All containers of the pod share its grace period: `c` gets the time that remains when it is stopped.
   void end_with_pod(const ObservedContainer& c) {
     std::int64_t grace = grace_ms();
     if (grace > 0 && memory_.ending_since_ms) {
@@ -216,7 +217,7 @@ class Planner {
       const auto* latest = observed_.latest(c.name);
       const auto* previous = observed_.previous(c.name);
       const bool keep = c.id == latest->id || (previous && c.id == previous->id);
-      // A container that was made and never started (we died in between) is started by drive().
+      // A container that was made and never started (the kubelet died in between) is started by drive().
       if (!keep) add({.kind = ActionKind::kRemoveContainer, .container = c.name, .id = c.id});
     }
   }
@@ -337,7 +338,7 @@ class Planner {
     add({.kind = ActionKind::kRemoveContainer, .container = c.name, .id = made.id});
   }
 
-  // False: the container cannot be started yet.
+  // Returns false if an image of the container or of its volumes is not present yet.
   bool has_images(const std::string& container) {
     bool all = has_image(container);
     for (const v1::Volume* volume : image_volumes(pod_, container))

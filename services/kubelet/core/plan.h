@@ -24,7 +24,7 @@ enum class ActionKind {
   kSendKill,         // id
   kStopSandbox,      // id
   kRemoveContainer,  // id: a dead container or sandbox that is not needed any more
-  kRemoveEmptyDirs,  // the pod is over: the disk gets back what its emptyDir volumes took
+  kRemoveEmptyDirs,  // the pod has ended, so its emptyDir volumes are deleted
   kTearDownVolumes,
   kDeleteObject,  // everything is gone: the API may drop the pod
 };
@@ -43,7 +43,7 @@ struct Action {
 
 struct Plan {
   std::vector<Action> actions;
-  std::int64_t wake_at_ms = 0;  // by Now::ms: plan again then at the latest; 0: only when something changes
+  std::int64_t wake_at_ms = 0;  // the latest Now::ms for the next plan; 0: only after a change
 };
 
 inline constexpr std::int64_t kMinimumGraceMs = 2'000;  // after SIGTERM, however little grace is left

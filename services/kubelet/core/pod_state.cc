@@ -132,7 +132,7 @@ int next_attempt(const v1::Pod& pod, const std::string& name, const ObservedCont
   if (latest) return latest->attempt + 1;
   const v1::ContainerStatus* status = reported(pod, name);
   if (!status) return 0;
-  // Without an id it is the count that the next container will have.
+  // A status without a container id already has the restart count of the next container.
   return std::clamp(status->restartCount, 0, kMostRestarts) + (status->containerID.empty() ? 0 : 1);
 }
 
@@ -223,7 +223,7 @@ std::string refusal(const v1::Pod& pod) {
       }
     }
   }
-  constexpr std::size_t kMostTokens = 32;  // for each, an api-server reads the whole pod in the node's turn
+  constexpr std::size_t kMostTokens = 32;  // an api-server reads the whole pod for each token request
   std::size_t tokens = 0;
   for (const auto& volume : pod.spec.volumes) {
     if (!volume.projected) continue;

@@ -1,5 +1,6 @@
 // The state of a pod, as it follows from what the API and the runtime say: which containers have ended for
-// good, how long one has to wait for its next attempt. The plan and the status ask for it. Pure.
+// good, how long one has to wait for its next attempt. Both the plan and the status use these functions.
+// Pure.
 #pragma once
 
 #include <algorithm>
@@ -48,17 +49,17 @@ api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& statu
 // The restart count of the next container with this name. `latest`: the one that the runtime knows, or null.
 int next_attempt(const v1::Pod& pod, const std::string& name, const ObservedContainer* latest);
 std::int64_t owed_backoff_ms(const ObservedContainer& dead);  // before the next attempt
-// How long its next attempt still waits. A container with a new image starts without a back-off.
+// Returns the remaining back-off of the container. A container with a new image starts without a back-off.
 std::int64_t backoff_left_ms(const v1::Container& container, const ObservedContainer& dead,
                              std::int64_t unix_ms);
 std::int64_t next_backoff_ms(const ObservedContainer* dead);  // label of the next attempt
 bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory);
 bool is_started(const v1::Container& container, const ObservedContainer* observed, const PodMemory& memory);
 bool init_failed(const v1::Pod& pod, const ObservedPod& observed);  // for good
-// All have ended, and none starts again.
+// Whether all containers have ended and none will restart.
 bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory);
 bool deadline_exceeded(const v1::Pod& pod, const PodMemory& memory, std::int64_t unix_ms);
-std::string refusal(const v1::Pod& pod);  // why this kubelet does not run it at all; empty: it does
+std::string refusal(const v1::Pod& pod);  // why this kubelet refuses to run the pod; empty: it may run
 std::int64_t start_time_ms(const v1::Pod& pod, const PodMemory& memory);
 
 }  // namespace coxswain::kubelet

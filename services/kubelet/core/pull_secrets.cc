@@ -57,7 +57,7 @@ Place place_of_image(std::string_view image) {
                                   : std::string(kDefaultRegistry) + "/" + std::string(image));
 }
 
-// `*` any run, `?` any one character, within one label.
+// `*` matches any sequence of characters and `?` any one character, within one label.
 bool label_matches(std::string_view pattern, std::string_view label) {
   if (pattern.empty()) return label.empty();
   if (pattern.front() == '*') {
@@ -109,7 +109,7 @@ std::vector<Credentials> credentials_for(std::string_view image,
     const Result<json::Value> config = json::parse(text);
     if (!config.ok() || !config->is_object()) continue;
     const json::Value* auths = config->find("auths");
-    if (auths == nullptr) auths = &*config;  // the old format has the servers on top
+    if (auths == nullptr) auths = &*config;  // the old format has the servers at the top level
     if (!auths->is_object()) continue;
     for (const json::Member& entry : auths->as_object()) {
       const Place key = place_of_key(entry.first);

@@ -11,9 +11,9 @@
 
 namespace coxswain::kubelet {
 
-// `configs`: the values of the secrets' `.dockerconfigjson` or `.dockercfg`, in order. Damaged ones are
-// passed over, and credentials that are too large for a header. The best match first. `server` is the key as
-// written.
+// `configs`: the values of the secrets' `.dockerconfigjson` or `.dockercfg`, in order. Damaged values are
+// skipped, as are credentials that are too large for a header. The best match comes first. `server` is the
+// key as written.
 std::vector<Credentials> credentials_for(std::string_view image,
                                          const std::vector<std::string_view>& configs);
 

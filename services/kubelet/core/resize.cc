@@ -90,7 +90,7 @@ void note_old_sizes(const v1::Pod& before, const v1::Pod& now, const ObservedPod
     const v1::Container *old = find_container(before, made.name), *wanted = find_container(now, made.name);
     if (made.state == RunState::kExited || !old || !wanted) continue;
     if (!all && same(old->resources, wanted->resources)) continue;
-    // An earlier resize may not have reached it yet.
+    // An existing entry is kept, because an earlier resize may not have been applied yet.
     memory.old_sizes.try_emplace(made.id, OldSize{old->resources}).first->second.failure = {};
   }
 }

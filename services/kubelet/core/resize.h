@@ -28,8 +28,8 @@ bool may_be_resizing(const v1::Pod& pod);
 std::optional<PendingResize> why_no_resize(const api::Resources& has, const api::Resources& wanted,
                                            const api::Resources& others, const api::Resources& allocatable);
 
-// Remembers the containers that have to follow when the pod gets the size of `now`. `all`: also those whose
-// own size stays.
+// Records the old sizes of the containers that must be resized when the pod gets the size of `now`. With
+// `all`, this includes containers whose own size is unchanged.
 void note_old_sizes(const v1::Pod& before, const v1::Pod& now, const ObservedPod& observed, bool all,
                     PodMemory& memory);
 

@@ -7,10 +7,11 @@
 
 namespace coxswain::kubelet {
 
-// Only the start of each long text stays, and the containers have no volume mounts.
+// Truncates long texts, and removes the volume mounts of the containers.
 v1::PodStatus with_short_texts(v1::PodStatus status);
 
-// Also without the statuses of containers. The kubelet's part of it takes a few KiB, whatever the pod is.
+// Like with_short_texts(), but also removes the container statuses. The kubelet's part of the result takes a
+// few KiB for any pod.
 v1::PodStatus without_containers(v1::PodStatus status);
 
 }  // namespace coxswain::kubelet

@@ -99,7 +99,8 @@ class StatusBuilder {
     return status;
   }
 
-  // The first one that is not started says why, also for those after it.
+  // The status of the first container over the limit explains why it does not start; later ones get no
+  // status.
   void ephemeral_containers() {
     std::size_t left = most_ephemeral(in_.pod);
     for (const auto& c : in_.pod.spec.ephemeralContainers) {
@@ -113,12 +114,12 @@ class StatusBuilder {
     }
   }
 
-  // It is never ready and never restarted.
+  // An ephemeral container is never ready and never restarted.
   v1::ContainerStatus ephemeral(const v1::EphemeralContainer& c) {
     v1::ContainerStatus status = described(c);
     const auto* seen = in_.observed.latest(c.name);
     const auto* before = reported(in_.pod, c.name);
-    if (!seen && before && !before->containerID.empty()) {  // its remains are gone
+    if (!seen && before && !before->containerID.empty()) {  // the container has been removed
       status = *before;
       status.state = {};
       status.state.terminated = lost_end(*before);
@@ -242,8 +243,8 @@ class StatusBuilder {
     }
     out_.reason = old().reason;
     out_.message = old().message;
-    // A pod is over when all its containers have ended, also sidecars and ephemeral ones: others may have its
-    // place then.
+    // A pod is over when all its containers have ended, also sidecars and ephemeral ones: only then may other
+    // pods take its resources.
     if (in_.observed.any_running()) {
       out_.phase = phase_of_containers() == "Pending" ? "Pending" : "Running";
       return;

@@ -21,7 +21,7 @@ v1::PodStatus compute_status(const StatusInput& input);
 // The error for a log request: why a container that has not run yet is waiting.
 std::string why_no_logs(const v1::PodStatus& status, const std::string& container);
 
-// Its last run has ended, and none follows.
+// Whether the container's last run has ended and no restart follows.
 bool has_ended(const v1::PodStatus& status, const std::string& container);
 
 // The containers that have the logs of a container's last run and of the one before; "": there is none.

@@ -52,7 +52,8 @@ void add_host_ports(const ForwardingOptions& options, Transaction& out) {
   const Rule translate =
       Rule{LoadProtocol{1}, LoadField{PacketField::kDestinationPort, 2}, LookUp{"host_ports", 0, 4}} +
       set_mark(kToHostPort) + Rule{TranslateDestination{4, 5}};
-  // It is always 0.0.0.0, but nft prints a constant in a key in a form that it cannot read again.
+  // The value is always 0.0.0.0. It is computed, because nft cannot parse its own output for a constant in a
+  // key.
   const Rule any_address{LoadField{PacketField::kDestinationAddress, 0},
                          Bits{0, big_endian_32(0), big_endian_32(0)}};
   const Transaction rules{
@@ -66,14 +67,15 @@ void add_host_ports(const ForwardingOptions& options, Transaction& out) {
   for (const auto& [port, pod] : options.host_ports) out.push_back(element(port, pod));
 }
 
-// conntrack must not see a packet with a forged sender: it would take it for the answer in a flow.
+// conntrack must not see a packet with a forged sender: it would treat the packet as a reply in an existing
+// flow.
 void keep_out_forged_senders(const ForwardingOptions& options, Transaction& out) {
   out.push_back(AddChain{"forged_senders", Hook{Hook::kPrerouting, Hook::kFilter, kBeforeConntrack}});
   const auto add = [&out](const Rule& packets, const Expression& action) {
     out.push_back(AddRule{"forged_senders", packets + arrives_at("lo", false) + Rule{action}});
   };
   // Only the bridge has pods behind it. Another sender with the address of a pod would use up the connections
-  // of that pod. The first address of the pods is the node's own: it may call itself by that one.
+  // of that pod. The first address of the pods is the node's own: the node may use it to reach itself.
   add(address_in(PacketField::kSourceAddress, options.pods) + arrives_at(kBridge, false),
       Verdict{Verdict::kDrop, ""});
   // Before conntrack, all packets count as invalid except the node's own, such as its broadcasts. The others
@@ -95,9 +97,9 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   drop(protocol_is(IPPROTO_UDP) + address_in(PacketField::kSourceAddress, options.cluster) +
        address_in(PacketField::kDestinationAddress, options.cluster, false) + from_elsewhere +
        connection_is_new());
-  // With bytes behind its end, a datagram is invalid for conntrack, but its receiver takes it. It would pass
-  // all limits and translations, and the answer would count as a connection of the receiver. Invalid segments
-  // of TCP open nothing, and may be the end of a connection that conntrack has forgotten.
+  // A datagram with trailing bytes is invalid for conntrack, but its receiver accepts it. It would pass all
+  // limits and translations, and the answer would count as a connection of the receiver. Invalid segments of
+  // TCP open nothing, and may be the end of a connection that conntrack has forgotten.
   drop(protocol_is(IPPROTO_UDP) + packet_is_invalid());
   // With an error about a packet that was never sent, a pod could lower the node's MTU for any address.
   drop(protocol_is(IPPROTO_ICMP) + arrives_at(kBridge) + packet_is_invalid());
@@ -134,7 +136,7 @@ std::uint32_t conntrack_size() {
   return static_cast<std::uint32_t>(read_number(kMostConnections).value_or(kFewestConnections));
 }
 
-// Older kernels do not renew the time of an element that is there, and refuse to delete one that is not.
+// Older kernels do not renew the timeout of an existing element, and refuse to delete a missing one.
 Transaction slow_down_rules(std::uint8_t protocol) {
   const AddElement add{"slowed_down", std::string(1, static_cast<char>(protocol)), "", "", 600'000};
   return {add, DeleteElement{add.set, add.key}, add};
@@ -302,8 +304,8 @@ void allow_hairpin(const std::string& bridge) {
 
 namespace {
 
-// Docker loads this module only when it needs it itself. It begins with all bridges of the machine, also
-// those of virtual machines: they stay as they were.
+// Docker loads br_netfilter only when Docker needs it. By default the module filters all bridges of the
+// machine, including those of virtual machines, so this function turns that default off.
 void load_bridge_filter() {
   const std::string settings = "/proc/sys/net/bridge";
   if (std::filesystem::exists(settings)) return;

@@ -19,7 +19,7 @@ namespace {
 
 constexpr int kConnectSeconds = 5;
 
-// The errno; 0 when it is connected.
+// Returns the errno, or 0 if the socket is connected.
 template <typename Address>
 int connect_to(const Address& address, Descriptor& socket) {
   socket = Descriptor(

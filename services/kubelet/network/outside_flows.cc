@@ -44,7 +44,7 @@ std::size_t beyond(const Senders& senders, std::size_t share) {
 
 Senders take_from_largest(const Senders& senders, std::size_t count) {
   if (count == 0) return {};
-  std::size_t share = 0;  // the smallest one that takes no more than `count`
+  std::size_t share = 0;  // the smallest share that removes at most `count` flows
   for (std::size_t enough = beyond(senders, 0); share < enough;) {
     const std::size_t middle = (share + enough) / 2;
     if (beyond(senders, middle) > count)
@@ -70,7 +70,7 @@ FlowCounts::Kind kind_of(const Flow& flow) {
                                                                        : FlowCounts::kDatagrams;
 }
 
-// An IPv4 address is its own number. Those of IPv6 have the highest bit.
+// An IPv4 sender is identified by its address, and an IPv6 sender by a hash with the highest bit set.
 std::uint64_t number_of_ipv6(std::string_view address) { return hash_text(address) | std::uint64_t{1} << 63; }
 
 std::uint64_t sender_of(const Flow& flow) {
@@ -95,7 +95,8 @@ FlowCounts flows_to_forget(const FlowCounts& outside, std::size_t used, std::siz
   // Other machines keep a quarter of the table, so that no pod can end their connections by filling it.
   std::size_t wanted = std::min(used - most / 8 * 5, all - std::min(all, most / 4));
   for (std::size_t kind = 0; kind < FlowCounts::kKinds; ++kind) {
-    // Each kind keeps some, so that a flood of connections spares the handshakes and datagrams of others.
+    // Each kind keeps some flows, so that a flood of connections spares the handshakes and datagrams of
+    // others.
     const std::size_t flows = beyond(outside.of[kind], 0);
     const std::size_t count = std::min(wanted, flows - std::min(flows, most / 32));
     out.of[kind] = take_from_largest(outside.of[kind], count);

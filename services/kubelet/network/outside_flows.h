@@ -48,7 +48,7 @@ class Rest {
 
  private:
   int turns_left_ = 0;
-  std::size_t fewest_ = 0;  // entries since the look
+  std::size_t fewest_ = 0;  // the lowest number of entries since the last scan
 };
 
 // Calls make_room() twice a second, except during a Rest, until the thread is destroyed, and `slow_down` for

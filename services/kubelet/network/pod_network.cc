@@ -80,8 +80,8 @@ Result<void> PodNetwork::set_up(const std::string& pod_cidr) {
   return {};
 }
 
-// `docker network prune` removes the bridge while no pod runs. A kubelet that has never seen it, because it
-// has another network than the container runtime, does not notice.
+// `docker network prune` removes the bridge while no pod runs. A kubelet in another network namespace than
+// the container runtime never sees the bridge, and does not notice.
 void PodNetwork::keep_bridge() {
   const bool exists = ::if_nametoindex(kBridge) != 0;
   if (spec_ && seen_bridge_ && !exists) {

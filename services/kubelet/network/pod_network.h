@@ -32,7 +32,7 @@ struct BridgeSpec {
 class Bridge {
  public:
   virtual ~Bridge() = default;
-  // Ok when it is there already; one with other addresses is replaced.
+  // Succeeds if the bridge exists already. A bridge with other addresses is replaced.
   virtual Result<void> make(const BridgeSpec& spec) = 0;
   // Adds exceptions to the runtime's packet rules, which might otherwise drop traffic to or from pods.
   // `cluster_cidr`: the addresses of the pods of all nodes.
@@ -81,7 +81,7 @@ class PodNetwork {
   std::map<std::string, Published> published_;  // by the id of the sandbox; guarded by mutex_
   HeldPorts held_ports_;                        // guarded by mutex_
   std::unique_ptr<PodPorts> ports_;             // null: the kernel cannot protect pods from each other
-  std::atomic<bool> sees_sandboxes_ = false;    // the process of one has been found
+  std::atomic<bool> sees_sandboxes_ = false;    // the process of some sandbox has been found
   int kept_ = 0;
   std::optional<BridgeSpec> spec_;
   bool seen_bridge_ = false;

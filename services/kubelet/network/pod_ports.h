@@ -39,8 +39,9 @@ class PodPorts {
   // Takes over the pods that an earlier kubelet has recorded.
   static Result<std::unique_ptr<PodPorts>> open(std::string bridge, bool uses_docker_dns = false);
 
-  // Call it before any program of the pod starts. `process`: any that has the pod's network. The addresses
-  // are like "02:42:0a:f4:00:05" and "10.244.0.5/24". kNotFound: the process, or its port, is not here.
+  // Call it before any program of the pod starts. `process` is any process in the pod's network namespace.
+  // The addresses are like "02:42:0a:f4:00:05" and "10.244.0.5/24". kNotFound: the process, or its port, is
+  // not here.
   Result<void> bind(pid_t process, const std::string& hardware_address, const std::string& address,
                     bool own_rules = false);
   // Forgets the ports that are gone, and makes the rules again when another program removed them. Call it

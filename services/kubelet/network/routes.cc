@@ -35,7 +35,7 @@ int change(unsigned long request, const Route& route) {
   set_address(entry.rt_genmask, ~Address{0} << (32 - route.pods.length));
   set_address(entry.rt_gateway, route.machine);
   entry.rt_flags = RTF_UP | RTF_GATEWAY;
-  entry.rt_metric = kMetric + 1;  // as the kernel takes it
+  entry.rt_metric = kMetric + 1;  // the kernel subtracts one
   const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   return ::ioctl(socket.get(), request, &entry) == 0 ? 0 : errno;
 }

@@ -59,7 +59,7 @@ void LocalVolumes::start() {
   });
 }
 
-// A volume that no pod has used has no folder, and waits for this node all the same.
+// An unused volume has no folder, but this node must still remove its finalizer.
 void LocalVolumes::look_at_deleted() {
   std::vector<std::string> names;
   client::ListOptions mine;

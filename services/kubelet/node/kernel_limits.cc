@@ -11,7 +11,7 @@ namespace {
 struct Limit {
   const char* name;
   std::int64_t least;
-  bool of_machine = false;  // it is missing in other network namespaces than that of the machine
+  bool of_machine = false;  // the setting exists only in the machine's own network namespace
 };
 
 constexpr Limit kLimits[] = {
@@ -19,7 +19,7 @@ constexpr Limit kLimits[] = {
     {"fs/inotify/max_user_instances", 1'000'000},
     {"fs/inotify/max_user_watches", 1'000'000'000},
     {"fs/aio-max-nr", 1'000'000'000},            // of all databases on the machine together
-    {"fs/pipe-user-pages-soft", 1'000'000'000},  // behind it, new pipes are small
+    {"fs/pipe-user-pages-soft", 1'000'000'000},  // above this limit, new pipes are small
     {"fs/file-max", 1'000'000'000},
     // Connections that a program has closed while the other side has not read everything. Above this number,
     // the kernel resets such connections of all programs, and their clients lose the end of an answer.

@@ -34,8 +34,8 @@ std::int64_t meminfo_bytes(const std::string& key) {
   return 0;
 }
 
-// Lowering the score needs CAP_SYS_RESOURCE, which nested and hardened machines lack: dockerd then
-// cannot start such a container either. Tried on ourselves, once.
+// Lowering the score needs CAP_SYS_RESOURCE, which nested and hardened machines lack: dockerd then cannot
+// start such a container either. The kubelet tests this once, on its own process.
 int lowest_oom_score_adj() {
   const char* path = "/proc/self/oom_score_adj";
   const int own = static_cast<int>(parse_int64(read_line(path)).value_or(0));

@@ -176,7 +176,7 @@ void NodeAgent::report() {
   }
   std::vector<ImageInfo> images;
   if (info.ok()) images = list_images();
-  const std::int64_t now = system_clock().now_ms();  // the other clock may be set back
+  const std::int64_t now = system_clock().now_ms();  // monotonic, because the wall clock may be set back
   const Machine machine = read_machine(options_.root_dir, image_folder(!images.empty()));
   const Pressure pressure = note_pressure(machine);
   v1::NodeStatus status = make_status(options_, machine, pressure, info.ok() ? &*info : nullptr, problem,
@@ -191,7 +191,7 @@ void NodeAgent::report() {
     return;
   }
   json::Value body = json::Value::object({{"status", to_json(status)}});
-  // Conditions of others (a network plug-in's) stay: strategic merge by type.
+  // Conditions of other writers, such as a network plug-in, are kept: the strategic merge is by type.
   auto written = client_.patch_json(client::resource_of<v1::Node>(), "", options_.node_name,
                                     client::PatchType::kStrategicMerge, body, "status");
   if (!written.ok()) {

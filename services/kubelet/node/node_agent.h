@@ -61,7 +61,8 @@ class NodeAgent {
   const std::vector<ImageInfo>& list_images();  // may be old
   std::string image_folder(bool has_images);
   void set_up_network(const std::string& pod_cidr);
-  // Waits until the next heartbeat is due; false: stop. Looks after the packet rules meanwhile.
+  // Waits until the next heartbeat is due, and maintains the packet rules meanwhile. Returns false on a stop
+  // request.
   bool rest(std::int64_t ms, std::stop_token stop);
 
   client::ApiClient& client_;

@@ -16,8 +16,8 @@ namespace {
 
 bool overlap(const Range& a, const Range& b) { return a.contains(b.network) || b.contains(a.network); }
 
-// Packets for 127.0.0.1 would come back to this node again and again: a kubelet without --node-ip says that
-// it is there. An address in the cluster's range would lead them to a pod.
+// A kubelet without --node-ip reports 127.0.0.1, and packets routed there would loop on this node. An address
+// in the cluster's range would route them to a pod.
 bool is_machine(netfilter::Address address, const Range& cluster) {
   return !Range::parse("127.0.0.0/8").contains(address) && !cluster.contains(address);
 }

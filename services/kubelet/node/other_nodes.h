@@ -23,8 +23,8 @@ struct NodePlace : client::NodeKind {
 void from_json(const json::Value& value, NodePlace& node);
 
 // The routes from this node to the pods of all other nodes. A node can write any range into its Node object,
-// so only ranges inside `cluster_cidr` are used, and never that of this node's own pods. Of ranges that
-// overlap, one that the controller-manager could have given out wins, and then that of the older Node.
+// so only ranges inside `cluster_cidr` are used, and never that of this node's own pods. If ranges overlap, a
+// range that the controller-manager could have assigned wins; in a tie, the older Node wins.
 std::set<Route> routes_from(const std::string& node_name, const std::string& cluster_cidr,
                             const std::vector<std::shared_ptr<const NodePlace>>& nodes);
 

@@ -11,7 +11,7 @@
 
 namespace coxswain::kubelet {
 
-// An amount, or a part of the whole. Nothing: no limit.
+// An absolute amount, or a share of the capacity. If both are 0, there is no limit.
 struct Threshold {
   std::int64_t amount = 0;
   double share = 0;

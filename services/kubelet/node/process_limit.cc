@@ -42,7 +42,7 @@ Result<void> end_together(pid_t process) {
   const std::string file = end_together_file(read_control_groups(process));
   if (file.empty()) return {};
   const auto now = read_file(file);
-  if (!now.ok() || trim(*now) == "1") return {};  // the first version has no such file
+  if (!now.ok() || trim(*now) == "1") return {};  // cgroup v1 has no such file
   std::ofstream out(file);
   if (!(out << "1" << std::flush)) return make_error(ErrorCode::kIo, "cannot write into " + file);
   return {};

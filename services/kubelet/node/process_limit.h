@@ -1,4 +1,4 @@
-// Control groups of pods. The containers of all pods are in one (`coxswain`, or `coxswain.slice` where
+// Control groups of pods. The containers of all pods are in one group (`coxswain`, or `coxswain.slice` where
 // systemd manages them), which limits their processes and threads. The rest belongs to the node, so people
 // and daemons can always start something.
 #pragma once

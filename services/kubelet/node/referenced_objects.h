@@ -31,9 +31,9 @@ class ReferencedObjects {
   static constexpr std::int64_t kRefreshMs = 10'000;
   // A container that starts never gets a copy that is older than this.
   static constexpr std::int64_t kFreshMs = 1'000;
-  // After a refusal, nothing is read for the pods that name the object for this long. The API refuses when it
-  // knows none of them on this node, so it would refuse all their other objects, too, and each refusal makes
-  // it search the pods of the node.
+  // How long reads pause for the pods that name an object, after the API has refused to return it. The API
+  // refuses when it knows none of these pods on this node, so it would refuse all their other objects, too,
+  // and each refusal makes it search the pods of the node.
   static constexpr std::int64_t kRefusedMs = 30'000;
   // The limit for all copies together. Pods can name more objects than fit into the memory of a node.
   static constexpr std::size_t kMostBytes = 64 << 20;
@@ -80,8 +80,8 @@ class ReferencedObjects {
     pods_.erase(user);
   }
 
-  // Null: there is no such object, no pod has named it, or is_unread(). Without an answer of the API it is
-  // the last copy.
+  // Returns null if the object does not exist, if no pod has named it, or if is_unread(). Returns the last
+  // copy if the API does not answer.
   Pointer get(const std::string& ns, const std::string& name) {
     ItemPtr item;
     {
@@ -138,7 +138,7 @@ class ReferencedObjects {
  private:
   static constexpr std::int64_t kTurnMs = 1'000;
   static constexpr std::int64_t kRestFactor = 9;     // the pause is this many times as long as the last turn
-  static constexpr std::int64_t kSilenceMs = 5'000;  // for so long the API is not asked for what is known
+  static constexpr std::int64_t kSilenceMs = 5'000;  // how long copies are used after a connection error
   static constexpr int kFirstTries = 4;
   static constexpr std::int64_t kFirstRetryMs = 500;
 
@@ -146,11 +146,11 @@ class ReferencedObjects {
   struct Item {
     std::string ns, name;
     std::set<User*> users{};
-    std::size_t additions = 0;  // of users, so far
+    std::size_t additions = 0;  // how many users have been added so far
     bool asked = false;         // the API has answered
-    bool known = false;         // and its answer is still here
-    bool fresh = false;         // and since then no pod was added that names it
-    bool missed = false;        // get() had to say null because the API had not answered
+    bool known = false;         // the answer is still cached
+    bool fresh = false;         // no pod that names the object was added since the answer
+    bool missed = false;        // get() returned null because the API had not answered
     std::int64_t read_ms = 0;
     std::string version{};  // the last one that the API had; empty: none
     Pointer object{};       // null: there is none
@@ -159,7 +159,7 @@ class ReferencedObjects {
   using ItemPtr = std::shared_ptr<Item>;
   struct User {
     std::vector<ItemPtr> items;
-    std::size_t next = 0;  // to refresh
+    std::size_t next = 0;  // the index of the item to refresh next
     std::int64_t refused_until_ms = 0;
   };
 
@@ -178,7 +178,7 @@ class ReferencedObjects {
     return clock_.now_ms() < silent_until_ms_;
   }
 
-  // False: the API did not say whether there is such an object.
+  // Returns false if the API did not say whether the object exists.
   bool read(const ItemPtr& item, Pointer& object, bool refusal_counts) {
     std::size_t additions = 0;
     {
@@ -234,7 +234,7 @@ class ReferencedObjects {
   const std::function<void(const std::string&)> changed_;
   Clock& clock_;
   std::mutex mutex_;
-  // All below guarded by mutex_, with what the items hold except for their names.
+  // mutex_ guards the members below, and all fields of the items except their names.
   std::map<std::string, ItemPtr> items_;               // by namespace and name
   std::map<std::string, User> pods_;                   // by uid
   std::set<std::pair<std::size_t, ItemPtr>> by_size_;  // those that have a copy

@@ -109,7 +109,7 @@ class Pod {
   pid_t process_ = 0;
 };
 
-// A network namespace with the bridge; false without the right to make one.
+// Creates a network namespace with the bridge. Returns false if this process may not create one.
 inline bool own_network() {
   static const bool made = ::unshare(CLONE_NEWNET | CLONE_NEWNS) == 0 &&
                            ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&

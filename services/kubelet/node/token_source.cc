@@ -5,7 +5,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kUsedShare = 800;  // thousandths of its time, after which a token is replaced
+constexpr std::int64_t kUsedShare = 800;  // a token is replaced after 800/1000 of its lifetime
 
 }  // namespace
 

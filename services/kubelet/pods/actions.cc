@@ -146,7 +146,8 @@ bool PodActions::execute(PodEntry& entry, const Action& action) {
   return false;
 }
 
-// Reads the tokens again ten times before they expire, because TokenSource replaces them before that.
+// Schedules the next read of the tokens after a tenth of their lifetime, because TokenSource replaces them
+// before they expire.
 void PodActions::look_at_tokens_later(PodEntry& entry, std::int64_t now) {
   const std::int64_t pause_ms = token_seconds(*entry.pod) * 1000 / 10;
   entry.tokens_until_ms = pause_ms == 0 ? 0 : now + pause_ms;
@@ -331,7 +332,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
       pod_api_.event(*entry.pod, c->name, true, "Failed", "Error: " + spec.error().message);
       entry.start_failed(c->name, "CreateContainerConfigError", spec.error().message,
                          now_ms() + pause_ms(system_clock().now_ms() - began));
-      entry.memory.notes[c->name].image = ImageStep::kUnknown;  // it may be built again meanwhile
+      entry.memory.notes[c->name].image = ImageStep::kUnknown;  // the image may be rebuilt meanwhile
       return true;
     }
     auto made = runtime_.create(*spec);
@@ -453,7 +454,7 @@ bool PodActions::send_term(PodEntry& entry, const std::string& id) {
   if (!sent.ok()) {
     health_.failed(sent.error());
     kill.hook_done = true;
-    if (now_ms() < kill.since_ms + kill.grace_ms) {  // there is time to ask again; later SIGKILL has its turn
+    if (now_ms() < kill.since_ms + kill.grace_ms) {  // retries until SIGKILL is due
       entries_.queue().add_after(entry.pod->metadata.uid, kShortRetryMs);
       return false;
     }
@@ -585,7 +586,7 @@ void PodActions::container_ended(PodEntry& entry, ObservedContainer& c) {
   entry.memory.post_start.erase(c.id);
   entry.memory.old_sizes.erase(c.id);  // the next one is made with the new size
   if (!c.termination_message_path.empty()) {
-    // The last character may be cut: it is not shown.
+    // A character that the limit cuts in two is dropped.
     const auto text = read_file_at_once(c.termination_message_path, kMessageBytes + 4);
     if (text.ok()) c.message = utf8_start(utf8_repaired(*text), kMessageBytes);
   }
@@ -598,7 +599,7 @@ void PodActions::container_ended(PodEntry& entry, ObservedContainer& c) {
     std::string text;
     auto read = runtime_.logs(c.id, options,
                               [&](std::string_view bytes) {
-                                text += bytes;  // the end counts
+                                text += bytes;  // only the end of the log is kept
                                 if (text.size() > 64 * kLogMessageBytes)
                                   text.erase(0, text.size() - kLogMessageBytes);
                                 return true;

@@ -24,7 +24,7 @@ namespace coxswain::kubelet {
 class PodImages;
 class PullRecords;
 
-// Only the worker that has a pod passes its entry. The rest is thread-safe.
+// Only the pod's current worker may pass its entry. Methods without an entry are thread-safe.
 class PodActions {
  public:
   struct Parts {
@@ -43,12 +43,12 @@ class PodActions {
   ~PodActions();
 
   bool execute(PodEntry& entry, const Action& action);  // false: look again later
-  // Reads the state of a container or sandbox into `entry`. Ok when it is gone.
+  // Reads the state of a container or sandbox into `entry`. Also succeeds if it no longer exists.
   Result<void> look_at(PodEntry& entry, const std::string& id);
-  void end_pulls(PodEntry& entry);  // they are of no use any more
+  void end_pulls(PodEntry& entry);  // cancels image pulls that are no longer needed
   void set_network_ready(bool ready, const std::string& why_not);
   void forget(const std::string& pod_uid);  // the pod is gone: ends its hooks and pulls
-  bool busy(const std::string& pod_uid);    // whether one of them has not returned yet
+  bool busy(const std::string& pod_uid);    // whether a hook or pull of the pod is still running
   void stop();
 
  private:
@@ -84,7 +84,7 @@ class PodActions {
   NodeRoom& room_;
   StatusWriter& statuses_;
   Prober& prober_;
-  const std::unique_ptr<PodImages> images_;  // few files need what it is made of
+  const std::unique_ptr<PodImages> images_;  // a pointer, so that few files need its header
   Lanes hooks_;                              // by pod uid
   std::mutex mutex_;
   bool network_ready_ = false;                                   // guarded by mutex_

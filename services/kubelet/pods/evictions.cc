@@ -10,9 +10,9 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kRestFactor = 20;           // times as long as the last measurement took
+constexpr std::int64_t kRestFactor = 20;  // the pause is this many times as long as the last measurement
 constexpr std::int64_t kCountPatienceMs = 30'000;  // how long a decision waits for the counts of all pods
-// How long it waits for the end of the last pod that was evicted. To end a start that hangs takes up to 30 s.
+// How long a decision waits for the last evicted pod to end. Ending a start that hangs takes up to 30 s.
 constexpr std::int64_t kVictimPatienceMs = 60'000;
 // A node can have thousands of finished pods, so they share one lane.
 constexpr const char* kLaneOfFinished = "finished pods";
@@ -32,7 +32,7 @@ bool has_disk_limits(const v1::Pod& pod) {
 
 std::int64_t Evictions::look() {
   const Subjects pods = subjects();
-  // The node is read after the pods, so it shows the room of those that are cleared.
+  // The node is read after the pods, so its numbers include the space that cleared pods have freed.
   const std::vector<Shortage> shortages = options_.shortages ? options_.shortages() : std::vector<Shortage>();
   if (std::all_of(shortages.begin(), shortages.end(),
                   [](const auto& s) { return s.what == Shortage::Of::kMemory; }))
@@ -112,7 +112,7 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
   if (!subject.over) {
     if (auto why = exceeded_limit(*subject.pod, use)) evict_({uid, *std::move(why)});
   }
-  // These count only for a shortage, because Kubernetes does not count them for limits.
+  // Deleted files count only during a shortage, because Kubernetes does not count them for limits.
   if (shortage != 0) add_deleted_files(use, *subject.footprint, uid, volumes_, stop);
   const std::int64_t ended = now_ms(), processor_ms = thread_processor_ms() - began_processor;
   const std::lock_guard lock(mutex_);
@@ -148,8 +148,8 @@ bool Evictions::waits_for_counts(const Subjects& pods) {
   });
 }
 
-// A disk shortage requires wait_. A pod that was not measured is left out if that is not its fault: it has
-// come too late, or another finished pod holds up the lane.
+// For a disk shortage, wait_ must be set. A pod that was not measured is left out if that is not its fault:
+// it has come too late, or another finished pod holds up the lane.
 std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Subjects& pods) {
   std::vector<Candidate> out;
   for (const auto& [uid, subject] : pods) {

@@ -46,11 +46,11 @@ class Evictions {
   using Subjects = std::map<std::string, Subject>;  // by pod uid
   struct Measurement {
     std::optional<std::int64_t> busy_since_ms;
-    bool has_turn = false;  // it is busy, and does not wait for its lane
+    bool has_turn = false;  // the measurement is running, not queued in its lane
     std::int64_t due_ms = 0;
-    std::int64_t processor_ms = 0;  // that the last one took
+    std::int64_t processor_ms = 0;  // the CPU time of the last measurement
     PodUse use;
-    int shortage = 0;   // the value of disk_shortage_ when the last one began
+    int shortage = 0;   // the value of disk_shortage_ when the last measurement began
     bool over = false;  // the pod was over by then
   };
 
@@ -78,7 +78,7 @@ class Evictions {
   int disk_shortages_ = 0;         // how many have begun
   int disk_shortage_ = 0;          // the number of the present one; 0: there is none
   bool said_spared_ = false;       // during the present shortage
-  std::set<std::string> victims_;  // of shortages, until they are cleared
+  std::set<std::string> victims_;  // the pods evicted for a shortage, until they are cleared
   std::int64_t victims_until_ms_ = 0;
   std::optional<Wait> wait_;
   std::mutex mutex_;

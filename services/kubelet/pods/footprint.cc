@@ -82,8 +82,8 @@ bool for_each_entry(const std::string& folder, const std::stop_token& stop,
   return any;
 }
 
-// Calls `visit` with "/proc/ID" of each thread. Where the kernel cannot compare their tables of descriptors,
-// all are taken to have that of the first.
+// Calls `visit` with "/proc/ID" of each thread. Where the kernel cannot compare descriptor tables, all
+// threads are assumed to share the table of the first thread.
 void for_each_thread(const std::string& process, const std::stop_token& stop,
                      const std::function<void(const std::string&, bool has_own_descriptors)>& visit) {
   long earlier = 0;
@@ -119,9 +119,9 @@ bool has_unread_descriptors(const std::string& info) {
 }
 
 // A descriptor that was sent into a socket keeps its file until it is received. Ordinary programs receive it
-// at once, so only a socket counts that still has one a second later.
+// at once, so a socket counts only if it still holds a descriptor a second later.
 bool keeps_files_in_sockets(const std::vector<std::string>& processes, const std::stop_token& stop) {
-  constexpr std::size_t kMostSockets = 1000;  // a pod with more counts at once
+  constexpr std::size_t kMostSockets = 1000;  // a pod with more such sockets counts without the wait
   std::vector<std::string> sockets;
   for (const std::string& process : processes) {
     for_each_thread(process, stop, [&](const std::string& thread, bool has_own_descriptors) {
@@ -213,7 +213,8 @@ void add_deleted_files(PodUse& use, const Footprint& footprint, const std::strin
     }
   }
   if (!keeps_files_in_sockets(processes, stop)) return;
-  // The kernel does not report their size or their disk, so the pod counts as the largest one on both disks.
+  // The kernel does not report the size or the disk of files that are held in sockets, so the pod counts as
+  // the largest one on both disks.
   add(use.folder, kEndless, kEndless);
   add(use.containers.emplace_back(), kEndless, kEndless);
 }

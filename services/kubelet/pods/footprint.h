@@ -52,7 +52,8 @@ PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const Volu
 
 // The deleted files that processes have open or mapped. Each counts once.
 struct DeletedFiles {
-  // `device`: of the folder of the pod. Files that are neither there nor in the container are ignored.
+  // `device` is the device of the pod's folder. Files that are neither on it nor in the container are
+  // ignored.
   void add_process(const std::string& process, dev_t device, Use& in_folder, Use& in_container,
                    const std::stop_token& stop);
 
@@ -66,7 +67,7 @@ std::int64_t working_set_bytes(const std::string& groups, const std::string& mou
 // The same for the control group in `folder`, of either version. nullopt: it does not count memory.
 std::optional<std::int64_t> working_set_in(const std::string& folder);
 
-// The text of /proc/PID/cgroup for its first process; "": that has ended.
+// Returns the text of /proc/PID/cgroup for the container's first process, or "" if that process has ended.
 std::string groups_of(const Footprint::Container& container);
 
 }  // namespace coxswain::kubelet

@@ -157,7 +157,8 @@ void PodImages::start_pull(PodEntry& entry, const v1::Container& c) {
 
 void PodImages::pull(const std::string& uid, const std::string& name, const std::string& image,
                      const std::stop_token& stop) {
-  // It is looked up only now, or each waiting pull could keep another version of the pod in memory.
+  // The pod is looked up only now; otherwise each queued pull could keep its own version of the pod in
+  // memory.
   const auto pod = entries_.pod(uid);
   if (!pod) return;
   const std::string key = pull_key(*pod, name), topic = "pull " + name + " " + image;

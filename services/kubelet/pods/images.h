@@ -23,9 +23,9 @@ class PodImages {
   PodImages(Runtime& runtime, PodApi& pod_api, PodEntries& entries, RuntimeHealth& health,
             PullRecords& records, const Clock& clock);
 
-  // Looks for the image, and begins to pull it if the pull policy says so. An image that the pod may not
-  // use counts as absent. The note of the container
-  // (PodMemory::notes) has the outcome, after a pull as soon as that has ended.
+  // Looks for the image, and begins to pull it if the pull policy says so. An image that the pod may not use
+  // counts as absent. The note of the container (PodMemory::notes) gets the outcome; after a pull, it gets it
+  // when the pull ends.
   void ensure(PodEntry& entry, const v1::Container& container);
   // Ends the pod's pulls, also those that wait. Containers that still need an image begin again.
   void end_pulls(PodEntry& entry);

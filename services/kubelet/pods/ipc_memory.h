@@ -7,7 +7,8 @@
 namespace coxswain::kubelet {
 
 // System V segments, messages and semaphores, and the files in /dev/shm, as the process of a sandbox sees
-// them. 0: the process has ended, or shares them with the kubelet. It takes a few system calls.
+// them. Returns 0 if the process has ended, or shares this memory with the kubelet. It takes a few system
+// calls.
 std::int64_t ipc_memory_bytes(std::int64_t sandbox_process);
 
 }  // namespace coxswain::kubelet

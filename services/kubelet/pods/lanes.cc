@@ -9,7 +9,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr auto kIdleTime = std::chrono::seconds(10);  // then a thread ends
+constexpr auto kIdleTime = std::chrono::seconds(10);  // an idle thread ends after this time
 
 }  // namespace
 
@@ -34,7 +34,7 @@ void Lanes::add_thread() {
   const auto self = std::prev(threads_.end());
   try {
     *self = std::thread([this, self] { work(self); });
-  } catch (const std::system_error&) {  // no more threads for this process: one that is there takes the task
+  } catch (const std::system_error&) {  // no more threads are available: an existing thread runs the task
     threads_.erase(self);
   }
 }
@@ -52,7 +52,7 @@ void Lanes::work(std::list<std::thread>::iterator self) {
     ready_.pop_front();
     lock.unlock();
     next.task(next.stop);
-    next.task = nullptr;  // what it holds ends here, not under the lock
+    next.task = nullptr;  // destroys the task's captures outside of the lock
     lock.lock();
     Lane& lane = *next.lane;
     if (!lane.waiting.empty()) {

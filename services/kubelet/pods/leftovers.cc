@@ -12,8 +12,8 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kClearMs = 3000;    // that a start waits for the end of pods that are gone
-constexpr std::int64_t kEvictedMs = 5000;  // that the worker has to end an evicted pod gracefully
+constexpr std::int64_t kClearMs = 3000;    // how long a start waits for deleted pods to end
+constexpr std::int64_t kEvictedMs = 5000;  // how long a worker has to end an evicted pod gracefully
 
 }  // namespace
 
@@ -43,8 +43,8 @@ void Leftovers::report_others() const {
               {{"first", volumes_.pod_dir(others.front())}, {"count", std::to_string(others.size())}});
 }
 
-// A pod that is gone from the API counts for no quota and takes no room. An evicted one goes on taking what
-// the node is short of.
+// A pod that is gone from the API counts for no quota and takes no room. An evicted pod keeps using the
+// resource that the node is short of.
 bool Leftovers::must_not_run(const std::string& uid) const {
   const PodEntries::EntryPtr entry = entries_.find(uid);
   if (!entry) return false;
@@ -101,7 +101,7 @@ void Leftovers::remove_orphans(const std::vector<ObservedContainer>& all) {
   }
 }
 
-// Other pods may need what these still have, such as a host port.
+// Other pods may need what the orphans still hold, such as a host port.
 void Leftovers::wait_for_orphans() {
   const auto cleared = [this] {
     const std::lock_guard lock(mutex_);

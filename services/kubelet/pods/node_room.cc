@@ -51,8 +51,8 @@ Result<void> NodeRoom::admit_known(const std::set<std::string>& running) {
   return {};
 }
 
-// The Node is read again for each pod: the scheduler may have sent it because of a label, or the end of a
-// taint, that is a moment old.
+// The Node is read again for each pod: the scheduler may have sent it because a label was added or a taint
+// removed a moment ago.
 bool NodeRoom::admit(PodEntry& entry) {
   PodMemory& memory = entry.memory;
   const v1::Pod& pod = *entry.pod;
@@ -76,8 +76,8 @@ bool NodeRoom::admit(PodEntry& entry) {
 }
 
 // A deleted pod counts for no quota, but takes memory and threads here until the runtime has removed it, and
-// a pod can make that last. Its room is not held back, because the scheduler has given it away already, and
-// pods of other namespaces would be refused.
+// a pod can delay its removal. Its room is not held back, because the scheduler has given it away already,
+// and pods of other namespaces would be refused.
 bool NodeRoom::waits_for_gone_pods(const v1::Pod& pod) {
   if (entries_.gone_pods(pod.metadata.namespace_) < kMostGonePods) return false;
   {

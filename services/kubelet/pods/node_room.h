@@ -1,4 +1,4 @@
-// Admits pods to this node: it keeps the room that they take, and core/admission.h decides.
+// Admits pods to this node: it tracks the resources that they take, and core/admission.h decides.
 #pragma once
 
 #include <map>
@@ -23,7 +23,7 @@ class NodeRoom {
 
   // Call it once, before the workers start. `running`: the uids of pods that have containers.
   Result<void> admit_known(const std::set<std::string>& running);
-  // Decides about a pod that has its first turn. False: look again later.
+  // Admits or rejects a pod in its first turn. Returns false if the caller must try again later.
   bool admit(PodEntry& entry);
   // Gives a pod the size that it asks for now, or notes in its memory why it has to wait.
   void resize(PodEntry& entry);

@@ -28,9 +28,9 @@ struct PodManagerOptions {
   std::vector<std::string> allowed_sysctls;                    // beside the safe ones
   DnsSettings dns;
   std::string seccomp_dir = "/var/lib/kubelet/seccomp";  // as other kubelets have it; see seccomp_file()
-  int workers = 12;                                      // more while some are held up
+  int workers = 12;                                      // extra workers start while some are blocked
   std::int64_t relist_ms = 10'000;
-  std::int64_t eviction_ms = 10'000;  // between two looks for pods to evict
+  std::int64_t eviction_ms = 10'000;  // the time between two checks for pods to evict
   // Returns the resources that are below their eviction thresholds now. Memory comes before disks.
   std::function<std::vector<Shortage>()> shortages;
   std::size_t most_remains_bytes = kMostRemainsBytes;

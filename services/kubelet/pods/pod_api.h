@@ -15,7 +15,7 @@ class PodApi {
   virtual ~PodApi() = default;
   // Replaces the pod's status; blocks for the answer. NotFound and Conflict (another uid): the pod is gone.
   virtual api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) = 0;
-  // Grace 0 with the uid as precondition. Ok when it is gone already.
+  // Deletes the pod with grace period 0 and its uid as the precondition. Succeeds if the pod is gone already.
   virtual api::ApiResult<void> delete_pod(const v1::Pod& pod) = 0;
   // The Node object of this kubelet, as the API has it now; blocks for the answer.
   virtual api::ApiResult<v1::Node> node() = 0;

@@ -37,8 +37,8 @@ struct PodEntry {
   void start_failed(const std::string& container, const std::string& reason, const std::string& message,
                     std::int64_t retry_at_ms);
 
-  // Takes a version of the pod from the API. It keeps the size of `allocated` until the node has room for its
-  // own.
+  // Takes a version of the pod from the API. The pod keeps the size of `allocated` until the node has room
+  // for the size of `wanted`.
   void set_pod(std::shared_ptr<const v1::Pod> wanted, const v1::Pod& allocated);
 
   std::mutex inbox_mutex;
@@ -51,7 +51,7 @@ struct PodEntry {
   std::optional<std::int64_t> evicted_ms;
   // Only the worker that has the pod uses the fields below.
   std::shared_ptr<const v1::Pod> pod;      // with the size that the node has given to it (core/resize.h)
-  std::shared_ptr<const v1::Pod> resized;  // as the API has it, when that is another size; else null
+  std::shared_ptr<const v1::Pod> resized;  // the pod in the API, if its size differs; else null
   bool sizes_unknown = false;              // an earlier kubelet may have resized its containers
   ObservedPod observed;
   PodMemory memory;
@@ -64,7 +64,7 @@ struct PodEntry {
   bool keeps_status = false;                // the same, but only until the API has the final status
   bool watching = false;
   std::int64_t volumes_rest_until_ms = 0;  // of the system's clock
-  bool volumes_are_old = false;            // to be prepared again then
+  bool volumes_are_old = false;            // the volumes must be prepared again at that time
   std::int64_t tokens_until_ms = 0;  // when to look at the tokens in the volumes again; 0: there are none
 };
 
@@ -84,8 +84,7 @@ class PodEntries {
   std::map<std::string, EntryPtr> all() const;  // by pod uid
   void erase(const std::string& uid);
   std::size_t gone_pods(const std::string& ns) const;  // how many have an entry, but are not in the API
-  // Both do nothing for a pod without an entry. A change takes the place of one with the same topic that
-  // still waits.
+  // Both do nothing for a pod without an entry. A change replaces a pending change with the same topic.
   void post(const std::string& uid, const std::string& topic, PodEntry::Change change);
   void mark_dirty(const std::string& uid, const std::string& container_id);
 

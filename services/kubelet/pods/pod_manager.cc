@@ -31,10 +31,11 @@ constexpr std::int64_t kMostListRestMs = 300'000;
 // makes the next one.
 constexpr std::int64_t kMirrorMs = 2'000;
 constexpr std::int64_t kWorkerEnded = -1;  // as Worker::since_ms
-constexpr std::int64_t kStuckMs = 1000;    // a worker that has a pod for longer does not count
+constexpr std::int64_t kStuckMs = 1000;    // a worker that spends longer on one pod counts as stuck
 
-// The container that has the logs, as the API says, because this kubelet has just started and has not looked
-// at the pod yet; "": there is none. A user who may write the status must not get the logs of another pod.
+// Returns the container that has the logs according to the pod's status, or "". It is used when this kubelet
+// has just started and has not looked at the pod yet. A user who may write the status must not get the logs
+// of another pod.
 Result<std::string> reported_run(Runtime& runtime, const v1::Pod& pod, const std::string& container,
                                  bool previous) {
   const v1::ContainerStatus* status = reported(pod, container);
@@ -70,15 +71,16 @@ std::shared_ptr<const v1::Pod> as_deleted(const v1::Pod& whole, std::int64_t uni
   return std::make_shared<const v1::Pod>(std::move(pod));
 }
 
-// The pod was deleted or evicted after its plan was made. The post that says so brings the next turn.
-// `latest`: what the API has, or null.
+// Whether the pod was deleted or evicted after its plan was made. That change is posted too, and causes the
+// next turn. `latest` is the pod in the API, or null.
 bool is_to_end(PodEntry& entry, const v1::Pod* latest) {
   if (!latest || latest->metadata.deletionTimestamp) return true;
   const std::lock_guard lock(entry.inbox_mutex);
   return entry.evicted_ms.has_value();
 }
 
-// The next call of the runtime may hold up the worker, so it does this as soon as it knows of a container.
+// The next call to the runtime may block, so the worker publishes the footprint as soon as it knows of a
+// container.
 void show_footprint(PodEntry& entry, bool finished) {
   auto footprint = std::make_shared<const Footprint>(footprint_of(entry.observed, entry.memory, finished));
   const std::lock_guard lock(entry.inbox_mutex);
@@ -146,7 +148,7 @@ void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
                   e.pod->metadata.annotations != pod->metadata.annotations)) {
       e.memory.volumes_ready = e.memory.volumes_ready && !show_metadata(*pod);
     }
-    // New ones may name other objects.
+    // New ephemeral containers may refer to other objects.
     if (e.watching && e.pod->spec.ephemeralContainers.size() != pod->spec.ephemeralContainers.size()) {
       pod_api_.unwatch_references(pod->metadata.uid);
       e.watching = false;
@@ -350,8 +352,8 @@ void PodManager::forget(const std::string& uid) {
   entries_.erase(uid);
 }
 
-// Reads what was posted, and looks at the containers that an event pointed at. False: there is one of which
-// nothing is known yet, and which must not be started a second time.
+// Reads what was posted, and looks at the containers that an event pointed at. Returns false if nothing is
+// known yet about one of these containers, which must not be started a second time.
 bool PodManager::refresh(PodEntry& entry) {
   bool complete = true;
   PodEntry::Inbox inbox;

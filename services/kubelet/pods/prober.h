@@ -51,8 +51,8 @@ class Prober {
   ~Prober() { stop(); }
   void start(int at_once_per_pod);
   void stop();
-  // Idempotent. `adopted`: the container was running before this kubelet started. With `was_ready`, it then
-  // counts as ready until a probe says otherwise.
+  // Idempotent. `adopted`: the container was running before this kubelet started. With `was_ready`, an
+  // adopted container counts as ready until a probe says otherwise.
   void add(const std::string& pod_uid, const std::string& container_id, std::shared_ptr<const v1::Pod> pod,
            const std::string& container, const std::string& ip, std::int64_t started_unix_ms, bool was_ready,
            bool was_started);
@@ -70,7 +70,7 @@ class Prober {
   };
   struct Target {
     std::string pod_uid, id, container, ip;
-    v1::Container spec;     // a copy, or each container could keep another version of its pod in memory
+    v1::Container spec;  // a copy; otherwise each container could keep its own version of the pod in memory
     std::stop_source stop;  // the container is not probed any more
     std::mutex mutex;
     std::vector<Track> tracks;  // guarded by mutex

@@ -30,7 +30,7 @@ std::string proof_line(const std::string& image_id, const std::string& repositor
   return hex_hash(image_id + "\n" + repository + "\n" + proof);
 }
 
-// False also when the file system does not say.
+// Returns false if the file system cannot tell.
 bool is_absent(const std::string& path) {
   std::error_code ec;
   return !std::filesystem::exists(path, ec) && !ec;
@@ -96,7 +96,7 @@ Result<void> PullRecords::open() {
 // knows. For a pod that names the id, one open repository is enough.
 bool PullRecords::allows(const std::string& reference, const ImageInfo& image,
                          const std::function<Proofs()>& proofs) const {
-  // The pulls come first, because a pull is forgotten only after its record is written.
+  // The pulls are read before the records, because a pull is forgotten only after its record is written.
   std::set<std::string> being_pulled;
   {
     const std::lock_guard lock(mutex_);

@@ -6,7 +6,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-// Blocks until the runtime answers; one line says what to do meanwhile.
+// Blocks until the runtime answers. Meanwhile one log line tells the user what to do.
 bool wait_for_runtime(Runtime& runtime, std::stop_token stop) {
   for (bool said = false;; said = true) {
     const auto info = runtime.info();

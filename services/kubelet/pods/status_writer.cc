@@ -15,7 +15,7 @@ namespace coxswain::kubelet {
 
 namespace {
 
-constexpr int kMostFailures = 5;                      // that count
+constexpr int kMostFailures = 5;                      // further failures do not lengthen the delay
 constexpr std::size_t kMostStatusBytes = 1536 << 10;  // no object may have more
 
 // The API will never take this status: another try does not help.
@@ -133,7 +133,7 @@ void StatusWriter::loop(std::stop_token stop) {
       changed_.notify_all();
     } else {
       failing = true;
-      // Others go first, but not for ever.
+      // Other pods are written first, but this pod's delay is bounded.
       it->second.failures = std::min(it->second.failures + 1, kMostFailures);
       it->second.turn += std::uint64_t{8} << it->second.failures;
     }

@@ -29,8 +29,8 @@ class StatusWriter {
   struct Item {
     std::shared_ptr<const v1::Pod> pod;
     v1::PodStatus status;
-    std::string text;  // what `status` is as JSON
-    std::string sent;  // what the API has taken
+    std::string text;  // `status` as JSON
+    std::string sent;  // the last status that the API has accepted
     int failures = 0;
     std::uint64_t turn = 0;  // in its namespace, the one with the lowest number is next
   };

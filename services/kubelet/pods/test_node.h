@@ -1,5 +1,5 @@
-// A node over the recording fake, with one pod and a clock that the test moves. For tests of pod workers. A
-// pod is looked at again by handing it in again.
+// A node over the recording fake, with one pod and a clock that the test moves. For tests of pod workers.
+// Setting the pod again makes its worker look at it again.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -39,7 +39,7 @@ inline std::shared_ptr<v1::Pod> pod_from(const std::string& spec) {
   return pod;
 }
 
-// Asks the test what has happened so far whenever a container is about to get a signal.
+// Calls back into the test just before a container is started or gets a signal.
 struct WatchedRuntime : FakeRuntime {
   using FakeRuntime::FakeRuntime;
   Result<void> stop(const std::string& id) override {
@@ -124,7 +124,7 @@ struct Node {
     going->metadata.deletionGracePeriodSeconds = grace_s;
     run(going);
   }
-  // `step_ms`: how far the clock goes at each look.
+  // `step_ms`: how far the clock advances at each check.
   bool eventually(const std::function<bool()>& done, std::int64_t step_ms = 0) {
     for (int i = 0; i < 10'000; ++i) {
       if (done()) return true;

@@ -30,7 +30,7 @@ constexpr std::size_t kMostComplaints = 10;  // for each namespace
 // The other keys are the names of namespaces.
 constexpr const char *kPeersKey = "*peers", *kKeepKey = "*keep";
 
-// After a failure of the api-server, these watches are back as soon as that of the pods.
+// After a failure of the api-server, these watches reconnect as quickly as the watch of the pods.
 const client::ReflectorOptions kEager{.backoff_max_ms = 1000};
 const client::ReflectorOptions kEagerMetadata{.metadata_only = true, .backoff_max_ms = 1000};
 
@@ -152,8 +152,9 @@ class NodeEnforcer final : public Enforcer {
     if (any_policy()) controller_.enqueue_after(kPeersKey, kCoalesceMs);
   }
 
-  // Watches of different kinds keep no order, so the kubelet can hear of a pod before it hears of a policy
-  // that was made first. When the api-server does not answer, the known policies are the best there is.
+  // Watches of different kinds are not ordered with each other, so the kubelet can hear of a pod before it
+  // hears of a policy that was made first. When the api-server does not answer, the known policies are the
+  // best there is.
   Result<void> catch_up(const std::string& ns) {
     std::map<std::string, std::uint64_t> versions;
     const auto number = [](const std::string& version) { return parse_uint64(version).value_or(0); };
@@ -280,8 +281,8 @@ class NodeEnforcer final : public Enforcer {
     return commit({});
   }
 
-  // A namespace rests after its plan, in proportion to the time that it has taken from the others. Policies
-  // that select no pod take time, too.
+  // After its plan, a namespace pauses in proportion to the time for which it has delayed other namespaces.
+  // Policies that select no pod take time, too.
   Result<void> update(const std::string& ns) {
     const std::int64_t began_ms = system_clock().now_ms();
     const Result<void> done = commit(plan(ns));
@@ -318,7 +319,7 @@ class NodeEnforcer final : public Enforcer {
     return sandbox.endpoint;
   }
 
-  // For its own addresses, the node knows better than the API.
+  // For addresses in this node's range, the node's sandboxes are more reliable than the API.
   Cluster read_cluster() {
     Cluster out;
     out.namespaces[kNameServerNamespace];

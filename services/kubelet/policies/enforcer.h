@@ -20,7 +20,8 @@ struct EnforcerOptions {
 // The rules of an earlier kubelet stay until this one knows all policies, peers and running sandboxes.
 class Enforcer {
  public:
-  // `pods` are those of this node. That informer has not started yet, and stops before this object ends.
+  // `pods` is the informer for this node's pods. It must not have started yet, and must stop before this
+  // object is destroyed.
   static Result<std::unique_ptr<Enforcer>> make(client::ApiClient& client, Runtime& runtime,
                                                 client::Informer<api::core::v1::Pod>& pods,
                                                 EnforcerOptions options);

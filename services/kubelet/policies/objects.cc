@@ -153,7 +153,7 @@ Policy read_policy(const StoredPolicy& stored) {
   if (!spec.ok()) return policy;
   if (const json::Value* pods = json::object_at(*spec, "podSelector")) {
     auto selector = api::LabelSelector::from_json(*pods);
-    if (!selector.ok()) return policy;  // it isolates all pods
+    if (!selector.ok()) return policy;  // the policy then isolates all pods
     policy.selected = *std::move(selector);
   }
   for (const Direction direction : kDirections) {
@@ -162,7 +162,8 @@ Policy read_policy(const StoredPolicy& stored) {
     for (const json::Value& rule : json::list_at(*spec, direction == kIngress ? "ingress" : "egress")) {
       allows.push_back(read_allowance(rule, direction == kIngress ? "from" : "to"));
       if (!allows.back().any_peer || !allows.back().any_port) continue;
-      // The others add nothing, and a long list of `{}` would take fifty times its size.
+      // This rule allows everything, so the other rules are dropped. A long list of `{}` would take fifty
+      // times its size in memory.
       allows.erase(allows.begin(), allows.end() - 1);
       break;
     }

@@ -84,7 +84,7 @@ void from_json(const json::Value& value, StoredPolicy& policy);
 Policy read_policy(const StoredPolicy& stored);
 Policy unread_policy(const StoredPolicy& stored);
 
-// A pod, as policies see it. As a kind it is an IPAddress (libs/api/rules/pod_address.h).
+// A pod, as policies see it. In the API it is an IPAddress (libs/api/rules/pod_address.h).
 struct Endpoint {
   static constexpr std::string_view kGroup = "networking.k8s.io";
   static constexpr std::string_view kVersion = "v1";

@@ -17,7 +17,8 @@ using namespace netfilter;
 
 Rule decide(Verdict::Code code, std::string chain = {}) { return {Verdict{code, std::move(chain)}}; }
 
-// nft prints a plain constant in a key in a form that it cannot read again. The mark itself does not matter.
+// The number is computed, because nft cannot parse its own output for a constant in a key. The mark itself
+// does not matter.
 Rule load_list(std::uint32_t list, int to) {
   return {LoadMark{to}, Bits{to, host_order_32(0), host_order_32(list)}};
 }
@@ -76,7 +77,7 @@ class Planner {
   }
   std::uint32_t new_list() { return std::uint32_t{input_.number} << 16 | ++lists_; }
 
-  // Rules that say the same share a list. True: the list is new, and the caller must fill it.
+  // Identical rules share a list. The flag is true if the list is new, and then the caller must fill it.
   std::pair<std::uint32_t, bool> shared_list(const std::string& text) {
     afford(1 + text.size() / 16);
     const auto [entry, is_new] = shared_.try_emplace(text);
@@ -204,7 +205,7 @@ class Planner {
     }
     if (std::ranges::any_of(allowance.ports, [](const Span& span) { return span.first == span.last; }))
       out.push_back(port_in(Set::kPorts, list, 0) + accept);
-    // The ranges come last and in their order, so a port below the next one is in none of them.
+    // The ranges come last, in ascending order, so a port below the current range matches no later range.
     for (const auto& [first, last] : allowance.ports) {
       if (!afford(1) || out.size() > kMostSteps) break;
       if (first == last) {
@@ -221,7 +222,7 @@ class Planner {
     return out;
   }
 
-  // A name means the port that the receiver of the packet has given this name.
+  // A port name is resolved in the pod that receives the packet.
   std::uint32_t named_list(Direction direction, const std::vector<std::string>& names) {
     const auto shared = shared_list((direction == kIngress ? "own " : "all ") + join(names, ","));
     const auto add = [&](const std::vector<EndpointPointer>& pods) {

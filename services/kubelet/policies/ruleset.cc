@@ -86,7 +86,7 @@ std::vector<Element> only_in(const Plan& plan, const Plan& other) {
   return out;
 }
 
-// A chain must exist before anything leads to it, and can be deleted when nothing does.
+// A chain must exist before anything refers to it, and can be deleted only when nothing does.
 void add_difference(const std::string& ns, const Plan& before, const Plan& now, Transaction& out) {
   const auto has_same = [](const Plan& plan, const auto& chain) {
     const auto found = plan.chains.find(chain.first);

@@ -61,7 +61,7 @@ struct ObservedContainer : ContainerRecord {
   int ip_prefix = 0;               // sandboxes; of their network
   std::string hardware_address;    // sandboxes; "02:42:0a:f4:00:05"
   std::vector<PortBinding> ports;  // sandboxes; only inspect() sets it
-  std::int64_t process = 0;        // the first one, as the node sees it; 0: it does not run
+  std::int64_t process = 0;        // the PID of the first process, as the node sees it; 0: not running
   // The folders of the node with its logs and with the files that it writes; only inspect() sets them.
   std::vector<std::string> folders;
   std::size_t listed_bytes = 0;  // in the runtime's list, or as created if that is more; only list() sets it

@@ -22,7 +22,7 @@ Error no_container(const std::string& id) {
 struct Outcome {
   std::string output;
   int exit_code = 0;
-  std::string trapped;  // the signal at which it ends well
+  std::string trapped;  // the signal that makes it exit with code 0
   bool missing = false;
 };
 

@@ -74,7 +74,7 @@ class FakeRuntime : public Runtime {
   void set_reachable(bool reachable);       // false: every call is kUnavailable
   std::vector<std::string> calls() const;   // "create NAME", "start NAME", "signal NAME SIGTERM", ...
   std::vector<std::string> calls(std::string_view verb) const;  // the names that `verb` was called with
-  std::string id_of(const std::string& container_name) const;   // newest; "sandbox" for one
+  std::string id_of(const std::string& container_name) const;   // the newest; "sandbox" names a sandbox
   ContainerSpec spec_of(const std::string& id) const;           // of a sandbox: only its namespaces
 
  private:
@@ -82,9 +82,9 @@ class FakeRuntime : public Runtime {
     ContainerSpec spec;
     ObservedContainer seen;
     std::string log;
-    std::string trapped;  // the signal at which it ends well
+    std::string trapped;  // the signal that makes it exit with code 0
   };
-  // Records the call; the error that it has to answer, if any. Needs mutex_.
+  // Records the call, and returns the error that the call must fail with, if any. Needs mutex_.
   std::optional<Error> enter(const std::string& verb, const std::string& what);
   std::string name_of(const std::string& id) const;
   std::string add(Container made);  // its id, or that of the one with the same identity

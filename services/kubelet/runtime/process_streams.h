@@ -17,11 +17,11 @@ class ProcessStreams {
  public:
   struct Wanted {
     bool input = false, output = false, errors = false;
-    bool terminal = false;  // the program gets one; its errors are a part of its output then
+    bool terminal = false;  // the program gets a terminal, which merges stderr into stdout
   };
   struct Input {
     std::string bytes;
-    bool ended = false;                // the client sends no more, so the program reads an end
+    bool ended = false;                // the client sends no more, so the program reads end-of-file
     std::optional<TerminalSize> size;  // when it has changed
   };
   enum class Output { kStdout, kStderr };
@@ -29,9 +29,9 @@ class ProcessStreams {
   virtual ~ProcessStreams() = default;
   virtual const Wanted& wanted() const = 0;
   virtual int fd() const = 0;  // can be read when take() has something new, and when the client has gone
-  virtual Input take() = 0;    // `ended` stays
+  virtual Input take() = 0;    // once `ended` is true, it stays true
   virtual bool gone() const = 0;
-  // Waits for a client that reads slowly. False: it is gone.
+  // Waits for a client that reads slowly. Returns false if the client is gone.
   virtual bool give(Output output, std::string_view bytes) = 0;
 };
 

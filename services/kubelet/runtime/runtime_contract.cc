@@ -288,7 +288,7 @@ class RuntimeContract {
     CHECK(read_logs(id, {}) == "one\ntwo\nthree\n");
     CHECK(read_logs(id, {.tail = 2}) == "two\nthree\n");
     CHECK(read_logs(id, {.tail = 0}).empty());
-    CHECK(read_logs(id, {.follow = true}) == "one\ntwo\nthree\n");  // ends: so has the container
+    CHECK(read_logs(id, {.follow = true}) == "one\ntwo\nthree\n");  // returns: the container has ended
     CHECK(runtime_.remove(id).ok());
     const std::string open = run("open", "echo first; sleep 1000");
     std::jthread killer([&] {

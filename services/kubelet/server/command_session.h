@@ -20,11 +20,12 @@ class CommandSession final : public ProcessStreams, public std::enable_shared_fr
   // kInvalidArgument, kPermissionDenied: see accept_command(). kResourceExhausted.
   static Result<std::shared_ptr<CommandSession>> make(std::shared_ptr<http::Exchange> exchange);
 
-  // Answers 101 and waits until the client has opened its streams. False: it has not, or is gone.
+  // Answers 101 and waits until the client has opened its streams. Returns false if the client does not open
+  // them, or is gone.
   bool open();
   // Sends the command's result to the client, and ends the connection.
   void finish(const Result<int>& exit_code);
-  void leave();  // any thread: the client is gone, or has to go
+  void leave();  // callable from any thread; the client is gone or must go
 
   const Wanted& wanted() const override { return wanted_; }
   int fd() const override { return sent_->fd(); }
@@ -42,9 +43,9 @@ class CommandSession final : public ProcessStreams, public std::enable_shared_fr
   const std::shared_ptr<http::BlockingStream> client_;
   const Wanted wanted_;
   AcceptedWire accepted_;
-  const std::shared_ptr<ByteQueue> sent_;  // by the client, as it came
+  const std::shared_ptr<ByteQueue> sent_;  // the raw bytes that the client has sent
   Input input_;                            // what the program has not got yet
-  std::string size_text_;                  // of the terminal; not whole yet
+  std::string size_text_;                  // an incomplete message with the terminal's size
 };
 
 // The Status object that clients expect at the end of a command.

@@ -18,7 +18,7 @@ class LogTurns {
  public:
   explicit LogTurns(std::size_t places) : free_(places) {}
 
-  // Waits for a place. False: `stop` was requested before there was one.
+  // Waits for a free slot. Returns false if `stop` was requested first.
   bool enter(const std::string& pod, std::stop_token stop);
   void leave();
   std::size_t waiting();

@@ -23,10 +23,10 @@ namespace websocket = http::websocket;
 constexpr std::string_view kProtocol = "portforward.k8s.io";
 constexpr std::string_view kTunnelledSpdy = "SPDY/3.1+portforward.k8s.io";
 constexpr std::array<std::string_view, 3> kOverWebSocket = {kTunnelledSpdy, "v4.channel.k8s.io", ""};
-constexpr std::size_t kMostSentBytes = 256 * 1024;     // of the client, that wait for this thread
+constexpr std::size_t kMostSentBytes = 256 * 1024;     // client bytes that wait for this thread
 constexpr std::size_t kMostUnsentBytes = 1024 * 1024;  // to all programs in the pod
 constexpr std::size_t kMostConnections = 256;          // of one client
-// When the node has so many, each client can still have a few.
+// When the node has kMostNodeConnections, each client can still have kLeastConnections.
 constexpr std::size_t kMostNodeConnections = 1024, kLeastConnections = 8;
 constexpr std::size_t kMostIdBytes = 64;
 constexpr int kGoneCheckMs = 1'000;
@@ -143,7 +143,7 @@ void PortForward::open_stream(const spdy::Event& event, const Connect& connect) 
   const auto port = parse_int64(http::find_header(event.headers, "port"));
   std::string id(http::find_header(event.headers, "requestid"));
   const bool is_data = type == "data";
-  // Old clients open the error's stream first, and name no connection.
+  // Old clients open the error stream first, and send no request id.
   if (id.empty()) id = "stream " + std::to_string(is_data ? event.stream - 2 : event.stream);
   auto found = std::find_if(connections_.begin(), connections_.end(),
                             [&](const Connection& connection) { return connection.id == id; });
@@ -170,7 +170,8 @@ void PortForward::open_stream(const spdy::Event& event, const Connect& connect) 
 }
 
 void PortForward::take(const spdy::Event& event, const Connect& connect) {
-  // Each connection to a program that accepts none takes seconds, and a client can ask for many at once.
+  // Connecting to a program that does not accept takes seconds, and a client can ask for many connections at
+  // once.
   if (client_->token().stop_requested()) return;
   if (event.kind == spdy::Event::Kind::kLeaving) return leave();
   if (event.kind == spdy::Event::Kind::kOpened) return open_stream(event, connect);

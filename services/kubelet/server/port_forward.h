@@ -1,4 +1,5 @@
-// One `kubectl port-forward`: any number of connections to programs in a pod, over the one of its client.
+// One `kubectl port-forward`: any number of connections to programs in a pod, over the client's single
+// connection.
 #pragma once
 
 #include <atomic>
@@ -23,8 +24,8 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
 
   // kInvalidArgument, kPermissionDenied: the client asks for no protocol that is supported here.
   static Result<std::shared_ptr<PortForward>> make(std::shared_ptr<http::Exchange> exchange);
-  // Answers 101, and passes bytes until the client leaves. In a thread of its own.
-  // `of_node` counts the connections of all sessions.
+  // Answers 101, and passes bytes until the client leaves. It runs in a thread of its own. `of_node` counts
+  // the connections of all sessions.
   void run(const Connect& connect, std::atomic<std::size_t>& of_node);
   void leave();  // any thread
 

@@ -32,7 +32,7 @@ namespace {
 constexpr std::string_view kApiServer = "kube-apiserver-kubelet-client";
 constexpr std::size_t kMaxStreams = 256;
 constexpr std::size_t kMaxUsageReaders = 16;
-constexpr std::size_t kSearchesAtOnce = 2;  // for the first line since some time
+constexpr std::size_t kSearchesAtOnce = 2;  // concurrent searches of logs for a start time
 constexpr std::int64_t kMostSearchMs = 5'000;
 constexpr std::int64_t kStuckSearchMs = 120'000;  // of a log that is not followed: the runtime hangs
 constexpr std::int64_t kFirstErrorMs = 500;       // of a log that is followed
@@ -124,7 +124,8 @@ class ServerImpl : public KubeletServer {
            "application/json");
   }
 
-  // These have threads of their own: users who keep many logs open must not stop the autoscalers of others.
+  // Usage requests have threads of their own: users who keep many logs open must not stop the autoscalers of
+  // others.
   void report_usage(const std::shared_ptr<http::Exchange>& exchange) {
     if (usage_readers_.running() >= kMaxUsageReaders)
       return answer(*exchange, 429, "too many requests for metrics; try again\n");
@@ -225,7 +226,7 @@ class ServerImpl : public KubeletServer {
             sleep_for_ms(most_ms, read);
             found();
           });
-    } catch (const std::system_error&) {  // no more threads for this process: others need not wait
+    } catch (const std::system_error&) {  // no thread for the time limit, so the slot is released now
       found();
     }
     const auto read = runtime_.logs(
@@ -271,7 +272,7 @@ class ServerImpl : public KubeletServer {
       log_warning("cannot read the logs of a container",
                   {{"pod", ns + "/" + pod}, {"container", container}, {"error", read.error().message}});
     }
-    // Without its end, the reader sees that the log breaks off.
+    // The response is left unfinished, so the reader sees that the log was cut off.
     if (!read.ok() || stop_.stop_requested()) return;
     begin();
     exchange->end();

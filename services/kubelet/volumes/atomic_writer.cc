@@ -90,8 +90,8 @@ Result<void> link_parts(const std::string& folder, const VolumeFiles& files) {
   return {};
 }
 
-// Generations that no container can see: those that were replaced, and those of writers that died before
-// their swap.
+// Deletes the generations that no container can see: those that were replaced, and those of writers that died
+// before their swap.
 void sweep(const std::string& folder) {
   std::error_code ec;
   const fs::path current = fs::read_symlink(folder + "/..data", ec);

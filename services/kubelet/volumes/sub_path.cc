@@ -23,7 +23,7 @@ Error io_error(const std::string& what) {
   return make_error(ErrorCode::kIo, what + ": " + std::strerror(errno));
 }
 
-// No umask for this thread alone, so that mkdirat() gives a folder its mode.
+// Clears the umask of this thread only, so that mkdirat() gives a folder exactly the requested mode.
 class NoUmask {
  public:
   NoUmask() : own_(::unshare(CLONE_FS) == 0), before_(own_ ? ::umask(0) : 0) {}
@@ -39,8 +39,8 @@ class NoUmask {
   const mode_t before_;
 };
 
-// Makes the missing folders of `relative`. Nothing is changed once it is made: a container may have put
-// something else in its place.
+// Makes the missing folders of `relative`. A folder is never changed after it is made, because a container
+// may have put something else in its place.
 Result<void> make_folders(int volume, const std::string& relative) {
   // The kubelet pays for these folders: in a volume in memory, they count for no pod.
   constexpr std::ptrdiff_t kMostLevels = 16;

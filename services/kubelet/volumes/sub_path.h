@@ -10,7 +10,7 @@ namespace coxswain::kubelet {
 
 // Mounts `relative` of the folder `volume` at `point`, in place of what was there. A missing part is made as
 // a folder. It mounts exactly the file that it has checked: no link leads out of the volume, now or later.
-// `propagation` is Mount's: what is mounted on one side later appears on the other one only when it says so.
+// `propagation` is Mount's: it decides whether later mounts on one side appear on the other side.
 Result<void> mount_sub_path(const std::string& volume, const std::string& relative, const std::string& point,
                             const std::string& propagation);
 

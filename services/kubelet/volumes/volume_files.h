@@ -11,7 +11,8 @@ namespace coxswain::kubelet {
 inline constexpr std::size_t kMostFileBytes = 16 << 20;
 inline constexpr std::size_t kPageBytes = 4096;
 
-// The error is what a FailedMount event says. `left`: how many bytes there may be; it is counted down.
+// The error is what a FailedMount event says. `left` is the remaining budget in bytes, and is reduced by the
+// size of the files.
 Result<VolumeFiles> volume_files(const v1::Pod& pod, const v1::Volume& volume, const PodFacts& facts,
                                  const ObjectSource& objects, std::size_t& left);
 bool has_files(const v1::Volume& volume);      // is of one of those kinds

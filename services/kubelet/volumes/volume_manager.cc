@@ -134,9 +134,9 @@ std::int64_t fs_group(const v1::Pod& pod) {
   return pod.spec.securityContext ? pod.spec.securityContext->fsGroup.value_or(-1) : -1;
 }
 
-// Writes in place. Containers that run would keep a file that was replaced, and evictions would not see what
-// they write into it. A file that a program of the pod runs, or has a lease of, stays as it is: to wait for
-// that program would hold up the kubelet.
+// Writes in place. Running containers would keep the old file if it were replaced, and evictions would not
+// see what they write into it. A file that a program of the pod runs, or has a lease of, stays as it is: to
+// wait for that program would hold up the kubelet.
 Result<void> rewrite_mounted_file(const std::string& path, const std::string& text) {
   const auto now = read_file_at_once(path, text.size() + 1);
   if (now.ok() && *now == text) return {};
@@ -317,7 +317,7 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
   };
   if (!has("/etc/hosts")) out.push_back({pod_dir(uid) + "/etc-hosts", "/etc/hosts", false, ""});
   if (!has("/etc/resolv.conf")) out.push_back({pod_dir(uid) + "/resolv.conf", "/etc/resolv.conf", false, ""});
-  // The runtime's own file is in a folder of the sandbox, where evictions would not see it grow.
+  // The runtime's own /etc/hostname is in a folder of the sandbox, where evictions would not see it grow.
   const bool read_only =
       container.securityContext && container.securityContext->readOnlyRootFilesystem.value_or(false);
   if (!has("/etc/hostname")) out.push_back({pod_dir(uid) + "/hostname", "/etc/hostname", read_only, ""});

@@ -63,7 +63,7 @@ class VolumeManager {
 
  private:
   std::string record(const std::string& uid) const { return root_dir_ + "/" + kPodRecords + "/" + uid; }
-  // Makes the pod's folder `relative`. The record is there before the folder, and goes after it.
+  // Makes the pod's folder `relative`. The pod's record is created before its folder, and removed after it.
   Result<void> make_pod_dirs(const std::string& uid, const std::string& relative);
   Result<void> prepare_one(const v1::Pod& pod, const v1::Volume& volume, const VolumeFiles& files,
                            std::int64_t node_memory_bytes);

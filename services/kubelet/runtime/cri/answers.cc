@@ -172,7 +172,7 @@ std::optional<DescribedImage> read_image_status(const Reader& answer) {
   out.unreadable = !info.is_object() && !answer.map(2)["info"].empty();
   out.top_layer = info.get_string("chainID");
   if (const json::Value* config = info.find_path({"imageSpec", "config"})) {
-    out.user = config->get_string("User", out.user);  // this one has the group, too
+    out.user = config->get_string("User", out.user);  // the config's value includes the group
     const json::Value* volumes = config->find("Volumes");
     if (volumes && volumes->is_object()) out.volumes = volumes->as_object().size();
     out.runtime_label = runtime_label_in(config->find("Labels"));
@@ -211,7 +211,8 @@ std::optional<Result<int>> read_command_status(std::string_view text) {
       if (cause.get_string("reason") == "ExitCode" && code) return Result<int>(static_cast<int>(*code));
     }
   }
-  constexpr std::string_view kPrefix = "Internal error occurred: ";  // the client is told that once
+  // The prefix is removed, so that the client does not see it twice.
+  constexpr std::string_view kPrefix = "Internal error occurred: ";
   const std::string message = status->get_string("message", "the command has failed");
   return Result<int>(
       make_error(ErrorCode::kIo, message.substr(message.starts_with(kPrefix) ? kPrefix.size() : 0)));

@@ -59,7 +59,7 @@ std::vector<std::string> read_layers(const Reader& answer);
 // The folder that a container writes into, in the answer to Snapshots.Mounts. "": it is not an overlay.
 std::string read_upper_layer(const Reader& answer);
 
-// The exit code in the Status that ends the streams of a command. nullopt: the text is not whole yet.
+// The exit code in the Status that ends the streams of a command. Returns nullopt if the text is incomplete.
 std::optional<Result<int>> read_command_status(std::string_view text);
 
 }  // namespace coxswain::kubelet::cri

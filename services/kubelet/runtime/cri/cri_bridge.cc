@@ -132,10 +132,10 @@ class CriBridge : public Bridge {
     }
   }
 
-  // A Docker on the same machine drops all forwarded packets that no rule accepts. These rules come after its
-  // own, so pods reach the published ports of its containers, and nothing else in its networks.
   bool holds_host_ports() const override { return false; }
 
+  // A Docker on the same machine drops all forwarded packets that no rule accepts. These rules come after its
+  // own, so pods reach the published ports of its containers, and nothing else in its networks.
   void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
     using Arguments = std::vector<const char*>;
     const auto forward = [](const char* action, Arguments rule) {
@@ -193,7 +193,7 @@ Result<void> cri::read_network_card(ObservedContainer& sandbox) {
   if (sandbox.ip_prefix == 0)
     return make_error(ErrorCode::kIo, std::string("the bridge ") + kBridge + " has no address yet");
   if (!sandbox.hardware_address.empty()) return {};
-  // Without a hardware address, only this pod is refused when it is connected.
+  // If the hardware address cannot be read, connecting this pod fails later, and other pods are not affected.
   (void)run_inside(static_cast<pid_t>(sandbox.process), [&]() -> Result<void> {
     Card card("eth0");
     if (!card.call(SIOCGIFHWADDR)) return {};

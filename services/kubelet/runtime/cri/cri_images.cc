@@ -121,8 +121,8 @@ Result<std::vector<ImageInfo>> Images::list() const {
 Result<void> Images::mount(const std::string& reference, const std::string& folder) const {
   COX_ASSIGN_OR_RETURN(const auto image, find(reference));
   if (!image) return make_error(ErrorCode::kNotFound, "the image " + reference + " is not on this node");
-  // Images pass the check of their files after kUnimplemented. So only the node may cause this error, never
-  // an image.
+  // After kUnimplemented, an image is accepted without the check of its files. So only the node may cause
+  // this error, never an image.
   COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
   if (settings.snapshotter != kOverlaySnapshotter)
     return make_error(ErrorCode::kUnimplemented,

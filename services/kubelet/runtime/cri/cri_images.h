@@ -29,7 +29,8 @@ class Images {
   // Fails unless the container or sandbox `id` has the files of the image `reference`.
   Result<void> check_files_of(const std::string& id, const std::string& reference) const;
   Result<std::string> folder() const;
-  // Gives containerd the pause image of the kubelet, if its configuration names it. It pulls any other one.
+  // Imports the kubelet's pause image into containerd, if containerd's configuration names it. containerd
+  // pulls any other sandbox image itself.
   Result<void> provide_sandbox_image(const Settings& settings);
 
  private:

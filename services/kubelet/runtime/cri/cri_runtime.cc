@@ -77,7 +77,7 @@ class CriRuntime : public Runtime {
   Result<std::vector<ObservedContainer>> list() override {
     COX_ASSIGN_OR_RETURN(const std::string runtime, name());
     std::set<std::string> unused_logs =
-        log_folder_names();  // first, because they are made after their containers
+        log_folder_names();  // read first, because a log folder is made after its container
     COX_ASSIGN_OR_RETURN(std::vector<Described> all, sandboxes(""));
     std::erase_if(all, [this](const Described& sandbox) { return is_retired(sandbox.id); });
     COX_ASSIGN_OR_RETURN(const std::vector<Described> others, containers(""));
@@ -186,10 +186,11 @@ class CriRuntime : public Runtime {
   Result<void> start(const std::string& id) override {
     COX_ASSIGN_OR_RETURN(const Described made, status(id, /*verbose=*/false));
     if (made.state != RunState::kRunning) {
-      ::mkdir(logs_of(made).c_str(), 0700);  // the runtime says it if this has failed
+      ::mkdir(logs_of(made).c_str(), 0700);  // the runtime reports it if the folder is missing
       COX_RETURN_IF_ERROR(prepare_process_limit(made.id, made.pids_limit));
       const auto answer = client_.runtime("StartContainer", about(id));
-      if (failed_with(answer, ErrorCode::kDeadlineExceeded)) end_container(id);  // or the runtime waits on
+      // Without the kill, the runtime would keep waiting for the start.
+      if (failed_with(answer, ErrorCode::kDeadlineExceeded)) end_container(id);
       if (!answer.ok()) return answer.error();
       running_.started(made);
     }
@@ -377,7 +378,7 @@ class CriRuntime : public Runtime {
     return make_error(ErrorCode::kNotFound, "container " + id + " was not made by the kubelet");
   }
 
-  // The status with the process, which is followed from now on.
+  // Returns the status, including the process, and tracks that process from now on.
   Result<Described> look_at(const std::string& id) {
     COX_ASSIGN_OR_RETURN(Described seen, status(id, /*verbose=*/true));
     if (seen.lost) {  // it must not run beside its successor
@@ -413,7 +414,7 @@ class CriRuntime : public Runtime {
     return out;
   }
 
-  // Returns `id`, or removes that container.
+  // Returns `id` if the container has the files of `image`. Otherwise removes the container and fails.
   Result<std::string> with_files_of(const std::string& image, const std::string& id) {
     const Result<void> checked = images_.check_files_of(id, image);
     if (checked.ok()) return id;
@@ -485,7 +486,7 @@ class CriRuntime : public Runtime {
       for (const auto& [id, folder] : running_.log_folders()) {
         if (!rotate_log(folder)) continue;
         ::mkdir(folder.c_str(), 0700);  // somebody may have deleted it
-        // After a failure, the file is still missing at the next look.
+        // If this call fails, the next round finds the file still missing and tries again.
         (void)client_.runtime("ReopenContainerLog", about(id), {.timeout_ms = kQuestionMs, .stop = stop});
       }
     }

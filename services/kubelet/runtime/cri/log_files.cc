@@ -45,7 +45,7 @@ std::vector<std::int64_t> numbers_of_full_logs(const std::string& folder) {
 }
 
 struct OpenLog {
-  std::int64_t number = 0;  // the current file has the one that it will get
+  std::int64_t number = 0;  // for the current file, the number that it gets at its rotation
   Descriptor file;
   std::int64_t offset = 0;  // of what is read next
   std::int64_t size = 0;    // when it was last looked at
@@ -85,7 +85,7 @@ Result<std::deque<OpenLog>> open_logs(const std::string& folder, std::int64_t af
 
 // Reads backwards, so the cost does not depend on what is skipped.
 void skip_to_tail(std::deque<OpenLog>& logs, std::int64_t records) {
-  std::int64_t ends = 0;  // the end of one more record is where the tail begins
+  std::int64_t ends = 0;  // newlines seen; the tail begins after number `records` + 1
   for (auto log = logs.rbegin(); log != logs.rend(); ++log) {
     log->offset = log->size;
     while (log->offset > 0 && ends <= records) {
@@ -109,7 +109,7 @@ class LogReader {
 
   bool is_late() const { return deadline_ms_ != 0 && system_clock().now_ms() >= deadline_ms_; }
 
-  // Only the last file stays in `logs`. False: the reader wants no more.
+  // Only the last file stays in `logs`. Returns false if reading must stop.
   bool pass_on(std::deque<OpenLog>& logs) {
     for (; !logs.empty(); logs.pop_front()) {
       for (OpenLog& log = logs.front(); log.offset < log.size;) {

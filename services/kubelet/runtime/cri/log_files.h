@@ -34,8 +34,8 @@ class LogRecords {
   void take(std::string_view record, std::string& out);
 
   const bool timestamps_;
-  std::int64_t since_unix_s_;  // 0 from the first record on that is new enough
-  std::string record_;         // its end has not come yet
+  std::int64_t since_unix_s_;  // reset to 0 at the first record that is new enough
+  std::string record_;         // the incomplete record
   bool too_long_ = false;
   bool in_line_[2] = {false, false};  // the last record of stdout, and of stderr, had a P
 };
@@ -44,8 +44,8 @@ class LogRecords {
 Result<void> read_log(const std::string& folder, const LogOptions& options, const std::function<bool()>& runs,
                       const std::function<bool(std::string_view)>& sink, std::stop_token stop);
 
-// Renames the current file if it is full, and deletes the oldest ones. True: there is no current file, so the
-// runtime has to open a new one.
+// Renames the current file if it is full, and deletes the oldest ones. Returns true if there is no current
+// file, so the runtime has to open a new one.
 bool rotate_log(const std::string& folder, std::int64_t file_bytes = kLogFileBytes);
 
 }  // namespace coxswain::kubelet::cri

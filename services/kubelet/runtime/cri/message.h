@@ -25,7 +25,7 @@ class Writer {
   std::string bytes_;
 };
 
-// Does not own its bytes. A field that is absent, or behind a damaged one, reads as zero or empty.
+// Does not own its bytes. A field that is absent, or follows a damaged field, reads as zero or empty.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : bytes_(bytes) {}

@@ -73,7 +73,8 @@ Writer namespaces_message(const Namespaces& namespaces) {
       .text(4, namespaces.target_id);
 }
 
-// A PodSandboxConfig with what the creation of a container repeats. `linux_config` is completed.
+// Returns the part of a PodSandboxConfig that is sent again when a container is created. It adds the control
+// group to `linux_config`.
 Writer sandbox_config(const ContainerRecord& pod, const std::string& hostname, const Placement& placement,
                       Writer linux_config) {
   const std::string group(kPodsGroup);
@@ -228,7 +229,7 @@ Result<void> write_program(const ContainerSpec& spec, Writer& config) {
 
 Result<Writer> run_sandbox_request(const SandboxSpec& spec, const Placement& placement) {
   TextMap sysctls = spec.sysctls;
-  if (!spec.namespaces.node_network) {  // as with Docker and containerd 2: these need no root in a pod
+  if (!spec.namespaces.node_network) {  // as with Docker and containerd 2, low ports and ping need no root
     sysctls.insert(
         {{"net.ipv4.ip_unprivileged_port_start", "0"}, {"net.ipv4.ping_group_range", "0 2147483647"}});
   }

@@ -23,10 +23,10 @@ struct Placement {
   std::string log_folder;       // of all containers
   bool systemd = false;         // it manages the control groups
   bool unified_groups = false;  // the node uses cgroup v2
-  int sandbox_number = 0;       // the runtime gives no two sandboxes of a pod the same one
+  int sandbox_number = 0;       // the runtime refuses two sandboxes of a pod with the same number
   std::string hostname;         // containers: of their sandbox
   std::string image_user;       // containers: the USER of their image
-  std::string seccomp_file;     // containers: it has ContainerSpec::seccomp, if that is a profile
+  std::string seccomp_file;     // containers: the file with ContainerSpec::seccomp, if that is a profile
 };
 
 Result<Writer> run_sandbox_request(const SandboxSpec& spec, const Placement& placement);

@@ -22,8 +22,8 @@ class Running {
  public:
   Running();
 
-  // Tracks a container that the runtime says is running. False: its process is not visible, usually because
-  // it has just ended. Then watch() asks the runtime about it.
+  // Tracks a container that the runtime says is running. Returns false if its process is not visible, usually
+  // because it has just ended. Then watch() asks the runtime about it.
   bool follow(const ObservedContainer& container, const std::string& log_folder);
   void started(const ObservedContainer& container);
   void removed(const ObservedContainer& container);
@@ -31,8 +31,8 @@ class Running {
   bool send_signal(const std::string& id, int signal);
   std::map<std::string, std::string> log_folders();  // by the id of the container
 
-  // As Runtime::watch(), for one caller at a time. The runtime knows of an end a moment after the kernel, and
-  // `has_ended` asks it.
+  // As Runtime::watch(), for one caller at a time. The runtime learns of a container's exit a moment after
+  // the kernel does; `has_ended` asks the runtime.
   using HasEnded = std::function<Result<bool>(const std::string& id)>;
   Result<void> watch(const HasEnded& has_ended, const std::function<void(const RuntimeEvent&)>& on_event,
                      std::stop_token stop);
@@ -41,7 +41,7 @@ class Running {
   struct Followed {
     std::string pod_uid, log_folder;
     std::shared_ptr<const Descriptor> process;  // null: it has ended
-    std::int64_t ask_at_ms = 0, pause_ms = 0;   // while the runtime does not know that
+    std::int64_t ask_at_ms = 0, pause_ms = 0;   // for polling until the runtime knows of the exit
   };
   void tell(RuntimeEvent event);
   void wake() const;

@@ -27,8 +27,8 @@ class ContainerListReader {
   void end_key();
 
   const OnContainer on_container_;
-  std::string text_;       // of the container that is read, without what the kubelet does not use
-  std::size_t bytes_ = 0;  // of the same container, with them
+  std::string text_;       // the current container's JSON, without the unused members
+  std::size_t bytes_ = 0;  // the size of that JSON, including the unused members
   std::size_t key_at_ = 0;
   int depth_ = 0;  // 1: in the list, 2: in a container
   bool complete_ = false;

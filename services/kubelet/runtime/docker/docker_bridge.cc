@@ -45,7 +45,8 @@ class DockerBridge : public Bridge {
                               "\" that the kubelet has not made: remove it (docker network rm " + network_ +
                               "), or create it with another name");
       }
-      // The node got another podCIDR. Docker refuses while containers use the network: say so.
+      // The node got another podCIDR. Docker refuses to delete a network that containers use, and that error
+      // is returned.
       COX_RETURN_IF_ERROR(client_.order("DELETE", path));
     } else if (existing.error().code != ErrorCode::kNotFound) {
       return existing.error();

@@ -66,8 +66,8 @@ Result<http::ClientResponse> DockerClient::ask(http::ClientRequest request, cons
   const int version = *version_;
   auto answer = ask_with(version);
   if (!answer.ok() || answer->status != 400) return answer;
-  // The version may be the reason. Docker 29.0 refuses those before 1.44, and another Engine may have taken
-  // its place meanwhile.
+  // The API version may be the cause. Docker 29.0 refuses versions before 1.44, and the Engine may have been
+  // replaced since the version was chosen.
   const int wanted = wanted_version();
   if (wanted == version) return answer;
   *version_ = wanted;

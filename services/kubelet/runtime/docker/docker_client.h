@@ -26,8 +26,8 @@ class DockerClient {
   static Result<DockerClient> make(const std::string& socket_path);
 
   // `path` without the version. The errors are the Engine's: kNotFound, kConflict, kInvalidArgument;
-  // kUnavailable with what to do when nothing answers; kResourceExhausted: the answer has more than
-  // `most_bytes`.
+  // kUnavailable, with advice for the user, if the Engine does not answer; kResourceExhausted if the answer
+  // has more than `most_bytes`.
   Result<json::Value> call(const std::string& method, const std::string& path,
                            const json::Value* body = nullptr, std::int64_t timeout_ms = kCallTimeoutMs,
                            std::size_t most_bytes = kMostAnswerBytes) const;

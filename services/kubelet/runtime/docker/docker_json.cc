@@ -86,8 +86,8 @@ std::string shown_image_id(const ObservedContainer& container, const std::string
   return id.empty() ? "" : "docker://" + id;
 }
 
-// Without an address, Docker would listen at those of IPv6, too, which pods do not have. It forwards what
-// comes there by a process of its own, which takes memory and a port of the node for each sender.
+// Without an address, Docker would also listen on IPv6, which pods do not have. It forwards that traffic
+// through a helper process, which takes memory and a port of the node for each sender.
 void add_ports(const std::vector<PortBinding>& ports, json::Value& body, json::Value& host) {
   for (const auto& p : ports) {
     const std::string key = std::to_string(p.container_port) + "/" + p.protocol;

@@ -35,12 +35,13 @@ struct WrittenFolder {
   std::string path;
   std::string volume;  // its name; "": the container's own file system
 };
-// From the answer to an inspection. Only what Docker removes together with the container.
+// Reads the folders from the answer to an inspection. Returns only those that Docker removes with the
+// container.
 std::vector<WrittenFolder> written_folders(const json::Value& body);
 // With containerd's store, an inspection does not show where the files of a container are. While it runs, the
 // text of /proc/self/mountinfo does. "": it is not there.
 std::string upper_folder(std::string_view mountinfo, const std::string& container);
-// An item of /events. Without an id: nothing that concerns a container.
+// Reads an item of /events. The result has no id if the event does not concern a container.
 RuntimeEvent from_docker_event(const json::Value& body);
 std::string registry_auth_header(const Credentials& credentials);  // X-Registry-Auth
 ImageInfo from_docker_image(const json::Value& body);              // inspect or an item of /images/json
@@ -105,7 +106,7 @@ class StreamDemux {
   std::string header_;
   bool in_line_[2] = {false, false};  // the last frame of stdout and of stderr ended in the middle of a line
   std::size_t stream_ = 0;
-  bool in_time_ = false;  // that is left out
+  bool in_time_ = false;  // inside a timestamp that is left out
   std::size_t left_ = 0;
 };
 

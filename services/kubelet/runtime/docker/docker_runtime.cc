@@ -123,7 +123,7 @@ class DockerRuntime : public Runtime {
     return client_.stream(request, take, stop);
   }
 
-  // The name is looked up at once after the image got it; no pod can give it to another image.
+  // The image's id is looked up right after the load, so that no pod can move the name to another image.
   Result<void> prepare_sandboxes() override {
     COX_RETURN_IF_ERROR(load_image(pause_image_tar()));
     const std::string name(kPauseImage);
@@ -419,9 +419,9 @@ class DockerRuntime : public Runtime {
     return existing.get_string("Id");
   }
 
-  // Puts the container into the control group of all pods. Its name depends on who manages control groups,
-  // and the Engine refuses the wrong one before it looks at anything else. A slice is never the wrong one.
-  // (/info would report it, but can take 20 s; see info().)
+  // Puts the container into the control group of all pods. The group's name depends on the cgroup driver, and
+  // the Engine refuses a wrong name before it checks anything else. It never refuses a slice. (/info would
+  // report it, but can take 20 s; see info().)
   Result<json::Value> create_in_group(const std::string& path, json::Value& body) {
     const std::string group(kPodsGroup);
     const auto create = [&](bool slice) {
@@ -616,10 +616,10 @@ class DockerRuntime : public Runtime {
     while (engine.ok() && !client.gone()) {
       const auto state = client_.call("GET", "/exec/" + exec_id + "/json", nullptr, kEndExecTimeoutMs);
       if (state.ok() ? has_begun(*state) : state.error().code == ErrorCode::kNotFound) return engine;
-      pollfd ended{(*engine)->fd(), POLLRDHUP, 0};  // then it has the reason why the command did not begin
+      pollfd ended{(*engine)->fd(), POLLRDHUP, 0};  // after a hang-up, the stream has the start error
       if (::poll(&ended, 1, kBeginPauseMs) > 0) return engine;
     }
-    // The Engine's own answers are other errors: then the command will never begin.
+    // Other errors are the Engine's own answers, and mean that the command will never begin.
     if (engine.ok() || engine.error().code == ErrorCode::kDeadlineExceeded) {
       const std::lock_guard lock(mutex_);
       not_begun_[container] = exec_id;
@@ -629,14 +629,15 @@ class DockerRuntime : public Runtime {
     return engine.ok() ? gone : engine.error();
   }
 
-  // It has ended, or has a process.
+  // Whether the command has ended or has a process.
   static bool has_begun(const json::Value& command) {
     const json::Value* exit_code = command.find("ExitCode");
     return command.get_int("Pid") > 0 || (exit_code && !exit_code->is_null());
   }
 
   // A program can keep the Engine from beginning a command, for example with a FIFO in the place of
-  // /etc/passwd, which the Engine reads. Each further command would take another thread of it, for ever.
+  // /etc/passwd, which the Engine reads. Each further command would take another thread of the Engine, for
+  // ever.
   Result<void> earlier_command_has_begun(const std::string& container) {
     std::string exec_id;
     {
@@ -662,7 +663,7 @@ class DockerRuntime : public Runtime {
     std::string problem;
     {
       const std::lock_guard lock(mutex_);
-      not_begun_[container] = exec_id;  // until the Engine says that it has
+      not_begun_[container] = exec_id;  // until the Engine reports that it has begun
     }
     for (int attempt = 0; attempt < kEndExecAttempts; ++attempt) {
       if (attempt > 0) sleep_for_ms(kEndExecPauseMs, {});

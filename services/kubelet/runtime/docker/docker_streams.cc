@@ -47,7 +47,7 @@ Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has
   Resizing resizing(resize);
   std::string unsent;
   bool input_ended = false;
-  bool reads_input = client.wanted().input;  // the process
+  bool reads_input = client.wanted().input;  // whether the process still reads its input
   while (!client.gone()) {
     std::string received;
     const http::Tunnel::Outcome outcome = engine.read(received);
@@ -62,7 +62,7 @@ Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has
     resizing.go_on();
     if (!unsent.empty()) {
       const Result<std::size_t> written = engine.write(unsent);
-      reads_input = written.ok();  // if not, it is about to end
+      reads_input = written.ok();  // a failed write means that the process is about to end
       unsent.erase(0, written.ok() ? *written : unsent.size());
     }
     if (unsent.empty() && input_ended && std::exchange(reads_input, false)) engine.end_writing();

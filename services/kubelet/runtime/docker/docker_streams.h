@@ -10,7 +10,7 @@
 namespace coxswain::kubelet {
 
 // Relays the streams until the process exits. kCancelled: the client is gone. `has_terminal`: the process has
-// one. `resize` is false when the Engine cannot do it yet, because the process has not begun.
+// a terminal. `resize` returns false when the Engine cannot resize it yet, because the process has not begun.
 Result<void> pass_streams(http::Tunnel& engine, ProcessStreams& client, bool has_terminal,
                           const std::function<bool(TerminalSize)>& resize);
 

@@ -42,7 +42,8 @@ void answer(int questions, int end) {
   for (;;) {
     if (::poll(both, 2, -1) < 0 && errno != EINTR) return;
     if (both[1].revents != 0) return;
-    // An error concerns one file, which the kernel has refused then: it cannot even be opened for a look.
+    // A read error concerns one file that the kernel could not open for this check. The kernel has then
+    // denied the access itself.
     ssize_t left = ::read(questions, buffer, sizeof buffer);
     for (auto* asked = reinterpret_cast<fanotify_event_metadata*>(buffer); FAN_EVENT_OK(asked, left);
          asked = FAN_EVENT_NEXT(asked, left)) {

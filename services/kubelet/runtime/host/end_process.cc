@@ -24,7 +24,7 @@ std::string read_proc(pid_t pid, const std::string& file) {
   return read_file("/proc/" + std::to_string(pid) + "/" + file).value_or("");
 }
 
-// Kernels without CONFIG_PROC_CHILDREN name none.
+// Returns no children on kernels without CONFIG_PROC_CHILDREN.
 std::vector<pid_t> children_of(pid_t pid) {
   std::vector<pid_t> out;
   std::error_code gone;

@@ -11,10 +11,10 @@ namespace coxswain::kubelet {
 
 // Kills a process and its descendants. The kernel reuses process ids, so `is_ours` is called for each process
 // only when its id can no longer be reused. Processes whose parent has ended belong to the container, and
-// keep running. False: `pid` was not ours, or could not be killed.
+// keep running. Returns false if `pid` was not ours, or could not be killed.
 bool end_process(pid_t pid, const std::function<bool(pid_t)>& is_ours);
 
-// Kills all processes in a container. False: there was none.
+// Kills all processes in a container. Returns false if it had none.
 bool end_container(std::string_view container_id);
 
 // Whether a process is in a container: its control groups are named after the container.

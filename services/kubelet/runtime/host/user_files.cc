@@ -29,12 +29,12 @@ bool is_replaced_by_runtime(const std::string& path) {
   return false;
 }
 
-// Follows links as the runtimes do. Unlike the kernel, they go on behind a folder that is missing, so
+// Follows links as the runtimes do. Unlike the kernel, they continue past a missing folder, so
 // "missing/../device" leads to the device. They disagree about links to folders: containerd applies ".."
 // before it follows such a link, and lets the kernel follow a second one, which then leads out of the image.
 // So a path may have only one of these links, and then no "..".
 bool is_harmless_user_file(const std::string& root, const std::string& name) {
-  std::vector<std::string> left = {name, "etc"};  // the next part is the last one
+  std::vector<std::string> left = {name, "etc"};  // a stack: the next part is at the back
   std::string path;                               // has no links
   bool went_up = false;
   int links_to_folders = 0;
@@ -100,7 +100,8 @@ Result<void> UserFiles::check(Runtime& runtime, const std::string& image) {
   }
   if (const Result<void> checked = mount_and_check(runtime, image); !checked.ok()) {
     const Error& error = checked.error();
-    // A pod could make a mount fail at the right moment, so failures pass only where none has ever worked.
+    // A pod could make a mount fail at the right moment, so a failure is tolerated only if no mount has ever
+    // worked.
     if (error.code != ErrorCode::kUnimplemented && (error.code != ErrorCode::kIo || can_mount_)) return error;
     if (!said_unchecked_.exchange(true))
       log_warning("cannot check /etc/passwd and /etc/group of an image: run only images that you trust",

@@ -12,15 +12,15 @@
 
 namespace coxswain::kubelet {
 
-// `root` has the files of an image, and does not change. Opens none of them. kInvalidArgument: one of the two
-// would do harm.
+// `root` has the files of an image, and does not change. Opens none of them. kInvalidArgument: reading
+// /etc/passwd or /etc/group would do harm.
 Result<void> check_user_files(const std::string& root);
 
 // Thread-safe.
 class UserFiles {
  public:
   // Mounts the image for a moment; an image that is named by its id is checked only once. Where the kubelet
-  // cannot mount images, they pass, and the log says so.
+  // cannot mount images, all images are accepted, and the log says so.
   Result<void> check(Runtime& runtime, const std::string& image);
 
  private:
