@@ -96,8 +96,8 @@ class StoreAdmin {
   }
 
   // All rows as they are now, for a copy. The store continues meanwhile. As long as the image exists, the
-  // disk space of rows that are deleted is not free. The revision of the image is in the row that
-  // History::applied() reads.
+  // disk space of deleted rows is not freed. The revision of the image is in the row that History::applied()
+  // reads.
   virtual Result<std::unique_ptr<EngineImage>> image() const = 0;
 };
 

@@ -11,8 +11,8 @@ namespace coxswain::store {
 struct StoreHealth {
   std::uint64_t data_bytes = 0;      // the memory that the current keys and values take
   std::uint64_t max_data_bytes = 0;  // writes that add data are refused above this; 0: there is no limit
-  // Why this process must be started again before the store can go on; empty: it need not be. It is not set
-  // where a restart would not help: a full disk, a lost quorum, damaged data.
+  // Why this process must be restarted before the store can continue; empty: no restart is needed. It is not
+  // set where a restart would not help: a full disk, a lost quorum, damaged data.
   std::string needs_restart;
 };
 

@@ -3,7 +3,7 @@
 //
 // A *level* is one number for everything that the members have to agree on after their handshake: the
 // commands in the log, what they mean, and the messages between members. A group has one level. It rises when
-// all members know the next one (membership/levels.h), so no member ever meets what it does not know.
+// all members know the next one (membership/levels.h), so no member gets a command that it does not know.
 //   level 1: transactions and compactions
 //   level 2: members compare their states; the command that raises the revisions after a restore
 //   level 3: values may be encrypted (docs/decisions/0034); there is no new command
@@ -30,7 +30,7 @@ using Level = std::uint32_t;
 inline constexpr Level kFirstLevel = 1;
 
 struct Release {
-  Level level = kFirstLevel;      // the highest one that it knows
+  Level level = kFirstLevel;      // the highest level that the release knows
   std::uint8_t peer_version = 0;  // the newest version of the handshake that it speaks
 };
 

@@ -7,7 +7,7 @@
 namespace coxswain::store {
 namespace {
 
-// An allocator that takes `tail` more bytes behind an object, for the texts of that object.
+// An allocator that adds `tail` bytes after an object, for the strings of that object.
 template <typename T>
 struct WithTail {
   using value_type = T;

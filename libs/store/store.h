@@ -35,7 +35,7 @@ struct Entry {
   std::int64_t version = 0;  // 1 on creation; 0 for a tombstone
 
   // A slot for what the layer above derives from `value` (labels, owner references), shared by all
-  // readers and never stored. The first one set stays; a later one is dropped. Any thread.
+  // readers and never stored. The first attachment that is set stays, and later ones are dropped. Any thread.
   std::shared_ptr<const void> attachment() const {
     const auto* held = attachment_.load(std::memory_order_acquire);
     return held != nullptr ? *held : nullptr;
@@ -56,7 +56,7 @@ struct Entry {
 };
 using EntryPtr = std::shared_ptr<const Entry>;
 
-// Copies both. `splice_at`: where the decimal number `modified` is put into the value.
+// Copies `key` and `value`. The decimal number `modified` is inserted into the value at `splice_at`.
 EntryPtr make_entry(std::string_view key, std::string_view value, Revision created, Revision modified,
                     std::int64_t version, std::size_t splice_at = kNoSplice);
 
@@ -94,15 +94,15 @@ struct TxnResult {
 
 struct RangeRequest {
   std::string prefix;
-  std::string after;      // start behind this key; empty: at the prefix
+  std::string after;      // start after this key; empty: at the prefix
   Revision revision = 0;  // read as of this revision; 0: now
   std::size_t limit = 0;  // 0: all
 };
 struct RangeResult {
   std::vector<EntryPtr> entries;  // in key order
-  Revision revision = 0;          // what was read
+  Revision revision = 0;          // the revision that was read
   bool more = false;              // also without a limit: a large range at an old revision comes in parts
-  std::int64_t remaining = 0;     // keys left behind the last entry, when more; 0: not counted
+  std::int64_t remaining = 0;     // keys after the last entry, if `more` is set; 0: not counted
 };
 
 struct Event {
@@ -124,7 +124,8 @@ struct WatchBatch {
 class Watcher {
  public:
   virtual ~Watcher() = default;
-  // Returns about `max_events` at most. If none, arm() wakes when there is more. kCompacted: too far behind.
+  // Returns about `max_events` at most. If there are none, use arm() to wait for more. kCompacted: the
+  // watcher is too far behind.
   virtual Result<WatchBatch> poll(std::size_t max_events) = 0;
   // Calls `wake` once, from the store's thread (or at once), when poll has something new. Re-arm
   // after each wake. `wake` may run while or just after the watcher is destroyed: capture weakly.
@@ -159,7 +160,7 @@ class Store {
   // thread before `txn` returns.
   using TxnDone = std::function<void(Result<TxnResult>)>;
   virtual void txn(Txn txn, TxnDone done) = 0;
-  // Waits; for tests, start-up and control loops, never for request threads.
+  // Like txn(), but blocks. It is for tests, start-up and control loops, never for request threads.
   Result<TxnResult> txn_wait(Txn txn);
 
   // Events after `after` (0: from now on). kCompacted when the history is gone, kOutOfRange when
@@ -169,8 +170,9 @@ class Store {
   // Forgets versions that are superseded at or before `revision`.
   virtual Result<void> compact(Revision revision) = 0;
 
-  // `done` is called when reads here see everything that was acknowledged anywhere before this call: at once,
-  // from the calling thread, where no other member can write. kUnavailable: there is no leader, try again.
+  // `done` is called when reads here see everything that was acknowledged anywhere before this call. If no
+  // other member can write, it is called at once, on the calling thread. kUnavailable: there is no leader,
+  // try again.
   using BarrierDone = std::function<void(Result<void>)>;
   virtual void barrier(BarrierDone done) { done({}); }
 

@@ -24,7 +24,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::size_t kFrameBytes = 4u << 20;  // of a snapshot, about
+constexpr std::size_t kFrameBytes = 4u << 20;  // the approximate size of a snapshot frame
 
 // Returns an unused name beside the old directory.
 std::string free_name_beside(const std::string& dir) {

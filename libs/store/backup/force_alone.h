@@ -1,8 +1,8 @@
 // Recovers a group that has permanently lost its majority: makes a new group with one member from the data
 // directory of a remaining member. The api-server of that member must be stopped.
 //
-// The old directory is read, and stays as it is. The new one is made beside it. When all of it is durable, it
-// gets the name of the old one in one step, so a crash leaves either the old or the new directory there. The
+// The old directory is only read, and the new one is made beside it. When the new directory is durable, it
+// atomically gets the name of the old one, so a crash leaves either the old or the new directory there. The
 // new one belongs to another cluster, and its revisions are higher than all old ones. So no member of the old
 // group can connect to it.
 #pragma once
@@ -46,7 +46,7 @@ class ForceAlone {
   // accepts an old copy, because it may be the only data that is left.
   const std::string& warning() const { return warning_; }
 
-  Result<ForcedAlone> finish();  // once
+  Result<ForcedAlone> finish();  // Call it once.
 
  private:
   ForceAlone(std::string dir, Identity identity) : dir_(std::move(dir)), identity_(std::move(identity)) {}

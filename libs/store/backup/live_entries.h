@@ -1,5 +1,5 @@
-// The entries that exist at one revision, read from an image of an engine in the order of their keys. It
-// needs little memory, however many there are. One thread.
+// The entries that exist at one revision, read from an image of an engine in the order of their keys. The
+// reader needs little memory, however many entries there are. One thread.
 #pragma once
 
 #include <memory>

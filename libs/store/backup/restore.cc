@@ -93,7 +93,7 @@ struct Restore::Work {
   std::optional<Identity> identity;
   SnapshotDecoder decoder;
   std::unique_ptr<FileLock> lock, name_lock;
-  std::optional<RestoredState> state;  // there when the header has been read
+  std::optional<RestoredState> state;  // set when the header has been read
   bool ours = false;                   // this restore has created `dir`
 };
 
@@ -168,7 +168,7 @@ Result<void> Restore::Work::seal() {
 
 void Restore::Work::discard() {
   state.reset();
-  if (ours) (void)remove_tree(dir);  // whatever stays is taken away by the next attempt
+  if (ours) (void)remove_tree(dir);  // the next attempt removes any leftovers
 }
 
 Restore::Restore(std::unique_ptr<Work> work) : work_(std::move(work)) {}

@@ -41,7 +41,7 @@ struct Restored {
 // end. So DIR does not appear after a crash, or if the file is damaged or incomplete. One thread.
 class Restore {
  public:
-  // kAlreadyExists: there is a store; kUnavailable: another restore runs; kInvalidArgument: the options.
+  // Errors: kAlreadyExists (a store exists), kUnavailable (another restore runs), kInvalidArgument (options).
   static Result<std::unique_ptr<Restore>> open(RestoreOptions options);
   ~Restore();  // removes the files of an unfinished restore
 

@@ -22,7 +22,7 @@ std::uint32_t get_little32(std::string_view bytes) {
   return value;
 }
 
-// A varint that is a revision or a count of such.
+// Reads a varint that must fit into an int64, such as a revision or a version.
 std::int64_t read_signed(WireReader& reader) {
   const std::uint64_t value = reader.varint();
   if (value > static_cast<std::uint64_t>(INT64_MAX)) reader.fail();

@@ -24,7 +24,7 @@
 namespace coxswain::store {
 
 inline constexpr std::uint64_t kSnapshotVersion = 1;
-inline constexpr std::size_t kMaxSnapshotFrame = 64u << 20;  // of a payload; a longer one is damage
+inline constexpr std::size_t kMaxSnapshotFrame = 64u << 20;  // of a payload; a longer one is corrupt
 
 struct SnapshotHeader {
   std::uint64_t version = kSnapshotVersion;

@@ -23,8 +23,8 @@ Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftL
   return applied;
 }
 
-// The highest id is kept so that no id is given twice. The members whose place this one has taken are kept
-// because its flags may name them, which `coxctl store member replace` must know when this directory is lost.
+// The highest id is kept so that no id is given twice. The members that the survivor has replaced are kept
+// because its flags may name them. `coxctl store member replace` needs them if this directory is lost.
 std::vector<MemberRecord> removed_beside_survivor(std::uint64_t survivor, const std::string& address,
                                                   const std::vector<std::uint64_t>& instead_of,
                                                   const std::vector<MemberRecord>& records,

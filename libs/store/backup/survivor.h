@@ -18,8 +18,8 @@ namespace coxswain::store {
 Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftLog::Options& log,
                               State* state);
 
-// The records of removed members with which the new group begins (RestoreOptions::removed). `instead_of` is
-// that of the survivor's Identity; `records` and `group` are those of its state.
+// The records of removed members with which the new group begins (RestoreOptions::removed). `instead_of`
+// comes from the survivor's Identity; `records` and `group` come from its state.
 std::vector<MemberRecord> removed_beside_survivor(std::uint64_t survivor, const std::string& address,
                                                   const std::vector<std::uint64_t>& instead_of,
                                                   const std::vector<MemberRecord>& records,

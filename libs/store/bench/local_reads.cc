@@ -1,4 +1,4 @@
-// Reads and watches of one member at the store's own level: for these there are no goals.
+// Measures reads and watches directly on the store of one member. These have no performance goals.
 #include <atomic>
 #include <condition_variable>
 #include <mutex>

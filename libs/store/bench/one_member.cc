@@ -1,4 +1,4 @@
-// One member: many clients, and one.
+// Measures one member, with many clients and with a single client.
 #include <filesystem>
 
 #include "libs/store/bench/etcd_clients.h"

@@ -1,5 +1,5 @@
 // The parts of the benchmark. Each prints its rows, and is run in a process of its own with an empty
-// directory `dir` (run_restart: with that of run_fill).
+// directory `dir` (run_restart uses the directory of run_fill).
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@ namespace coxswain::store::bench {
 struct Settings {
   std::string dir;
   bool quick = false;  // does a hundredth of the work, only to check that the benchmark runs
-  bool etcd = false;   // it is installed: measure it, too
+  bool etcd = false;   // etcd is installed, and is measured, too
   double seconds() const { return quick ? 0.2 : 8; }
 };
 

@@ -14,11 +14,11 @@ namespace coxswain::store::testing {
 class GroupStore : public Store {
  public:
   virtual void cut_off(int member, bool on) = 0;  // drops all messages from and to the member
-  virtual void mute(int member, bool on) = 0;     // the others do not hear it, but it hears them
+  virtual void mute(int member, bool on) = 0;     // drops only the messages from the member
   virtual void set_loss(double probability) = 0;
   virtual void stop(int member) = 0;     // also releases its directory
   virtual void restart(int member) = 0;  // with its old data
-  virtual int leader() = 0;              // waits for one that the others follow
+  virtual int leader() = 0;              // waits for a leader that the other members follow
   virtual Store& member(int i) = 0;
   virtual std::uint64_t applied(int member) = 0;    // the last entry
   virtual std::uint64_t log_first(int member) = 0;  // the oldest entry in its log

@@ -38,8 +38,8 @@ class EngineImage {
 
 class Engine;
 
-// An engine beside the one that is in use, empty at first. Destroying it removes its rows, unless they were
-// adopted. One thread; it must not outlive the engine that it belongs to.
+// A second engine, initially empty, that receives a copy of a state. Destroying the copy removes its rows,
+// unless they were adopted. One thread; the copy must not outlive the engine that created it.
 class EngineCopy {
  public:
   virtual ~EngineCopy() = default;
@@ -49,7 +49,7 @@ class EngineCopy {
 
 class Engine {
  public:
-  // False stops the scan.
+  // The visitor returns false to stop the scan.
   using Visitor = std::function<bool(std::string_view key, std::string_view value)>;
 
   virtual ~Engine() = default;
@@ -86,8 +86,8 @@ std::unique_ptr<Engine> open_memory_engine(std::shared_ptr<MemoryDisk> disk = nu
 // Ensures that an engine has at most one copy. The engine and its copy share this object.
 class CopySlot {
  public:
-  using Hold = std::shared_ptr<void>;  // occupied until it is destroyed
-  Result<Hold> take();                 // kUnavailable: it is occupied
+  using Hold = std::shared_ptr<void>;  // occupies the slot until it is destroyed
+  Result<Hold> take();                 // kUnavailable: the slot is occupied
   bool taken() const;
 
  private:

@@ -39,8 +39,8 @@ class NoAutoRecovery : public rocksdb::EventListener {
   }
 };
 
-// RocksDB 7.8 ends the process when the file that it logs to cannot grow. Whatever matters comes back as a
-// status.
+// RocksDB 7.8 ends the process when the file that it logs to cannot grow. Important errors are also returned
+// as a status.
 class NoLog : public rocksdb::Logger {
  public:
   NoLog() : Logger(rocksdb::InfoLogLevel::FATAL_LEVEL) {}
@@ -51,9 +51,10 @@ class NoLog : public rocksdb::Logger {
 // The store keeps current values in memory, so RocksDB's caches and buffers can be small.
 //
 // Without a WAL, the state on the disk is whole only if every flush takes all families. In RocksDB 7.8, two
-// kinds of flush do: that of a full memtable, and Flush() with the list of all families. CompactRange(),
-// GetLiveFiles(), checkpoints, IngestExternalFile(), Resume() and the flush at a shutdown choose the families
-// before they stop the writers, and so can store a part of a batch (facebook/rocksdb#11148). Never use them.
+// kinds of flush do so: the flush of a full memtable, and Flush() with the list of all families.
+// CompactRange(), GetLiveFiles(), checkpoints, IngestExternalFile(), Resume() and the flush at a shutdown
+// choose the families before they stop the writers, and so can store a part of a batch
+// (facebook/rocksdb#11148). Never use them.
 rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   rocksdb::DBOptions options;
   options.env = env;
@@ -102,7 +103,7 @@ rocksdb::ColumnFamilyOptions family_options(Family family, const std::shared_ptr
   table.cache_index_and_filter_blocks = true;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.format_version = 5;
-  table.block_size = 16u << 10;  // compresses better than 4 KiB, and few are read alone
+  table.block_size = 16u << 10;  // compresses better than 4 KiB, and single rows are rarely read
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   if (family == Family::kVersions) keep_many_runs(&options);
   return options;
@@ -277,7 +278,7 @@ class RocksEngine : public Engine {
         ErrorCode::kCorruption,
         dir_ + "/CURRENT is missing, but the tables beside it are there: bring that file back, if you can");
   }
-  // Needs `mutex_`. Creates an empty database only the first time, never in place of one that existed.
+  // `mutex_` must be held. Creates an empty database only the first time, never in place of one that existed.
   Result<void> open() {
     COX_RETURN_IF_ERROR(check_current_file());
     const auto cache = rocksdb::NewLRUCache(8u << 20, 2);
@@ -390,7 +391,7 @@ class RocksCopy : public EngineCopy {
   void close() { engine_ = nullptr; }
 
  private:
-  const CopySlot::Hold slot_;  // given back last
+  const CopySlot::Hold slot_;  // released last
   const Adoption& adoption_;
   std::unique_ptr<RocksEngine> engine_;
 };
@@ -437,7 +438,7 @@ Error rocksdb_error(const rocksdb::Status& status) {
   ErrorCode code = ErrorCode::kIo;
   if (status.IsCorruption()) code = ErrorCode::kCorruption;
   if (status.IsNoSpace()) code = ErrorCode::kResourceExhausted;
-  // RocksDB has no code of its own for it: nothing is wrong with the disk.
+  // RocksDB reports a lack of file descriptors as an I/O error, although nothing is wrong with the disk.
   if (status.IsIOError() && status.ToString().find("Too many open files") != std::string::npos)
     code = ErrorCode::kResourceExhausted;
   return make_error(code, "RocksDB: " + status.ToString());

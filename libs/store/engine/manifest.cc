@@ -53,7 +53,7 @@ std::size_t whole_records(std::string_view manifest) {
     at += length;
     if (!inside) whole = at;
   }
-  // Only the last record can be torn. It is not known where the next one would begin.
+  // Only the last record can be torn. The start of a later record is unknown, so every offset is tried.
   for (++at; at < manifest.size(); ++at)
     if (part_at(manifest, at) > kHead) return 0;
   return whole;
@@ -71,7 +71,7 @@ namespace {
 // Does nothing on file systems without hard links.
 Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
   const std::string kept = uncut_state(dir);
-  if (env.FileExists(kept + "/CURRENT").ok()) return {};  // of the first attempt to start
+  if (env.FileExists(kept + "/CURRENT").ok()) return {};  // kept by an earlier attempt to start
   std::vector<std::string> names;
   COX_RETURN_IF_ERROR(rocksdb_result(env.GetChildren(dir, &names)));
   COX_RETURN_IF_ERROR(rocksdb_result(env.CreateDirIfMissing(kept)));

@@ -19,10 +19,11 @@ namespace coxswain::store {
 // is the case when intact fragments follow the first broken record.
 std::size_t whole_records(std::string_view manifest);
 
-// Durably cuts off what follows the complete records. False: nothing follows, or it is not a torn end.
+// Durably cuts off what follows the complete records. Returns false if nothing follows them, or if the damage
+// is not a torn last write.
 //
 // A torn end cannot be told from a damaged last record. RocksDB deletes the tables that are not in the list,
-// so before the cut, all files get a second name in the directory `dir`.uncut. When the state that is left is
+// so before the cut, all files get a hard link in the directory `dir`.uncut. When the state that is left is
 // older than the start of the log, the store does not start, and nothing is lost.
 Result<bool> cut_torn_manifest(rocksdb::Env& env, const std::string& dir);
 std::string uncut_state(const std::string& dir);

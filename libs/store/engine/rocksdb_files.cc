@@ -47,7 +47,7 @@ class WritableFile : public rocksdb::FSWritableFileOwnerWrapper {
   std::uint64_t size_ = 0;
 };
 
-// Only new files: RocksDB writes to no others.
+// Wraps only new files, because RocksDB writes to no other files.
 class Files : public rocksdb::FileSystemWrapper {
  public:
   Files(MakeSpace make_space, std::shared_ptr<rocksdb::FileSystem> files)

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::uint64_t kStep = 1u << 20;  // the least that is freed at once: each time costs a sync
 
-constexpr std::uint64_t kFewFiles = 8;  // inodes: fewer are left at times for an unprivileged process only
+constexpr std::uint64_t kFewFiles = 8;  // an unprivileged process may be unable to use the last few inodes
 
 }  // namespace
 
@@ -79,7 +79,7 @@ void BallastEnv::hold(std::uint64_t size) {
     return;
   }
   if (!file_->allocate(size).ok()) {
-    (void)file_->truncate(held_);  // part of it may have been given
+    (void)file_->truncate(held_);  // a part may have been allocated
     return;
   }
   can_hold_ = file_->disk_bytes().value_or(0) >= size / 2;

@@ -20,7 +20,7 @@ class BallastEnv : public Env {
   // `path` is the reserve file. If an earlier process has left one, its space is taken over.
   BallastEnv(Env& env, std::string path);
 
-  // False: this file system creates only sparse files, so it cannot reserve space.
+  // Returns false if this file system creates only sparse files, and so cannot reserve space.
   bool can_hold() const;
   std::uint64_t held() const;
   std::uint64_t lent() const;     // bytes that were freed from the reserve and not reserved again yet

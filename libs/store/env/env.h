@@ -20,42 +20,42 @@ namespace coxswain::store {
 class File {
  public:
   virtual ~File() = default;
-  // All of `data` or an error; after an error any part of it may be in the file.
+  // Writes all of `data`, or returns an error. After an error, any part of `data` may be in the file.
   virtual Result<void> write_at(std::uint64_t offset, std::string_view data) = 0;
-  // Short only at the end of the file.
+  // Returns fewer than `size` bytes only at the end of the file.
   virtual Result<std::string> read_at(std::uint64_t offset, std::size_t size) = 0;
   // Makes all written data and the file's size durable. After an error, the data may or may not be durable:
   // the kernel drops dirty pages that it could not write, so a successful second call proves nothing.
   virtual Result<void> sync() = 0;
-  // Whether the disk has `bytes`, which were read at the beginning of the file. A page that the kernel could
-  // not write can stay in its memory and count as clean. Then it is never written, and later syncs succeed
-  // (ext4, XFS). True also if the file system cannot tell.
+  // Whether `bytes`, which were read from the start of the file, are really on the disk. A page that the
+  // kernel could not write can stay in the page cache and count as clean. Then it is never written, and later
+  // syncs succeed (ext4, XFS). Also returns true if the file system cannot tell.
   virtual bool on_disk(std::string_view bytes) { return (void)bytes, true; }
-  // Grows to `size` with room reserved on disk, reading as zeros; an error leaves the file as it was
-  // or longer.
+  // Grows the file to `size` and reserves the disk space. The new bytes read as zeros. After an error, the
+  // file is unchanged or longer.
   virtual Result<void> allocate(std::uint64_t size) = 0;
   virtual Result<void> truncate(std::uint64_t size) = 0;
   virtual Result<std::uint64_t> size() = 0;
   // The disk space that the file uses. It is less than the size if the file system cannot reserve space.
   virtual Result<std::uint64_t> disk_bytes() { return size(); }
-  // False: the directory (see Env::open_dir()) was moved or deleted since it was opened.
+  // Returns false if the directory (see Env::open_dir()) was moved or deleted since it was opened.
   virtual bool in_place() const { return true; }
-  // False: `path` leads to another file, or to none.
+  // Returns false if `path` now names another file, or no file.
   virtual bool is_at(const std::string& /*path*/) const { return true; }
 };
 
-// Held until destroyed, or until the process ends in whatever way.
+// A lock that is held until it is destroyed, or until the process exits or is killed.
 class FileLock {
  public:
   virtual ~FileLock() = default;
-  // False: the lock file was moved or deleted, perhaps with its whole directory.
+  // Returns false if the lock file was moved or deleted, perhaps with its whole directory.
   virtual bool in_place() const { return true; }
 };
 
 struct DiskSpace {
   std::uint64_t size = 0;  // of the file system
   std::uint64_t free = 0;  // for this process
-  // Inodes: each file needs one. 0 files: the file system makes them as they are needed.
+  // Total and free inodes. If `files` is 0, the file system creates inodes on demand.
   std::uint64_t files = 0;
   std::uint64_t free_files = 0;
 };
@@ -68,7 +68,7 @@ class Env {
   virtual Result<void> make_dir(const std::string& dir) = 0;                  // fine when it exists
   virtual Result<void> remove(const std::string& path) = 0;
   virtual Result<void> rename(const std::string& from, const std::string& to) = 0;
-  virtual Result<void> sync_dir(const std::string& dir) = 0;  // names made or removed are durable
+  virtual Result<void> sync_dir(const std::string& dir) = 0;  // makes created and removed names durable
   // Opens a directory, so that it can be synced later without a new descriptor. Only sync() may be called.
   virtual Result<std::unique_ptr<File>> open_dir(const std::string& dir) = 0;
   virtual Result<DiskSpace> space(const std::string& dir) = 0;

@@ -133,7 +133,7 @@ class PosixFile : public File {
   }
 
   Result<std::uint64_t> disk_bytes() override {
-    constexpr std::uint64_t kBlock = 512;  // whatever the file system's own are
+    constexpr std::uint64_t kBlock = 512;  // the unit of st_blocks on every file system
     struct stat info {};
     if (::fstat(fd_.get(), &info) != 0) return posix_error("stat", path_, errno);
     return static_cast<std::uint64_t>(info.st_blocks) * kBlock;
@@ -246,8 +246,8 @@ class PosixEnv : public Env {
   }
 };
 
-// The lowest limit of a control group and those above it, in the file system of control groups. Version 2 has
-// one tree, version 1 one for memory. Absent, or "max": none.
+// Returns the lowest limit of a cgroup and its ancestors. cgroup v2 has a single tree, and v1 has a separate
+// tree for memory. A missing file, or "max", means no limit.
 std::uint64_t limit_of_groups(const std::string& root, std::string group, const char* file) {
   std::uint64_t least = UINT64_MAX;
   for (;;) {

@@ -13,7 +13,7 @@ Error full() { return make_error(ErrorCode::kResourceExhausted, "no space left o
 
 constexpr std::size_t kPage = 4096;
 
-// As many bytes as `like` has at this page; zeros where there is nothing.
+// Returns one page of `bytes`, padded with zeros to the length that this page has in `like`.
 std::string page_of(const std::string& bytes, std::size_t page, const std::string& like) {
   const std::size_t at = page * kPage, size = std::min(kPage, like.size() - at);
   std::string out = at < bytes.size() ? bytes.substr(at, size) : std::string();
@@ -204,7 +204,7 @@ void FaultEnv::settle_moves() {
       move_dir(to, from, &names_);
       continue;
     }
-    // Then what was there before is gone as well.
+    // The rename has survived, so the earlier files at its target are gone.
     std::erase_if(durable_, [&to = to](const auto& item) { return item.first.starts_with(to + "/"); });
     move_dir(from, to, &durable_);
   }

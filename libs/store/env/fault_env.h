@@ -1,8 +1,8 @@
 // An in-memory disk for tests that can lose power, fill up and fail. The same seed gives the same faults.
 //
 // Every call that may change the disk is one step. crash_after(n) lets n more steps through; from then on
-// every call fails as if the machine had gone. power_on() then decides what survived: synced bytes always,
-// each unsynced sector and each unsynced name by chance.
+// every call fails as if the machine had gone. power_on() then decides what survived: synced bytes always do,
+// and each unsynced sector and file name survives at random.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ namespace coxswain::store {
 
 class FaultEnv : public Env {
  public:
-  // `sector`: what a disk writes as one piece.
+  // `sector` is the number of bytes that the disk writes atomically.
   explicit FaultEnv(std::uint64_t seed, std::size_t sector = 512);
   ~FaultEnv() override;
 
@@ -37,10 +37,10 @@ class FaultEnv : public Env {
   // be read and later syncs succeed, as on ext4 and XFS. Otherwise reads return what is on the disk.
   void fail_next_sync(bool readable = false);
   void fail_next_write();                    // once: EIO
-  void fail_read_after(std::int64_t reads);  // once, after so many that succeed: EIO; -1: none
+  void fail_read_after(std::int64_t reads);  // one EIO after `reads` good reads; -1: never
   bool read_failed() const;                  // since fail_read_after()
   void break_disk();                         // nothing is read or written any more, until power_on()
-  void cancel_faults();                      // no crash and no error that was ordered above is still to come
+  void cancel_faults();                      // cancels the crash and the errors that are scheduled
   void set_no_descriptors(bool on);          // nothing can be opened: EMFILE
   bool flip_bit(const std::string& path, std::uint64_t offset);  // in what is on disk
 
@@ -76,7 +76,7 @@ class FaultEnv : public Env {
   std::uint64_t used() const;  // mutex_ held
   using Names = std::map<std::string, std::shared_ptr<Inode>>;
   static void move_dir(const std::string& from, const std::string& to, Names* names);
-  void settle_moves();  // mutex_ held: after a power cut each one has happened or not
+  void settle_moves();  // mutex_ held; after a power cut, keeps or undoes each rename in moved_
 
   const std::size_t sector_;
   mutable std::mutex mutex_;
@@ -95,7 +95,7 @@ class FaultEnv : public Env {
   bool fail_write_ = false;
   bool read_failed_ = false;
   bool broken_ = false;
-  std::int64_t good_reads_ = -1;  // before one fails; -1: none does
+  std::int64_t good_reads_ = -1;  // reads left before one fails; -1: no read fails
   bool no_descriptors_ = false;
 };
 

@@ -101,7 +101,7 @@ class Directory : public rocksdb::FSDirectory {
   const std::unique_ptr<File> file_;
 };
 
-// Directories are there when something is in them.
+// A directory exists only while it contains a file.
 class FaultFiles : public rocksdb::FileSystem {
  public:
   explicit FaultFiles(FaultEnv& env) : env_(env) {}

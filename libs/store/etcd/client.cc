@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kReadBytes = 64u << 10;
 constexpr int kReadsPerStep = 32;
-constexpr std::size_t kWriteAhead = 256u << 10;  // more waits in the session
+constexpr std::size_t kWriteAhead = 256u << 10;  // further output stays in the gRPC session
 constexpr std::int64_t kFirstPauseMs = 50;
 constexpr std::int64_t kLongestPauseMs = 2'000;
 
@@ -153,7 +153,7 @@ void Client::dispatch(GrpcEvent event) {
   if (it == calls_.end()) return;
   if (event.type == GrpcEvent::Type::kMessage) {
     if (it->second.on_message != nullptr) {
-      const OnMessage handler = it->second.on_message;  // which may cancel the stream
+      const OnMessage handler = it->second.on_message;  // a copy: it may cancel the stream
       return handler(std::move(event.message));
     }
     // A unary call has one message. The call's final status decides whether that message is used.

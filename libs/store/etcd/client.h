@@ -41,16 +41,16 @@ class Client {
   bool connected() const { return connected_; }
   // Only while connected. step() calls `done` once.
   void call(std::string_view path, std::string_view message, Done done);
-  // A call whose messages keep coming; the answer of `done` is empty.
+  // Starts a server-streaming call. `on_message` gets the messages, and `done` gets an empty answer.
   StreamId stream(std::string_view path, std::string_view message, OnMessage on_message, Done done);
-  void cancel(StreamId stream);      // neither of its functions is called again
+  void cancel(StreamId stream);      // neither of its callbacks is called again
   void drop(Error why);              // ends the connection at the end of this step
   void shut(const Error& why);       // ends the connection now; step() must not be called any more
   void settled() { failures_ = 0; }  // records that this endpoint works
 
  private:
   struct Call {
-    OnMessage on_message;  // set: a stream
+    OnMessage on_message;  // set only for a streaming call
     Done done;
     std::int64_t since_ms = 0;
   };
@@ -77,7 +77,7 @@ class Client {
   std::unique_ptr<Link> link_;
   std::unique_ptr<GrpcSession> session_;
   bool connected_ = false;
-  bool readable_ = false;  // more than one step reads
+  bool readable_ = false;  // more data is waiting than the last step has read
   std::int64_t opened_ms_ = 0;
   std::int64_t heard_ms_ = 0;
   bool pinged_ = false;

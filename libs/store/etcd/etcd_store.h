@@ -6,9 +6,9 @@
 //   upkeep.cc   sends all other requests: barriers, reads of old revisions, compactions
 //
 // A write is done when the watch has an event with its id. Then readers of this store see it, and it does not
-// matter if etcd's answer was lost. If no event comes, the fence decides: a key whose revision every
-// transaction compares. When the fence was written again, no earlier attempt can take effect any more, and
-// the events of executed attempts arrive before the fence's event.
+// matter if etcd's answer was lost. If no event comes, the fence decides the outcome. The fence is a key
+// whose revision every transaction compares. Once the fence has been written again, no earlier attempt can
+// take effect any more, and the events of executed attempts arrive before the fence's event.
 #pragma once
 
 #include <atomic>
@@ -183,7 +183,7 @@ class EtcdStore : public Store, private Client::Events {
   std::deque<TxnId> ready_;
   std::uint64_t last_write_ = 0;
   std::size_t sent_ = 0;
-  Revision fence_ = 0;    // the newest known
+  Revision fence_ = 0;    // the newest known revision of the fence
   bool lost_ = false;     // whether there are writes in the state kLost
   bool fencing_ = false;  // whether the fence is being written
   std::int64_t retry_at_ms_ = 0;

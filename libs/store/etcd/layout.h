@@ -35,8 +35,8 @@ struct LastWords {
 std::string encode_last_words(const LastWords& words);
 Result<LastWords> decode_last_words(std::string_view bytes);  // kCorruption
 
-// PREFIX/meta/format: which layout this is, and which store: `identity` is a random word. Its create_revision
-// is the store's revision 0.
+// Encodes the value of PREFIX/meta/format, which names the layout and the store (`identity`, a random word).
+// The create_revision of that key is the store's revision 0.
 std::string encode_format(std::string_view identity);
 // kInvalidArgument: a newer release or another program wrote it.
 Result<void> check_format(std::string_view value);
@@ -55,7 +55,7 @@ class Layout {
 
   KeyRange everything() const { return below(all_); }
   KeyRange data_range(std::string_view prefix) const { return below(data(prefix)); }
-  // The store's key; nullopt: not below data.
+  // Returns the store's key for `etcd_key`, or nullopt if it is not below PREFIX/data.
   std::optional<std::string> key_of(std::string_view etcd_key) const;
 
  private:
@@ -67,7 +67,8 @@ class Layout {
 // Returns the message for a key that another program wrote, with what the operator should do.
 std::string foreign_key(const std::string& etcd_key);
 
-// An entry of the store; `base` is etcd's revision of the store's revision 0. kCorruption: not ours.
+// Converts `kv` to an entry of the store. `base` is etcd's revision of the store's revision 0. kCorruption:
+// another program wrote the value.
 Result<EntryPtr> entry_of(const Layout& layout, const KeyValue& kv, Revision base);
 
 }  // namespace coxswain::store::etcd

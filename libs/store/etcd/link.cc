@@ -53,7 +53,7 @@ class PlainLink : public Link {
   PlainLink(const PlainLink&) = delete;
   PlainLink& operator=(const PlainLink&) = delete;
 
-  // One address after the other.
+  // Tries the addresses one after the other.
   Result<bool> connect() override {
     while (fd_ < 0 || !connected_) {
       int code = fd_ < 0 ? start_next() : finish();

@@ -24,10 +24,10 @@ Result<std::unique_ptr<Credentials>> load_credentials(const EtcdStoreOptions& op
 class Link {
  public:
   virtual ~Link() = default;
-  // Continues to connect. True: it is connected, and the server's certificate is verified. The errors are
-  // those of open_etcd_store().
+  // Continues to connect. Returns true when the link is connected and the server's certificate is verified.
+  // The errors are those of open_etcd_store().
   virtual Result<bool> connect() = 0;
-  // Reads up to `size` bytes that have arrived. 0: none have. kUnavailable: the connection has ended.
+  // Reads up to `size` bytes, and returns 0 if none have arrived. kUnavailable: the connection has ended.
   virtual Result<std::size_t> read(char* buffer, std::size_t size) = 0;
   // Returns how many bytes were taken; 0: none can be taken now.
   virtual Result<std::size_t> write(std::string_view bytes) = 0;

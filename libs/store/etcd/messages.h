@@ -72,7 +72,7 @@ struct WatchResponse {
   ResponseHeader header;
   bool created = false;
   bool canceled = false;
-  bool fragment = false;              // more of the same follows
+  bool fragment = false;              // the response continues in the next message
   std::int64_t compact_revision = 0;  // when canceled: the requested revision is older than this one
   std::string cancel_reason;
   std::vector<WatchEvent> events;
@@ -87,7 +87,7 @@ struct StatusResponse {
 std::string encode_range(const KeyRange& range);
 std::string encode_put(std::string_view key, std::string_view value);
 std::string encode_compaction(std::int64_t revision);
-// Events in fragments of etcd's request size at most, from `start_revision` on.
+// Requests the events from `start_revision` on, in fragments no larger than etcd's request size limit.
 std::string encode_watch_create(const KeyRange& range, std::int64_t start_revision);
 
 Result<RangeResponse> decode_range(std::string_view bytes);

@@ -8,9 +8,9 @@
 namespace coxswain::store::etcd {
 namespace {
 
-constexpr std::int64_t kFirstPageKeys = 32;  // of any size that etcd allows, they fit into one message
+constexpr std::int64_t kFirstPageKeys = 32;  // so many values of the maximum size fit into one message
 constexpr std::int64_t kMostPageKeys = 2'000;
-constexpr std::int64_t kPageBytes = 4 << 20;  // what a page should have
+constexpr std::int64_t kPageBytes = 4 << 20;  // the target size of a page
 
 Error refuse(const std::string& why) { return make_error(ErrorCode::kInvalidArgument, why); }
 
@@ -54,7 +54,7 @@ void EtcdStore::disconnected(const Error& why) {
   started_changed_.notify_all();
 }
 
-// Empty: it serves.
+// An empty `trouble` means that the store serves.
 void EtcdStore::set_trouble(const std::string& trouble, bool started) {
   bool changed = false;
   {
@@ -130,7 +130,7 @@ void EtcdStore::create_format() {
   client_.call(kTxnPath, request.bytes(), expect<TxnResponse>(decode_txn, [this](const TxnResponse& answer) {
                  const bool foreign =
                      !answer.succeeded && (answer.ranges.empty() || answer.ranges.front().kvs.empty());
-                 if (!foreign) return check_format();  // by us, or by another api-server that was faster
+                 if (!foreign) return check_format();  // created by this api-server, or by a faster one
                  client_.drop(refuse("there are keys below " + options_.prefix +
                                      " that Coxswain did not write: choose another --etcd-prefix"));
                }));

@@ -115,7 +115,7 @@ void EtcdStore::move_compaction() {
   request.else_range({layout_.compact()});
   client_.call(kTxnPath, request.bytes(), [this](const Client::Answer& answer) {
     compact_known_ = false;
-    if (!answer.ok()) return;  // the next time
+    if (!answer.ok()) return;  // the next interval tries again
     const Result<TxnResponse> response = decode_txn(*answer);
     if (!response.ok() || (!response->succeeded && response->ranges.empty())) return;
     const Revision due = std::exchange(compact_to_, response->header.revision);

@@ -29,7 +29,7 @@ Revision mod_revision_of(const RangeResponse& range) {
 
 }  // namespace
 
-// It puts something, or deletes what a compare says is there.
+// The effect is certain if the transaction has a put, or deletes a key that a compare requires to exist.
 bool has_certain_effect(const Txn& txn) {
   std::set<std::string_view> there;
   for (const Compare& compare : txn.compares)

@@ -29,7 +29,7 @@ Result<Refusal> decode_refusal(const Layout& layout, const Txn& txn, const TxnRe
 // value, the store treats its key as absent.
 struct Change {
   State::Plan plan;                  // what to publish
-  std::vector<TxnId> ids;            // the transactions that did it; empty: another program did it
+  std::vector<TxnId> ids;            // the transactions that made the change; empty: another program did
   Revision fence = 0;                // not 0: the fence key was written
   Revision compacting = 0;           // not 0: the revision of etcd to which an api-server is about to compact
   std::vector<std::string> foreign;  // the keys in etcd whose values another program wrote

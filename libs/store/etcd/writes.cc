@@ -11,7 +11,7 @@ bool contains(const CallEnd& end, std::string_view text) {
   return end.message.find(text) != std::string::npos;
 }
 
-// etcd refuses these before it proposes them to its members, or without effect.
+// etcd returns these errors before it proposes the write to its members, or when the write had no effect.
 bool surely_not_executed(const CallEnd& end) {
   if (end.lost) return false;
   return end.not_executed || end.code == kGrpcInvalidArgument || end.code == kGrpcPermissionDenied ||
@@ -54,7 +54,7 @@ void EtcdStore::send_write(const TxnId& id, Write& write) {
 void EtcdStore::write_answered(const TxnId& id, Client::Answer answer) {
   --sent_;
   const auto it = writes_.find(id);
-  if (it == writes_.end()) return;  // the watch was faster, or its time is over
+  if (it == writes_.end()) return;  // the watch was faster, or the write has timed out
   Write& write = it->second;
   if (!answer.ok()) return write_failed(id, write, answer.error());
   const Result<TxnResponse> response = decode_txn(*answer);
@@ -81,7 +81,7 @@ void EtcdStore::write_decided(const TxnId& id, Write& write, const TxnResponse& 
   } else if (!effect) {
     result = result_of(write.txn, {}, answer.header.revision - copy_.base());
   }
-  // A client that gets the result reads next: the copy must have it.
+  // The caller may read as soon as it gets the result, so the copy must have the write first.
   write.state = Write::State::kAnswered;
   const auto shown = [this, id, effect, result = std::move(result)](const Result<void>& there) {
     const auto it = writes_.find(id);
@@ -153,7 +153,7 @@ void EtcdStore::fence_shown(Revision fence) {
   }
 }
 
-// The copy was loaded again: what happened in between was not seen.
+// Called when the copy was loaded again, so that the watch has missed some events.
 void EtcdStore::history_lost() {
   for (auto it = writes_.begin(); it != writes_.end();) {
     const auto at = it++;

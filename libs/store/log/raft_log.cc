@@ -100,9 +100,9 @@ Result<void> RaftLog::recover(const Origin& origin) {
     COX_RETURN_IF_ERROR(append(std::nullopt, {}));
     return sync();
   }
-  // A copy is newer than all that was committed here, so a crash while it was adopted leaves a log that
-  // begins before it. Any other log has gone on after the copy, and a damaged state has fallen back to the
-  // mark.
+  // A copied state is newer than all entries committed here, so a crash during its adoption leaves a log that
+  // begins before the copy. Any other log has continued after the copy, and the state has the `copied` mark
+  // only because damage has set it back.
   const bool before_copy =
       origin.copied && (base_ < origin.index || raft::planted(raft::Mutant::kLogGivenUpForOldCopy));
   if (before_copy && term(origin.index) != origin.term) {
@@ -243,7 +243,8 @@ void RaftLog::add(const raft::Entry& entry, std::uint64_t number) {
 Result<void> RaftLog::restart(raft::Index index, raft::Term term) {
   raft::HardState state = hard_state_;
   state.commit = index;
-  // The term of the message that brought the copy is stored only later. No entry may be newer than the term.
+  // The term of the message that brought the copy is stored only later. No entry may have a term above the
+  // stored term.
   if (state.term < term) state = {term, raft::kNoMember, index};
   if (wal_ != nullptr) {
     std::vector<std::string> records;
@@ -356,7 +357,7 @@ std::vector<raft::Entry> RaftLog::entries(raft::Index from, raft::Index to, std:
   const raft::Index cached_from = cache_.empty() ? last_ + 1 : cache_.front().index;
   if (from < cached_from) {
     const raft::Index stop = std::min(to, cached_from);
-    // Cut entries and marks are passed over: only the newest record of an index counts.
+    // Replaced entries and marks are skipped: only the newest record of an index counts.
     const auto read = wal_->read(number_of(from), [&](std::uint64_t number, std::string_view payload) {
       if (static_cast<Kind>(payload.front()) != Kind::kEntry || number != number_of(from)) return true;
       WireReader reader(payload.substr(1));

@@ -30,8 +30,8 @@ class RaftLog : public raft::LogReader {
     std::string dir;     // exists
     std::size_t segment_bytes = 16u << 20;
     std::size_t cache_bytes = 4u << 20;  // of entries that need not be read from disk again
-    std::size_t spare_segments = 0;      // as of Wal
-    bool close_segments = true;          // as of Wal
+    std::size_t spare_segments = 0;      // see Wal::Options
+    bool close_segments = true;          // see Wal::Options
   };
   // The position of the durable state. The log may begin there.
   struct Origin {
@@ -41,7 +41,7 @@ class RaftLog : public raft::LogReader {
     bool copied = false;         // The state came from another member, so a log that does not match is reset.
   };
 
-  // kCorruption: damaged, or it does not reach the origin. Nothing is changed on disk then.
+  // kCorruption: the log is damaged, or does not reach the origin. Nothing is changed on disk then.
   static Result<std::unique_ptr<RaftLog>> open(Options options, const Origin& origin);
 
   const raft::HardState& hard_state() const { return hard_state_; }
@@ -67,7 +67,7 @@ class RaftLog : public raft::LogReader {
 
   // Deletes at most `most_segments` old segments. The durable state must contain all entries up to `index`.
   Result<void> truncate_prefix(raft::Index index, std::size_t most_segments = SIZE_MAX);
-  // This member needs no entries up to `index` any more; those that are not cached are read from disk.
+  // Allows the entries up to `index` to leave the cache. Entries that are not cached are read from disk.
   void forget(raft::Index index);
 
   bool in_place() const { return wal_ == nullptr || wal_->in_place(); }  // as in Wal

@@ -14,9 +14,9 @@ namespace {
 
 constexpr std::string_view kSuffix = ".wal";
 constexpr std::string_view kSparePrefix = "spare-";
-constexpr std::string_view kWrittenAgain = "written-again";  // until it has the name of its segment
+constexpr std::string_view kWrittenAgain = "written-again";  // the temporary name in write_again()
 constexpr std::size_t kReadBytes = 1u << 20;
-constexpr std::size_t kKeptBytes = 1u << 20;  // of the memory for groups
+constexpr std::size_t kKeptBytes = 1u << 20;  // the most memory that `group_` keeps between appends
 
 std::string segment_name(std::uint64_t first) {
   char name[32];
@@ -147,8 +147,8 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
     return damaged(segment.path,
                    "record " + std::to_string(missing) + " at offset " + std::to_string(at) + " is damaged");
   if (!is_last) return {};
-  // No crash leaves this: the size of a segment is durable before it gets a record, and the log itself
-  // shortens a segment only between two records.
+  // A crash cannot leave a cut record: the size of a segment is durable before it gets a record, and the log
+  // itself shortens a segment only between two records.
   if (is_cut_record(view.substr(std::min(at, view.size())), missing) &&
       !raft::planted(raft::Mutant::kCutLogAccepted))
     return damaged(segment.path,
@@ -184,7 +184,7 @@ Result<void> Wal::cut_tail(const std::string& bytes, std::size_t at) {
   const Result<void> room = file_->allocate(capacity_);
   if (!room.ok()) {
     if (room.error().code != ErrorCode::kResourceExhausted) return room;
-    capacity_ = at;  // full: the next append makes a new segment or says why not
+    capacity_ = at;  // the disk is full: the next append makes a new segment or fails
   }
   return file_->sync();
 }
@@ -201,7 +201,7 @@ Result<void> Wal::start_segment(const Segment& segment, std::size_t size) {
   return {};
 }
 
-// A spare file contains at most the header of a segment that it did not become.
+// A spare file contains at most a segment header, from a use_spare() that did not finish.
 Result<void> Wal::find_spares() {
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env_.list(options_.dir));
   for (const std::string& name : names) {
@@ -272,8 +272,8 @@ Result<void> Wal::roll(std::size_t need) {
   return close_segment(*previous, previous_end, segment.first);
 }
 
-// Call it when the next segment is durable, and before that one gets records. A full disk must not stop the
-// log here, because deletions need it. The next start writes the record then.
+// Call it when the next segment is durable, and before that segment gets records. A full disk must not stop
+// the log here, because deletions need it. The next start writes the record then.
 Result<void> Wal::close_segment(File& file, std::uint64_t end, std::uint64_t next) {
   Result<void> closed = file.write_at(end, closing_record(next));
   if (!closed.ok() && closed.error().code == ErrorCode::kResourceExhausted) return {};
@@ -340,12 +340,12 @@ Result<void> Wal::read_segment(std::size_t i, std::uint64_t* number,
                                bool* stopped) {
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env_.open(segments_[i].path, false));
   COX_ASSIGN_OR_RETURN(const std::uint64_t size, file->size());
-  std::string window;  // of the file...
+  std::string window;  // a part of the file
   std::size_t used = 0;
-  std::uint64_t at = kSegmentHeaderBytes;  // ...of which this is not used yet
+  std::uint64_t at = kSegmentHeaderBytes;  // the file offset of window[used]
   while (at < size && *number <= durable_ && !*stopped) {
     const std::optional<Record> record = parse_record(std::string_view(window).substr(used));
-    if (!record.has_value()) {  // cut off, perhaps: twice as much is read until it is whole
+    if (!record.has_value()) {  // the record may exceed the window, so read twice as much
       const std::size_t had = window.size() - used;
       if (had == size - at) return {};
       const std::uint64_t want = std::max<std::uint64_t>(kReadBytes, 2 * had);

@@ -22,11 +22,11 @@ class Wal {
   struct Options {
     std::string dir;  // exists
     std::size_t segment_bytes = 16u << 20;
-    bool may_be_new = true;  // else a log without any segment is kCorruption
+    bool may_be_new = true;  // if false, a log without any segment is kCorruption
     // Segments that are allocated and opened in advance, for when there is no space or no descriptor.
     std::size_t spare_segments = 0;
     // A segment gets a closing record when the next one exists, so that the loss of the newest segment is
-    // noticed. False, for tests: as earlier releases wrote the log.
+    // noticed. Tests set this to false to write the log as earlier releases did.
     bool close_segments = true;
   };
   // A record in two parts, written one behind the other.
@@ -48,10 +48,11 @@ class Wal {
   // Appends and numbers a group of records, after reserve(). kResourceExhausted: the file system did not
   // honour the reservation, and the log is durably unchanged. After kIo the log must not be used.
   Result<void> append(const std::vector<Piece>& group);
-  // Only after this is the group durable. Called by the thread that appended it. kIo: stop.
+  // Makes the appended group durable. Call it on the thread that appended. After kIo the log must not be
+  // used.
   Result<void> sync();
 
-  // Reads synced records from `number` on, until `more` says false. kCorruption, kIo.
+  // Reads synced records from `number` on, until `more` returns false. Errors: kCorruption, kIo.
   Result<void> read(std::uint64_t number,
                     const std::function<bool(std::uint64_t number, std::string_view payload)>& more);
 
@@ -62,7 +63,7 @@ class Wal {
   void keep_spares();
   bool lacks_spares() const { return spares_.size() < options_.spare_segments; }
 
-  // False: the log or its open segment was moved, deleted or replaced, and what is appended now would be
+  // Returns false if the log or its open segment was moved, deleted or replaced, so that new records would be
   // lost.
   bool in_place() const { return dir_->in_place() && file_->is_at(segments_.back().path); }
   std::uint64_t first_number() const { return segments_.front().first; }
@@ -109,9 +110,9 @@ class Wal {
   std::uint64_t offset_ = 0;    // where the next record goes
   std::uint64_t capacity_ = 0;  // the size of the open segment
   std::uint64_t last_ = 0;      // the last record
-  std::uint64_t durable_ = 0;   // ... that is synced
+  std::uint64_t durable_ = 0;   // the last record that is synced
   std::uint64_t appended_bytes_ = 0;
-  std::string group_;  // as it is written; kept, because fresh memory for each group costs page faults
+  std::string group_;  // the write buffer; reused, because fresh memory for each group costs page faults
 };
 
 }  // namespace coxswain::store

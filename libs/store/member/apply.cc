@@ -27,7 +27,7 @@ Result<void> Member::apply(const raft::Ready& ready) {
   return known;
 }
 
-// An error: this release does not know the next command, and this member must stop.
+// Returns an error if this release does not know the next command. This member must then stop.
 Result<void> Member::apply_entries(const std::vector<raft::Entry>& entries, Proposals::Answers* answers,
                                    Hub::Wakes* wakes) {
   for (const raft::Entry& entry : entries) {
@@ -151,9 +151,9 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
     if (raft::planted(raft::Mutant::kBadCopyAdopted)) (void)options_.engine->adopt(std::move(incoming_));
     return loaded.error();
   }
-  // The terms show a difference that later writes have replaced. The data shows it when the sender has an
-  // earlier release, or when the others have used a forgotten term again. A state without data has nothing to
-  // lose.
+  // The copy must descend from this member's state. The terms show a divergence even if later writes have
+  // hidden it. The data shows it when the sender has an earlier release, or when the other members have
+  // reused a forgotten term. A state without data has nothing to lose.
   COX_ASSIGN_OR_RETURN(const bool lacks, lacks_entry(incoming_->rows(), applied_.index, applied_.term));
   const bool descends = !(lacks && applied_.revision > 0) &&
                         loaded->sessions.may_descend(applied_.sessions) &&

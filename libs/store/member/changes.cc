@@ -1,6 +1,6 @@
 // A change of members takes effect on each member when that member learns that it is committed. Until then
 // the member needs a majority of the old voters. So the operator may rely on a change only when a majority of
-// the new voters knows it: then each majority of them has a member that can tell the others
+// the new voters knows that it is committed. Then every quorum has a member that can tell the other voters
 // (raft/election.cc).
 #include <utility>
 

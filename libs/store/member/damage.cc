@@ -1,5 +1,5 @@
-// Handles a member whose state differs from that of the others, or from what it has applied
-// (docs/decisions/0012).
+// Handles a member whose state differs from the other members' states, or from the entries that it has
+// applied (docs/decisions/0012).
 #include <utility>
 
 #include "libs/store/member/member.h"

@@ -53,8 +53,8 @@ void Member::recover_space() {
 
 // The first command of a restored state raises its revision. The same snapshot may have been restored before,
 // and no revision may be used twice. The Unix time in microseconds is above all earlier revisions, because no
-// store writes that fast. If the clock was ahead before, the revisions are above the time. Then they rise by
-// the time, so that each later restore of the same snapshot gets greater ones.
+// store writes that fast. If the clock was ahead before, the revision is already above the time. Then the
+// increase grows with the time, so that each later restore of the same snapshot gets greater revisions.
 std::optional<raft::Payload> Member::raise_of_revisions() {
   constexpr Revision kFirstTime = 1'767'225'600'000'000;  // 2026: no store is older
   constexpr Revision kThreeYears = 100'000'000'000'000;
@@ -84,7 +84,7 @@ void Member::propose_own(std::string command) {
   propose(std::move(batch));
 }
 
-// Tells the others what this release knows, and raises the group's level when all members know more.
+// Reports the level of this release, and raises the group's level when all members support a higher one.
 void Member::care_for_level() {
   if (raft_->leader() == raft::kNoMember) return;
   if (!upkeep_.level_check_due(ticks_, options_.raft.election_ticks)) return;
@@ -107,7 +107,7 @@ Result<void> Member::rebuild_engine() {
   COX_ASSIGN_OR_RETURN(Applied applied, history_->load(&state));
   if (applied.configuration.voters.empty()) applied.configuration = options_.initial;  // never flushed
   COX_ASSIGN_OR_RETURN(const bool copied, history_->copied());
-  if (applied.index > applied_.index) {  // the engine has the copied state that it had refused
+  if (applied.index > applied_.index) {  // the engine adopted a copy, although it reported an error
     const Error newer = make_error(ErrorCode::kIo, "the state is newer than the log");
     stop(newer);
     return newer;

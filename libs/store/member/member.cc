@@ -63,7 +63,7 @@ Result<void> Member::start() {
   hub_->start(history_, applied_.revision, applied_.compacted);
   if (applied_.configuration.voters.empty() || raft::planted(raft::Mutant::kConfigurationLostOnRestart))
     applied_.configuration = options_.initial;
-  // A first log begins with an empty hard state; one that an upgrade made has its own.
+  // A new log begins with an empty hard state. A log that an upgrade has converted has its own hard state.
   COX_ASSIGN_OR_RETURN(const bool copied, history_->copied());
   COX_ASSIGN_OR_RETURN(restored_, history_->restored());
   writer_.start(applied_.index, copied);
@@ -78,7 +78,7 @@ Result<void> Member::start() {
   COX_RETURN_IF_ERROR(read_own_history());
   start_raft();
   COX_RETURN_IF_ERROR(try_process_ready());
-  if (sole_voter()) (void)lead_alone();  // on a full disk it cannot yet, and serves reads only
+  if (sole_voter()) (void)lead_alone();  // fails on a full disk; the member then serves only reads
   if (health_ == Health::kStopped) return make_error(ErrorCode::kIo, reason_);
   if (!raft::planted(raft::Mutant::kIncarnationReused))
     proposals_.raise_incarnation(applied_.sessions.incarnation(options_.raft.id));
@@ -104,7 +104,7 @@ void Member::close() {
   refuse_proposals(make_error(ErrorCode::kDeadlineExceeded, "the store is closing"));
   refuse_reads(make_error(ErrorCode::kUnavailable, "the store is closing"));
   if (log_ == nullptr || options_.env == nullptr || health_ != Health::kServing || writer_.behind()) return;
-  if (options_.engine->flush().ok()) (void)log_->truncate_prefix(writer_.index());  // a fast next start
+  if (options_.engine->flush().ok()) (void)log_->truncate_prefix(writer_.index());  // for a fast restart
 }
 
 // Starts the Raft core from what is durable: at the start, and after a write that found no room.
@@ -136,8 +136,8 @@ bool Member::sole_voter() const {
   return now.voters == std::vector{options_.raft.id} && !now.joint();
 }
 
-// A group with one voter has a leader at once, which applies the rest of its log. False: there is no room for
-// that.
+// A group with one voter has a leader at once, which applies the rest of its log. Returns false if the disk
+// has no room for the election.
 bool Member::lead_alone() {
   if (is_leader()) return true;
   raft_->campaign();
@@ -148,8 +148,8 @@ void Member::step(std::vector<raft::Message> messages) {
   if (health_ == Health::kStopped) return;
   for (raft::Message& message : messages) {
     if (!take(&message)) continue;
-    // After this message, the history of this member may be settled, and the next message may be from another
-    // one.
+    // After this message, the history of this member may be settled, and the next message may belong to
+    // another history.
     const bool may_settle = is_settled(message.history) && !is_settled(own_history_.mark());
     if (message.kind == raft::MessageKind::kHeartbeatReply)
       message.overtakes_entries = host_.sends_entries(message.from);
@@ -323,7 +323,7 @@ Result<void> Member::try_process_ready() {
     raft::Ready ready = raft_->ready();
     const bool empty = !ready.must_sync && !ready.hard_state.has_value() && ready.committed.empty() &&
                        ready.reads.empty() && ready.messages.empty() && ready.after_persist.empty();
-    // Empty: there are committed entries, and the log cannot return them.
+    // An empty Ready means that there are committed entries which the log cannot return.
     if (empty && !log_->starved().empty()) {  // no file can be opened now; later it may work
       (void)log_outcome(make_error(ErrorCode::kResourceExhausted, log_->starved()));
       return make_error(ErrorCode::kDeadlineExceeded, reason_);  // the entries are in the log
@@ -331,7 +331,8 @@ Result<void> Member::try_process_ready() {
     if (empty) return log_outcome(make_error(ErrorCode::kIo, "the log cannot be read"));
     for (raft::Message& message : ready.messages) send(std::move(message));
     if (Result<void> stored = store(ready); !stored.ok()) {
-      // The Raft core believes that the entries were written. A new one reads the log.
+      // The Raft core believes that the entries were written. So it is replaced by a new core, which reads
+      // the log.
       if (health_ != Health::kStopped) start_raft();
       return stored;
     }

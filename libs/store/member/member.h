@@ -39,7 +39,7 @@ namespace coxswain::store {
 
 enum class Health { kServing, kReadOnly, kStopped };
 
-// Why a member stops, and does not start again, when the leader knows more of its log than it does itself.
+// Why a member stops, and does not start again, when its log lacks entries that it has acknowledged.
 // This text is stored in the state, and force-alone compares it (backup/survivor.cc). Do not change it.
 inline constexpr std::string_view kOldCopyRefusal =
     "this data directory lacks entries that it once had (an old copy?); replace this member (coxctl store "
@@ -62,8 +62,8 @@ struct MemberOptions {
   // Entries that the state already contains are kept for members that are behind, unless the log is too long.
   raft::Index keep_entries = 0;
   std::uint64_t keep_log_bytes = 256u << 20;
-  // The length of the log (or twice the size of the state) up to which it is kept for a member that copies
-  // the state.
+  // The log is kept for a member that copies the state until it reaches this size, or twice the size of the
+  // state if that is more.
   std::uint64_t keep_bytes_for_copy = 4ull << 30;
   // A revision that the store had earlier, from a record outside of its directory; 0: there is no record. The
   // only voter does not start with an older state, and a restored state continues above it.
@@ -71,26 +71,26 @@ struct MemberOptions {
   // The number of this process. Later processes of the member have greater numbers, and those that run at the
   // same time differ in the lowest 20 bits.
   std::uint64_t incarnation = 0;
-  // make_history_number() of a random number, if this member may begin the history of a group. 0: it has no
-  // others.
+  // make_history_number() of a random number, if this member may begin the history of a group. 0: there are
+  // no other members.
   std::uint64_t new_history = 0;
   // Terms begin with the Unix time in milliseconds, rounded down to a multiple of this. So members that
   // campaign at the same moment mostly choose the same term, and the loser does not depose the winner. 0:
   // terms are consecutive.
   std::int64_t term_step_ms = 0;
-  Level level = this_release().level;        // the highest one that this release knows
+  Level level = this_release().level;        // the highest level that this release knows
   Level first_level = this_release().level;  // of a state that does not say its level
   int patience_ticks = 100;  // after this time without a quorum, writes and reads get an error
   CheckOptions checks;
 };
 
-// The interface that a member needs from its driver. The member calls these functions from inside its own, so
-// they must not call the member.
+// The interface that a member needs from its driver. The member calls these functions from inside its
+// methods, so they must not call back into the member.
 class MemberHost {
  public:
   virtual ~MemberHost() = default;
-  virtual void send(raft::Message message) = 0;  // it may be lost, late or doubled
-  // Whether entries are still being sent to this member. Meanwhile, the leader does not send them again.
+  virtual void send(raft::Message message) = 0;  // it may be lost, delayed or duplicated
+  // Whether entries are still being sent to member `to`. Meanwhile, the leader does not send them again.
   virtual bool sends_entries(raft::MemberId to) { return (void)to, false; }
   // Flushes the engine, in any thread, then calls flushed(). There is one flush at a time.
   virtual void flush_engine() = 0;
@@ -117,18 +117,18 @@ class Member : private raft::LogReader {
 
   // Called first, and once: recovers what is durable. Errors as for open_local_store().
   Result<void> start();
-  // An orderly end: answers all that wait, and makes the next start fast.
+  // Shuts down cleanly: answers all waiting callers, and makes the next start fast.
   void close();
 
-  // Writes through the leader. Each is done once, however often it has to be sent. `done` is called once, now
-  // or later. kUnavailable (this member has stopped) and kResourceExhausted (no room): nothing was written.
-  // kDeadlineExceeded: it is not known.
+  // Sends writes to the leader. Each write is applied once, however often it has to be sent. `done` is called
+  // once, now or later. kUnavailable (this member has stopped) and kResourceExhausted (no room): nothing was
+  // written. kDeadlineExceeded: the outcome is unknown.
   void propose(std::vector<Proposal> batch);
   // Calls `done` when this member has applied all writes that were acknowledged before this call (Raft,
   // §6.4).
   void read_barrier(ReadDone done);
   void step(std::vector<raft::Message> messages);  // one write and fsync for all of them
-  // A kSnapshot message, with the rows of its state from an image() of the sender's engine.
+  // Handles a kSnapshot message. `copy` has the rows of its state, from an image() of the sender's engine.
   void install(raft::Message message, std::unique_ptr<EngineCopy> copy);
   // Makes `to` the leader, or the member with the longest log. If this member does not lead, it asks the
   // leader.
@@ -141,16 +141,18 @@ class Member : private raft::LogReader {
   bool confirm_changes(raft::Index index);
   // Tells another member how much of the log is committed. That member may have lost its leader.
   void tell_commit(raft::MemberId to);
-  // Tells another member that it has confirmed this committed entry. It stops if its log ends earlier.
+  // Reminds member `to` that it has acknowledged the committed entry `confirmed`. That member stops if its
+  // log ends earlier.
   void remind(raft::MemberId to, raft::Index confirmed);
   void report_unreachable(raft::MemberId id);
-  void report_state(raft::MemberId id, bool arrived);  // the state that this member sent
+  void report_state(raft::MemberId id, bool arrived);  // whether the snapshot sent to `id` arrived
   void tick();
   void abstain(bool on);  // this member neither votes nor leads
   // Another member has data of this history. While this member is empty, it follows and votes only for
   // members with that history, and does not lead. kUntoldHistory: no member is known to have data.
   void await_history(HistoryMark history);
-  // All members compare their states now; the result will be in applied().checks. Refused as a write is.
+  // All members compare their states now; the result will be in applied().checks. It can be refused like a
+  // write.
   void check_replicas(Store::TxnDone done);
   void upkeep();      // to be called between other calls, now and then
   bool busy() const;  // upkeep() has more to do at once
@@ -177,17 +179,17 @@ class Member : private raft::LogReader {
   Health health() const { return health_; }
   // This member has stopped, and a restart of the process may help.
   bool needs_restart() const { return needs_restart_; }
-  Level level() const { return level_; }  // of the group: what all members know
+  Level level() const { return level_; }  // the group's level, which all members support
   HistoryMark history_mark() const { return own_history_.mark(); }
   std::int64_t log_bytes() const { return static_cast<std::int64_t>(log_->disk_bytes()); }
   const raft::Raft& raft() const { return *raft_; }
   raft::Raft& control() { return *raft_; }  // for tests; call process_ready() afterwards
   const RaftLog& log() const { return *log_; }
   const Applied& applied() const { return applied_; }
-  // Passes the entries behind applied() to `take`, some at a time. False: the log cannot be read now.
+  // Passes the entries after applied() to `take`, in batches. Returns false if the log cannot be read now.
   bool read_unapplied(const std::function<void(const std::vector<raft::Entry>&)>& take) const;
-  // Why this state must not be read any more, with what to do; empty: it is good, as far as known. A damaged
-  // member refuses writes and barriers at once, and stops soon.
+  // Why this state must not be read any more, with advice for the operator; empty: no damage is known. A
+  // damaged member refuses writes and barriers at once, and stops soon.
   const std::string& damage() const { return damage_; }
 
  private:
@@ -308,10 +310,10 @@ class Member : private raft::LogReader {
   bool abstains_ = false;
   std::uint64_t aside_tick_ = 0;       // step_aside() waits until then
   raft::Index confirmed_changes_ = 0;  // confirm_changes() is true up to here
-  bool confirms_changes_ = false;      // it waits for its entry
+  bool confirms_changes_ = false;      // confirm_changes() waits for the entry that it has proposed
 
   OwnHistory own_history_;
-  HistoryMark told_history_ = kUntoldHistory;     // the host knows this one
+  HistoryMark told_history_ = kUntoldHistory;     // last reported to the host
   HistoryMark awaited_history_ = kUntoldHistory;  // await_history()
   raft::Term began_history_term_ = 0;   // as leader of this term, it has logged the number of its history...
   std::vector<NumberedCommand> early_;  // ...and these writes wait until that number is applied

@@ -5,7 +5,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::uint64_t kMarks = 16;       // in `most_bytes`
+constexpr std::uint64_t kMarks = 16;       // the number of marks per `most_bytes`
 constexpr std::int64_t kAskAgainMs = 500;  // when nothing was compacted, for example because the leader died
 
 }  // namespace

@@ -1,6 +1,7 @@
-// How many bytes of old versions the store keeps. They are kept for some minutes (StoreLimits::retention_ms),
-// and a client that changes large objects all the time could fill a small disk with them until then. So the
-// oldest ones go earlier when there are too many bytes. Pure: time is passed in.
+// Limits the bytes of old versions that the store keeps. Old versions are kept for some minutes
+// (StoreLimits::retention_ms), and a client that changes large objects all the time could fill a small disk
+// with them until then. So the oldest versions are compacted early when the limit is exceeded. Pure: time is
+// passed in.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +18,8 @@ class OldVersions {
   // Records that a write has superseded a version of `bytes` bytes.
   void add(std::uint64_t bytes) { bytes_ += bytes; }
   // To be called after each group of writes. Returns the revision up to which history is to be compacted, so
-  // that about half of `most_bytes` is left; 0: it is not too much. Versions newer than `kept_ms` stay in any
-  // case, for clients that watch or read page by page.
+  // that about half of `most_bytes` is left; 0: no compaction is needed. Versions newer than `kept_ms` stay
+  // in any case, for clients that watch or read page by page.
   Revision excess(Revision revision, Revision compacted, std::uint64_t most_bytes, std::int64_t kept_ms,
                   std::int64_t now_ms);
 

@@ -84,12 +84,12 @@ bool Member::take(raft::Message* message) const {
 // waited for the number. Returns true if the Raft core has more to do.
 bool Member::begin_own_history() {
   if (!is_leader()) {
-    early_.clear();  // it is sent again, to the next leader
+    early_.clear();  // these writes are sent again, to the next leader
     return false;
   }
   if (!awaits_own_history()) {
     if (early_.empty()) return false;
-    (void)log_commands(std::exchange(early_, {}));  // what finds no room is sent again
+    (void)log_commands(std::exchange(early_, {}));  // commands that find no room are sent again
     return true;
   }
   if (applied_.term != raft_->term() || began_history_term_ == raft_->term()) return false;

@@ -54,7 +54,7 @@ void Proposals::applied(const Origin& origin, TxnResult* result, Answers* answer
 
 Proposals::Answers Proposals::copied(const Sessions& sessions) {
   const std::uint64_t known = sessions.incarnation(member_);
-  // True: none of the writes that wait here will be applied any more.
+  // If `overtaken` is true, none of the writes that wait here will be applied any more.
   const bool overtaken = known > incarnation_ && !raft::planted(raft::Mutant::kIncarnationOfCopyIgnored);
   const bool denies = overtaken && raft::planted(raft::Mutant::kCopiedWriteDenied);
   const ErrorCode code = denies ? ErrorCode::kUnavailable : ErrorCode::kDeadlineExceeded;

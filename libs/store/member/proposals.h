@@ -40,7 +40,7 @@ class Proposals {
   std::size_t size() const { return waiting_.size(); }
 
   std::vector<NumberedCommand> number(const std::vector<Proposal>& batch);
-  // The commands of the last number() were sent: their callers wait for the results.
+  // Records that the commands of the last number() were sent, and that their callers wait for the results.
   void wait(std::vector<NumberedCommand> commands, std::vector<Proposal> batch, std::uint64_t tick);
   // The commands that were sent at least `age` ticks ago. They count as sent again.
   std::vector<NumberedCommand> to_resend(std::uint64_t tick, std::uint64_t age);

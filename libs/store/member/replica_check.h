@@ -1,5 +1,5 @@
 // Compares the state of this member with the states of the others, and with what this member itself has
-// applied (docs/decisions/0012). Values only; member.h drives it and acts on what is found.
+// applied (docs/decisions/0012). This class does no I/O; member.h drives it and acts on the results.
 #pragma once
 
 #include <cstddef>
@@ -39,7 +39,7 @@ class ReplicaCheck {
 
   // The alarm of the group, if the operator has not been told yet; else empty.
   std::string new_alarm(const Checks& checks);
-  // The check that shows that this member has another state than a quorum.
+  // Returns the check, if any, which shows that the state of this member differs from the quorum's.
   std::optional<raft::Index> difference(const Checks& checks, raft::MemberId self) const;
 
   struct Report {
@@ -52,7 +52,7 @@ class ReplicaCheck {
 
   // Whether it is time for the leader to ask all members for their states.
   bool compare_due(std::int64_t now_ms);
-  // Takes the next step through the state in memory. At the end of a walk: the hash of all that it has read.
+  // Scans the next part of the state in memory. At the end of a scan, it returns the hash of all entries.
   std::optional<StateHash> scrub(const Index& index, std::int64_t now_ms);
 
  private:

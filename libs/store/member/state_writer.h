@@ -1,6 +1,6 @@
-// Writes what a member has applied to its engine, in batches, and knows how much of it is there. When the
-// engine fails, the member continues with its state in memory, and Member::rebuild_engine() repeats from the
-// log what the engine lacks. After a flush, the log no longer needs the entries that the flush has made
+// Writes what a member has applied to its engine, in batches, and tracks how much the engine has. When the
+// engine fails, the member continues with its state in memory, and Member::rebuild_engine() replays the
+// missing entries from the log. After a flush, the log no longer needs the entries that the flush has made
 // durable.
 #pragma once
 
@@ -22,11 +22,11 @@ class StateWriter {
   void start(raft::Index index, bool copied);
 
   EngineBatch& rows() { return rows_; }  // of entries that are applied, and not written yet
-  // Writes rows() to the engine. False: there was nothing to write, or the engine is behind.
+  // Writes rows() to the engine. Returns false if there was nothing to write, or if the engine is behind.
   Result<bool> write(const Applied& applied);
 
   raft::Index index() const { return index_; }  // of the last entry that the engine has
-  // The engine lacks entries, and gets no more until it has them.
+  // Whether the engine lacks entries. It gets no new rows until the missing entries are replayed.
   bool behind() const { return behind_; }
   void set_behind() { behind_ = true; }
 

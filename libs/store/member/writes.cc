@@ -44,7 +44,7 @@ void Member::refuse_above_level(std::vector<Proposal>* batch) const {
   });
 }
 
-// An error: nothing was sent.
+// After an error, nothing was sent.
 Result<void> Member::number_and_submit(std::vector<Proposal>* batch) {
   refuse_above_level(batch);
   std::vector<NumberedCommand> commands = proposals_.number(*batch);
@@ -59,8 +59,8 @@ Result<void> Member::number_and_submit(std::vector<Proposal>* batch) {
   return {};
 }
 
-// An error: nothing was sent. Without a leader, the commands wait for resend(). The first leader of a group
-// lets them wait, too: begin_own_history().
+// After an error, nothing was sent. Without a leader, the commands wait for resend(). The first leader of a
+// group lets them wait, too: begin_own_history().
 Result<void> Member::log_or_forward(std::vector<NumberedCommand> commands) {
   if (is_leader() && awaits_own_history()) {
     if (early_.size() < kMostPending) std::move(commands.begin(), commands.end(), std::back_inserter(early_));
@@ -134,7 +134,8 @@ void Member::take_forwarded(const raft::Message& message) {
 // Sends the writes again that were sent at least `age` ticks ago.
 void Member::resend(std::uint64_t age) {
   if (raft_->leader() == raft::kNoMember || health_ != Health::kServing) return;
-  // They may still be on their way to the leader. Over a slow line, copies would keep later writes waiting.
+  // The writes may still be on their way to the leader. On a slow link, duplicates would keep later writes
+  // waiting.
   if (age > 0 && host_.sends_entries(raft_->leader())) return;
   std::vector<NumberedCommand> commands = proposals_.to_resend(ticks_, age);
   if (!commands.empty()) (void)log_or_forward(std::move(commands));

@@ -30,7 +30,8 @@ Result<void> Admission::judge(raft::MemberId id, const DataLife& life, Contact c
 }
 
 void Admission::answered(raft::MemberId id, const Result<void>& outcome) const {
-  // A member that this one refuses cannot withdraw its own refusal: it may have lost the data that caused it.
+  // While this member refuses member `id`, an earlier refusal by `id` stays in force: `id` may have lost the
+  // data that caused that refusal.
   if (!outcome.ok() || !roster_->refuses(id)) starts_->answered(id, outcome);
   roster_->answered(id, outcome);
 }

@@ -16,7 +16,7 @@ class Admission {
   Admission(std::set<raft::MemberId> founders, std::shared_ptr<Roster> roster, std::shared_ptr<Starts> starts)
       : founders_(std::move(founders)), roster_(std::move(roster)), starts_(std::move(starts)) {}
 
-  // To be asked for both sides of a connection, and again for each message: the other member may have been
+  // Call it on both sides of a connection, and again for each message, because the other member may have been
   // removed since.
   Result<void> admit(raft::MemberId id, const DataLife& life, Contact contact) const;
   // Records the answer of member `id` to this member's handshake.

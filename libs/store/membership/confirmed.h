@@ -13,11 +13,11 @@
 
 namespace coxswain::store {
 
-// Its value has a line "DATA_ID INDEX" for each member. Any release can keep this key, and a restore drops
-// it.
+// The value of this key has a line "DATA_ID INDEX" for each member. Any release can keep this key, and a
+// restore drops it.
 inline constexpr std::string_view kConfirmedKey = "coxswain/confirmed";
 
-// From the id of a data directory to a committed entry that it has durably stored.
+// Maps the id of a data directory to a committed entry that the directory has durably stored.
 using Confirmed = std::map<std::uint64_t, raft::Index>;
 
 Confirmed read_confirmed(const Index& state);

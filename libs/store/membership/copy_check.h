@@ -1,6 +1,6 @@
-// Finds out whether the data directory of this member is a copy of that of a running member. When a machine
-// is copied, for example for a test, the copy knows the addresses of the other members from its disk. They
-// would take it for the next start of the original, and refuse the original from then on.
+// Finds out whether the data directory of this member was copied from a member that is still running. When a
+// machine is copied, for example for a test, the copy knows the addresses of the other members from its disk.
+// They would take it for the next start of the original, and refuse the original from then on.
 //
 // So before a member takes part, it connects to its own address in the flags, and to its earlier addresses,
 // which are in its directory and in the state. The answer decides:

@@ -11,7 +11,7 @@
 namespace coxswain::store {
 namespace {
 
-// 0: there is none.
+// Returns 0 if `text` is not a history number.
 std::uint64_t read_number(std::string_view text) {
   const std::uint64_t number = parse_uint64(text).value_or(0);
   return number > kNoHistory && number % 2 == 0 ? number : 0;
@@ -95,7 +95,7 @@ Verdict judge(HistoryMark own, raft::Term term, const raft::Message& message) {
     return Verdict::kTake;
   if (is_settled(theirs)) return Verdict::kIgnore;
   // The number of this member is committed. So every later leader has it in its log, and so has every
-  // candidate whose log is complete. Others may be behind, and say so in their answers.
+  // candidate whose log is complete. Other members may just be behind, so their answers are accepted.
   if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
     return Verdict::kRefuseVote;
   const bool leads =

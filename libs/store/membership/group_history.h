@@ -26,7 +26,7 @@ inline constexpr HistoryMark kUntoldHistory = 0;  // from a release that does no
 inline constexpr HistoryMark kNoHistory = 2;      // there is no number in the log or the state
 constexpr bool is_settled(HistoryMark mark) { return mark % 2 == 1; }
 constexpr std::uint64_t history_number(HistoryMark mark) { return mark - mark % 2; }
-// Both are settled, and not the same.
+// Whether both histories are settled and differ.
 constexpr bool histories_differ(HistoryMark a, HistoryMark b) {
   return is_settled(a) && is_settled(b) && a != b;
 }

@@ -55,7 +55,7 @@ Txn plan_levels(const Levels& levels, raft::MemberId self, Level own, bool leads
   Txn txn;
   const Level common = common_level(levels, self, own);
   if (leads && common > levels.group.level) {
-    // Only if all of this still holds when the transaction is applied.
+    // The level rises only if these rows are unchanged when the transaction is applied.
     txn.compares.push_back({std::string(kLevelKey), levels.group.revision});
     txn.compares.push_back({std::string(kMembersVersionKey), levels.members_version});
     for (const auto& [id, row] : levels.members)

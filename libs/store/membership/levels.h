@@ -1,7 +1,7 @@
 // The level of a group (libs/store/release.h), and the levels that its members support. Both are rows in the
 // store, written by ordinary transactions, which every release understands. Pure.
 //
-//   coxswain/level      the group's level. Without this row it is the first one
+//   coxswain/level      the group's level. Without this row it is kFirstLevel
 //   coxswain/levels/ID  the highest level that this member's release knows. Without this row: the group's
 //
 // A release from before levels does not correct its row after a downgrade. So if a member reports a lower
@@ -29,7 +29,7 @@ struct LevelRow {
 
 struct Levels {
   LevelRow group;
-  std::map<raft::MemberId, LevelRow> members;  // voters, learners, and those that will be one
+  std::map<raft::MemberId, LevelRow> members;  // voters, learners, and members that are being added
   Revision members_version = 0;                // changes before a member is added
 };
 

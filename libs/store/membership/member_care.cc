@@ -106,7 +106,7 @@ void MemberCare::tell_members() {
   told_ = configuration;
   std::vector<MemberRecord> records = list_->records;
   for (MemberRecord& record : records) {
-    // Until it is gone from the configuration its vote may be needed.
+    // The vote of a removed member may be needed until that member has left the configuration.
     if (record.role == MemberRole::kRemoved && !has_left(record.id, configuration))
       record.role = MemberRole::kVoter;
   }
@@ -115,9 +115,9 @@ void MemberCare::tell_members() {
 }
 
 // A removed member's vote may be needed until it has left the configuration. It may never learn from a leader
-// that it has left. In that case the other members tell it when it connects to them. If it learns it first,
-// it stays and tells them, because they may lose their leader before they know. Members that already know
-// refuse its message.
+// that it has left. In that case the other members tell it when it connects to them. If the removed member
+// learns of the change first, it stays and tells the other members, because they may lose their leader before
+// they know. Members that already know refuse its message.
 void MemberCare::notice_removal() {
   const MemberRecord* own = list_->find(options_.self.id);
   const bool wanted = own != nullptr && own->role == MemberRole::kRemoved;
@@ -156,8 +156,8 @@ void MemberCare::introduce_self() {
 }
 
 // The heartbeats of a leader expose a member that runs on an old copy of its disk. But the leader may lose
-// its quorum while that copy is put back. So it goes on telling the members what they had, until there is a
-// leader.
+// its quorum while that copy is put back. So the former leader keeps reminding the members of what they have
+// acknowledged, until there is a new leader.
 void MemberCare::remind_members() {
   const raft::Raft& raft = member_.raft();
   if (raft.leader() == raft::kNoMember) {
@@ -186,7 +186,7 @@ void MemberCare::record_confirmed() {
   options_.write(std::move(txn), [](const Result<TxnResult>&) {});  // after a failure, it is planned again
 }
 
-// While clients write, a member may never have the newest entry. So it gets some time to reach a fixed one.
+// While clients write, a member may never have the newest entry. So it gets some time to reach a fixed entry.
 void MemberCare::renew_goal() {
   const std::int64_t now_ms = options_.clock->now_ms();
   const Applied& applied = member_.applied();

@@ -45,9 +45,10 @@ class MemberCare {
   void before_tick();  // of the member
   void after_tick();
 
-  // Why this member does not vote, or does not lead; empty: it may.
+  // Why this member does not vote, or does not lead; empty: it may do both.
   const std::string& why_not_to_lead() const { return why_not_to_lead_; }
-  // Why the data of this member must not be read, however old the reader allows it to be; empty: it may.
+  // Why the data of this member must not be read, even by readers that accept stale data; empty: it may be
+  // read.
   const std::string& why_not_to_read() const { return why_not_to_read_; }
   // Whether this member was removed, and a majority of the remaining voters knows it.
   bool removal_is_known() const { return removal_is_known_; }
@@ -78,11 +79,11 @@ class MemberCare {
   std::tuple<raft::Index, raft::Index, raft::Term> introductions_read_;
   bool introductions_found_ = false;
   std::int64_t introduce_at_ms_ = 0;         // the earliest time of the next introduction
-  std::int64_t record_at_ms_ = 0;            // and of the next record (confirmed.h)
+  std::int64_t record_at_ms_ = 0;            // the earliest time of the next record (confirmed.h)
   std::optional<std::int64_t> leave_at_ms_;  // this member was removed, and leaves then at the latest
   bool removal_is_known_ = false;
   std::map<raft::MemberId, raft::Index>
-      confirmed_;         // the last committed entry of each member, when this one led
+      confirmed_;         // the last committed entry of each member, from when this member was the leader
   bool removed_ = false;  // on_removed was called
   // On the leader: the entry that a member must have to count for a change of members.
   struct Goal {

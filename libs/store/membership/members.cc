@@ -54,8 +54,8 @@ Result<MemberRecord> find_known(const MemberList& list, const raft::Configuratio
   return *record;
 }
 
-// Whether another current voter remains a voter without this member. A member that was promoted does not
-// count, because it may never get its vote, and a removal cannot be undone.
+// Whether a current voter other than `without` remains a voter. A member that was promoted does not count,
+// because it may never get its vote, and a removal cannot be undone.
 bool others_vote(const MemberList& list, const raft::Configuration& now, std::uint64_t without) {
   return std::any_of(now.voters.begin(), now.voters.end(), [&](raft::MemberId id) {
     const MemberRecord* const record = list.find(id);

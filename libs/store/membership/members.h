@@ -16,7 +16,7 @@
 
 namespace coxswain::store {
 
-// Where the rows are; nothing else is written there.
+// The key prefix of the rows. No other key has this prefix.
 inline constexpr std::string_view kMembersPrefix = "coxswain/members/";
 inline constexpr std::string_view kMembersVersionKey = "coxswain/members-version";  // MemberList::version
 
@@ -27,7 +27,7 @@ Result<MemberRecord> decode_member(std::string_view bytes);  // kCorruption
 // changes it.
 struct MemberList {
   std::vector<MemberRecord> records;  // by id
-  std::vector<Revision> revisions;    // of each
+  std::vector<Revision> revisions;    // of each record
   Revision version = 0;
 
   const MemberRecord* find(std::uint64_t id) const;
@@ -61,9 +61,9 @@ Result<Replacement> plan_replace(const MemberList& list, const raft::Configurati
 // The transaction that updates a member's own record. Empty: the record is current, or the member is removed.
 Txn plan_introduce(const MemberList& list, const raft::Configuration& now, const MemberRecord& self);
 
-// The next change that the configuration needs and that is safe: it leaves a majority that can commit at
-// once, and gives a vote only to a member that can use it. `keeps_up`: that member answers the leader, and
-// has the entries that were committed a moment ago.
+// Returns the next safe change that the configuration needs. A safe change leaves a majority that can commit
+// at once, and gives a vote only to a member that can use it. `keeps_up` says whether a member answers the
+// leader, and has the entries that were committed a moment ago.
 std::optional<raft::Change> next_change(const MemberList& list, const raft::Configuration& now,
                                         const std::function<bool(raft::MemberId)>& keeps_up);
 // The configuration that the leader proposes for this change. The errors are those of raft::plan_change().

@@ -15,15 +15,14 @@ struct ReplacedMember {
   std::string dir;        // DATA_DIR/store; its parent must exist
   std::string cluster;    // the group's id
   std::uint64_t old = 0;  // the member whose data is given up
-  // Members at the same address that were removed before: the flags may still name one of them, and an
-  // api-server that was started with an empty disk has made a directory for that one.
+  // Earlier members at the same address, which were removed. The flags may still name one of them, and then
+  // an api-server that was started with an empty disk has made a directory for that member.
   std::vector<std::uint64_t> before;
 };
 
-// Whether `dir` may be replaced: no process uses it, and it belongs to that member, to an earlier one at its
-// address, or to no member.
-// The lock is held for as long as the caller keeps it. Errors: kUnavailable (in use), kInvalidArgument
-// (of another member or cluster).
+// Locks `member.dir` if it may be replaced: no process uses it, and it belongs to the old member, to an
+// earlier member at the same address, or to no member. The lock is held for as long as the caller keeps it.
+// Errors: kUnavailable (in use), kInvalidArgument (of another member or cluster).
 Result<std::unique_ptr<FileLock>> lock_replaced(Env& env, const ReplacedMember& member);
 
 // Renames the directory with the old data, so that it can be examined, and makes an empty one for member

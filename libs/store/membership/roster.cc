@@ -126,9 +126,9 @@ Result<void> Roster::admit(std::uint64_t id, const DataLife& life) const {
             " of the store, and this group has level " + std::to_string(level_) +
             ". Install the release of the other members there and start it again, with the same data");
   }
-  // After a crash this member does not know whether the last entries of its log are committed. When one of
-  // them says which data directory a member has, another directory might have forgotten what that one
-  // acknowledged.
+  // After a crash this member does not know whether the last entries of its log are committed. If one of
+  // these entries records the data directory of a member, a different directory may lack entries that the
+  // recorded directory has acknowledged.
   const bool other_in_log =
       std::any_of(introductions_.begin(), introductions_.end(),
                   [&](const MemberRecord& r) { return r.id == id && r.data_id != life.data_id; });

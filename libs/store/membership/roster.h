@@ -55,9 +55,9 @@ class Roster {
   // Records a claim: member `by` belongs to another cluster, which has `objects` objects, and counts this
   // member as a member of that cluster. `same_id`: both clusters have the same id.
   void claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_ms, bool same_id = false);
-  // When claims stop, a member that had served for a long time before them continues, because probably an old
-  // machine was switched on for a while. A member that was claimed soon after its start (`started_ms`) may
-  // have lost its disk, and does not continue.
+  // Forgets claims that have stopped. A member that had served for a long time before the claims then
+  // continues, because probably an old machine was switched on for a while. A member that was claimed soon
+  // after its start (`started_ms`) may have lost its disk, and does not continue.
   void forget_old_claims(std::int64_t now_ms, std::int64_t started_ms);
   // Returns a warning for the operator if this member was claimed in the last seconds, which means that two
   // clusters run on the same machines.
@@ -82,7 +82,7 @@ class Roster {
   std::string refusal_;                      // guarded by mutex_
   std::set<std::uint64_t> refused_;          // guarded by mutex_
   Standing standing_;                        // guarded by mutex_
-  std::uint64_t caller_ = 0;                 // guarded by mutex_; the last one that claimed this member...
+  std::uint64_t caller_ = 0;                 // guarded by mutex_; the last member that claimed this one...
   std::int64_t called_ms_ = 0;               // guarded by mutex_; ...and when
   std::int64_t first_claim_ms_ = 0;          // guarded by mutex_; the first claim that is not forgotten
   std::int64_t claimed_ms_ = 0;              // guarded by mutex_; when Standing::claimed_by called last

@@ -1,7 +1,7 @@
 // Compares the states of all members. It is a part of the replicated state, so all members come to the same
 // result. A check is an entry of the log: every member computes the hash of its state right after this entry,
-// and reports it in an entry of its own. The hash of a quorum is right. A member with another one is marked
-// until it is removed. Pure.
+// and reports it in an entry of its own. The hash that a quorum reports counts as correct. A member with a
+// different hash is marked until it is removed. Pure.
 #pragma once
 
 #include <cstdint>
@@ -38,14 +38,14 @@ class Checks {
   // Ignores reports about a check that is no longer kept, and a second report of the same member.
   void report(std::uint64_t index, raft::MemberId member, const StateHash& hash,
               const raft::Configuration& members);
-  // The members of the group have changed: those that were removed are forgotten.
+  // Forgets the members that were removed. Call it when the configuration has changed.
   void members_changed(const raft::Configuration& members);
 
   const std::vector<Point>& points() const { return points_; }  // oldest first
   const Point* find(std::uint64_t index) const;
   // The members that differ from the others, and the check that showed it.
   const std::map<raft::MemberId, std::uint64_t>& marked() const { return marked_; }
-  // For the operator, with what to do; empty: nothing is known to be wrong.
+  // Returns a warning with advice for the operator; empty: nothing is known to be wrong.
   std::string alarm() const;
 
   bool empty() const { return points_.empty() && marked_.empty(); }

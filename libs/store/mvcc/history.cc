@@ -227,7 +227,7 @@ Result<Applied> History::applied() const {
   applied.revision = static_cast<Revision>(get_big64(bytes.substr(8)));
   applied.compacted = static_cast<Revision>(get_big64(bytes.substr(16)));
   applied.swept = static_cast<Revision>(get_big64(bytes.substr(24)));
-  applied.term = applied.index > 0 ? 1 : 0;  // format 1 knew no others
+  applied.term = applied.index > 0 ? 1 : 0;  // format 1 had only term 1
   if (bytes.size() >= kNumbers) {
     applied.term = get_big64(bytes.substr(32));
     COX_ASSIGN_OR_RETURN(applied.configuration, raft::decode_configuration(bytes.substr(kNumbers)));
@@ -312,7 +312,7 @@ Result<EntryPtr> History::get(std::string_view key, Revision revision) const {
 }
 
 Result<void> History::range(const RangeRequest& request, RangeResult* result, std::size_t max_bytes) const {
-  constexpr std::int64_t kMostCounted = 10'000;  // of the keys behind a page
+  constexpr std::int64_t kMostCounted = 10'000;  // the most keys that are counted after a page
   const std::uint64_t began = rebuilds_;
   std::size_t bytes = 0;
   bool counted = true;
@@ -354,7 +354,7 @@ Result<History::Page> History::events(Revision after, std::string_view prefix, s
                                       std::size_t max_scan) const {
   const std::uint64_t began = rebuilds_;
   Result<Page> page = read_events(after, prefix, max_events, max_scan);
-  if (!is_whole(began)) return not_whole();  // whatever it is
+  if (!is_whole(began)) return not_whole();  // even if `page` is an error
   return page;
 }
 

@@ -22,9 +22,10 @@ struct Applied {
   Revision compacted = 0;
   Sessions sessions;
   Checks checks;
-  // The hash of all current entries. nullopt: they were changed directly, and have not been hashed since.
+  // The hash of all current entries. nullopt: the entries were changed directly, and have not been hashed
+  // since.
   std::optional<StateHash> content;
-  Revision swept = 0;  // superseded rows up to here are physically gone; <= compacted
+  Revision swept = 0;  // superseded rows up to this revision are deleted; <= compacted
 
   // The hash of everything that is the same on every member. It leaves out the configuration and the checks,
   // because a member that replays the whole log learns them late. `content` must be known.
@@ -46,14 +47,14 @@ class History {
   static void record_copied(bool copied, EngineBatch* batch);
   Result<bool> copied() const;
 
-  // After a restore from a snapshot: by how much the revisions must rise at least, if the clock is behind.
+  // After a restore from a snapshot: the minimum increase of the revision, if the clock is behind.
   // The lost store may have used higher revisions than the snapshot has. 0: they have risen already, or
   // nothing was restored.
   static void record_restored(Revision rise, EngineBatch* batch);
   Result<Revision> restored() const;
 
-  // Adds a version row to the hash of the current entries, if it is the newest of its key; rows come in the
-  // order of their keys, `last` is the key of the one before. kCorruption.
+  // Adds a version row to the hash of the current entries, if it is the newest version of its key. Rows must
+  // come in key order, and `last` is the key of the previous row. Errors: kCorruption.
   static Result<void> add_version(std::string_view row, std::string_view value, std::string* last,
                                   StateHash* content);
 
@@ -62,8 +63,8 @@ class History {
   Result<std::string> refusal() const;
 
   Result<Applied> applied() const;
-  // Fills `state` with the current versions, which must be those that were stored. Errors: kCorruption (with
-  // what to do), kIo.
+  // Fills `state` with the current versions, and verifies them against the stored hash. Errors: kCorruption
+  // (with advice for the operator), kIo.
   Result<Applied> load(State* state) const;
 
   // Sets whether the engine has all its rows. While it is being rebuilt, reads of old revisions get
@@ -71,7 +72,7 @@ class History {
   void set_whole(bool whole);
 
   // `revision` must not be compacted. The caller checks that before and after, because a sweep may run.
-  Result<EntryPtr> get(std::string_view key, Revision revision) const;  // null: absent then
+  Result<EntryPtr> get(std::string_view key, Revision revision) const;  // null: absent at `revision`
   // Stops after about `max_bytes` of values, and then sets `more`.
   Result<void> range(const RangeRequest& request, RangeResult* result, std::size_t max_bytes) const;
 
@@ -82,8 +83,8 @@ class History {
   Result<Page> events(Revision after, std::string_view prefix, std::size_t max_events,
                       std::size_t max_scan) const;
 
-  // Deletes what events in (from, to] superseded, looking at no more than about `max_events` of them; returns
-  // the last revision that it has swept.
+  // Deletes the versions that the events in (from, to] have superseded. It reads about `max_events` events at
+  // most, and returns the last revision that it has swept.
   Result<Revision> sweep(Revision from, Revision to, std::size_t max_events, EngineBatch* batch) const;
 
  private:
@@ -96,7 +97,7 @@ class History {
   static Error not_whole();
 
   const std::shared_ptr<Engine> engine_;
-  std::atomic<std::uint64_t> rebuilds_{0};  // odd: one is under way
+  std::atomic<std::uint64_t> rebuilds_{0};  // odd: a rebuild is running
 };
 
 }  // namespace coxswain::store

@@ -7,7 +7,7 @@ namespace coxswain::store {
 namespace {
 constexpr std::size_t kMaxFanout = 64;
 constexpr std::size_t kMergeBelow = kMaxFanout / 4;
-constexpr std::size_t kSpare = 8;  // a leaf's room grows by so many: doubling would leave half of it unused
+constexpr std::size_t kSpare = 8;  // a leaf's capacity grows by this much; doubling would leave half unused
 }  // namespace
 
 struct Index::Node {
@@ -35,7 +35,7 @@ void release(Node* node) {
   delete node;
 }
 
-// Makes *slot ours alone, so that it may be changed in place. The acquire pairs with release() of the
+// Copies *slot if it is shared, so that it may be changed in place. The acquire pairs with release() of the
 // snapshot that shared it last.
 Node* own(Node** slot) {
   Node* node = *slot;
@@ -146,7 +146,7 @@ void merge_children(Node* branch, std::size_t i) {
   branch->lows.erase(branch->lows.begin() + gone);
 }
 
-// The key is known to be there.
+// `key` must be in the subtree of `node`.
 void remove(Node* node, std::string_view key) {
   --node->count;
   if (node->leaf) {

@@ -1,6 +1,6 @@
 // The ordered index of keys to their current versions: a persistent B+tree. Copying it is O(1) and gives a
-// snapshot that later writes to the original never touch: a writer copies the few nodes on its path that
-// a snapshot still shares, and changes in place those it does not. Counts in the nodes make rank O(log n).
+// snapshot that later writes to the original never touch: a writer copies the few nodes on its path that a
+// snapshot still shares, and changes the other nodes in place. Counts in the nodes make rank O(log n).
 //
 // Threads: one Index object is not synchronised; copies of it may be used and dropped by other threads.
 #pragma once
@@ -23,19 +23,19 @@ class Index {
 
   EntryPtr find(std::string_view key) const;
   void put(EntryPtr entry);          // inserts or replaces
-  bool erase(std::string_view key);  // false: was not there
+  bool erase(std::string_view key);  // returns false if the key was absent
   std::int64_t size() const;
   std::int64_t rank(std::string_view key) const;  // how many keys are smaller
   std::int64_t count_prefix(std::string_view prefix) const;
   // Cheaper than counting. Admission asks for several lists with each write, and they are mostly empty.
   bool contains_prefix(std::string_view prefix) const;
-  // Keys >= `from` in order until `visit` returns false.
+  // Visits the keys >= `from` in order, until `visit` returns false.
   void scan(std::string_view from, const std::function<bool(const EntryPtr&)>& visit) const;
 
   struct Node;  // private to index.cc
 
  private:
-  Node* root_ = nullptr;  // one reference is ours
+  Node* root_ = nullptr;  // this object owns one reference
 };
 
 // The smallest string greater than every string with this prefix; empty: there is none.

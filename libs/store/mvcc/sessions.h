@@ -26,8 +26,8 @@ struct Origin {
 
 class Sessions {
  public:
-  // True: the command must be applied now. False: it was applied before, or its member no longer waits for
-  // it.
+  // Returns true if the command must be applied now. Returns false if it was applied before, or if its member
+  // no longer waits for it.
   bool admit(const Origin& origin);
   // Whether a command that was sent has been applied.
   bool applied(std::uint64_t member, std::uint64_t incarnation, std::uint64_t sequence) const;

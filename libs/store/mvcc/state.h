@@ -37,7 +37,7 @@ class State {
   struct Plan {
     TxnResult result;
     std::vector<EventPtr> events;    // all of one revision, in the order of the ops
-    std::vector<StateHash> changes;  // what each of them does to the hash of all entries
+    std::vector<StateHash> changes;  // how each event changes the hash of all entries
     Revision compact_to = 0;         // 0: not a compaction
   };
 
@@ -57,11 +57,11 @@ class State {
   void commit(const Plan& plan);
 
   Snapshot snapshot() const;
-  std::uint64_t data_bytes() const;  // bytes_in_memory() of all that exist
+  std::uint64_t data_bytes() const;  // bytes_in_memory() of all current entries
   EntryPtr find(std::string_view key, Revision* revision, Revision* compacted) const;
 
  private:
-  mutable BriefMutex mutex_;  // the writer reads without it, writes with it; readers hold it
+  mutable BriefMutex mutex_;  // held by readers, and by the writer only while it writes
   Index index_;
   Revision revision_ = 0;
   Revision compacted_ = 0;

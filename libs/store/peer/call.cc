@@ -10,7 +10,7 @@ namespace {
 
 using raft::MemberId;
 
-constexpr std::int64_t kStateSilenceMs = 10'000;  // the receiver may be busy with it
+constexpr std::int64_t kStateSilenceMs = 10'000;  // the receiver may be busy with the state
 
 }  // namespace
 

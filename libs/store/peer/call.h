@@ -33,7 +33,7 @@ class Held {
     const std::lock_guard lock(mutex_);
     if (stream_ != nullptr) stream_->shut();
   }
-  // Closes the present stream, and no other one can be used from now on.
+  // Closes the present stream, and makes hold() refuse all later streams.
   void stop() {
     const std::lock_guard lock(mutex_);
     stopped_ = true;
@@ -65,7 +65,7 @@ struct Line {
 Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at, raft::MemberId to,
                   Purpose purpose, std::uint8_t version);
 // Connects to an address of this member. Returns the process that answers there and what it says of its data
-// (membership/copy_check.h), or nothing if none answers.
+// (membership/copy_check.h), or nullopt if no process answers.
 std::optional<DataLife> ask_itself(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at,
                                    Held& held, std::uint8_t version);
 

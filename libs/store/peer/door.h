@@ -1,6 +1,7 @@
 // Accepts the connections to the port for other members, and hands over those that have sent something.
 // Until then a connection costs one descriptor, no thread and no TLS, and only for a short time. When too
-// many connections are silent, in all or from one address, the oldest of them is closed. Used by one thread.
+// many connections are silent, in total or from one address, the oldest of them is closed. Used by one
+// thread.
 #pragma once
 
 #include <chrono>
@@ -26,7 +27,7 @@ class Door {
     std::size_t silent_of_address = 16;  // ...and those of one address_group()
     std::chrono::milliseconds silence{1000};
   };
-  // Takes `fd`, whose other end is in the group `address`.
+  // Takes ownership of `fd`. `address` is the address_group() of the client.
   using OnSpeaker = std::function<void(int fd, const std::string& address)>;
 
   // kInvalidArgument, kUnavailable: it cannot listen there. The message says what to do.
@@ -46,7 +47,7 @@ class Door {
  private:
   struct Silent {
     int fd = -1;
-    std::string address;  // its group
+    std::string address;  // the address_group() of the client
     std::chrono::steady_clock::time_point since;
   };
   void accept_waiting();

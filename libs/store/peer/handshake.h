@@ -22,14 +22,14 @@
 //   5 is new in version 7
 //   host, port: where other members reach the member that connects; new in version 8
 //   objects: how many objects are in its data; new in version 9
-//   Version 10 is that of signs: see below.
+//   Version 10 adds signs, which acknowledge messages: see below.
 //
 // Two kinds of connections (Purpose) follow. kMail: the member that connected sends Raft messages, one in
 // each frame, as long as the connection lasts. From version 6 on, it sends another hello when its history
-// has changed. That one gets no answer, and the messages after it belong to the new history. From version 10
-// on, the other member sends a sign (one byte without a meaning) while messages arrive, at most one in
-// kSignEvery: so the sender notices when something between them takes the messages and passes nothing on.
-// kState: it sends the whole state of its store (state_transfer.h).
+// has changed. That hello gets no answer, and the messages after it belong to the new history. From version
+// 10 on, the other member sends a sign (one byte without a meaning) while messages arrive, at most one per
+// kSignEvery. So the sender notices when a proxy accepts the messages and forwards nothing.
+// kState: the member that connected sends the whole state of its store (state_transfer.h).
 #pragma once
 
 #include <chrono>
@@ -46,10 +46,10 @@
 namespace coxswain::store {
 
 inline constexpr std::uint8_t kOldestPeerVersion = 2;
-inline constexpr std::uint8_t kHistoryPeerVersion = 6;  // since this version, members report their history,
-inline constexpr std::uint8_t kAddressPeerVersion = 8;  // since this one their address,
-inline constexpr std::uint8_t kObjectsPeerVersion = 9;  // since this one how much data they have,
-inline constexpr std::uint8_t kSignPeerVersion = 10;    // and since this one, that messages have arrived
+inline constexpr std::uint8_t kHistoryPeerVersion = 6;  // the first version that reports the history
+inline constexpr std::uint8_t kAddressPeerVersion = 8;  // the first version that reports the address
+inline constexpr std::uint8_t kObjectsPeerVersion = 9;  // the first version that reports the object count
+inline constexpr std::uint8_t kSignPeerVersion = 10;    // the first version that sends signs
 inline constexpr auto kSignEvery = std::chrono::milliseconds(200);
 inline constexpr std::size_t kFrameHead = 8;
 inline constexpr std::size_t kMaxFrameBytes = 32u << 20;

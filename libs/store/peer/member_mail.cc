@@ -19,7 +19,7 @@ namespace {
 using raft::MemberId;
 using SteadyClock = std::chrono::steady_clock;
 
-constexpr std::size_t kWriteBytes = 1u << 20;  // of messages in one go
+constexpr std::size_t kWriteBytes = 1u << 20;  // the most bytes of messages in one write
 constexpr auto kFirstPause = std::chrono::milliseconds(20);
 constexpr auto kLongestPause = std::chrono::milliseconds(250);
 constexpr std::size_t kCallsBeforeElsewhere = 7;  // without an answer; then it tries other addresses
@@ -35,7 +35,7 @@ class Signs {
  public:
   Signs(TlsStream& stream, std::chrono::milliseconds patience) : stream_(stream), patience_(patience) {}
 
-  // The member answers this at once if it has given no sign for kSignEvery.
+  // Records a write. The other member answers at once if it has sent no sign for kSignEvery.
   void wrote() {
     const auto now = SteadyClock::now();
     if (!waits_since_.has_value() && now - heard_at_ > kSignEvery) waits_since_ = now;
@@ -62,7 +62,7 @@ class Signs {
 class MemberMail::Sender {
  public:
   // `elsewhere`: where the member may be when it is not at `at`. `first`: the sender that looks for the
-  // member; this one connects while that one is connected, to the same address. Null: there is none.
+  // member, or null. This sender connects only while `first` is connected, and to the same address.
   Sender(TlsPeers& tls, const PeerOptions& options, MemberId to, PeerAddress at,
          std::vector<PeerAddress> elsewhere, Transport::Receiver& receiver, Sender* first)
       : tls_(tls),
@@ -101,7 +101,7 @@ class MemberMail::Sender {
     if (elsewhere_.size() >= kMostElsewhere) elsewhere_.pop_back();
     elsewhere_.push_back(at);
   }
-  // Where it answered last.
+  // Returns the address at which the member last answered.
   PeerAddress reached() {
     const std::lock_guard lock(mutex_);
     return reached_;
@@ -218,7 +218,7 @@ class MemberMail::Sender {
       receiver_.unreachable(to_);
       if (!pause(wait)) return;
       wait = std::min(wait * 2, kLongestPause);
-      lose_all();  // it is old by now
+      lose_all();  // the queued messages are stale by now
       bytes.clear();
     }
   }
@@ -269,7 +269,7 @@ class MemberMail::Sender {
   std::optional<PeerAddress> next_;     // guarded by mutex_
   bool connected_ = false;              // guarded by mutex_
   PeerAddress reached_;                 // guarded by mutex_
-  std::uint64_t process_ = 0;           // guarded by mutex_; which one answered there
+  std::uint64_t process_ = 0;           // guarded by mutex_; the process that answered at reached_
   std::thread thread_;
 };
 

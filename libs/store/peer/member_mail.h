@@ -22,7 +22,7 @@ class MemberMail {
 
   void stop();  // does not wait
   const PeerAddress& at() const;
-  PeerAddress reached();  // where it answered last
+  PeerAddress reached();  // the address at which the member last answered
   // Adds an address that the member has reported for itself.
   void add_address(const PeerAddress& at, std::uint64_t process);
   void send(raft::Message message);  // does not wait

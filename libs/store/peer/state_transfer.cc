@@ -70,7 +70,7 @@ Result<void> StateToSend::go_on_from(std::uint64_t frame) {
 
 Result<void> StateToSend::give_rows(TlsStream& stream, const std::function<bool()>& stopped) {
   const auto began = SteadyClock::now();
-  double due_seconds = 0;  // when so much may have been sent
+  double due_seconds = 0;  // when the rate limit allows the next frame
   for (;;) {
     COX_ASSIGN_OR_RETURN(const std::string* const rows, next_frame());
     if (rows == nullptr) return stream.write(frame(""));
@@ -146,7 +146,7 @@ void StatesComing::broke(State state) {
   std::unique_lock lock(mutex_);
   if (rank(state.offer) < newest_) {
     lock.unlock();
-    state.copy = nullptr;  // before the other one begins
+    state.copy = nullptr;  // frees the copy before the newer transfer begins
     lock.lock();
   }
   if (state.copy != nullptr) {

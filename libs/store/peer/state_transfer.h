@@ -55,7 +55,7 @@ class StateToSend {
   const std::unique_ptr<EngineImage> image_;
   const std::uint64_t transfer_;
   const Limits limits_;
-  // The latest frames, which may not have arrived yet: more than the buffers of a connection hold.
+  // The latest frames, kept because they may not have arrived yet. They exceed what a connection can buffer.
   std::deque<std::string> recent_;
   std::size_t recent_bytes_ = 0;
   std::uint64_t first_ = 0;  // the number of recent_.front()
@@ -64,8 +64,8 @@ class StateToSend {
 };
 
 // The side of the receiver. It receives one state at a time, over one connection after the other. When a
-// later leader sends a state, or the same leader a later one, the earlier transfer ends and is refused from
-// then on. May be called from any thread.
+// later leader sends a state, or the same leader sends a newer state, the earlier transfer ends and is
+// refused from then on. May be called from any thread.
 class StatesComing {
  public:
   struct Offer {
@@ -79,9 +79,9 @@ class StatesComing {
     std::unique_ptr<EngineCopy> copy;  // null: all of it arrived before, and only the answer was lost
     std::uint64_t frames = 0;          // how many have arrived
   };
-  // Returns what has arrived of this transfer, or begins a new one. `stop` must end its connection; it can
-  // be called until broke(), arrived() or ended() is called. Waits up to `patience_ms` for another
-  // connection to end.
+  // Returns what has arrived of this transfer, or begins a new one. `stop` must end the connection of the
+  // transfer, and may be called until broke(), arrived() or ended() is called. Waits up to `patience_ms` for
+  // another connection to end.
   Result<State> begin(const Offer& offer, std::function<void()> stop, Transport::Receiver& receiver,
                       std::int64_t patience_ms);
   void broke(State state);           // the connection broke; the transfer can continue within a minute

@@ -28,10 +28,10 @@ class TlsStream {
   virtual Result<void> write(std::string_view bytes) = 0;
   // Reads exactly `size` bytes. `timeout_ms` 0: waits without a limit.
   virtual Result<std::string> read(std::size_t size, std::int64_t timeout_ms) = 0;
-  // False: the other side has closed the connection, and what is written would be lost. Ask this before you
-  // write after a pause.
+  // Returns false if the other side has closed the connection, so that writes would be lost. Call it before
+  // writing after a pause.
   virtual bool alive() const = 0;
-  // Whether the other side has sent something since the last read. Drops it, and does not wait.
+  // Whether the other side has sent something since the last read. Discards those bytes, and does not wait.
   virtual bool heard() = 0;
   // From now on, the connection ends when the other machine acknowledges nothing for about `ms`.
   virtual void set_silence(std::int64_t ms) = 0;

@@ -33,7 +33,7 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr std::size_t kMostOwn = 64;  // states that are sent, senders that are stopped
 constexpr std::size_t kMostStrangers = 32;
 constexpr std::size_t kMostStrangersOfAddress = 8;
-// Connections of one member: two for mail, one for a state, and those that broke.
+// The limit on connections of one member: two for mail, one for a state, and some broken ones.
 constexpr std::size_t kMostOfMember = 8;
 // How long the sender tries to resume the transfer of a state after its connection broke.
 constexpr auto kResumeFor = std::chrono::seconds(30);
@@ -73,7 +73,7 @@ class TlsTransportImpl : public TlsTransport {
   void set_peers(const std::map<MemberId, PeerAddress>& peers) override;
 
   void send(raft::Message message) override {
-    if (message.term == 0) return;  // a member that has taken part in nothing refuses its vote
+    if (message.term == 0) return;  // drops the vote refusal of a member that has no term yet
     const std::lock_guard lock(mutex_);
     const auto sender = senders_.find(message.to);
     if (sender != senders_.end()) sender->second->send(std::move(message));
@@ -96,8 +96,8 @@ class TlsTransportImpl : public TlsTransport {
   };
   using Works = std::list<std::unique_ptr<Work>>;
 
-  // Runs `what` in a thread of its own; false: there are too many, or this is being stopped. `address`: of a
-  // stranger, which may push out another one.
+  // Runs `what` in a new thread. Returns false if there are too many threads, or if the transport is
+  // stopping. `address` is set for an unidentified client, which may displace another such client.
   template <typename What>
   bool begin(const std::string& address, What what);
   bool make_room(const std::string& address);                                                   // mutex_ held
@@ -111,7 +111,8 @@ class TlsTransportImpl : public TlsTransport {
   // Checks whether this member is a copy. Until that is ruled out, it answers only its own checks.
   void check_copy(Held& held);
   Result<void> check_copy_again(const PeerAddress& contact);
-  // Connects to the next of the `places` of `check`. False: the answer is known, or this is being stopped.
+  // Connects to the next of the `places` of `check`. Returns false if the answer is known, or if the
+  // transport is stopping.
   bool ask_next(CopyCheck& check, const std::map<std::string, PeerAddress>& places, Held& held);
   bool stops() {
     const std::lock_guard lock(mutex_);
@@ -147,7 +148,7 @@ class TlsTransportImpl : public TlsTransport {
   Works works_;                           // oldest first
   std::map<std::string, PeerAddress> earlier_;  // addresses of this member; empty: it has not moved
   std::set<std::string> contacts_;              // addresses of members that check_copy_again() has allowed
-  std::string original_;                        // why it allows no more of them
+  std::string original_;                        // why check_copy_again() allows no more addresses
 
   StatesComing coming_;
   std::thread thread_;
@@ -238,7 +239,8 @@ bool TlsTransportImpl::begin(const std::string& address, What what) {
   return true;
 }
 
-// Stops the oldest of these if there are `most` of them or more; returns how many there are.
+// Counts the threads that match `of_these`, stops the oldest if there are `most` or more, and returns the
+// count.
 std::size_t TlsTransportImpl::stop_oldest(std::size_t most,
                                           const std::function<bool(const Work&)>& of_these) {
   std::size_t there = 0;
@@ -285,7 +287,7 @@ void TlsTransportImpl::reap(bool all) {
   for (const auto& work : over) work->thread.join();
 }
 
-// ---- before it speaks ----
+// ---- the check for a copy, before this member sends anything ----
 
 void TlsTransportImpl::speak() {
   const std::lock_guard lock(mutex_);
@@ -405,7 +407,7 @@ void TlsTransportImpl::serve(int fd, Work& work) {
   if (hello.ok() && hello->purpose == Purpose::kMail) receiver_->unreachable(hello->from);
   if (ended.ok() || ended.error().code == ErrorCode::kUnavailable) return;
   if (ended.error().code == ErrorCode::kUnimplemented && !hello.ok())
-    return;  // it connects again with this version, or logs why it cannot
+    return;  // the caller connects again with this member's version, or logs why it cannot
   const auto& tell = is_of_members(*stream) ? options_.on_refusal : options_.on_stranger;
   tell("the connection of " + stream->common_name() + " was ended: " + ended.error().message);
 }
@@ -447,15 +449,15 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
     return make_error(ErrorCode::kPermissionDenied, "its certificate is not that of member " +
                                                         std::to_string(hello.from) +
                                                         ": give every member its own");
-  // The caller looks for another member of this group, which may have replaced this one. An old copy of the
-  // only voter knows no member to ask, so it calls back.
+  // The caller looks for another member of this group, which may have replaced this one. If this member is an
+  // old copy of the only voter, it knows no member to ask, so it connects back to the caller.
   if (hello.to != options_.id && hello.cluster == options_.cluster && is_settled(hello.history) &&
       hello.history == options_.history())
     learn_address(hello);
   COX_RETURN_IF_ERROR(check_cluster(options_, hello));
   COX_RETURN_IF_ERROR(check_copy_again({hello.host, hello.port}));
   // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
-  // keeps it from voting, so that comes first.
+  // keeps it from voting, so the directory is checked before the clock.
   COX_RETURN_IF_ERROR(admit_caller(options_, hello));
   return check_clock(hello, options_.clock->unix_ms());
 }

@@ -1,9 +1,9 @@
-// Connects the members over TLS. One thread listens. Each connection to another member, and each one from it,
-// has a thread of its own. handshake.h describes the bytes. "Mail" means all Raft messages but snapshots.
+// Connects the members over TLS. One thread listens. Each outgoing and each incoming connection has a thread
+// of its own. handshake.h describes the bytes. "Mail" means all Raft messages but snapshots.
 //
 // A member proves who it is by its certificate (member_name(), kMembersOrganization, of the cluster's
 // authority). A message that names another sender ends its connection. Messages for a member that does not
-// read them wait in a queue with a limit. Those beyond the limit are dropped, and Raft sends them again.
+// read them wait in a queue with a limit. Messages beyond the limit are dropped, and Raft sends them again.
 #pragma once
 
 #include <cstdint>
@@ -35,11 +35,11 @@ struct PeerOptions {
                                                                              HistoryMark) { return false; };
   // Called before this member sends anything to another one. If it returns an error, nothing is sent.
   std::function<Result<void>(raft::MemberId)> speaks_with = [](raft::MemberId) { return Result<void>(); };
-  // Called before this member introduces itself to another one. Returns the start that it names. If empty:
-  // the start in `life`.
+  // Called before this member introduces itself to another one. Returns the start to name in the hello. If
+  // this function is empty, the start in `life` is used.
   std::function<Result<Start>(raft::MemberId)> introduce;
-  // Called when a member has been reached at an address, before the introduction, which an error prevents.
-  // The transport sets it.
+  // Called when a member has been reached at an address, before the hello is sent. If it returns an error, no
+  // hello is sent. The transport sets it.
   std::function<Result<void>(const PeerAddress&)> on_contact = [](const PeerAddress&) {
     return Result<void>();
   };
@@ -56,7 +56,7 @@ struct PeerOptions {
   bool has_data = false;
   std::uint8_t version = this_release().peer_version;  // of the handshake
   // Other addresses at which a member may be. They are tried from time to time while it does not answer at
-  // the address of set_peers(). A member that replaced another one may be at the address of that one.
+  // the address of set_peers(). A replacement may be at the address of the member that it replaced.
   std::map<raft::MemberId, PeerAddress> elsewhere;
   // The present history of this member's data, which is told to other members. Any thread.
   std::function<HistoryMark()> history = [] { return kUntoldHistory; };

@@ -105,7 +105,8 @@ void Raft::learn_commit(const Message& m) {
 // A candidate that lacks a committed entry cannot win (§3.6.3), unless a voter has forgotten that entry,
 // because it runs on an old copy of its disk. So a member that has heard of a committed entry helps no such
 // candidate, and does not lead without that entry. In a healthy group, this only ends elections that would be
-// lost anyway. The other member repeats what it knows in every election. When it is gone, the rule soon ends.
+// lost anyway. The member that reported the commit repeats it in every election. When that member is gone,
+// the restriction soon expires.
 void Raft::note_commit(const Message& m) {
   const std::pair heard{m.commit_term, m.commit};
   if (planted(Mutant::kHeardCommitIgnored)) return;
@@ -124,19 +125,20 @@ bool Raft::leads_alone() const {
 }
 
 // The only voter needs no vote, so no election shows that it runs on an old copy of its disk. But until it
-// changes the members, nothing is committed without it. If another member knows a committed entry that it
-// lacks, it has forgotten that entry.
+// changes the members, nothing is committed without it. So if another member knows a committed entry that the
+// only voter lacks, the voter has forgotten that entry.
 bool Raft::alone_lacks_commit(const Message& m) const {
   if (!leads_alone() || planted(Mutant::kOldSoleVoterLeads)) return false;
-  // Terms begin with the time, so the voters that it has forgotten may have chosen the same one.
+  // Terms begin with the time, so voters that this member has forgotten may have chosen the same term.
   if (is_from_leader(m.kind) && m.term == term_) return true;
   if (m.commit_term == 0 || pending_change_ > log_.applied()) return false;
   if (m.commit < term_start_) return log_.contradicts(m.commit, m.commit_term);
   return m.commit > log_.last() || m.commit_term != term_;
 }
 
-// Such a leader has no majority behind it, so a member that it contradicts does not stop, and does not take
-// its term. It tells the leader what is committed, and the leader stops. True: the message is dropped.
+// A sole voter that leads from an old copy has no majority behind it. So a member whose log it contradicts
+// neither stops nor takes its term, but tells that leader what is committed, and the leader stops. Returns
+// true if the message is dropped.
 bool Raft::refuse_old_sole_voter(const Message& m) {
   if (!is_from_leader(m.kind) || m.hint == 0 || planted(Mutant::kOldSoleVoterFollowed)) return false;
   if (!log_.contradicts(m.hint, m.term) && !(m.term >= term_ && contradicts_committed(m))) return false;
@@ -148,10 +150,10 @@ bool Raft::refuse_old_sole_voter(const Message& m) {
   return true;
 }
 
-// An old copy has just been started. An election may be over before the slowest answer arrives, so a member
-// that finds no leader asks the others before its first election. The question is a pre-vote for an empty log
-// in the present term, which changes nothing, and which every release answers. It is asked only once, because
-// a late answer would count as a refusal in the next election.
+// This member may have just started from an old copy. An election may be over before the slowest answer
+// arrives, so a member that finds no leader asks the others before its first election. The question is a
+// pre-vote for an empty log in the present term, which changes nothing, and which every release answers. It
+// is asked only once, because a late answer would count as a refusal in the next election.
 void Raft::watch_commits() {
   if (heard_commit_ticks_ > 0 && --heard_commit_ticks_ == 0) heard_commit_ = {};
   const int due = options_.election_ticks / 2;
@@ -217,7 +219,7 @@ Outcome Raft::transfer_leadership(MemberId to) {
   const auto it = progress_.find(to);
   if (it == progress_.end() || !configuration_.is_voter(to)) return Outcome::kNotAllowed;
   if (transferee_ == to) return Outcome::kAccepted;
-  election_elapsed_ = 0;  // it gets one election time-out
+  election_elapsed_ = 0;  // the transfer gets one election time-out
   transferee_ = to;
   if (it->second.match() == log_.last()) {
     Message now;

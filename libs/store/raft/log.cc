@@ -137,7 +137,7 @@ Index Log::last_not_after(Index index, Term term) const {
   return index;
 }
 
-// A state that is not stored yet is not sent on.
+// A received snapshot is not sent to other members before it is stored.
 std::optional<Snapshot> Log::newest_snapshot() const {
   return snapshot_.has_value() ? std::nullopt : stored_.snapshot();
 }

@@ -1,4 +1,4 @@
-// The core's view of the log: what the member has stored, read through LogReader, and behind it the entries
+// The core's view of the log: what the member has stored, read through LogReader, followed by the entries
 // that are not durable yet. Positions: 1 <= first..applied <= committed <= last; durable <= last.
 #pragma once
 
@@ -19,7 +19,7 @@ class LogReader {
   virtual Index last_index() const = 0;
   // Valid for first_index() - 1 .. last_index(). nullopt: the entry was deleted.
   virtual std::optional<Term> term(Index index) const = 0;
-  // From `from` on, before `to`: as many as fit into max_bytes, but one at least. Empty: they cannot be read.
+  // Returns the entries in [from, to) that fit into max_bytes, but at least one. Empty: they cannot be read.
   virtual std::vector<Entry> entries(Index from, Index to, std::size_t max_bytes) const = 0;
   virtual std::vector<Index> changes() const = 0;  // the indexes of the configuration entries, in order
   // The newest state that can be sent to a follower. nullopt: none is available now, ask again later.
@@ -39,14 +39,14 @@ class Log {
   Index durable() const { return durable_; }
   // Whether the first unapplied configuration entry is committed.
   bool change_unapplied() const { return !changes_.empty() && changes_.front() <= committed_; }
-  Index committed_change() const;   // the last committed one of these entries; 0: none
+  Index committed_change() const;   // the last committed, unapplied configuration entry; 0: none
   bool has_applied_change() const;  // whether one of the stored entries is an applied configuration
   Term last_term() const;
   std::optional<Term> term(Index index) const;
   bool matches(Index index, Term term) const { return this->term(index) == term; }
   // Whether the committed entry at `index` certainly has a term other than `term`.
   bool contradicts(Index index, Term term) const;
-  // §3.6.1: may a candidate whose log ends like this lead?
+  // Whether a candidate whose log ends with this entry is up to date enough to lead (§3.6.1).
   bool up_to_date(Index index, Term term) const;
   std::vector<Entry> entries(Index from, Index to, std::size_t max_bytes) const;
 

@@ -15,7 +15,7 @@ enum class Mutant : std::uint8_t {
   kTermNotPersisted,           // §3.8
   kCommitNotPersisted,         // the members that could report the commit may have been removed
   kRemovalOvertakesDisk,       // a member learns of its removal before the leader has stored it
-  kCommitBeforeItsEntries,     // a torn write leaves the commit index beside what was to be replaced
+  kCommitBeforeItsEntries,     // after a torn write, the commit index covers entries that were to be replaced
   kAckBeforePersist,           // §3.8: the follower answers an append before it is durable
   kReadWithoutQuorum,          // §6.4
   kReadBeforeOwnTermCommit,    // §6.4, step 1
@@ -32,14 +32,14 @@ enum class Mutant : std::uint8_t {
   kLeaderIgnoresHigherTerm,     // §3.3
   kNoCheckQuorum,               // §6.2: a leader cut off from the others goes on for ever
   kStuckAtHigherTerm,           // §4.2.3 without pre-vote: a member that was away never comes back
-  kLeaseOfPausedLeader,         // §6.4.1: a clock that stood still proves nothing
+  kLeaseOfPausedLeader,         // §6.4.1: a leader trusts its lease although its clock stood still
   kConfigurationOnOneSide,      // §4.1: followers continue with the old members
   // Bugs in the member around the core, and in the state machine.
   kLogNotSynced,
   kAppliedApartFromData,      // the applied index is stored before the rows
   kTruncatedBeforeFlush,      // the log is truncated before the state is durable
   kLogBeforeCopiedState,      // the log restarts after a snapshot that is not durable yet
-  kCommandTwice,              // sent again, and applied again
+  kCommandTwice,              // a command that is resent is applied twice
   kRevisionReused,            // the revision of a final deletion is reused after a restart
   kWatchResumesLate,          // a resumed watch skips one revision
   kBookmarkTooFar,            // a bookmark is sent before its events
@@ -51,12 +51,12 @@ enum class Mutant : std::uint8_t {
   kAckWhenForwarded,          // a write is acknowledged before it is in any log
   kIncarnationReused,         // a process reuses the write numbers of the previous one
   kCommitLoweredAlone,        // a member that began alone forgets at its start what the group committed later
-  kHashMissesValues,          // the replica hash of keys and revisions only
+  kHashMissesValues,          // the hash of the state covers only keys and revisions
   kHashNotCarried,            // the hash is lost in a restart or a snapshot
   kHashedLate,                // the state is hashed at the time of the report, not of the check
   kDifferenceIgnored,         // a member that differs goes on
-  kDamagedServes,             // it knows that it differs, and goes on
-  kScrubIgnored,              // the result is not used
+  kDamagedServes,             // a member that knows of its damage keeps serving
+  kScrubIgnored,              // the result of a scrub is not used
   kLoadNotChecked,            // a loaded state is not verified
   kImageNotChecked,           // a state is sent without verification
   kBadCopyAdopted,            // a copy replaces the state before it is verified
@@ -87,12 +87,12 @@ enum class Mutant : std::uint8_t {
   kCutLogAccepted,       // the newest file of the log ends within a record
   kOldLogAccepted,       // the log is a copy from before the last start
   // Bugs that matter only when a disk is lost or set back, and its member is not refused for that.
-  kHeardCommitIgnored,        // it helps a candidate that lacks an entry which another member calls committed
+  kHeardCommitIgnored,        // a member votes for a candidate that lacks an entry reported as committed
   kForgottenTermUsedAgain,    // terms do not begin with the time
-  kForgetfulGroupFollowed,    // it follows a leader whose log contradicts its committed entries
+  kForgetfulGroupFollowed,    // a member follows a leader whose log contradicts its committed entries
   kOldSoleVoterLeads,         // the only voter goes on although others know later commits
   kOldSoleVoterFollowed,      // members take an old copy of the only voter for their leader
-  kClaimIgnored,              // it began alone, and serves although its earlier group calls it
+  kClaimIgnored,              // a member that began alone serves although its earlier group calls it
   kCopyBeforeGroupServes,     // the same, if it began with the data of an api-server that was alone
   kRestoredMemberComesEmpty,  // a first member of a restored group is admitted with an empty directory
   // Bugs in force-alone.
@@ -101,10 +101,10 @@ enum class Mutant : std::uint8_t {
   // A bug that needs a watcher which runs while its member takes a copy of the state.
   kHistoryBeforeItsState,  // the history of the copy is read before the hub knows what it has compacted
   // A bug that needs a member which is short of room.
-  kUnflushedLogGivenUp,  // it deletes entries that its state has, but not durably
+  kUnflushedLogGivenUp,  // the member deletes entries that its state has, but not durably
   // Bugs in the use of the records of what members have confirmed.
   kRecordNotSent,           // a candidate does not tell a voter what that voter has confirmed
-  kUnappliedRecordIgnored,  // it uses only the record in its state, not those in its log
+  kUnappliedRecordIgnored,  // a candidate uses only the record in its state, not those in its log
   kCount,
 };
 

@@ -36,7 +36,8 @@ class Progress {
   bool recently_active() const { return recently_active_; }  // since the last check of the quorum
   // The number of consecutive quorum checks without a message from the follower.
   int silent_rounds() const { return silent_rounds_; }
-  // Its connection broke, and it has not answered since. It may have lost what it confirmed before.
+  // Whether the follower's connection broke, and it has not answered since. It may have lost entries that it
+  // had acknowledged.
   bool cut_off() const { return cut_off_; }
   // The index from which the leader must keep its log, so that the follower can continue after its snapshot.
   // nullopt: the follower takes no snapshot, or has been silent for too long.
@@ -53,9 +54,10 @@ class Progress {
   void sent(Index last, std::size_t bytes);
   // Handles an accepted append. Returns whether the match index has advanced.
   bool update(Index index);
-  // Handles a rejected append after `refused` (false: stale). The next append follows `hint` at the latest.
+  // Handles the rejection of the append after `refused`, and returns false if the rejection is stale. The
+  // next append follows `hint` at the latest.
   bool retreat(Index refused, Index hint);
-  // Any sign of life ends the wait of a probe, and lets one message into a full window.
+  // Called when the follower answers. Allows the next probe, or one more message if the window is full.
   void resume();
   void heard_of() {
     recently_active_ = true;

@@ -64,7 +64,7 @@ void Raft::become_leader() {
   // There may be a change among the old entries: none may be proposed until they are applied.
   pending_change_ = log_.last();
   term_start_ = log_.last() + 1;
-  // §6.4, §5.4.2 of the paper: no old entry is committed, and nothing read, until this one is committed.
+  // §6.4, §5.4.2 of the paper: no old entry is committed, and no read is served, before this entry commits.
   append({Entry{}});
   broadcast_append();
 }
@@ -77,7 +77,7 @@ void Raft::tick() {
       election_elapsed_ = 0;
       start_election(Role::kPreCandidate, false);
     } else if (election_elapsed_ >= election_timeout_ && leader_ != kNoMember) {
-      become_follower(term_, kNoMember);  // it cannot lead without a vote, and others should not wait for it
+      become_follower(term_, kNoMember);  // cannot campaign, so it only forgets the silent leader
     }
     return;
   }

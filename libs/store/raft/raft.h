@@ -2,7 +2,7 @@
 // disk, socket or log; the same calls in the same order give the same answers. One thread at a time.
 //
 // The caller's loop, for each Ready (one at a time):
-//   1. send `messages`; they may overtake the disk
+//   1. send `messages`; they need not wait for the disk
 //   2. when `must_sync`: store `snapshot`, then `hard_state`, then `entries` (what was stored from
 //      entries[0].index on is replaced), then `change`, durably. A crash may leave any prefix of that
 //   3. send `after_persist`
@@ -48,8 +48,8 @@ struct Start {
 struct Ready {
   std::optional<HardState> hard_state;
   std::vector<Entry> entries;
-  // A change of members is committed: the commit index, to be stored before that change is applied. A member
-  // that was removed cannot tell the others about it later. 0: there is none.
+  // The commit index to store before a committed change of members is applied, because a removed member
+  // cannot report the commit to the other members later. 0: there is no such change.
   Index change = 0;
   std::optional<Snapshot> snapshot;
   std::vector<Message> messages;
@@ -62,14 +62,14 @@ struct Ready {
 enum class Role : std::uint8_t { kFollower, kPreCandidate, kCandidate, kLeader };
 enum class Outcome : std::uint8_t {
   kAccepted,
-  kNotLeader,   // leader() may know which member is
+  kNotLeader,   // leader() may name the leader
   kBusy,        // a bound is reached, or leadership is being handed over: retry
   kNotAllowed,  // a change while one is in flight, a transfer to a member without a vote
 };
 
 class Raft {
  public:
-  // `stored` outlives this.
+  // `stored` must outlive this object.
   Raft(Options options, const LogReader& stored, Start start);
 
   void tick();
@@ -111,10 +111,10 @@ class Raft {
   const std::map<MemberId, Progress>& progress() const { return progress_; }  // the leader's
   const Log& log() const { return log_; }
   Index needed_by_others() const;  // leader only: followers that take a snapshot need the log from here
-  // True: the log lacks entries that this member has acknowledged. The member must stop.
+  // Whether the log lacks entries that this member has acknowledged. If so, the member must stop.
   bool has_lost_entries() const { return has_lost_entries_; }
-  // True: the leader's log contradicts entries that this member knows to be committed. So other members have
-  // lost acknowledged entries. This member must neither acknowledge nor replace any entry.
+  // Whether the leader's log contradicts entries that this member knows to be committed. If so, other members
+  // have lost acknowledged entries. This member must neither acknowledge nor replace any entry.
   bool group_forgot() const { return group_forgot_; }
 
  private:
@@ -208,7 +208,7 @@ class Raft {
   bool yields_ = false;
   std::pair<Term, Index> heard_commit_;  // the latest committed entry that another member has named...
   int heard_commit_ticks_ = 0;           // ...and for how long it still counts
-  int first_ticks_ = 0;                  // since this member could vote, until it has asked for commits
+  int first_ticks_ = 0;                  // ticks as a voter, until watch_commits() asks for commits
 
   // Used only by the leader.
   std::map<MemberId, Progress> progress_;  // of all other members

@@ -43,7 +43,7 @@ void Raft::start_read(MemberId from, std::uint64_t context) {
   const bool leased =
       planted(Mutant::kLeaseOfPausedLeader) && election_elapsed_ < options_.election_ticks / 2;
   if (alone || leased || planted(Mutant::kReadWithoutQuorum)) return answer_read(read);
-  if (reads_.size() >= options_.max_waiting_reads) return;  // it is asked again
+  if (reads_.size() >= options_.max_waiting_reads) return;  // the member asks again later
   reads_.push_back(std::move(read));
   broadcast_heartbeat();
 }

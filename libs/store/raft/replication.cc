@@ -134,8 +134,8 @@ void Raft::handle_append_reply(const Message& m) {
   progress.heard_of();
   if (m.reject) {
     Index hint = m.hint;
-    // Skip everything of ours that is newer than what the follower has there: one step per term, not per
-    // entry.
+    // Skip the leader's entries whose terms are newer than the follower's term at the hint. This takes one
+    // step per term, not per entry.
     if (m.log_term > 0) hint = log_.last_not_after(m.hint, m.log_term);
     if (!progress.retreat(m.index, hint)) return;
     if (progress.state() == Progress::State::kReplicate) progress.become_probe();
@@ -256,7 +256,7 @@ void Raft::handle_snapshot(const Message& m) {
   const Snapshot& snapshot = *m.snapshot;
   const bool older = snapshot.index <= log_.committed() && !planted(Mutant::kSnapshotOverNewerState);
   if (!older && log_.matches(snapshot.index, snapshot.term) && !planted(Mutant::kSnapshotOverNewerState)) {
-    log_.commit_to(snapshot.index);  // the log has it all
+    log_.commit_to(snapshot.index);  // the log has all entries of the snapshot
   } else if (!older) {
     log_.restore(snapshot);
     configuration_ = snapshot.configuration;

@@ -135,7 +135,7 @@ void Play::start(MemberId id) {
   pump(id);
 }
 
-// Through the codec, as between processes.
+// Sends the messages through the codec, as between real processes.
 void Play::post(const std::vector<Message>& messages) {
   for (const Message& m : messages) {
     if (cut_.count({m.from, m.to}) > 0) continue;
@@ -291,7 +291,7 @@ bool Play::set_up(const Words& words) {
       disk.hard_state.term = std::max(disk.hard_state.term, term);
     }
     if (words.size() > 3) disk.hard_state.commit = number(words[3]);
-  } else if (command == "term") {  // term 1 9: and the term it had reached
+  } else if (command == "term") {  // term 1 9: before the start, member 1 has reached term 9
     at(words[1]).disk.hard_state.term = number(words[2]);
   } else if (command == "start") {  // all members, or one (again)
     if (words.size() > 1) return start(number(words[1])), true;
@@ -309,8 +309,7 @@ bool Play::set_up(const Words& words) {
   } else if (command == "disk") {  // disk ID slow: nothing is stored until `disk ID fast`
     at(words[1]).slow_disk = words[2] == "slow";
     pump(number(words[1]));
-  } else if (command ==
-             "save") {  // the state as it is now is the one that a `forget` goes back to; not the log
+  } else if (command == "save") {  // saves the state, but not the log, for a later `forget`
     at(words[1]).saved = at(words[1]).disk;
   } else if (command == "forget") {
     Member& member = at(words[1]);
@@ -338,7 +337,7 @@ bool Play::network(const Words& words) {
   } else if (command == "copy") {  // the network keeps a copy, and delivers it after `delayed`
     std::copy_if(network_.begin(), network_.end(), std::back_inserter(delayed_),
                  [&](const Envelope& e) { return which(e.message); });
-  } else if (command == "overtake") {  // their receiver is still sending entries to their sender
+  } else if (command == "overtake") {  // the receiver is still sending entries to the sender
     for (Envelope& envelope : network_)
       if (which(envelope.message)) envelope.message.overtakes_entries = true;
   } else if (command == "delayed") {
@@ -378,7 +377,7 @@ bool Play::ask(const Words& words) {
     }
   } else if (command == "propose") {  // propose ID VALUE
     outcome_ = raft.propose({std::make_shared<const std::string>(words[2])});
-  } else if (command == "change") {  // change ID +4 -3 ~2: a voter, gone, a learner
+  } else if (command == "change") {  // change ID +4 -3 ~2: add a voter, remove, make a learner
     std::vector<Change> changes;
     for (std::size_t i = 2; i < words.size(); ++i) {
       const char sign = words[i].front();
@@ -391,9 +390,9 @@ bool Play::ask(const Words& words) {
     outcome_ = target.ok() ? raft.propose_configuration(*target) : Outcome::kNotAllowed;
   } else if (command == "transfer") {  // transfer FROM TO
     outcome_ = raft.transfer_leadership(number(words[2]));
-  } else if (command == "lost") {  // lost ID OTHER: its connection with the other one broke
+  } else if (command == "lost") {  // lost ID OTHER: the connection between ID and OTHER broke
     raft.report_unreachable(number(words[2]));
-  } else if (command == "arrived") {  // arrived ID OTHER [no]: the state that was sent to the other one
+  } else if (command == "arrived") {  // arrived ID OTHER [no]: whether the snapshot reached OTHER
     raft.report_snapshot(number(words[2]), words.size() == 3);
   } else {  // read ID CONTEXT
     outcome_ = raft.read_index(number(words[2]));

@@ -39,7 +39,7 @@ struct HardState {
   bool operator==(const HardState&) const = default;
 };
 
-// A state up to and including an entry, without its data: moving the data is the member's work.
+// Describes the state up to and including an entry. The member transfers the data itself.
 struct Snapshot {
   Index index = 0;
   Term term = 0;
@@ -85,8 +85,8 @@ struct Message {
   // The history of the sender's data (membership/group_history.h). The core does not use it. It is not
   // encoded in the message: the receiver takes it from the connection's handshake.
   std::uint64_t history = 0;
-  // kHeartbeatReply: entries are still being sent to the member that answers, so they are not lost. Not in
-  // the bytes of a message: the receiver knows it.
+  // kHeartbeatReply: entries are still being sent to the member that answers, so they are not lost. The field
+  // is not encoded in the message: the receiver sets it.
   bool overtakes_entries = false;
   std::vector<Entry> entries;
   std::optional<Snapshot> snapshot;

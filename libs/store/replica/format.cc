@@ -63,7 +63,7 @@ Result<void> upgrade_log(Env& env, const std::string& root, std::size_t segment_
                           "/FORMAT says 1, but there is no log of that format; nothing "
                           "was changed. Restore a backup of the whole directory, including the file FORMAT");
   }
-  COX_RETURN_IF_ERROR(remove_files(env, dir));  // of an attempt before this one
+  COX_RETURN_IF_ERROR(remove_files(env, dir));  // left by an earlier attempt
   auto log = RaftLog::open({&env, dir, segment_bytes, 0},
                            {applied.index, applied.term, raft::HardState{1, 0, applied.index}});
   if (!log.ok()) return std::move(log).error();
@@ -142,8 +142,8 @@ Result<void> check_log_is_there(Env& env, const std::string& dir, const OwnLife&
   if (!names.ok() && names.error().code != ErrorCode::kNotFound) return names.error();
   for (const std::string& name : names.value_or(std::vector<std::string>())) {
     if (!name.ends_with(".wal")) continue;
-    // The log would take a first segment without its whole header for one that a crash has interrupted, and
-    // begin again.
+    // If the first segment lacks a complete header, the log would assume that a crash interrupted its
+    // creation, and would start empty.
     COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env.open(log_dir(dir) + "/" + name, false));
     COX_ASSIGN_OR_RETURN(const std::string header, file->read_at(0, kSegmentHeaderBytes));
     if (header.size() == kSegmentHeaderBytes && header.find_first_not_of('\0') != std::string::npos)

@@ -20,7 +20,7 @@ namespace coxswain::store {
 
 inline constexpr std::int64_t kFormat = 3;
 
-// The file whose lock a process holds while it uses the directory, wherever that is moved.
+// The file whose lock a process holds while it uses the directory, even if the directory is moved.
 std::string lock_beside(const std::string& dir);
 
 // Where the log is.

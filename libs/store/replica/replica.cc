@@ -38,8 +38,9 @@ std::vector<std::string> with_own_keys(std::vector<std::string> vital) {
   return vital;
 }
 
-// A deletion first takes room, for its final state. Room comes back later, when RocksDB has merged its files,
-// and during that merge the log may find none. So a deletion is told to try again, as when a queue is full.
+// A deletion first uses disk space, for its final state. Space is freed later, when RocksDB has merged its
+// files, and during that merge the log may find the disk full. So a deletion is told to try again, as when a
+// queue is full.
 Store::TxnDone with_retry_for_room(Store::TxnDone done) {
   return [done = std::move(done)](Result<TxnResult> result) {
     if (result.ok() || result.error().code != ErrorCode::kResourceExhausted ||
@@ -303,7 +304,7 @@ void Replica::run() {
     work(std::move(mail));
     {
       const std::lock_guard lock(mutex_);
-      round_ms_ = system_clock().now_ms();  // it may have taken long, and is over
+      round_ms_ = system_clock().now_ms();  // a long round that has ended is not a hang
     }
     if (transport_ != nullptr && clock_.now_ms() >= tick_at_ms_) tick();
     member_.upkeep();
@@ -389,8 +390,8 @@ void Replica::tick() {
 
 // A member can hear its leader and still serve nothing: its disk is full, it copies a state, or the leader
 // does not hear it. So it reads now and then, as its clients do, and is not ready while that fails. A leader
-// without a quorum soon stops leading. Until then it is ready, however slow all members are: clients need one
-// of them.
+// without a quorum soon stops leading. Until then it is ready, however slow all members are: clients need at
+// least one ready member.
 void Replica::try_to_read() {
   constexpr std::int64_t kPauseMs = 1000;
   if (reading_ || clock_.now_ms() < read_at_ms_) return;

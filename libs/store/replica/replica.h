@@ -1,5 +1,5 @@
-// A store that is served by a member (member.h): the mailbox, the threads and the reads. One thread takes
-// everything that arrived while the last fsync ran and makes it one group; another flushes the engine.
+// A store that is served by a member (member.h): the mailbox, the threads and the reads. One thread commits
+// everything that arrived during the last fsync as one group. Another thread flushes the engine.
 #pragma once
 
 #include <atomic>
@@ -28,14 +28,14 @@ struct ReplicaOptions {
   std::unique_ptr<Transport> transport;  // null: a group of one
   std::int64_t tick_ms = 100;            // an election time-out is MemberOptions::raft.election_ticks of them
   std::unique_ptr<FileLock> lock;        // held as long as the replica lives
-  std::shared_ptr<BallastEnv> ballast;   // `member.env`, if that holds back disk space
+  std::shared_ptr<BallastEnv> ballast;   // `member.env`, if it reserves disk space
   std::string cluster_id;
   MemberRecord self;                  // this member's record; the role in it is ignored
   std::shared_ptr<Roster> roster;     // kept up to date; null: a group of one
   std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
   std::function<bool()> may_introduce = [] { return true; };  // false while this member may be a copy
   std::int64_t founding_ms = 0;  // how long an empty member waits for founders; 0: without a limit
-  std::function<void(const std::vector<MemberRecord>&)> on_members;  // they changed; the replica's thread
+  std::function<void(const std::vector<MemberRecord>&)> on_members;  // on changes; the replica's thread
   std::function<void(const std::string&)>
       on_removed;  // this member was removed; called once, on the replica's thread
   std::function<void(const std::string&)> on_event;  // one line; the replica's thread
@@ -228,7 +228,7 @@ class Replica : public Store,
   std::string room_reason_;   // why new data is refused; empty: it is not
   std::string abstains_;      // why this member does not vote, or does not lead; empty: it may
   std::string why_withheld_;  // MemberCare::why_not_to_read()
-  std::string no_reads_;      // why reads that must be fresh fail here; empty: they do not
+  std::string no_reads_;      // why linearizable reads fail here; empty: they do not
   bool needs_restart_ = false;
   std::condition_variable flush_wanted_;
   bool flushing_ = false;  // a flush was requested and has not finished

@@ -37,8 +37,8 @@ std::uint64_t free_for_store(const RoomFigures& figures, const RoomLimits& limit
 }
 
 // With a reserve, there is enough room if the reserve is complete and the log can grow beside it. The log and
-// merges free space from time to time, which is not room for more data. So that much must be free before new
-// data is accepted again.
+// merges free space from time to time, which is not room for more data. So after a shortage, more space must
+// be free before new data is accepted again.
 Room room_on_disk(const RoomFigures& figures, const RoomLimits& limits, Room before) {
   if (figures.disk_bytes == 0) return Room::kEnough;
   const std::uint64_t wanted = wanted_bytes(figures, limits);
@@ -53,7 +53,7 @@ Room room_on_disk(const RoomFigures& figures, const RoomLimits& limits, Room bef
   return there >= 2 ? Room::kScarce : Room::kLast;
 }
 
-// Inodes: other programs can use all of them in seconds, with empty files.
+// Checks the inodes, because other programs can use all of them in seconds by creating empty files.
 Room room_for_files(const RoomFigures& figures, const RoomLimits& limits, Room before) {
   if (figures.disk_files == 0 || !limits.with_reserve) return Room::kEnough;
   const std::uint64_t there = figures.free_files + figures.reserve_files;
@@ -75,7 +75,7 @@ std::uint64_t reserve_to_hold(const RoomFigures& figures, const RoomLimits& limi
   const std::uint64_t held = figures.reserve_bytes, free = figures.free_bytes;
   if (held >= wanted) {
     const std::uint64_t most = held > 2 * full ? full : held;
-    const std::uint64_t beside = 4 * limits.work_bytes;  // that must be free before new data is taken again
+    const std::uint64_t beside = 4 * limits.work_bytes;  // must be free before new data is accepted again
     if (before == Room::kEnough || free >= beside) return most;
     return std::max(wanted, most - std::min(most, beside - free));
   }
@@ -148,7 +148,8 @@ bool may_write(Room room, const Weight& weight) {
   const bool makes_room = -weight.growth >= static_cast<std::int64_t>(weight.put_bytes);
   if (room == Room::kEnough || makes_room) return true;
   const bool hardly_grows = !weight.creates && weight.growth <= kMarkGrowth;
-  // The size of the object does not matter here. Otherwise large objects with finalizers could never leave.
+  // The size of the object does not matter here. Otherwise large objects with finalizers could never be
+  // deleted.
   if (weight.deletes && hardly_grows) return true;
   if (room == Room::kLast)
     return weight.vital && weight.put_bytes <= (weight.creates ? kRowBytes : kVitalBytes);

@@ -41,14 +41,14 @@ struct RoomLimits {
 // The disk space that is needed to delete all data, however fast: for the final states of deleted objects,
 // for a second copy of the remaining data, and temporarily for the merges of both.
 std::uint64_t wanted_bytes(const RoomFigures& figures, const RoomLimits& limits);
-// How many inodes are held back: each file that the store makes needs one, and it makes a few for each full
-// log.
+// The number of inodes in the reserve. Each new file needs one, and the store creates a few files each time
+// the log fills up.
 inline constexpr std::uint64_t kReserveFiles = 256;
-// How much the store should hold back now.
+// Returns the size that the reserve should have now.
 std::uint64_t reserve_to_hold(const RoomFigures& figures, const RoomLimits& limits, Room before);
 
-// How many bytes of old versions may be there: the engine needs several times as much, because it merges its
-// files only now and then. 0: any number.
+// Returns the limit on the bytes of old versions; 0 means no limit. The engine needs several times as much
+// disk space, because it merges its files only now and then.
 std::uint64_t most_old_bytes(const RoomFigures& figures, const RoomLimits& limits);
 
 struct RoomFound {

@@ -10,7 +10,7 @@ constexpr std::int64_t kTellMs = 1000;  // between two rows for the other member
 // RocksDB merges its files when there are two dozen, and a small disk has no room for that many. So the files
 // may be at most this many times as large as their data.
 constexpr std::uint64_t kMostWaste = 4;
-constexpr int kSilentRounds = 5;  // a member that has not answered for so many election time-outs is off
+constexpr int kSilentRounds = 5;          // a member that is silent for so many election time-outs is down
 constexpr std::int64_t kCalmMs = 10'000;  // there must be room for this long before that is logged
 
 constexpr const char* kWayOut =

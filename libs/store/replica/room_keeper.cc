@@ -53,7 +53,8 @@ const RoomFound& RoomKeeper::look(std::uint64_t data_bytes, std::uint64_t log_by
       (void)measure(&figures);
     }
   }
-  // When few inodes are free, other programs keep them. Inodes that the store has freed are reserved again.
+  // When few inodes are free, they are left to other programs. Inodes that the store has freed are reserved
+  // again.
   if (limits_.with_reserve && figures.disk_files != 0 && figures.reserve_files < kReserveFiles &&
       figures.free_files >= kReserveFiles) {
     options_.ballast->hold_files(kReserveFiles);
@@ -70,8 +71,8 @@ void RoomKeeper::reclaim(Revision swept) {
   if (reclaimer_.joinable()) reclaimer_.join();
   reclaiming_ = true;
   reclaimer_ = std::jthread([this](std::stop_token stop) {
-    // On a full disk it may fail, and succeed when the log has become shorter. The next sweep may never come,
-    // because new data is refused.
+    // On a full disk the merge may fail, and succeed when the log has become shorter. The next sweep may
+    // never come, because new data is refused.
     while (!options_.engine->reclaim().ok() && sleep_for_ms(kRetryMs, stop)) {
     }
     reclaiming_ = false;

@@ -19,7 +19,7 @@ class RoomKeeper {
   struct Options {
     Env* env = nullptr;                   // null: the store has no files
     std::string dir;                      // a directory on the store's file system
-    std::shared_ptr<BallastEnv> ballast;  // through which the store writes; null: no space is held back
+    std::shared_ptr<BallastEnv> ballast;  // the store writes through it; null: there is no reserve
     std::shared_ptr<Engine> engine;
     RoomLimits limits;
   };

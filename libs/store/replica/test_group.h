@@ -66,7 +66,7 @@ class Cluster {
   void put_copy_back(std::uint64_t id, const std::string& part = "");
   // Starts a copy of a running member's machine at another address.
   std::unique_ptr<Store> start_copy(std::uint64_t id);
-  // As `coxctl store snapshot restore` of a file with so many keys, for a group of three or of one.
+  // Acts like `coxctl store snapshot restore` of a file with `keys` keys, for a group of three or of one.
   void restore(std::uint64_t id, int keys, bool alone = false);
   GroupStoreOptions of_restored(std::uint64_t id);
   // Reads what the member has stored, also when it does not serve.
@@ -91,8 +91,8 @@ class Cluster {
   Result<MemberRecord> promote(std::uint64_t at, std::uint64_t id);
   Result<MemberRecord> remove(std::uint64_t at, std::uint64_t id);
   Result<std::uint64_t> transfer(std::uint64_t at, std::uint64_t id);
-  // As `coxctl store member replace` on the machine of member `id`, whose disk is lost. Its api-server is
-  // then started with the same flags as before. Returns the id of the new member.
+  // Acts like `coxctl store member replace` on the machine of member `id`, whose disk is lost. Its api-server
+  // is then started with the same flags as before. Returns the id of the new member.
   std::uint64_t replace(std::uint64_t at, std::uint64_t id);
   // Returns the options of an api-server that restarts with `flags`, even if its member was replaced.
   GroupStoreOptions restarted(GroupStoreOptions flags);

@@ -20,7 +20,7 @@ class Transport {
     // receive_state() gets the copy and the Raft message.
     virtual Result<std::unique_ptr<EngineCopy>> start_copy() = 0;
     virtual void receive_state(raft::Message message, std::unique_ptr<EngineCopy> copy) = 0;
-    // The connection from this member ended, or messages do not reach it.
+    // The connection from member `id` ended, or messages do not reach that member.
     virtual void unreachable(raft::MemberId id) = 0;
     virtual void state_sent(raft::MemberId id, bool arrived) = 0;
   };
@@ -32,7 +32,7 @@ class Transport {
   virtual void send(raft::Message message) = 0;
   // Sends a snapshot in the background, with a limit on bytes per second. state_sent() tells how it ended.
   virtual void send_state(raft::Message message, std::unique_ptr<EngineImage> image) = 0;
-  // Whether entries are still being sent to this member, while other messages overtake them.
+  // Whether entries are still being sent to member `to`, while other messages overtake them.
   virtual bool sends_entries(raft::MemberId to) { return (void)to, false; }
 };
 

@@ -8,7 +8,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::size_t kScanPerLock = 2048;  // events a poll looks at before it lets others in
+constexpr std::size_t kScanPerLock = 2048;  // events that a poll scans before it releases the lock
 constexpr std::size_t kHistoryScan = 4096;  // revisions a poll reads from the engine at a time
 
 // The memory that only the ring keeps alive. Current values are counted for the index.
@@ -134,7 +134,8 @@ class HubWatcher : public Watcher {
     if (self_.handed < hub_->compacted_) return compacted_error(self_.handed, hub_->compacted_);
     if (!page.ok()) return std::move(page).error();
     batch->events = std::move(page->events);
-    // Rows end where transactions had an effect; the ring started at `floor`.
+    // The engine has rows only for revisions with events. If it has no more, continue at `floor`, where the
+    // ring started.
     if (page->upto == self_.handed)
       page->upto = std::max(raft::planted(raft::Mutant::kFloorReadLate) ? hub_->floor_ : floor, self_.handed);
     self_.handed = batch->progress = page->upto;
@@ -173,7 +174,7 @@ void Hub::restart(Revision revision, Revision compacted, const std::function<voi
   {
     const std::lock_guard lock(mutex_);
     wakes = disarm_all();
-    first_ = next_sequence() + 1;  // no watcher has seen so much
+    first_ = next_sequence() + 1;  // puts every watcher behind the ring
     gone.swap(ring_);
     bytes_ = 0;
     floor_ = revision_ = revision;
@@ -283,8 +284,8 @@ bool Hub::undo(Revision revision, Revision upto, std::string_view prefix, Overla
                std::vector<EventPtr>* keep) const {
   {
     const std::lock_guard lock(mutex_);
-    // A state that was copied from another member is there a moment before the ring starts again: what was
-    // written in between is not in the ring.
+    // A state that was copied from another member is visible a moment before the ring restarts, so the ring
+    // may lack the events that led to that state.
     if (revision < floor_ || upto > revision_) return false;
     for (std::size_t i = sequence_after(revision) - first_; i < ring_.size() && ring_[i]->revision <= upto;
          ++i) {
@@ -292,7 +293,7 @@ bool Hub::undo(Revision revision, Revision upto, std::string_view prefix, Overla
     }
   }
   for (const EventPtr& event : *keep) overlay->emplace_back(event->entry->key, event->previous);
-  // The oldest event of a key knows what was there at `revision`.
+  // The oldest event of a key has the version at `revision`, in `previous`.
   const auto by_key = [](const auto& a, const auto& b) { return a.first < b.first; };
   std::stable_sort(overlay->begin(), overlay->end(), by_key);
   const auto same_key = [](const auto& a, const auto& b) { return a.first == b.first; };
@@ -315,7 +316,7 @@ Result<std::unique_ptr<Watcher>> Hub::watch(std::string_view prefix, Revision af
   const auto bucket = buckets_.try_emplace(std::string(prefix)).first;
   ++bucket->second.members;
   ++watchers_;
-  // Behind the ring: a sequence number that the ring cannot have.
+  // A watcher that starts behind the ring gets the sequence number 0, which the ring never has.
   const Revision from = raft::planted(raft::Mutant::kWatchResumesLate) ? after + 1 : after;
   const std::uint64_t next = after >= floor_ ? sequence_after(from) : 0;
   return std::unique_ptr<Watcher>(std::make_unique<HubWatcher>(shared_from_this(), bucket, after, next));

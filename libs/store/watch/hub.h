@@ -27,12 +27,12 @@ class Hub : public std::enable_shared_from_this<Hub> {
   // Start-up: the ring is empty and history is in the engine up to `revision`. Without a history, a watcher
   // that falls behind the ring gets kCompacted.
   void start(std::shared_ptr<const History> history, Revision revision, Revision compacted);
-  // The state was replaced by a later one: all watchers continue from its history; without one, all get
-  // kCompacted. `before_wakes` runs when the hub knows the new state.
+  // Call it when the state was replaced by a later one. All watchers continue from the new history, or get
+  // kCompacted if there is no history. `before_wakes` runs when the hub knows the new state.
   void restart(Revision revision, Revision compacted, const std::function<void()>& before_wakes = nullptr);
-  // Watchers answer kUnavailable from here on; everyone armed is woken.
+  // Makes all watchers return kUnavailable from now on, and wakes the armed watchers.
   void close();
-  // Like close(), with this reason, until it is called with an empty one.
+  // Like close(), but with the reason `why`. A call with an empty reason ends the refusal.
   void refuse(std::string why);
 
   // Commits `plan` to `state` and the ring as one step for all readers; without events, bookmarks may move
@@ -42,7 +42,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   void trim();
 
   // Finds the keys below `prefix` that changed after `revision` and up to `upto`, and returns their versions
-  // as of `revision`. False: the ring does not have all of these events. Keys live as long as `*keep`.
+  // as of `revision`. Returns false if the ring does not have all of these events. The keys in `overlay` stay
+  // valid as long as `*keep`.
   bool undo(Revision revision, Revision upto, std::string_view prefix, Overlay* overlay,
             std::vector<EventPtr>* keep) const;
 
