@@ -103,7 +103,7 @@ class Lines {
   using OnLine = std::function<bool(std::string_view)>;
   explicit Lines(OnLine on_line) : on_line_(std::move(on_line)) {}
 
-  // False: the reader wants no more.
+  // Returns false if the reader wants no more lines.
   bool take(std::string_view data) {
     while (!ended_) {
       const std::size_t newline = data.find('\n');
@@ -252,7 +252,7 @@ ApiResult<json::Value> ApiClient::patch_json(const ResourceInfo& resource, std::
 
 ApiResult<void> ApiClient::remove_json(const ResourceInfo& resource, std::string_view ns,
                                        std::string_view name, const DeleteOptions& options) {
-  // These are paths of collections, at least for a proxy in between.
+  // With these names the path would address a collection, at least after a proxy has normalized it.
   if (name.empty() || name == "." || name == "..")
     return api::bad_request("\"" + std::string(name) + "\" is not the name of an object");
   json::Value body = json::Value::object({{"kind", "DeleteOptions"}, {"apiVersion", "v1"}});

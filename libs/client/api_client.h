@@ -37,7 +37,7 @@ using api::Status;
 bool is_connection_error(const Status& status);
 bool is_not_found(const Status& status);  // 404 with reason NotFound
 bool is_conflict(const Status& status);   // 409 Conflict (stale resourceVersion)
-// A patch named the uid of an object, and another object has its name now.
+// A patch named the uid of an object that has been replaced by another one with the same name.
 bool is_of_another_object(const Status& status);
 bool is_already_exists(const Status& status);  // 409 AlreadyExists
 bool is_expired(const Status& status);         // 410: relist
@@ -161,7 +161,7 @@ class ApiClient {
   // All watches of this client share a few threads; each call of this function returns the next one.
   http::CallLoop& shared_loop();
   // list_page() and stream_lines() for the thread of `loop`, which runs the callbacks, too. `done` is called
-  // once, as the last. These calls do not count for Options::qps.
+  // once, as the last callback. These calls do not count for Options::qps.
   void begin_list_page(http::CallLoop& loop, const ResourceInfo& resource, std::string_view ns,
                        const ListOptions& options, std::function<void(ApiResult<ListPage>)> done,
                        std::stop_token stop);

@@ -14,7 +14,7 @@ struct DaemonFlags {
   std::vector<std::string> api_servers;  // instead of the kubeconfig's one
 };
 
-// Adds them. The defaults of --healthz-bind-address and --log-level are those in `options`.
+// Adds these flags. The defaults of --healthz-bind-address and --log-level are those in `options`.
 void add_daemon_flags(CommandLine& line, DaemonFlags& flags, DaemonOptions& options);
 
 }  // namespace coxswain::client

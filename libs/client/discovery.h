@@ -43,9 +43,8 @@ ApiResult<ServedKinds> discover(ApiClient& client);
 // Whether a 404 is about the kind or its version, and says nothing about an object.
 bool is_kind_not_served(const api::Status& status);
 
-// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. An error
-// when the server cannot list all of them: a caller that acts when nothing is left must not act on half a
-// list.
+// The kinds whose objects can be listed, watched and deleted, each in the best version that it has. Fails if
+// the server cannot list all kinds: with a partial list, a caller could conclude that no objects are left.
 ApiResult<std::vector<ServedKind>> discover_deletable(ApiClient& client);
 
 }  // namespace coxswain::client

@@ -54,14 +54,14 @@ bool EventCorrelator::combine(const std::string& key, const std::string& message
   group.last_unix_ms = now_unix_ms;
   group.messages.insert(message);
   if (group.messages.size() < kCombineFrom) return false;
-  group.messages.erase(group.messages.begin());  // enough to know; stays bounded
+  group.messages.erase(group.messages.begin());  // keeps the set bounded
   return true;
 }
 
 bool EventCorrelator::take_token(const std::string& key, std::int64_t now_unix_ms) {
   Bucket& bucket = buckets_[key];
   if (bucket.refilled_unix_ms == 0) bucket.refilled_unix_ms = now_unix_ms;
-  // Wall clocks may step back: that refills nothing.
+  // The wall clock may step back, which adds no tokens.
   const std::int64_t passed_ms = std::max<std::int64_t>(0, now_unix_ms - bucket.refilled_unix_ms);
   bucket.tokens = std::min(kBurst, bucket.tokens + static_cast<double>(passed_ms) / kRefillMs);
   bucket.refilled_unix_ms = now_unix_ms;

@@ -18,8 +18,7 @@ namespace {
 constexpr std::size_t kMaxQueued = 1000;
 constexpr std::size_t kFewQueued = 20;  // a namespace may always have so many
 constexpr std::size_t kMaxMessage = 1024;
-// Without an answer an event is sent again: an api-server that restarts must not lose what happened
-// meanwhile.
+// An event is sent again if there is no answer, so that events are not lost while an api-server restarts.
 constexpr int kTries = 12;
 constexpr std::int64_t kRetryAfterMs = 2'000;
 
@@ -60,7 +59,7 @@ class EventRecorder::Impl {
   EventCorrelator correlator_;  // writer thread only
   std::mutex mutex_;
   std::condition_variable_any ready_;
-  // All below guarded by mutex_; thread_ until it runs.
+  // All below guarded by mutex_; thread_ only until it has started.
   Turns<Item> queue_;
   std::uint64_t recorded_ = 0;
   bool publishing_ = false;
@@ -132,7 +131,7 @@ ApiResult<void> EventRecorder::Impl::send(const Item& item, const EventCorrelato
                                                    {"message", decision.message}});
     auto patched = client_.patch_json(kEvents, decision.ns, decision.name, PatchType::kMerge, patch);
     if (patched.ok()) return {};
-    if (!is_not_found(patched.error())) return std::move(patched).error();  // else it has expired: a new one
+    if (!is_not_found(patched.error())) return std::move(patched).error();  // else expired: create it again
   }
   auto created = client_.create_json(kEvents, decision.ns, body_of(item, decision));
   if (!created.ok()) return std::move(created).error();

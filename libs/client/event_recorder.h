@@ -49,7 +49,8 @@ class EventRecorder {
                 Clock& clock = system_clock());
   ~EventRecorder();  // waits up to one second until the queued events are sent
 
-  // Namespaces take turns. Drops when 1000 are waiting, unless only a few of them are of the same namespace.
+  // Queues an event; namespaces take turns. If 1000 events are waiting, the event is dropped, unless only a
+  // few of them are of its namespace.
   void record(EventRecord event);
   template <typename T>
   void record(const T& object, EventType type, std::string reason, std::string message) {

@@ -16,12 +16,12 @@
 namespace coxswain::client {
 namespace {
 
-// Without a quorum, every client is sent from one server to the next.
+// Throttles the log, because without a quorum every client keeps moving from one server to the next.
 constexpr std::int64_t kLogPauseMs = 1'000;
 
 bool reads(const http::ClientRequest& request) { return request.method == "GET" || request.method == "HEAD"; }
 
-// Which server is in use, and how to end the streams of one. Thread-safe.
+// Tracks which server is in use, and can end the streams of any server. Thread-safe.
 class ActiveServer {
  public:
   explicit ActiveServer(std::vector<std::string> urls) : urls_(std::move(urls)), servers_(urls_.size()) {}
@@ -30,7 +30,7 @@ class ActiveServer {
     const std::lock_guard lock(mutex_);
     return current_;
   }
-  // Goes on from `server` to another one, unless another thread has done so already. `to` empty: to the next.
+  // Switches from `server` to `to`, or else to the next server, unless another thread has already switched.
   void leave(std::size_t server, const std::string& why, std::optional<std::size_t> to = {}) {
     const std::lock_guard lock(mutex_);
     if (current_ != server) return;
@@ -52,7 +52,7 @@ class ActiveServer {
     return servers_[server].streams > 0;
   }
 
-  // One stream of the server in use, while it lives.
+  // Registers a stream with the server in use for the lifetime of this object.
   class Stream {
    public:
     explicit Stream(ActiveServer& active) : active_(active) {
@@ -151,7 +151,7 @@ class FailoverClient final : public http::AsyncClient {
       const Judgement judgement = judge(request, outcome);
       act(server, judgement, outcome);
       if (!judgement.repeat || left <= 1 || stop.stop_requested()) return outcome;
-      if (request.timeout_ms <= 0) continue;  // none
+      if (request.timeout_ms <= 0) continue;  // no time-out
       attempt.timeout_ms = deadline_ms - system_clock().now_ms();
       if (attempt.timeout_ms <= 0) return outcome;
     }

@@ -1,4 +1,4 @@
-// For tests: an http::AsyncClient whose answers a function makes, in process.
+// For tests: an in-process http::AsyncClient that gets its answers from a function.
 #pragma once
 
 #include <functional>
@@ -13,7 +13,7 @@
 
 namespace coxswain::client {
 
-// begin() for clients that can only wait: each call has a thread.
+// Implements begin() for blocking clients, with a thread for each call.
 class WaitingClient : public http::AsyncClient {
  public:
   void begin(http::CallLoop& loop, http::ClientRequest request, OnData on_data, OnDone on_done,

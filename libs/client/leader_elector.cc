@@ -155,8 +155,8 @@ bool LeaderElector::try_acquire_or_renew(std::stop_token stop) {
   return try_until(clock_.now_ms() + options_.renew_deadline_ms, std::move(stop));
 }
 
-// A leader reads first, too. When its api-server hangs, a read goes on to another one, and a write cannot
-// (failover.h).
+// Even the leader reads first: if its api-server hangs, a read fails over to another server, but a write
+// cannot (failover.h).
 bool LeaderElector::try_until(std::int64_t until_ms, std::stop_token stop) {
   // As in client-go: after a call that hangs, there is time for another attempt.
   const std::int64_t call_ms = std::max<std::int64_t>(options_.renew_deadline_ms / 2, 1'000);

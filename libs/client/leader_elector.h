@@ -59,8 +59,8 @@ class LeaderElector {
   LeaderElector(ApiClient& client, LeaderElectionOptions options, Clock& clock = system_clock());
 
   // Waits for leadership, then runs `lead` on this thread while another thread keeps the lease renewed. The
-  // stop token of `lead` fires on `stop` and when the lease is lost. True: the lease was released. False: it
-  // was lost, and the caller must exit at once, because another candidate leads.
+  // stop token of `lead` fires on `stop` and when the lease is lost. Returns true if the lease was released,
+  // and false if it was lost; then the caller must exit at once, because another candidate leads.
   bool run(std::stop_token stop, const std::function<void(std::stop_token)>& lead);
 
   // One attempt to take or renew; true while this candidate holds the lease. For run() and tests.
@@ -81,7 +81,7 @@ class LeaderElector {
   };
   // The same attempt, which fails when the clock reaches `until_ms`.
   bool try_until(std::int64_t until_ms, std::stop_token stop);
-  // Renews the lease until `stop` is requested. False: it is lost.
+  // Renews the lease until `stop` is requested. Returns false if the lease is lost.
   bool keep_renewing(const std::stop_token& stop);
   // The time left on the holder's lease, as observed here. <= 0: the lease may be taken.
   std::int64_t lease_left_ms() const;

@@ -34,7 +34,7 @@ std::vector<ObjectCache::Pointer> ObjectCache::by_index(const Index& index, cons
   return found(it->second, value);
 }
 
-// The index without a function: the namespace is a part of the key.
+// A null function selects the index by namespace, which is taken from the key.
 std::vector<ObjectCache::Pointer> ObjectCache::in_namespace(const std::string& ns) const {
   return by_index({nullptr, nullptr}, ns);
 }

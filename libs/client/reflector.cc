@@ -58,7 +58,7 @@ class Reflector::Impl {
     list({});
   }
 
-  // Whether to go on after a call. False: this reflector may be gone already.
+  // Returns whether to continue after a call. After false, this reflector may already be destroyed.
   bool call_ended() {
     calling_ = false;
     if (!stopping_) return !stop_.stop_requested();
@@ -171,7 +171,7 @@ class Reflector::Impl {
     wait(wait_ms);
   }
 
-  // The task may run after this reflector is gone: then nothing holds the wait any more.
+  // The task may run after this reflector is destroyed. Then `held` has expired, and the task does nothing.
   void wait(std::int64_t ms) {
     wait_ = std::make_shared<Wait>();
     loop_->post_after(ms, [this, held = std::weak_ptr(wait_)] {

@@ -21,7 +21,7 @@ namespace coxswain::client {
 
 class ApiClient;
 
-// Called by one thread at a time. It has other work, too: never wait here for anything that takes time.
+// Called by one thread at a time. That thread has other work, so these functions must not block.
 class ReflectorSink {
  public:
   virtual ~ReflectorSink() = default;
@@ -37,9 +37,9 @@ struct ReflectorOptions {
   std::string field_selector;
   std::int64_t page_size = 500;
   bool metadata_only = false;  // PartialObjectMetadata: less to send and to parse
-  // Between failures in a row: doubles up to the cap, each wait shortened by up to half at random. Any list
-  // or event that arrives starts it over, so that a daemon is back within the cap after however long an
-  // outage.
+  // The back-off after consecutive failures. It doubles up to the cap, and each wait is randomly shortened by
+  // up to half. Any list or event resets it. So a daemon reconnects within the cap after an outage of any
+  // length.
   std::int64_t backoff_min_ms = 500;
   std::int64_t backoff_max_ms = 5'000;
   std::int64_t watch_min_seconds = 300;  // each watch asks for a random time in [min, 2 min)

@@ -28,7 +28,8 @@ class RenewingClient final : public http::AsyncClient {
         loop, std::move(request), std::move(on_data),
         [&loop, client, on_done = std::move(on_done)](Result<http::ClientResponse> outcome) {
           on_done(std::move(outcome));
-          // The old client of a renewed certificate may end here, but not while it still runs this callback.
+          // After a renewal this may be the last reference to the old client, which must outlive this
+          // callback.
           loop.post([client] {});
         },
         std::move(stop));

@@ -1,5 +1,5 @@
-// No daemon needs to know who owns the fields of an object, and metadata.managedFields is a third of a pod.
-// So it gets into no cache. An update without the list leaves it as it is.
+// Strips metadata.managedFields, which is a third of a pod and which no daemon needs, so that no cache holds
+// it. An update without the list leaves the stored list unchanged.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace coxswain::client {
 
-// The compact JSON of an answer without these lists, which is much cheaper than to parse them. The result is
-// `text` itself or refers to `buffer`.
+// Removes these lists from the compact JSON of an answer, which is much cheaper than parsing them. The result
+// is `text` itself or refers to `buffer`.
 std::string_view without_managers(std::string_view text, std::string& buffer);
 
 }  // namespace coxswain::client

@@ -33,7 +33,7 @@ concept Adopts = requires(const Owner& owner) {
 struct OwnerType {
   client::ResourceInfo resource;
   std::string (*key)(const void* owner);
-  // Null: this one adopts nothing.
+  // Returns null if this owner adopts nothing.
   const api::meta::v1::LabelSelector* (*selector)(const void* owner);
   bool adopts;
 };

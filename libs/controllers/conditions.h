@@ -23,8 +23,8 @@ bool is_true(const std::vector<Condition>& conditions, std::string_view type) {
   return condition != nullptr && condition->status == "True";
 }
 
-// Puts `condition` in the place of the one of its type, and sets its times. lastTransitionTime changes only
-// with the status. A condition that says the same as before stays as it is.
+// Replaces the condition of the same type with `condition`, and sets its times. lastTransitionTime changes
+// only with the status. A condition that says the same as before stays as it is.
 template <typename Condition>
 void set_condition(std::vector<Condition>& conditions, Condition condition, std::int64_t now_unix_ms) {
   condition.lastTransitionTime = api::Time{now_unix_ms};

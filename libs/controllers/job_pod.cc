@@ -45,7 +45,7 @@ bool is_sidecar(const json::Value& pod, const std::string& name) {
   return false;
 }
 
-// When the last container has ended. None: one of them has not, or there is none.
+// Returns when the last container ended, or nullopt if a container has not ended or there are none.
 std::optional<std::int64_t> end_of_containers(const json::Value& pod, const json::Value& status) {
   std::optional<std::int64_t> last;
   for (const char* list : {"containerStatuses", "initContainerStatuses"}) {

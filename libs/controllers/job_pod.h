@@ -38,7 +38,7 @@ struct JobPod {
   std::vector<Condition> conditions;
 };
 
-// Null: no Job controls the pod, and it has no finalizer of one.
+// Returns null if no Job controls the pod and it has no Job finalizer.
 std::shared_ptr<const JobPod> read_job_pod(const json::Value& pod);
 
 }  // namespace coxswain::controllers

@@ -15,7 +15,7 @@ struct NodeAddress : client::NodeKind {
     std::string namespace_, name, resourceVersion;
   } metadata;
   Ipv4Address address = 0;  // its first InternalIP that can be routed; 0: it has none
-  bool balances = false;    // it is ready, and no label keeps load balancers away from it
+  bool balances = false;    // it is ready, and no label excludes it from load balancers
   std::int64_t created_ms = 0;
 };
 

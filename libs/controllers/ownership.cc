@@ -21,7 +21,7 @@ json::Value owners_patch(std::string_view object_uid, json::Value owner, std::st
   return json::Value::object({{"metadata", std::move(metadata)}});
 }
 
-// Ok when the owner is there and may adopt, false when it is being deleted. Asks the server, because
+// Returns true if the owner exists and may adopt, and false if it is being deleted. Asks the server, because
 // the informer may be behind: objects that an owner adopts during its deletion are deleted with it.
 api::ApiResult<bool> may_adopt(client::ApiClient& client, const Claimant& owner) {
   const auto live = client.get_json(owner.resource, owner.ns, owner.name);
@@ -97,7 +97,7 @@ Claim plan_claim(const Claimant& owner, const std::vector<Claimable>& objects) {
 
 namespace {
 
-// The namespace is a part of it, because users can write the uid of any controller into their objects.
+// The index value includes the namespace, because users can write any controller's uid into their objects.
 std::string controller_value(std::string_view ns, std::string_view uid) {
   return std::string(ns) + "/" + std::string(uid);
 }
@@ -147,7 +147,7 @@ api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owne
   if (!*allowed) return std::optional(std::move(out));
   const client::ObjectRef ref{owner.resource.api_version(), std::string(owner.resource.kind),
                               std::string(owner.ns), std::string(owner.name), std::string(owner.uid)};
-  const Turn adoptions;  // the answer may have taken long
+  const Turn adoptions;  // a new turn, because may_adopt() may have taken long
   changed = false;
   for (const std::size_t i : plan.adopt) {
     if (adoptions.over() && changed) return AllClaimed();

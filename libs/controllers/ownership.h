@@ -64,7 +64,7 @@ Claimant claimant(const Owner& owner) {
 }
 Claim plan_claim(const Claimant& owner, const std::vector<Claimable>& objects);
 
-// Whether adopting the object, or letting it go, would change nothing. pod_view.h has the one for pods.
+// Whether adopting or releasing the object would change nothing. pod_view.h has the overload for pods.
 template <typename T>
 bool inactive(const T& object) {
   return object.metadata.deletionTimestamp.has_value();
@@ -87,9 +87,6 @@ std::vector<std::shared_ptr<const T>> controlled_by(const client::Lister<T>& obj
   return client::Lister<T>::typed(controlled_by(objects.untyped(), claimable<T>, ns, uid));
 }
 
-// Adopts and releases objects on the server, and returns those that the owner has now. nullopt: there are so
-// many that the rest must wait for the next turn (turn.h). The error is NotFound if the owner was deleted or
-// replaced by another object with its name; the informer will soon show that.
 struct ChildType {
   client::ResourceInfo resource;
   ToClaimable view;
@@ -98,6 +95,9 @@ struct ChildType {
   ToClaimable view_for_claim = nullptr;  // when `view`, by which the cache finds objects, does not fit
 };
 using AllClaimed = std::optional<std::vector<client::ObjectCache::Pointer>>;
+// Adopts and releases objects on the server, and returns those that the owner has now. nullopt: there are so
+// many that the rest must wait for the next turn (turn.h). The error is NotFound if the owner was deleted or
+// replaced by another object with its name; the informer will soon show that.
 api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owner,
                                  const client::ObjectCache& objects, const ChildType& type);
 

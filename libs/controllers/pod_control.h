@@ -13,9 +13,9 @@
 
 namespace coxswain::controllers {
 
+enum class OnlyVersion { kAny, kSeen };
 // Removes a finalizer from a pod. If the pod was replaced by another one with its name, the result is
 // NotFound. With kSeen, it is a conflict when the pod has changed since `pod` was read.
-enum class OnlyVersion { kAny, kSeen };
 api::ApiResult<json::Value> remove_finalizer(client::ApiClient& client, const PodView& pod,
                                              std::string_view finalizer,
                                              OnlyVersion version = OnlyVersion::kAny);

@@ -204,7 +204,7 @@ api::ApiResult<RevisionPointer> RevisionHistory::create(const RevisionOwner& own
     if (created.ok()) return read_revision(*created);
     expectations_.creation_observed(key);
     if (!client::is_already_exists(created.error()) || attempt == kMostCollisions) return created.error();
-    // Either it has the same template, or only the same hash.
+    // The existing revision has either the same template or only the same hash.
     const auto existing = tools_.client.get_json(kRevisions, claimant.ns, name);
     if (!existing.ok()) return existing.error();
     RevisionPointer revision = read_revision(*existing);

@@ -42,8 +42,8 @@ using RevisionPointer = std::shared_ptr<const RevisionView>;
 void from_json(const json::Value& value, RevisionView& revision);
 inline bool inactive(const RevisionView& revision) { return revision.metadata.deleting; }
 
-// The owner that has to look at its revisions after this change: one was deleted, or got another number or
-// owner. A new one is of no interest, because the controller has made it.
+// Returns the key of the owner to reconcile after a revision was deleted, or got another number or owner. New
+// revisions are ignored, because the controller itself creates them.
 std::vector<std::string> owner_of_changed(const client::ResourceInfo& owner,
                                           const client::Change<RevisionView>& change);
 
@@ -94,8 +94,8 @@ class RevisionHistory {
   // `hash_label` gets the hash of the template, which is also the end of the name.
   RevisionHistory(const Tools& tools, const client::ResourceInfo& owner, std::string hash_label);
 
-  // Adopts revisions, and writes the current one if it is missing or not the newest. None: the informer is
-  // behind, or there are many to adopt, so the controller has to ask again soon.
+  // Adopts revisions, and writes the current one if it is missing or not the newest. Returns nullopt if the
+  // informer is behind or many are left to adopt; the controller must then call it again soon.
   api::ApiResult<std::optional<Revisions>> update(const RevisionOwner& owner);
   // Deletes old revisions. See surplus_revisions().
   api::ApiResult<void> remove(const std::vector<RevisionPointer>& revisions);

@@ -26,11 +26,11 @@ class RoundWrites {
 
   void use(WorkQueue& queue) { queue_ = &queue; }
 
-  // A write is tried again only if the latest round has asked for it, and as that round has asked for it.
+  // A failed write is retried only if the latest round has requested it, and with that round's content.
   void begin_round();
-  // True: it was written now. `key` begins with "namespace/", and `version` is that of the object.
+  // Returns true if the write succeeded now. `key` begins with "namespace/"; `version` is that of the object.
   bool write(const std::string& key, const std::string& version, Write write);
-  // True: write() would send no request.
+  // Returns true if write() would send no request.
   bool waits(const std::string& key, const std::string& version) const;
   ReconcileResult retry(const std::string& key);
 

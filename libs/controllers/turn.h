@@ -1,6 +1,6 @@
-// How long a controller may work on one object. Its few workers serve the objects of all namespaces. So a
-// controller that has thousands of objects to change for one of them stops when its turn is over, and goes on
-// after the others.
+// Limits how long a controller works on one object, because its few workers serve all namespaces. A
+// controller that must change thousands of objects for one owner stops when its turn is over, and continues
+// after the other keys.
 #pragma once
 
 #include <cstdint>

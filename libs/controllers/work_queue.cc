@@ -15,7 +15,7 @@ namespace coxswain {
 namespace {
 constexpr std::int64_t kFullRetryMs = 100;
 constexpr std::int64_t kLongMs = 50;
-constexpr unsigned kSlowTurns = 10;  // one in so many, while there is other work
+constexpr unsigned kSlowTurns = 10;  // slow keys get one turn in so many while other keys wait
 }  // namespace
 
 class WorkQueue::Impl {
@@ -107,7 +107,7 @@ void WorkQueue::Impl::add_after(const std::string& key, std::int64_t delay_ms) {
   if (shutdown_) return;
   if (delay_ms <= 0) {
     if (add_locked(key)) return;
-    delay_ms = kFullRetryMs;  // a key that was promised must not be lost
+    delay_ms = kFullRetryMs;  // the queue is full, but the key must not be lost
   }
   const std::int64_t due_ms = clock_.now_ms() + delay_ms;
   const auto [at, added] = delayed_due_.emplace(key, due_ms);
@@ -146,8 +146,8 @@ void WorkQueue::Impl::move_due_locked() {
     const Delayed item = delayed_.top();
     delayed_.pop();
     const auto at = delayed_due_.find(item.key);
-    if (at == delayed_due_.end() || at->second != item.due_ms) continue;  // an earlier one came first
-    // Full: later. A key that was promised must not be lost.
+    if (at == delayed_due_.end() || at->second != item.due_ms) continue;  // superseded by an earlier due time
+    // If the queue is full, the key is delayed again, because it must not be lost.
     if (!shutdown_ && !add_locked(item.key)) {
       at->second = now_ms + kFullRetryMs;
       delayed_.push({at->second, item.key});

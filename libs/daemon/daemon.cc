@@ -32,7 +32,7 @@ void return_free_memory(std::int64_t ticks) {
   if (ticks % kEveryTicks == kFirstTick) malloc_trim(0);
 }
 
-// Waits for SIGTERM or SIGINT; a timer ends a body that does not come back.
+// Waits for SIGTERM or SIGINT, and ends the process if the body does not return in time.
 void watch_signals(Daemon& daemon, const DaemonOptions& options, const sigset_t& signals,
                    std::stop_token done) {
   const timespec tick{0, 200'000'000};
@@ -124,7 +124,7 @@ void restart_process() {
     if (text.find('\0', at) == std::string::npos) break;
   }
   arguments.push_back(nullptr);
-  // Not closed here and now: other threads still use them, and a late write must not hit a reused number.
+  // The descriptors close only at exec: other threads still use them, and must not write to a reused number.
   close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
   execv("/proc/self/exe", arguments.data());
   _exit(1);

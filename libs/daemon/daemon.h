@@ -45,7 +45,7 @@ class Daemon {
   // Fires on SIGTERM or SIGINT, or when the body asks.
   std::stop_token stop_token() const { return stop_.get_token(); }
   void request_stop() { stop_.request_stop(); }
-  // /healthz answers 500 with the text while a check returns one; "" is healthy.
+  // While a check returns a text, /healthz answers 500 with that text; "" means healthy.
   Registration add_health_check(std::string name, std::function<std::string()> check);
   // Appends Prometheus text to /metrics. Must not block.
   Registration add_metrics(std::function<void(std::string&)> write);
@@ -78,8 +78,8 @@ class Daemon {
 int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Daemon&)>& body);
 
 // Starts the program of this process again, with the same arguments and process id. A daemon that has lost
-// its lease must stop everything at once: this does it, and the daemon is a candidate again, without a
-// supervisor. Closes every descriptor above stderr.
+// its lease uses this to stop all work at once and become a candidate again, without a supervisor. Closes
+// every descriptor above stderr.
 [[noreturn]] void restart_process();
 
 // Blocks until a stop is requested.

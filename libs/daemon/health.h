@@ -15,9 +15,9 @@ namespace coxswain {
 // warning and retries every few seconds: a daemon does its work without it.
 class HealthServer {
  public:
-  // `places`, separated by commas: ADDRESS:PORT, and unix:PATH for a socket that only the daemon's own user
-  // and root can open. Other users can keep a port busy, so that is where a supervisor asks. Fails when a
-  // place is neither.
+  // `places` is a comma-separated list of ADDRESS:PORT and unix:PATH; anything else is an error. Only the
+  // daemon's user and root can open the unix socket. A supervisor uses it, because other users can keep a
+  // port busy.
   static Result<std::unique_ptr<HealthServer>> start(Daemon& daemon, const std::string& places);
 
  private:

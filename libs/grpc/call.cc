@@ -51,7 +51,7 @@ class Caller {
   std::int64_t left_ms() const { return deadline_ms_ - system_clock().now_ms(); }
   bool over() const { return stop_.stop_requested() || left_ms() <= 0; }
 
-  // False: the time is up.
+  // Returns false if the time is up.
   bool wait(int fd, short events, std::int64_t most_ms) {
     for (const std::int64_t end = system_clock().now_ms() + most_ms; !over();) {
       const std::int64_t left = end - system_clock().now_ms();
@@ -97,7 +97,7 @@ class Caller {
     return code == 0;
   }
 
-  // True: the call has ended, one way or the other. False: the connection broke.
+  // Returns true if the call has ended, with or without success, and false if the connection broke.
   bool talk(CallAnswer* out) {
     GrpcOptions options;
     options.authority =

@@ -30,8 +30,8 @@ struct CallAnswer {
   std::string message;     // when end.code is kGrpcOk
 };
 
-// Blocks. A server that is not there yet is tried again until the time is up, unless it has a unix
-// socket: there, it is known at once that no server runs.
+// Blocks. Retries the connection until the time is up, except on a unix socket, where a failure shows at once
+// that no server runs.
 CallAnswer call_once(const CallRequest& request, std::stop_token stop = {});
 
 }  // namespace coxswain::grpc

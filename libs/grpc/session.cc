@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::uint32_t kStreamWindow = 4u << 20;
 constexpr std::int32_t kConnectionWindow = 16 << 20;
-// Limits the header bytes of one call, or of calls that have ended. A byte can repeat a header of 4 KiB,
-// which is then checked again.
+// Limits the header bytes of one call, or of calls that have ended. With HPACK, one byte can repeat a header
+// of 4 KiB, which is then checked again.
 constexpr std::size_t kMostHeaderBytes = 64u << 10;
 
 struct Stream {
@@ -163,7 +163,7 @@ class Session : public GrpcSession {
     if (read.ok()) read = stream->reader.append({});
     me->buffered_ += stream->reader.buffered() - before;
     if (!read.ok()) {
-      // The call ends now: the stream closes only while the reset is sent, and the server may never say more.
+      // Reports the end now: the stream closes only when the reset is sent, and the server may stay silent.
       stream->refused = true;
       const CallEnd end{kGrpcResourceExhausted, read.error().message, false};
       me->events_.push_back({GrpcEvent::Type::kClosed, id, "", end});

@@ -29,7 +29,7 @@ class AddressTurns {
     return !order_.empty() && order_.front() != address;
   }
 
-  // The first thing of the address whose turn it is. There must be one.
+  // The first item of the address whose turn it is. The queue must not be empty.
   Thing next() {
     std::string address = std::move(order_.front());
     order_.pop_front();

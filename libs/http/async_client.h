@@ -1,5 +1,5 @@
-// HTTP calls that no thread waits for: one thread makes any number of them. For watches, of which a daemon
-// has many, and most of them are quiet.
+// Asynchronous HTTP calls: one thread runs any number of them. They are meant for watches, of which a daemon
+// has many, mostly idle.
 #pragma once
 
 #include <cstdint>
@@ -43,9 +43,9 @@ class CallLoop {
 class AsyncClient : public Client {
  public:
   using OnDone = std::function<void(Result<ClientResponse>)>;
-  // send() without `on_data`, and stream() with it. Call it on the thread of `loop`, which runs the
-  // callbacks, too. `on_done` is called once, after this function has returned, and as the last callback.
-  // Until then the client must live.
+  // Works like send() if `on_data` is empty, and like stream() otherwise. Call it on the thread of `loop`,
+  // which also runs the callbacks. `on_done` is called once, after this function has returned, and as the
+  // last callback. The client must live until then.
   virtual void begin(CallLoop& loop, ClientRequest request, OnData on_data, OnDone on_done,
                      std::stop_token stop) = 0;
 };

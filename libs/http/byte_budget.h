@@ -53,7 +53,7 @@ class HeldBytes {
   }
   ~HeldBytes() { release(); }
 
-  // Changes what is held to `bytes`. False: there is no room for more, and nothing has changed. `budget` and
+  // Changes what is held to `bytes`. Returns false, and changes nothing, if there is no room. `budget` and
   // `payer` must stay the same until release().
   bool resize(ByteBudget& budget, const Payer& payer, std::size_t bytes);
   void release() noexcept;

@@ -104,12 +104,12 @@ class CallLoop::Impl {
       curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, on_connected);
       curl_easy_setopt(handle, CURLOPT_PREREQDATA, &call);
       const CURLMcode added = curl_multi_add_handle(multi_, handle);
-      // Its answer comes later, as that of every call.
+      // The error is reported asynchronously, like the result of every call.
       if (added != CURLM_OK) post_at(0, [this, handle] { finish(handle, CURLE_OUT_OF_MEMORY); });
     }
   }
 
-  // libcurl calls it before it sends the request, also over a connection that was open already.
+  // libcurl calls this function before it sends the request, also on a connection that was already open.
   static int on_connected(void* call, char*, char*, int, int) {
     static_cast<Call*>(call)->stop_connecting();
     return CURL_PREREQFUNC_OK;
@@ -139,7 +139,7 @@ class CallLoop::Impl {
     return 0;
   }
 
-  // False: the kernel refuses.
+  // Returns false if the kernel refuses.
   bool watch(int socket, std::uint32_t events) const {
     epoll_event event{};
     event.events = events;
@@ -150,10 +150,10 @@ class CallLoop::Impl {
 
   void wake() const {
     const std::uint64_t one = 1;
-    [[maybe_unused]] const ssize_t written = ::write(wake_, &one, sizeof one);  // full: it wakes anyway
+    [[maybe_unused]] const ssize_t written = ::write(wake_, &one, sizeof one);  // if full, already awake
   }
 
-  // Until when the thread may sleep, in milliseconds from now; -1 is forever.
+  // Returns how many milliseconds the thread may sleep; -1 means forever.
   int patience() {
     const std::lock_guard lock(mutex_);
     std::optional<std::int64_t> due_ms = curl_due_ms_;

@@ -14,7 +14,7 @@ int hex_digit(char c) {
   return -1;
 }
 
-// Lines end in CR LF only. A lone CR or LF, which others may take for the end of a line, is refused.
+// Lines end in CR LF only. A lone CR or LF, which other parsers may take for the end of a line, is refused.
 bool is_text(char c) { return c == '\t' || (static_cast<unsigned char>(c) >= 0x20 && c != 0x7f); }
 
 }  // namespace
@@ -28,7 +28,7 @@ bool ChunkedBody::end_of_size(char c) {
   return c == ';' || c == ' ' || c == '\t';
 }
 
-// One byte that is not data; false: malformed.
+// Handles one byte that is not data. Returns false if the body is malformed.
 bool ChunkedBody::step(char c) {
   const int digit = hex_digit(c);
   switch (at_) {

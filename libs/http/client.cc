@@ -42,7 +42,7 @@ struct Call {
   }
 };
 
-// False: the call ends here.
+// Returns false if the call must end.
 bool take_header(Call& call, std::string_view line) {
   call.header_bytes += line.size();
   if (call.header_bytes > kMaxHeaderBytes) {
@@ -255,7 +255,7 @@ class ClientImpl final : public AsyncClient {
   CURLcode run(CURL* handle, const std::stop_token& stop) const {
     if (!stop.stop_possible()) return curl_easy_perform(handle);
     ThreadMulti& mine = multi_for_thread();
-    // A call from inside another's callback: curl forbids to enter the same multi again.
+    // This call is made inside a callback of another call, and curl's multi handle is not reentrant.
     if (mine.busy) return curl_easy_perform(handle);
     mine.busy = true;
     CURLM* multi = mine.multi;
@@ -278,7 +278,7 @@ class ClientImpl final : public AsyncClient {
     return result;
   }
 
-  // Connections made through a multi live in it, so each thread keeps its own.
+  // A multi handle owns the connections that it has made, so each thread keeps its own multi handle.
   struct ThreadMulti {
     CURLM* multi = curl_multi_init();
     bool busy = false;

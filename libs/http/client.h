@@ -28,8 +28,8 @@ struct ClientOptions {
   // Connect to this "ADDRESS:PORT" (IPv6 in brackets) instead of to the host of base_url. The server's
   // certificate must still be valid for that host.
   std::string connect_to;
-  // The server's certificate must belong to this subject; empty: to any that is valid for the host.
-  // Before that is known, neither a request nor our own certificate is sent.
+  // The subject that the server's certificate must have; if empty, any certificate that is valid for the host
+  // is accepted. Neither a request nor our own certificate is sent before this check.
   std::string server_common_name;
   std::string server_organization;
   std::string user_agent = "coxswain";

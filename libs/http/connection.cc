@@ -137,7 +137,7 @@ void Connection::on_started() {
 
 void Connection::check(std::int64_t now_ms) {
   if (closed_) {
-    self_.reset();  // there was no memory to do it when it closed
+    self_.reset();  // close() lacked the memory to post its last task
     return;
   }
   if (exchange_ != nullptr && exchange_->cut_off()) return close();
@@ -168,7 +168,7 @@ bool Connection::is_abandoned() {
 
 // Counts what the client has left unread since the last check, also bytes that belong to the store: as soon
 // as an object is changed, only the unread answers keep its old version in memory. Clients that read their
-// answers pay nothing. False: there is no room for so much.
+// answers pay nothing. Returns false if the budget is exhausted.
 bool Connection::hold_unread() {
   if (!std::exchange(was_unread_, unsent_bytes_ != 0)) return true;
   // A piece stays in memory until all of it is sent.
@@ -244,8 +244,8 @@ void Connection::drive() {
     wait_read();
 }
 
-// A client that sends many requests at once has one of them handled or refused at a time. Then others on this
-// thread have their turn.
+// Of the requests that a client pipelines, one is handled or refused at a time. Then the other connections of
+// this thread have their turn.
 void Connection::drive_later() {
   if (!std::exchange(will_drive_, true)) wait_for_turn(&Connection::drive_again);
 }
@@ -286,7 +286,7 @@ void Connection::linger() {
     socket_.shutdown(boost::asio::ip::tcp::socket::shutdown_send, ignored);
   }
   char discard[kReadBytes];
-  for (int round = 0; round < 64; ++round) {  // others on this thread have their turn
+  for (int round = 0; round < 64; ++round) {  // bounded, so other connections get a turn
     const ssize_t n = recv(socket_.native_handle(), discard, sizeof(discard), MSG_DONTWAIT);
     if (n > 0) continue;
     if (n < 0 && (errno == EAGAIN || errno == EINTR)) break;
@@ -345,7 +345,7 @@ void Connection::read_some() {
     }
     const auto state = reader_.feed({buffer, taken});
     update_read_deadline();
-    // The beginning of a body may come with its header. It counts when judge() knows who pays for it.
+    // The start of a body may come with its header. It is charged later, when judge() knows the payer.
     if (state != RequestReader::State::kHead && !hold_request()) return;
     if (state != RequestReader::State::kNeedMore) {
       handle_state(state);
@@ -395,8 +395,8 @@ void Connection::handle_state(RequestReader::State state) {
   }
 }
 
-// The payer can change with each request: a client may send another token, or none. False: the new payer has
-// no place for this connection.
+// The payer can change with each request: a client may send another token, or none. Returns false if the new
+// payer may not have another connection.
 bool Connection::find_payer(const Request& head) {
   NamedPayer named = loop_.shared.payer_of(head);
   if (named.name.empty()) named = {client_.address, Rank::kStranger};
@@ -505,7 +505,7 @@ std::string Connection::head(int status, const Headers& headers, std::int64_t co
     add("Transfer-Encoding", "chunked");
   else if (content_length >= 0)
     add("Content-Length", std::to_string(content_length));
-  // With 101, the handshake says what becomes of the connection.
+  // In a 101 answer, the handshake's headers include the Connection header.
   if (status != 101 && (!keep || reader_.http_1_0())) add("Connection", keep ? "keep-alive" : "close");
   text += "\r\n";
   return text;
@@ -693,7 +693,7 @@ bool Connection::write_batch() {
   return true;
 }
 
-// True when all is written. False: blocked or closed.
+// Returns true if everything is written, and false if the socket is blocked or closed.
 bool Connection::flush() {
   if (write_blocked_) return false;
   // OpenSSL writes each record by itself. Without the cork, the kernel would also send each one by itself.
@@ -705,7 +705,7 @@ bool Connection::flush() {
   if (!written) {
     if (closed_) return false;
     write_blocked_ = true;
-    if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // else the time runs already
+    if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // else the deadline is set already
       set_deadline(std::max(longest_pause_ms_, loop_.options.write_stall_timeout_ms));
     return false;
   }

@@ -225,9 +225,10 @@ class ExchangeImpl final : public Exchange,
   // Framing that goes out with what the handler writes counts as queued too, since sent() sees it.
   void count_framing(std::size_t bytes) { queued_.fetch_add(bytes, std::memory_order_relaxed); }
   void mark_closed() noexcept;
-  // The handler dropped the exchange. Unanswered: the client gets a 500. In mid-stream: the connection ends.
+  // The handler dropped the exchange. Sends a 500 if it has not answered, and closes in the middle of a
+  // stream.
   void dropped() noexcept;
-  // The handler threw. Unanswered: the client gets `status`. In the middle of an answer: the connection ends.
+  // The handler threw. Sends `status` if it has not answered, and closes in the middle of an answer.
   void fail(int status, const std::string& message) noexcept;
   // There was no memory to pass something on to the I/O thread: the connection has to end.
   bool cut_off() const { return cut_off_.load(std::memory_order_relaxed); }

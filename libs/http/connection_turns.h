@@ -24,15 +24,15 @@ class ConnectionTurns {
   using Task = StreamTurns::Task;
   // Runs a task on the I/O thread, after the work that is queued there. May throw when there is no memory.
   using Post = std::function<void(Task)>;
-  // Fewer for strangers, because to check a made-up token costs ten times as much as a usual request.
+  // Strangers get fewer turns, because checking a forged token costs ten times as much as a usual request.
   static constexpr std::size_t kStrangersAtATime = 8, kKnownAtATime = 32;
 
   explicit ConnectionTurns(const Post& post);
-  // True: a connection of this rank may be served at once. Otherwise it has to be added.
+  // Returns true if a connection of this rank may be served at once. Otherwise the caller must add() it.
   bool take_turn_now(Rank rank);
-  // Throws when there is no memory; then the task is not here.
+  // Throws if there is no memory; the task is then not queued.
   void add(Rank rank, std::string_view payer, Task task);
-  // Called now and then. Goes on if there was no memory to post.
+  // Called periodically. Resumes the queues if an earlier post failed for lack of memory.
   void look();
 
  private:

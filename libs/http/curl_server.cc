@@ -72,7 +72,7 @@ CURLcode on_tls_context(CURL*, void* context, void* user) {
   SSL_CTX_set_mode(tls_context, SSL_MODE_RELEASE_BUFFERS);  // most connections are watches that wait
   if (static_cast<const ClientOptions*>(user)->server_common_name.empty()) return CURLE_OK;
   SSL_CTX_set_cert_verify_callback(tls_context, verify_server, user);
-  // A kept connection may outlive its client, and so `user`: the server may not ask for a new handshake.
+  // A kept connection may outlive its client and `user`, so the server must not start a new handshake.
   SSL_CTX_set_options(tls_context, SSL_OP_NO_RENEGOTIATION);
   return CURLE_OK;
 }
@@ -139,7 +139,7 @@ void CurlServer::configure(CURL* handle) const {
   if (!options.server_common_name.empty()) curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_tls_context);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_DATA, const_cast<ClientOptions*>(&options));
-  // libcurl has the system's CAs built in beside the one it is given: only ours counts.
+  // libcurl would trust the system's CAs in addition to the given CA. Only the given CA may be trusted.
   if (!options.ca_pem.empty() || !options.ca_pem_path.empty()) {
     curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
     curl_easy_setopt(handle, CURLOPT_CAINFO, nullptr);

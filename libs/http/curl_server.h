@@ -32,7 +32,7 @@ class CurlServer {
   curl_slist* connect_to_ = nullptr;
 };
 
-// The handle ends what it does soon after `stop` was requested. `stop` must live until then.
+// Makes the handle abort its transfer soon after `stop` is requested. `stop` must outlive the transfer.
 void end_when_stopped(CURL* handle, std::stop_token& stop);
 
 // kInvalidArgument: a part of the request has characters that could inject another request.

@@ -110,8 +110,8 @@ bool ExchangeImpl::hold_answer(std::size_t bytes) {
   return true;
 }
 
-// In the answering thread, so that a large answer does not hold up the other connections of the I/O thread.
-// The packed bytes count while they are made: without room for them the answer goes out as it is.
+// Compresses in the answering thread, so that a large answer does not hold up the I/O thread's other
+// connections. The compressed bytes count against the budget; without room, the answer goes out uncompressed.
 void ExchangeImpl::pack_if_wanted(Response& response) {
   std::size_t size = 0;
   for (const Chunk& chunk : response.body) size += chunk.bytes.size();
@@ -259,7 +259,7 @@ void ExchangeImpl::mark_closed() noexcept {
   drained_ = nullptr;
   contain("timers", [this] { cancel_timers(); });
   if (!when_closed_) return;
-  // The callback may own what keeps this exchange alive, so it must run: without memory for the queue, now.
+  // The callback may keep this exchange alive, so it must run. If posting it fails, it runs at once.
   const auto tell = [self = shared_from_this()] {
     if (auto closed = std::exchange(self->when_closed_, nullptr)) closed();
   };

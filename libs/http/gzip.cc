@@ -19,7 +19,7 @@ class Packer {
   Packer(const Packer&) = delete;
   Packer& operator=(const Packer&) = delete;
 
-  // Both append what is ready to `out`. False: there was no memory.
+  // Both append what is ready to `out`, and return false if there was no memory.
   bool write(std::string_view bytes, std::string& out) { return started_ && run(bytes, Z_NO_FLUSH, out); }
   bool finish(std::string& out) { return started_ && run({}, Z_FINISH, out); }
 

@@ -85,7 +85,7 @@ void Handshakes::serve() {
   if (some_go_on || one_begins) serve_soon();
 }
 
-// False: all places are taken by handshakes that have just begun. The next sweep() tries again.
+// Returns false if all places are taken by handshakes that have just begun. The next sweep() tries again.
 bool Handshakes::make_room() {
   if (begun_.size() < kMostBegun) return true;
   const NewcomerPtr slow = newcomers_.at(begun_.first_to_go());

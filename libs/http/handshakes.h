@@ -1,5 +1,5 @@
 // The TLS handshakes of new clients, on a thread of their own. They are the most expensive work that a client
-// can ask for before it is known, so the threads that serve all others do none of it.
+// can ask for before it is known, so the threads that serve requests do none of it.
 //
 // Addresses take turns. A TLS object takes up to 60 KiB, so a client gets one only when it has sent
 // something, and at most kMostBegun clients have one. A further client waits, or displaces a slow handshake
@@ -29,7 +29,7 @@ class Handshakes {
   using Welcome = std::function<void(Socket, std::unique_ptr<Transport>, Connection::Client)>;
   static constexpr std::size_t kMostBegun = 500;
   static constexpr std::int64_t kPatienceMs = 500;  // a slower handshake may be displaced by another client
-  static constexpr std::int64_t kPatienceAmongOwnMs = 5'000;  // the same, if only clients of its address do
+  static constexpr std::int64_t kPatienceAmongOwnMs = 5'000;  // the same, if only its own address waits
 
   Handshakes(Shared& shared, TlsContext& tls, Welcome welcome);
   boost::asio::io_context& io() { return io_; }

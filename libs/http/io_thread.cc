@@ -26,7 +26,7 @@ void IoThread::stop(std::function<void()> last) {
   if (thread_.joinable()) thread_.join();
 }
 
-// Connections keep exceptions to themselves. An exception outside of them ends one task, not this thread.
+// Connections catch their own exceptions. Any other exception ends one task, not this thread.
 void IoThread::run() {
   const auto serve = [this] {
     if (!timer_set_) sweep();

@@ -42,7 +42,7 @@ constexpr std::size_t kPackAbove = 128 * 1024;  // as kube-apiserver does
 
 }  // namespace
 
-// On loopback packing costs more than it saves: 18 MB of list take 0.2 s to pack and 10 ms to send.
+// On loopback, gzip costs more than it saves: an 18 MB list takes 0.2 s to compress and 10 ms to send.
 bool will_pack(const Request& request, std::size_t bytes) {
   if (bytes <= kPackAbove || request.remote_address.starts_with("127.") ||
       request.remote_address.starts_with("[::1]"))

@@ -1,4 +1,4 @@
-// Streams whose client may stop reading for a while, because a person is in front of it.
+// Streams whose client may stop reading for a while, because a person reads its output.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@ namespace coxswain::http {
 // For people who read a log in a pager, or leave a terminal alone for a while.
 inline constexpr std::int64_t kLongestPauseMs = 4 * 3'600'000;
 
-// An exchange that can allow this. One that wraps another exchange passes it on.
+// An exchange that can allow pauses. An exchange that wraps another one forwards the call.
 class Pausable {
  public:
   virtual void allow_pauses(std::int64_t longest_ms) = 0;

@@ -22,11 +22,12 @@ class Guest {
 class Places {
  public:
   explicit Places(std::size_t places) : table_(places) {}
-  // For a client that was just accepted; another one may be closed for it. 0: there is no place.
+  // Gives a place to a client that was just accepted, which may close another connection. Returns 0 if there
+  // is no place.
   ConnectionId arrive(const std::string& address);
-  // Attaches or replaces the object of a connection. False: the connection has lost its place meanwhile.
+  // Attaches or replaces the object of a connection. Returns false if it has lost its place meanwhile.
   bool settle(ConnectionId id, std::weak_ptr<Guest> guest, boost::asio::io_context& io);
-  // The connection has another payer now. False: it must be closed.
+  // Moves the connection to another payer. Returns false if the connection must be closed.
   bool identify(ConnectionId id, const Payer& payer);
   void heard_from(ConnectionId id);  // a stranger has sent a request
   void leave(ConnectionId id) noexcept;

@@ -41,8 +41,8 @@ class RequestReader {
   bool in_body() const;
   std::size_t buffered() const { return buffer_.size(); }
 
-  // After kHead: the request as far as it is known. What is changed in it stays, and the fields about the
-  // peer are the caller's.
+  // After kHead: the request without its body. Changes to it are kept. The caller sets the fields about the
+  // peer.
   Request& head() { return request_; }
   // After kHead, instead of step(): the same with a lower limit for the body.
   State step_with_limit(std::size_t max_body_bytes);

@@ -34,7 +34,7 @@ std::size_t places_for(const ServerOptions& options) {
   return std::min(options.max_connections, descriptors_for_connections(raise_descriptor_limit()));
 }
 
-// The connections of one I/O thread. About twice a second it looks for those that are over their time.
+// The connections of one I/O thread. About twice a second it looks for expired deadlines.
 class ConnectionThread {
  public:
   explicit ConnectionThread(Shared& shared) : loop_(shared), thread_(loop_.io) {}
@@ -95,7 +95,7 @@ class ConnectionThread {
   IoThread thread_;
 };
 
-// A port. Its accepting stops on an error (there are no descriptors left) until the next sweep.
+// A listening port. After an error, such as a lack of descriptors, it stops accepting until the next sweep.
 struct Listener {
   explicit Listener(boost::asio::io_context& io) : acceptor(io) {}
   tcp::acceptor acceptor;
@@ -216,7 +216,7 @@ class ServerImpl final : public Server {
     if (shared_listener_ != nullptr && !shared_listener_->accepting) accept(*shared_listener_);
   }
 
-  // Clients are accepted where they do their handshake.
+  // Clients are accepted on the thread that does their handshake.
   boost::asio::io_context& accepting_io() {
     return handshakes_ != nullptr ? handshakes_->io() : threads_[0]->loop().io;
   }

@@ -83,8 +83,8 @@ class Exchange {
 
   // The whole answer at once. Gzip is applied when the client accepts it and the body is large.
   virtual void respond(Response response) = 0;
-  // For a handler that makes a large answer piece by piece: the answer takes `bytes` by now, and they count
-  // like those that its client has not read. False: there is no room for so many. Stop then, and answer 429.
+  // For a handler that builds a large answer piece by piece: charges its current size, `bytes`, like unread
+  // bytes. Returns false if there is no room; the handler must then stop and answer 429.
   virtual bool hold_answer(std::size_t bytes) = 0;
 
   // A streamed answer (chunked): begin once, then write; end or drop.
@@ -102,8 +102,8 @@ class Exchange {
   // Runs `task` on this connection's I/O thread after `delay_ms` (0: soon). Dropped on shutdown; a task with
   // a delay also as soon as the answer has ended or the client is gone.
   virtual void post(std::int64_t delay_ms, std::function<void()> task) = 0;
-  // The same for what streams do again and again. They take turns on their thread, and requests come in
-  // between: see stream_turns.h.
+  // Like post(), for the recurring work of streams. Streams take turns on their thread, and requests are
+  // served in between: see stream_turns.h.
   virtual void take_turn(std::int64_t delay_ms, std::function<void()> task) = 0;
 };
 

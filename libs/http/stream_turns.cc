@@ -8,7 +8,7 @@
 
 namespace coxswain::http {
 
-// If it cannot be scheduled, the I/O thread finds the streams when it calls look().
+// If scheduling fails, the I/O thread finds the streams when it calls look().
 void StreamTurns::schedule(std::int64_t delay_ms) noexcept {
   if (contain("turns of streams", [&] { schedule_(delay_ms); })) return;
   const std::lock_guard lock(mutex_);
@@ -63,7 +63,7 @@ void StreamTurns::find_due(std::int64_t now_ms) {
   }
 }
 
-// There must be one that is due.
+// At least one stream must be due.
 StreamTurns::Task StreamTurns::next() {
   User& user = *turns_.front();
   Task task = std::move(user.due.begin()->second.task);

@@ -29,9 +29,9 @@ class StreamTurns {
 
   explicit StreamTurns(Schedule schedule, std::size_t at_a_time = kAtATime)
       : schedule_(std::move(schedule)), at_a_time_(std::min(at_a_time, kMostAtATime)) {}
-  // Any thread. Throws when there is no memory; then the task is not here.
+  // Any thread. Throws if there is no memory; the task is then not queued.
   void add(std::int64_t due_ms, Task task, std::string_view user = {});
-  // On the I/O thread: some of the streams that are due.
+  // Serves some of the streams that are due. Call it on the I/O thread.
   void serve(std::int64_t now_ms);
   // The same, unless serve() will be called anyway.
   void look(std::int64_t now_ms);

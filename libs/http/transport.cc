@@ -65,8 +65,8 @@ class TlsTransport final : public Transport {
     ERR_clear_error();
     const int done = SSL_do_handshake(ssl_);
     if (done != 1 && ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST) explain_tls();
-    // Then a request takes one system call instead of two. This is not for strangers: the limit on records
-    // without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
+    // With read-ahead, a request takes one system call instead of two. Strangers do not get it: the limit on
+    // records without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
     if (done == 1 && verified_certificate() != nullptr) SSL_set_read_ahead(ssl_, 1);
     return status_of(done);
   }
@@ -86,8 +86,8 @@ class TlsTransport final : public Transport {
     return status_of(SSL_write_ex(ssl_, bytes.data(), bytes.size(), &taken));
   }
 
-  // SSL_has_pending() also counts the beginning of a record. Then the next read gives nothing, and the socket
-  // announces the rest.
+  // SSL_has_pending() also counts a partial record. Then the next read returns nothing, and the socket
+  // becomes readable when the rest arrives.
   bool pending() const override { return !needs_socket_ && SSL_has_pending(ssl_) == 1; }
 
   void close_notify() override {

@@ -171,7 +171,7 @@ Result<TunnelAnswer> open_tunnel(const ClientOptions& server, const ClientReques
     out.tunnel = std::move(tunnel);
     return out;
   }
-  // Its text is left out: the end of the connection would not be the end of the answer.
+  // A chunked error body is not read, because its end is not marked by the end of the connection.
   if (!find_header(out.response.headers, "Transfer-Encoding").empty()) return out;
   const auto length = parse_int64(find_header(out.response.headers, "Content-Length"));
   const std::size_t wanted = length && *length >= 0 ? static_cast<std::size_t>(*length) : kMostAnswerBytes;

@@ -23,14 +23,14 @@ class Tunnel {
   virtual Outcome read(std::string& out) = 0;
   // How many of the bytes were taken. Offer the rest again, with more behind it if there is more.
   virtual Result<std::size_t> write(std::string_view bytes) = 0;
-  // The server reads the end of the bytes, and may still send. Only for connections without TLS.
+  // Half-closes the connection: the server reads EOF, and may still send. Only for connections without TLS.
   virtual void end_writing() = 0;
 };
 
 struct TunnelAnswer {
   ClientResponse response;
   std::unique_ptr<Tunnel>
-      tunnel;  // null unless the status is 101; then the response is an error with its text
+      tunnel;  // null unless the status is 101; if null, `response` has the error and its text
 };
 
 // Waits for the answer, at most request.timeout_ms. Errors are those of Client::send().

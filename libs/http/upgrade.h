@@ -12,7 +12,8 @@ namespace coxswain::http {
 // An exchange that can take over its connection for another protocol.
 class Upgradable {
  public:
-  // Gets what the client sends, on the I/O thread. False: the server reads nothing more before read_on().
+  // Gets what the client sends, on the I/O thread. If it returns false, the server stops reading until
+  // read_on().
   using OnBytes = std::function<bool(std::string_view)>;
   virtual void upgrade(Headers headers, OnBytes on_bytes) = 0;
   virtual void read_on() = 0;
@@ -21,8 +22,8 @@ class Upgradable {
   ~Upgradable() = default;
 };
 
-// Answers 101, instead of begin(). write() and end() are those of a stream. False: this exchange cannot do
-// it, and has no answer yet.
+// Answers 101, instead of begin(). write() and end() then work as for a stream. Returns false, without
+// answering, if this exchange cannot be upgraded.
 bool upgrade(Exchange& exchange, Headers headers, Upgradable::OnBytes on_bytes);
 void read_on(Exchange& exchange);
 

@@ -13,11 +13,11 @@ namespace coxswain::netfilter {
 struct Flow {
   std::uint32_t destination = 0;  // where the client sent to
   std::uint16_t port = 0;         // of TCP, UDP and SCTP
-  std::uint32_t answers = 0;      // who answers: the same address when nothing was translated
+  std::uint32_t answers = 0;      // the address that replies; `destination` if there was no NAT
   std::uint32_t source = 0;       // the client
   std::uint8_t protocol = 0;
   bool answered = false;
-  bool assured = false;            // it went on after an answer: a full table does not give its place away
+  bool assured = false;            // traffic continued after a reply, so a full table does not evict it
   bool closed = false;             // a TCP connection that has ended
   std::string_view source_ipv6{};  // 16 bytes, valid during the call; the other addresses are 0 then
 };

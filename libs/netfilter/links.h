@@ -34,8 +34,8 @@ class Links {
   // The network namespace of a process, as in BridgePort. A namespace has a number as soon as ports() has
   // seen a port that leads there; -1 before that.
   Result<int> name_space(pid_t process);
-  // The bridge gives frames for this address to that port, also when it has not heard from it for long.
-  // Without it, they would go to all ports.
+  // Adds a static FDB entry: the bridge sends frames for this address to that port, even if the address has
+  // long been silent. Without the entry, they would be flooded to all ports.
   Result<void> pin_to_port(std::uint32_t port, const std::string& hardware_address);
   // Adds a permanent neighbour entry: the kernel stops resolving this address, and ignores other replies for
   // it.

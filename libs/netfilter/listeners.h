@@ -1,5 +1,5 @@
-// The ports at which programs of this machine wait for clients. A packet rule for such a port would take
-// their clients away.
+// The ports on which programs of this machine listen. A packet rule for such a port would divert their
+// clients.
 #pragma once
 
 #include <compare>

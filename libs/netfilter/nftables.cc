@@ -57,7 +57,7 @@ Result<void, Failure> Table::commit(const Transaction& commands) {
   if (!refusals.ok()) return Failure(refusals.error());
   if (!refusals->empty()) return describe(name_, commands, *refusals);
   count(commands);
-  // Ours is the only change since the last look if the number went up by one each time.
+  // If the generation has grown by exactly one since the last check, no other program has changed nftables.
   const auto after = generation();
   const bool alone = before.ok() && after.ok() && *before == checked_generation_ && *after == *before + 1;
   if (checked_ && alone) checked_generation_ = *after;

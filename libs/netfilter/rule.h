@@ -142,7 +142,7 @@ struct Remember {
   std::uint64_t timeout_ms;
   bool operator==(const Remember&) const = default;
 };
-// Match when there is more than a limit allows. The dynamic set counts for each key.
+// These two match when a limit is exceeded. The dynamic set keeps a count for each key.
 struct MoreConnections {  // that are open; for the first packet of each
   std::string set;
   int key;

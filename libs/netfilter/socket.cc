@@ -108,7 +108,7 @@ Result<std::vector<Refusal>> Socket::send(std::string_view messages) {
   while (true) {
     const ssize_t size = ::recv(descriptor_, buffer.data(), buffer.size(), MSG_DONTWAIT);
     if (size < 0 && errno == EINTR) continue;
-    // There were more refusals than fit into the buffer: those that are here are enough.
+    // Not all refusals fitted into the buffer; those that were received are enough.
     if (size < 0 && errno == ENOBUFS && !refusals.empty()) continue;
     if (size < 0 && errno != EAGAIN) return system_error("no answer from netfilter");
     if (size <= 0) break;

@@ -73,7 +73,7 @@ class Comparer {
   Changes take() { return {changed_.take(), removed_.take()}; }
 
  private:
-  // Equal parts are not looked into. Further down that would compare the same values too often.
+  // Down to this depth, equal parts are skipped. Deeper, that check would compare the same values too often.
   static constexpr int kShortcutDepth = 8;
 
   void compare_part(char kind, const Part& part, const json::Value* before, const json::Value* given) {
@@ -112,7 +112,7 @@ void write_fields(const Shape& shape, const json::Value& value, bool in_metadata
       out.add(parts.kind(), part.name);
       continue;
     }
-    // A field of a struct is only the way to its parts, unless it is given without any.
+    // A field of a struct is a member of the set only if it is given empty. Otherwise only its parts are.
     const bool is_empty = given.is_null() || (given.is_object() && given.as_object().empty());
     const bool member = !is_metadata(part) && (is_empty || !part.shape.is_declared());
     const auto node = out.open(parts.kind(), part.name, member);

@@ -16,7 +16,8 @@ struct Changes {
 };
 
 struct Comparison {
-  // A configuration that sets `false` where `true` was has changed the field. An update has removed it.
+  // Whether `after` is an apply configuration. There, `false` in place of `true` changes the field; in an
+  // update, it removes the field.
   bool applied = false;
   bool without_status = false;
 };

@@ -88,7 +88,7 @@ std::size_t add_paths(const FieldSet& set, const std::string& path, std::size_t 
   return members;
 }
 
-// The key as this library writes it. Empty: it is malformed.
+// Returns the key as this library writes it, or "" if the key is malformed.
 std::string canonical_key(std::string_view key) {
   if (key.size() < 2 || key[1] != ':') return {};
   if (key[0] == 'f') return escaped(key);

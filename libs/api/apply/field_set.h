@@ -33,7 +33,7 @@ class FieldSet {
   bool is_leaf() const { return text_.size() == 2; }
   bool is_member() const { return is_leaf() || text_.starts_with(R"({".")"); }
   const std::vector<FieldSet>& children() const;
-  // Null: there is no such child. `name` is the key without its first two characters.
+  // Returns null if there is no such child. `name` is the key without its first two characters.
   const FieldSet* find(char kind, std::string_view name) const;
 
  private:
@@ -75,7 +75,7 @@ std::size_t list_paths(const FieldSet& set, std::size_t most, std::vector<std::s
 // One step of such a path.
 std::string path_step(char kind, std::string_view name);
 
-// The set of a FieldsV1 value that a client sent. nullopt: it is malformed.
+// The set of a FieldsV1 value that a client sent. Returns nullopt if it is malformed.
 std::optional<std::string> set_of_json(const json::Value& fields);
 
 // `text` as it is written between the quotes of a JSON string.

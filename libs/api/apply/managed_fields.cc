@@ -59,13 +59,13 @@ void add_update(const KindSchema& kind, const json::Value* old, const json::Valu
 
 // --- client-side apply -----------------------------------------------------------------------------
 
-// The annotation in which kubectl keeps what it has applied on the client's side. Null: there is none.
+// Returns the annotation in which client-side apply keeps its configuration, or null if there is none.
 const json::Value* last_applied(const json::Value& object) {
   const json::Value* text = object.find_path({"metadata", "annotations", kLastApplied});
   return text != nullptr && text->is_string() && !text->as_string().empty() ? text : nullptr;
 }
 
-// The fields that still have the values that kubectl has applied on the client's side. They are its own.
+// Returns the fields that still have the values of the last client-side apply. They count as kubectl's.
 std::string fields_of_last_applied(const KindSchema& kind, const json::Value& live, const Writer& writer) {
   const json::Value* text = last_applied(live);
   if (text == nullptr) return {};
@@ -94,7 +94,7 @@ json::Value sorted(json::Value value) {
   return out;
 }
 
-// The annotation stays true, so that a user can go back to client-side apply.
+// Keeps the last-applied annotation up to date, so that a user can go back to client-side apply.
 void renew_last_applied(json::Value configuration, json::Value& object) {
   if (json::Value* given = configuration.find_path({"metadata", "annotations"})) given->erase(kLastApplied);
   json::Value& annotations = object["metadata"]["annotations"];

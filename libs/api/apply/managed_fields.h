@@ -33,8 +33,8 @@ struct ManagedFields {
   bool owners_changed = false;  // false: the list is the same as before, apart from its times
 };
 
-// The writer of a new object, or of another state of it, owns what it has changed. `old` is null for a new
-// object. An object that has no managers gets none by an update.
+// Makes the writer the owner of the fields that it has changed. `old` is null for a new object. An update
+// adds no managers to an existing object that has none.
 ManagedFields record_update(const KindSchema& kind, const json::Value* old, const json::Value& object,
                             std::string_view managed_fields, const Writer& writer);
 
@@ -43,14 +43,14 @@ struct Applied {
   ManagedFields managed_fields;
 };
 
-// `configuration` has passed check_configuration() (merge.h). 409: it changes fields of other managers, and
-// is not forced.
+// `configuration` has passed check_configuration() (merge.h). Fails with 409 if it changes fields of other
+// managers and is not forced.
 ApiResult<Applied> apply_configuration(const KindSchema& kind, const json::Value* old,
                                        const json::Value& configuration, std::string_view managed_fields,
                                        const Writer& writer, bool force);
 
-// The text of a list that a client has sent in an update. `[]` and `[{}]` give the empty text. nullopt: it is
-// malformed.
+// The text of a list that a client has sent in an update. `[]` and `[{}]` give the empty text. Returns
+// nullopt if the list is malformed.
 std::optional<std::string> managed_fields_of(const json::Value& list);
 
 }  // namespace coxswain::api::apply

@@ -48,7 +48,7 @@ void write_entry(const Manager& manager, std::string& out) {
   out += '}';
 }
 
-// By halves, so that no text is copied once for each set.
+// Unites each half recursively, so that no text is copied once for each set.
 std::string unite_range(std::span<const std::string_view> sets) {
   if (sets.size() <= 1) return sets.empty() ? std::string() : std::string(sets.front());
   const std::string left = unite_range(sets.first(sets.size() / 2));
@@ -93,7 +93,8 @@ void Managers::limit_updaters() {
   std::sort(updaters.begin(), updaters.end(), [](const Manager* a, const Manager* b) {
     return std::pair(a->time, a->identity()) < std::pair(b->time, b->identity());
   });
-  // Fields of different versions cannot be in one set. An entry of old changes that exists takes the others.
+  // Fields of different versions cannot be in one set. Entries are merged into the existing "ancient-changes"
+  // entry of their version, if there is one.
   const auto is_ancient = [](const Manager* one) {
     return one->name == kAncient && one->subresource.empty();
   };

@@ -44,7 +44,7 @@ const char* go_type(const json::Value& value) {
   return value.is_array() ? "[]interface {}" : "map[string]interface {}";
 }
 
-// Empty: the value fits.
+// Returns "" if the value has the expected type.
 std::string mismatch(Takes takes, const json::Value& value) {
   const auto expected = [&](const char* what) {
     return std::string("expected ") + what + ", got &{" + go_value(value) + "}";
@@ -70,7 +70,7 @@ std::string mismatch(Takes takes, const json::Value& value) {
   return {};
 }
 
-// Why an element has no name; empty: it has one.
+// Returns why an element has no name, or "" if it has one.
 std::string why_unnamed(const Shape& list, char kind, const Parts::Part& element) {
   const json::Value& value = *element.value;
   if (kind == 'v') {
@@ -153,8 +153,8 @@ void add_atomic_parts(const Shape& shape, const json::Value& value, const Place&
 
 void merge_value(const Shape& shape, const json::Value& wanted, json::Value& live);
 
-// The wanted elements come in their order. The others stay behind the elements that they have followed, as
-// far as that order allows.
+// Merges two lists. The wanted elements keep their order. Each other live element stays after the elements
+// that preceded it, as far as that order allows.
 class ListMerge {
  public:
   ListMerge(const Shape& shape, const json::Value& wanted, json::Value& live)
@@ -189,7 +189,7 @@ class ListMerge {
       } else if (wanted_at_[l] == kNone) {
         out_.push_back(std::move(live_[l++]));
       } else if (shared < wanted_.size() && wanted_at_[l] != shared) {
-        ++l;  // it has another place now
+        ++l;  // this element has moved
       } else {
         if (wanted_at_[l] <= taken_) ++l;
         if (taken_ < wanted_.size()) take_wanted();
@@ -200,7 +200,7 @@ class ListMerge {
 
  private:
   static constexpr std::size_t kNone = static_cast<std::size_t>(-1);
-  static constexpr std::size_t kSeveral = kNone - 1;  // they are all replaced
+  static constexpr std::size_t kSeveral = kNone - 1;  // duplicates, which are all replaced
 
   void take_wanted() {
     const std::size_t l = live_at_[taken_];
@@ -229,7 +229,7 @@ void merge_value(const Shape& shape, const json::Value& wanted, json::Value& liv
     ListMerge(shape, wanted, live).run();
   } else {
     if (!live.is_object()) live = json::Value::object();
-    // A large map that grows by doubling would take three times its room.
+    // A large map that grows by doubling would take three times the memory.
     if (const json::Object& members = wanted.as_object(); members.size() > json::Object::kSmall)
       live.as_object().reserve(live.as_object().size() + members.size());
     for (const auto& [name, value] : wanted.as_object()) {

@@ -53,7 +53,7 @@ class Shape {
   Form custom_form(const json::Value& value) const;
   Shape custom_member(std::string_view name) const;
 
-  // A part without a schema has none of the first four.
+  // For a part without a schema, the next four pointers are null.
   const schema::Field* field_ = nullptr;  // in the schema table
   const schema::Type* type_ = nullptr;    // of the struct at this place; null: it is not a struct
   const CustomSchemas* custom_ = nullptr;

@@ -84,7 +84,8 @@ using Authorizer = std::function<AccessAnswer(const AccessQuestion&)>;
 
 // The value of a variable. Nothing is copied: all of it must live as long as the Evaluation.
 struct Input {
-  // It is read as the declared type says. Without one the variable is null, or none if its type is optional.
+  // The document is read as the declared type. Without a document, the variable is null, or none if its type
+  // is optional.
   const json::Value* document = nullptr;
   // Computes the variable when it is first used, from the inputs before it.
   const Program* program = nullptr;

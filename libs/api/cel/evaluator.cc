@@ -33,7 +33,7 @@ std::optional<std::int64_t> as_index(const Value& key) {
   return std::nullopt;
 }
 
-// The error that a value which should be a bool stands for.
+// Returns the error for a value that should have been a bool.
 Value not_a_bool(const Value& value) { return value.is_error() ? value : no_overload(); }
 
 }  // namespace
@@ -159,7 +159,7 @@ Value Evaluator::variable(const Node& node) {
                                    : none();
 }
 
-// The variable has a limit of its own, and shares the budget.
+// Evaluates a computed variable. It has its own cost limit, and shares the total budget.
 Value Evaluator::computed(std::size_t place, std::string_view name) {
   computed_.resize(inputs_.size());
   if (computed_[place]) return *computed_[place];
@@ -231,7 +231,7 @@ Value Evaluator::call(const Node& node) {
   return no_overload();
 }
 
-// An operand that decides wins over errors of the others, in any order.
+// An operand that decides the result overrides errors of the other operands, whatever their order.
 Value Evaluator::logical(const Node& node) {
   const bool decisive = node.op == Op::kOr;
   Value result = bool_value(!decisive);

@@ -36,8 +36,8 @@ enum class Size : std::uint8_t { kAny, kSmall, kFirst, kFirstTwice, kBoth, kRepl
 std::uint64_t plus(std::uint64_t a, std::uint64_t b);  // both saturate
 std::uint64_t times(std::uint64_t a, std::uint64_t b);
 
-// There are always kMaxArguments. Those of the signature have its kinds, and the others are null. The items
-// of a list can be anything.
+// The array always has kMaxArguments values. Those in the signature have the declared kinds, and the rest are
+// null. The items of a list can have any kind.
 using Arguments = const Value*;
 using Implementation = Value (*)(Machine&, Arguments);
 

@@ -11,7 +11,7 @@
 namespace coxswain::api::cel {
 
 // Remembers each part of a schema by its address, so asking for all parts costs no more than asking for the
-// whole. The schemas must not change while this object lives. The types need neither of them.
+// whole. The schemas must not change while this object lives. The returned types may outlive both.
 class SchemaTypes {
  public:
   // For a part of the openAPIV3Schema of a CustomResourceDefinition. The root of a resource also has

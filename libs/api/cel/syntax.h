@@ -30,7 +30,7 @@ enum class Op : std::uint8_t {
   kList,
   kMap,     // children: keys and values in turn
   kObject,  // like kMap
-  // Only the checker makes the others.
+  // Only the checker makes the following kinds of nodes.
   kVariable,
   kLocal,
   kHas,     // like kSelect
@@ -85,7 +85,7 @@ struct Compiled {
   std::size_t pattern_size = 0;  // of all together
 };
 
-// No tree is higher, so that recursion over it is safe.
+// The maximum height of a tree, which makes recursion over it safe.
 inline constexpr int kMaxHeight = 250;
 
 Result<Node, Mistake> parse(std::string_view source, Arena& arena);

@@ -25,7 +25,7 @@ enum class Kind : std::uint8_t {
   kType,
   kOpaque,  // a type of a function library, such as a URL
   kError,
-  // The others are only types. At run time an object is a map.
+  // The following kinds exist only as types. At run time an object is a map.
   kObject,
   kDyn,
   kUnknown,    // the items of an empty list: any type fits

@@ -24,7 +24,7 @@ class Regex;
 namespace coxswain::api::cel {
 
 struct OpaqueBase {
-  std::string_view identity;  // two values of a type are equal when these are
+  std::string_view identity;  // values of one type are equal if their identities are equal
 };
 
 struct Value {
@@ -154,7 +154,7 @@ class Machine {
   Arena& arena_;
 };
 
-// Finds values among many without comparing them with all.
+// A hash index that finds a value without comparing it with all the others.
 class ValueIndex {
  public:
   explicit ValueIndex(Machine& machine) : machine_(machine) {}

@@ -13,7 +13,7 @@ namespace {
 bool lower_alnum(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
 bool alnum(char c) { return lower_alnum(c) || (c >= 'A' && c <= 'Z'); }
 
-// Ends satisfy `edge`, the middle also '-'.
+// Accepts lower-case letters and digits, and '-' except at the ends.
 bool dns_label_form(std::string_view text) {
   return !text.empty() && lower_alnum(text.front()) && lower_alnum(text.back()) &&
          std::all_of(text.begin(), text.end(), [](char c) { return lower_alnum(c) || c == '-'; });

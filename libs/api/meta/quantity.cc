@@ -67,8 +67,8 @@ bool parse_suffix(std::string_view text, Suffix& out) {
   return true;
 }
 
-// `digits` with the decimal point after `point` of them (may lie outside), times 1024^k, in nanos,
-// rounded up, saturated.
+// Converts `digits` times 1024^exponent1024 to nanos, rounded up and saturated. The decimal point comes after
+// `point` digits, and may lie outside of them.
 Wide to_nanos(const std::string& digits, int point, int exponent1024) {
   Wide whole = 0;
   for (int i = 0; i < point; ++i) {

@@ -30,8 +30,7 @@ class StatusCauses {
   StatusCauses(std::initializer_list<StatusCause> causes) : StatusCauses(std::vector<StatusCause>(causes)) {}
 
   void push_back(StatusCause cause);
-  // True: further causes are only counted, and
-  // their texts need not be made.
+  // If true, further causes are only counted, so the caller need not format their texts.
   bool full() const { return kept_.size() >= kMax; }
   void count_one() { ++total_; }
   std::size_t total() const { return total_; }
@@ -106,7 +105,7 @@ Status unsupported_media_type(const std::string& supported);                    
 Status invalid(const GroupKind& kind, const std::string& name, StatusCauses causes);  // 422
 Status too_many_requests(std::string message, int retry_after_seconds);               // 429
 Status internal_error(std::string message);                                           // 500
-// retry_after_seconds > 0 says that nothing happened: clients ask again by themselves, writes too.
+// retry_after_seconds > 0 means that the request had no effect, so clients retry it, even a write.
 Status service_unavailable(std::string message, int retry_after_seconds = 0);  // 503
 Status timeout(std::string message, int retry_after_seconds = 0);              // 504
 // 504: a revision that this server has not reached in the time that it waits for one.

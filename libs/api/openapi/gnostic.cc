@@ -103,7 +103,7 @@ constexpr Row kPathParameterRows[] = {
 };
 constexpr Row kResponseRows[] = {{"description", 1, Shape::kText}, {"schema", 2, Shape::kSchemaItem}};
 
-// Field numbers of `vendor_extension`, which every message has somewhere else.
+// The field numbers of `vendor_extension`, which differ from message to message.
 constexpr std::uint32_t kSchemaExtension = 31, kOperationExtension = 13, kNoExtension = 0;
 
 Message encode(const json::Value& value, std::span<const Row> rows, std::uint32_t extension);

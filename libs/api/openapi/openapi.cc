@@ -231,8 +231,8 @@ class DocumentWriter {
   Resources resources_;
 };
 
-// The fingerprint of all custom kinds in the group and version of `one`. Their document takes much longer to
-// make.
+// The fingerprint of all custom kinds in the group and version of `one`. It is much cheaper to compute than
+// their OpenAPI document.
 std::string fingerprint_of(const Resources& resources, const Resource& one, const CustomSchemas& custom) {
   std::string text(kVersion);
   for (const Resource* resource : resources) {

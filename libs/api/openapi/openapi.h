@@ -32,7 +32,7 @@ std::string group_version_path(std::string_view group, std::string_view version)
 // /openapi/v3/api/v1, /openapi/v3/apis/GROUP/VERSION. Null when nothing is served there.
 json::Value openapi_v3(const std::vector<const schema::Resource*>& resources, std::string_view group,
                        std::string_view version, const CustomSchemas& custom = {});
-// /openapi/v3: links with a content hash, so that clients may cache each document for good.
+// /openapi/v3: links with a content hash, so that clients may cache each document permanently.
 json::Value openapi_v3_root(const std::vector<const schema::Resource*>& resources,
                             const CustomSchemas& custom = {});
 

@@ -110,7 +110,7 @@ class Applier {
                           " operation does not apply: doc is missing path: " + operation.path_text);
   }
 
-  // False when there is no such place, or the work is too much.
+  // Counts the elements that must shift as work. Returns false if the work exceeds the limit.
   bool shift(const json::Array& items, std::size_t from) {
     work_ += items.size() - from;
     return work_ <= kMaxPatchWork;
@@ -160,7 +160,7 @@ class Applier {
     return true;
   }
 
-  // Levels of a value; each value that is looked at counts.
+  // Returns the depth of a value. Each visited value counts as work.
   std::size_t depth_of(const json::Value& value) {
     ++work_;
     std::size_t deepest = 0;
@@ -213,7 +213,7 @@ class Applier {
                         std::equal(operation.from.begin(), operation.from.end(), operation.path.begin());
     json::Value moved;
     if (inside || !remove(operation.from, &moved)) return settle(operation, false);
-    // Only what moves down can get too deep: the rest is not looked through, however large it is.
+    // Only a value that moves to a deeper level can exceed the depth limit, so other values are not scanned.
     if (operation.path.size() <= operation.from.size())
       return settle(operation, add(operation.path, std::move(moved)));
     return insert(operation, std::move(moved));

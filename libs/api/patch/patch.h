@@ -11,11 +11,11 @@ namespace coxswain::api {
 inline constexpr std::size_t kMaxPatchOperations = 10'000;
 inline constexpr std::size_t kMaxPatchCopyBytes = 3 * 1024 * 1024;  // all `copy` operations together
 inline constexpr std::size_t kMaxPatchedDepth = 100;
-// List elements that all operations of a JSON patch together may shift, and values that they may look
-// through. An operation at the front of a long list costs the whole list. All else costs what it changes.
+// The limit on the list elements that a JSON patch shifts and the values that it scans, over all operations.
+// An operation at the front of a list shifts the whole list. Other operations cost only what they change.
 inline constexpr std::size_t kMaxPatchWork = 4'000'000;
-// Values in the elements that a strategic merge patch merges more than once, because one of its lists names
-// them again. Ports of a Service with the same number and other protocols are merged like this.
+// The limit on the values that a strategic merge patch merges again because one of its lists names an element
+// more than once. This happens for Service ports with the same number and different protocols.
 inline constexpr std::size_t kMaxPatchRepetitions = 100'000;
 
 // RFC 6902. 400: not a patch; 413: too many operations or too much copied; 422: it does not apply, a

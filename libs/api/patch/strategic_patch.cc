@@ -52,7 +52,8 @@ Meta meta_of(const schema::Type* type, std::string_view member) {
   return meta;
 }
 
-// Nulls have no meaning in new values, and directives are never stored. False: drop the value itself.
+// Removes nulls, which have no meaning in new values, and directives, which are never stored. Returns false
+// if the value itself must be dropped.
 bool clean(json::Value& value) {
   if (value.is_object()) {
     if (value.find(kPatch) != nullptr) return false;
@@ -159,8 +160,8 @@ json::Array ordered(json::Array merged, const Positions& patch_order, const Posi
   return out;
 }
 
-// How much of the object is merged again. Merging each element once costs what the object and the patch have;
-// naming one element again and again would cost their product.
+// Limits how much of the object is merged repeatedly. Merging each element once costs the sum of the sizes of
+// the object and the patch; naming one element again and again would cost their product.
 class Repetitions {
  public:
   ApiResult<void> add(const json::Value& element) {

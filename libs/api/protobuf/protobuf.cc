@@ -54,7 +54,7 @@ class Decoder {
   bool string_list(WireReader reader, json::Value& out);
   bool text(const WireReader& reader, std::string_view bytes, std::string_view& out);
   bool embedded(const WireReader& reader, std::string_view raw, json::Value& out, int depth);
-  // Vectors have room to spare: both are charged a bit more than their size.
+  // Vectors have spare capacity, so items and members are charged more than their size.
   bool charge_item(const WireReader& reader) { return charge(reader, 2 * sizeof(json::Value)); }
   bool charge_member(const WireReader& reader, std::string_view name) {
     return charge(reader, sizeof(json::Member) * 3 / 2 + name.size());
@@ -336,8 +336,8 @@ bool Decoder::map_entry(WireReader& reader, const WireField& wire, const Field& 
   return true;
 }
 
-// The last entry of a key wins. Once per map and not per entry, which would take time quadratic in
-// the entries.
+// Keeps only the last entry of each key. It runs once per map, because a check for each entry would take
+// quadratic time.
 void drop_shadowed_entries(json::Object& map) {
   if (map.size() < 2) return;
   std::vector<json::Member*> sorted;
@@ -440,7 +440,7 @@ bool Decoder::message(WireReader reader, const Type& type, json::Object& out, in
 const Type* type_of(std::string_view api_version, std::string_view kind) {
   const auto [group, version] = split_api_version(api_version);
   if (const schema::Resource* resource = schema::find_kind(group, version, kind)) return resource->type;
-  // Kinds that no collection holds: options are accepted under any group, as upstream does.
+  // These kinds belong to no resource. They are accepted under any group, as in Kubernetes.
   static constexpr std::string_view kOptions[] = {"DeleteOptions", "CreateOptions", "UpdateOptions",
                                                   "PatchOptions",  "GetOptions",    "ListOptions",
                                                   "Status"};
@@ -457,7 +457,7 @@ struct Envelope {
   std::size_t raw_offset = 0;
 };
 
-// `origin` is where `bytes` starts in the whole body. False: `why` and `offset` say what is wrong.
+// `origin` is where `bytes` starts in the whole body. On failure, returns false and sets `why` and `offset`.
 bool read_envelope(std::string_view bytes, std::size_t origin, Envelope& envelope, std::string& why,
                    std::size_t& offset) {
   const auto damaged = [&](std::size_t at, std::string reason) {

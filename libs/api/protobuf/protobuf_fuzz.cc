@@ -1,4 +1,4 @@
-// Any bytes: comes back, and what it accepts can be stored as JSON and read again.
+// The decoder returns for any bytes, and what it accepts can be stored as JSON and read again.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

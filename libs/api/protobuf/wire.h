@@ -20,7 +20,7 @@ class WireReader {
   // `origin` is the offset of `bytes` in the whole body, for messages.
   WireReader(std::string_view bytes, std::size_t origin) : bytes_(bytes), origin_(origin) {}
   bool at_end() const { return at_ == bytes_.size(); }
-  // False when the bytes are damaged; offset() is then where.
+  // Returns false if the bytes are damaged; offset() then gives the position.
   bool next(WireField& field);
   bool read_varint(std::uint64_t& value);
   std::size_t offset() const { return origin_ + at_; }

@@ -23,7 +23,7 @@ constexpr Bounds kDays{1, 31, nullptr};
 constexpr Bounds kMonths{1, 12, "janfebmaraprmayjunjulaugsepoctnovdec"};
 constexpr Bounds kWeekdays{0, 6, "sunmontuewedthufrisat"};
 
-// One field: when it holds, and whether it says "always".
+// One field of a schedule: the values that it matches, and whether it is a wildcard.
 struct Field {
   std::uint64_t bits = 0;
   bool any = false;
@@ -182,7 +182,7 @@ std::pair<std::string, std::size_t> words_of(std::string_view text) {
 Result<CronSchedule> parse_cron_schedule(std::string_view text) {
   if (text.empty()) return bad("empty spec string");
   if (text.starts_with("TZ=") || text.starts_with("CRON_TZ=")) {
-    // The field timeZone replaces it, and the rules refuse it. The rest of the schedule is still checked.
+    // Validation refuses this prefix, which the field timeZone replaces. The rest is still checked.
     const std::size_t space = text.find(' ');
     if (space == std::string_view::npos)
       return bad("invalid schedule format: there is nothing after the time zone");

@@ -78,7 +78,7 @@ std::optional<std::int64_t> last_cron_time(const CronSchedule& schedule, const T
   };
   auto last = next_until_now(after);
   if (!last) return std::nullopt;
-  // Finds the last second that has a time of the schedule between it and `now`: this is the last time.
+  // A binary search finds the last second after which the schedule still has a time up to `now`.
   std::int64_t low = after, high = now;
   while (high - low > 1) {
     const std::int64_t middle = low + (high - low) / 2;

@@ -9,9 +9,8 @@
 
 namespace coxswain::api {
 
-// The first time after `after`; none within five years: the schedule names a day that does not exist, such as
-// February 31. An hour that is left out when clocks change has no times, and one that comes twice has all of
-// them twice.
+// Returns the first scheduled time after `after`, or nullopt if there is none within five years, as for
+// February 31. An hour that is skipped when clocks change has no times; a repeated hour has its times twice.
 std::optional<std::int64_t> next_cron_time(const CronSchedule& schedule, const TimeZone& zone,
                                            std::int64_t after);
 

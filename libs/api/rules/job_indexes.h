@@ -19,8 +19,8 @@ struct IndexRange {
 // Ranges in order, all below `completions`.
 Result<std::vector<IndexRange>> parse_job_indexes(std::string_view text, std::int64_t completions);
 
-// For a text that the cluster has written. The Job may have had more completions then: their indexes are left
-// out, and so is what cannot be read.
+// Parses a text that the cluster has written. Skips what cannot be read, and indexes from `completions` on,
+// since the Job may have had more completions earlier.
 std::vector<IndexRange> known_job_indexes(std::string_view text, std::int64_t completions);
 
 std::string write_job_indexes(const std::vector<IndexRange>& ranges);

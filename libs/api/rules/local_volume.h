@@ -25,7 +25,7 @@ std::string deleted_on_node_selector(std::string_view node);
 
 // Returns the nodes that the node affinity of a PersistentVolume selects by their host names.
 std::vector<std::string> nodes_of_volume(const json::Value& volume);
-// The controller-manager writes the node whose disk has the files into the volume.
+// Whether the volume's files are on this node's disk. The controller-manager records the node in the volume.
 bool is_on_disk_of(const json::Value& volume, std::string_view node);
 
 }  // namespace coxswain::api

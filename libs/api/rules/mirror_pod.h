@@ -1,4 +1,4 @@
-// A mirror pod shows in the API a pod that a kubelet runs from a file of its own (a static pod).
+// A mirror pod represents a static pod in the API. A kubelet runs a static pod from a local file.
 #pragma once
 
 #include "libs/common/json/json.h"
@@ -8,7 +8,7 @@ namespace coxswain::api {
 inline constexpr const char* kMirrorAnnotation = "kubernetes.io/config.mirror";
 inline constexpr const char* kMirrorAnnotationField = "metadata.annotations[kubernetes.io/config.mirror]";
 
-// Null: the object does not have it.
+// Returns null if the object does not have the annotation.
 inline const json::Value* mirror_annotation(const json::Value& object) {
   return object.find_path({"metadata", "annotations", kMirrorAnnotation});
 }

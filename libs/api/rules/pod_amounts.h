@@ -22,7 +22,7 @@ json::Value to_json(const Amounts& amounts);
 // "requests" or "limits". With the `status` of the pod, a container that is being resized counts with the
 // larger one of its old and its new amounts.
 Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status = nullptr);
-// The same with the overhead of the pod. Where there is no limit, overhead does not make one.
+// The same, plus the overhead of the pod. The overhead is added only to limits that are set.
 Amounts pod_amounts_with_overhead(const json::Value& spec, std::string_view list,
                                   const json::Value* status = nullptr);
 

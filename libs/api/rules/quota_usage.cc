@@ -133,7 +133,7 @@ std::vector<std::string> attribute_classes(const json::Value& claim) {
 
 std::int64_t devices_of(const json::Value& request) {
   const std::string mode = request.get_string("allocationMode", "ExactCount");
-  if (mode == "All") return kMostDevices;  // it could be so many
+  if (mode == "All") return kMostDevices;  // the worst case
   return mode == "ExactCount" ? request.get_int("count", 1) : 0;
 }
 
@@ -142,7 +142,7 @@ void add_device_claim(const json::Value& claim, Amounts& out) {
     out[device_class + std::string(kDevices)].add(Quantity::from_int(devices));
   };
   for (const json::Value& request : json::list_at_path(claim, {"spec", "devices", "requests"})) {
-    // One of them is chosen: the most that there could be of each class counts.
+    // Only one alternative is chosen, so the largest count of each device class is charged.
     std::map<std::string, std::int64_t> most;
     for (const json::Value& choice : json::list_at(request, "firstAvailable")) {
       std::int64_t& devices = most[choice.get_string("deviceClassName")];

@@ -27,8 +27,9 @@ class QuotaKind {
   Amounts usage(const json::Value& object, std::int64_t now_unix_ms) const;
   // Whether the object is in all scopes of a quota. Without scopes, the quota is for all objects.
   bool in_scopes(const json::Value& quota, const json::Value& object) const;
-  // A quota for cpu or memory refuses pods with a container that does not say how much it needs. "must
-  // specify cpu for: a,b"; empty: nothing is missing. `names`: of the quota, as uses() has chosen them.
+  // A quota for cpu or memory refuses pods with a container that does not say how much it needs. Returns a
+  // message like "must specify cpu for: a,b", or "" if nothing is missing. `names` are the quota's names that
+  // uses() accepts.
   std::string missing(const Amounts& names, const json::Value& object) const;
 
  private:

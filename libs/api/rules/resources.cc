@@ -80,7 +80,7 @@ Resources parse_resources(const std::map<std::string, std::string>& list) {
   Resources out;
   for (const auto& [name, text] : list) {
     const auto quantity = Quantity::parse(text);
-    if (!quantity.ok()) continue;  // the api-server let none through
+    if (!quantity.ok()) continue;  // the api-server refuses invalid quantities
     if (name == "cpu")
       out.cpu_milli = quantity->milli_value();
     else if (name == "memory")
@@ -140,7 +140,7 @@ Resources held_requests(const core::v1::Pod& pod) {
 
 Resources pod_limits(const core::v1::PodSpec& spec) {
   Needs out = sum_of(spec, &core::v1::ResourceRequirements::limits);
-  // Without a limit there is none with the overhead.
+  // The overhead is added only to limits that are set.
   Needs overhead = parse_resources(spec.overhead);
   if (out.cpu_milli == 0) overhead.cpu_milli = 0;
   if (out.memory_bytes == 0) overhead.memory_bytes = 0;

@@ -1,4 +1,4 @@
-// Which addresses traffic may be sent to because an object names them. Pure.
+// Decides whether traffic may be sent to an address that an object names. Pure.
 #pragma once
 
 #include "libs/common/base/ipv4.h"

@@ -32,7 +32,7 @@ struct Requirement {
   bool matches(const std::string* value) const;
 };
 
-// In, NotIn, Exists and DoesNotExist. nullopt: no operator of label selectors.
+// Parses In, NotIn, Exists and DoesNotExist. Returns nullopt for any other name.
 std::optional<Requirement::Op> label_operator(std::string_view name);
 // The same as Requirement::matches() for values that are not sorted.
 bool holds(Requirement::Op op, const std::vector<std::string>& values, const std::string* value);

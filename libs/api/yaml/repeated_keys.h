@@ -13,7 +13,7 @@ struct RepeatedKey {
   std::string name;      // its start, if it is long
 };
 
-// The first 100 of them. `text` is one that parse() takes.
+// Returns the first 100 repeated keys. `text` must be valid for parse().
 std::vector<RepeatedKey> repeated_keys(std::string_view text);
 
 }  // namespace coxswain::yaml

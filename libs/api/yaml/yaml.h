@@ -41,7 +41,7 @@ Result<json::Value> resolve_tagged(std::string_view tag, std::string_view text);
 // A scalar as the name of a field.
 Result<std::string> mapping_key(const json::Value& value);
 
-// Strings to us, but not to every reader: 2024-01-02, and .inf, which JSON does not have.
+// Scalars that are strings here, but not to every parser: 2024-01-02, and .inf, which JSON does not have.
 bool is_timestamp(std::string_view text);
 bool is_infinite_or_nan(std::string_view text);
 

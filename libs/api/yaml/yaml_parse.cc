@@ -269,7 +269,7 @@ Result<void> check_tag_lines(std::string_view text) {
   for (std::size_t i = text.find(kName); i != std::string_view::npos; i = text.find(kName, i + 1)) {
     if (i != 0 && kEndsOfLines.find(text[i - 1]) == std::string_view::npos) continue;
     if (++lines > kMost) return invalid("yaml: too many %TAG lines");
-    // Handles and prefixes are ASCII: the first of these bytes behind them ends the line.
+    // Handles and prefixes are ASCII, so the first byte from kEndsOfLines ends the line.
     if (text.substr(i, kLongest + 1).find_first_of(kEndsOfLines) == std::string_view::npos &&
         text.size() - i > kLongest)
       return invalid("yaml: a %TAG line is longer than " + std::to_string(kLongest) + " bytes");

@@ -145,7 +145,7 @@ json::Value resolve_scalar(std::string_view text) {
 }
 
 Result<json::Value> resolve_tagged(std::string_view tag, std::string_view text) {
-  if (!tag.starts_with(kStandardTag)) return json::Value(text);  // "!" of a quoted one, and tags of one's own
+  if (!tag.starts_with(kStandardTag)) return json::Value(text);  // "!" (quoted text) and custom tags
   const std::string_view name = tag.substr(kStandardTag.size());
   if (name == "binary") {
     std::string packed(text);

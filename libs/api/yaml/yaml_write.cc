@@ -11,9 +11,9 @@
 namespace coxswain::yaml {
 namespace {
 
-constexpr std::size_t kLongestPlainKey = 128;  // above it stands alone, after "? "
-// Deep in a value, the spaces in front of a line can be a hundred times its length. When a list, an object or
-// a text would bring more than this, and more than a few times the texts before it, it stands on one line.
+constexpr std::size_t kLongestPlainKey = 128;  // a longer key stands alone, after "? "
+// Deep in a value, the indentation can be a hundred times as long as the line. A list, object or text is
+// written on one line if the total indentation would exceed this plus kSpacesPerByte for each byte of text.
 constexpr std::size_t kFreeSpaces = 1024 * 1024;
 constexpr std::size_t kSpacesPerByte = 2;
 
@@ -65,7 +65,7 @@ bool reads_as_string(std::string_view text) {
          text != "<<" && !is_base_60(text);
 }
 
-// An indicator where it would mean something.
+// Whether the text has a YAML indicator character at a position where it has a meaning.
 bool has_indicator(std::string_view text) {
   const auto blank_after = [&](std::size_t i) {
     return i + 1 >= text.size() || text[i + 1] == ' ' || text[i + 1] == '\t';
@@ -155,7 +155,7 @@ class Writer {
 
   void new_line(std::size_t indent) { out_ += '\n' + std::string(indent, ' '); }
 
-  // Whether so many lines may begin at this column. If they may, they count.
+  // Whether the limit on indentation allows so many lines at this column. If so, they are counted against it.
   bool may_indent(std::size_t lines, std::size_t indent) {
     if (spaces_ + lines * indent > kFreeSpaces + kSpacesPerByte * text_bytes_) return false;
     spaces_ += lines * indent;

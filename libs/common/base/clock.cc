@@ -120,7 +120,7 @@ class TimeReader {
  public:
   explicit TimeReader(std::string_view text) : rest_(text) {}
 
-  // The number, which `end` must follow if it is not 0. After anything else, ok() is false.
+  // Reads a number, followed by `end` unless that is 0. On any other input, ok() becomes false.
   int number(std::size_t digits, char end = 0) {
     int value = 0;
     for (std::size_t i = 0; i < digits; ++i) value = value * 10 + digit();

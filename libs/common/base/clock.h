@@ -7,8 +7,8 @@
 
 namespace coxswain {
 
-// Thread-safe. Two clocks in one seam: `now_ms` for ordering and time-outs (never goes back),
-// `unix_ms` for what users see.
+// Thread-safe. Two clocks in one interface: `now_ms` for ordering and time-outs (never goes back), `unix_ms`
+// for what users see.
 class Clock {
  public:
   virtual ~Clock() = default;

@@ -19,7 +19,7 @@ namespace coxswain {
 namespace {
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr bool kSanitized = true;  // their reports say more
+constexpr bool kSanitized = true;  // the sanitizers' own reports say more
 #else
 constexpr bool kSanitized = false;
 #endif

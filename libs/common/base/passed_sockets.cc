@@ -31,8 +31,8 @@ std::vector<int> read_environment() {
   return out;
 }
 
-// A lock of this process, not of the socket, which others may have too. The kernel takes it back when the
-// process closes the socket or ends.
+// The lock belongs to this process, not to the socket, which other processes may share. The kernel releases
+// it when the process closes the socket or ends.
 bool lock(int fd) {
   struct flock whole {};
   whole.l_type = F_WRLCK;

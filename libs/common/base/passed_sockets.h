@@ -18,9 +18,9 @@ class PassedSockets {
   static PassedSockets& of_process();
   explicit PassedSockets(std::vector<int> descriptors) : left_(std::move(descriptors)) {}
 
-  // Returns the socket that listens at this address and port; -1: there is none. The caller owns it from then
-  // on. Several processes may have been given the same socket, and one of them uses it until it closes it or
-  // ends: kUnavailable for the others.
+  // Returns the socket that listens at this address and port, or -1 if there is none. The caller then owns
+  // it. If several processes were given the same socket, only one can use it until it closes the socket or
+  // ends; the other processes get kUnavailable.
   Result<int> take(const std::string& ip, std::uint16_t port);
 
  private:
@@ -28,7 +28,7 @@ class PassedSockets {
   std::vector<int> left_;  // guarded by mutex_
 };
 
-// "127.0.0.1:6443" or "[::1]:6443" of a socket that listens; empty: it is something else.
+// Returns "127.0.0.1:6443" or "[::1]:6443" for a listening socket, and "" for any other descriptor.
 std::string listening_address(int descriptor);
 
 }  // namespace coxswain

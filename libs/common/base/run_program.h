@@ -5,8 +5,8 @@
 
 namespace coxswain {
 
-// Waits for its end, and throws its output away. Returns its exit code; -1 when it could not be started, or a
-// signal has ended it.
+// Waits for the program to end, and discards its output. Returns its exit code, or -1 if it could not be
+// started or was killed by a signal.
 int run_program(std::vector<const char*> command);
 
 }  // namespace coxswain

@@ -6,7 +6,7 @@
 
 namespace coxswain {
 
-// Waits for `ms` milliseconds. False: `stop` was requested, and the wait ended early.
+// Waits for `ms` milliseconds. Returns false if the wait ended early because `stop` was requested.
 bool sleep_for_ms(std::int64_t ms, std::stop_token stop);
 
 }  // namespace coxswain

@@ -12,8 +12,9 @@
 
 namespace coxswain {
 
-// Without a server, connections to the port are refused. A socket that never listens keeps it: the kernel
-// gives the port to no other socket, but a server that asks for it by number and sets SO_REUSEADDR gets it.
+// Without a server, connections to the port are refused. A socket that never listens reserves the port: the
+// kernel gives the port to no other socket, but a server that asks for it by number and sets SO_REUSEADDR
+// gets it.
 class ReservedPort {
  public:
   ReservedPort() : holder_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {

@@ -1,5 +1,5 @@
-// Unordered containers with texts as keys. std::hash has no secret: a client can compute texts that it maps
-// to one number, and then each search compares all of them. So `tools/tidy` refuses it for texts.
+// Unordered containers with texts as keys. std::hash has no secret: a client can compute texts whose hashes
+// collide, and then each search compares all of them. So `tools/tidy` refuses std::hash for texts.
 #pragma once
 
 #include <cstddef>

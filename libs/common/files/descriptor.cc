@@ -14,7 +14,7 @@ Descriptor::~Descriptor() {
 }
 
 Descriptor open_inside(int folder, const std::string& relative, int flags, Inside inside) {
-  constexpr int kAttempts = 32;  // EAGAIN: a rename elsewhere made the kernel unsure
+  constexpr int kAttempts = 32;  // retries after EAGAIN, which a concurrent rename causes
   open_how how{};
   how.flags = static_cast<std::uint64_t>(flags) | O_CLOEXEC;
   how.resolve = RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS;

@@ -31,8 +31,8 @@ enum class Inside {
   kSameMount,  // no links at all, and nothing that is mounted there
 };
 
-// Opens `relative` below `folder`; the kernel refuses every way that leads out of it (openat2). `flags` are
-// open()'s; O_CLOEXEC is added. A descriptor that is false: errno says why.
+// Opens `relative` below `folder`; the kernel refuses any path that leads out of it (openat2). `flags` are
+// open()'s; O_CLOEXEC is added. On failure, the descriptor converts to false and errno is set.
 Descriptor open_inside(int folder, const std::string& relative, int flags, Inside inside);
 
 }  // namespace coxswain

@@ -63,7 +63,7 @@ class Counter {
     if (!is_folder) return;
     if (level == kDeepest) too_deep_ = true;
     if (done()) return;
-    // Each level keeps a descriptor open: only one caller at a time may need very many.
+    // Each level keeps a descriptor open, so only one caller at a time may go deeper than kUsual.
     static std::mutex deep;
     std::unique_lock<std::mutex> alone;
     if (level == kUsual) alone = std::unique_lock(deep);

@@ -17,9 +17,8 @@ Result<std::vector<std::string>> parse_mountinfo(std::string_view text);
 // folder. After any other error it is unknown what is mounted there, so nothing may be deleted.
 Result<std::vector<std::string>> mounts_below(const std::string& folder);
 
-// Unmounts `point` and all that is mounted below it. Other copies of these mounts stay: a bind mount may
-// share its events with the original on the host, which the kernel would then unmount as well. False: errno
-// says why.
+// Unmounts `point` and all that is mounted below it, without propagation: otherwise the kernel could also
+// unmount the host's original of a shared bind mount. On failure, returns false and sets errno.
 bool unmount(const std::string& point);
 
 // Unmounts everything below `folder`, as unmount() does. Ok only when no mount is left.

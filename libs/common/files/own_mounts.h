@@ -1,6 +1,5 @@
-// For tests that mount something: from now on this process has mounts of its own, which end with it. They
-// share their events with each other, as systemd makes those of every ordinary machine: an unmount reaches
-// other copies.
+// For tests that mount something: gives this process its own mount namespace, which ends with it. The mounts
+// have shared propagation, as under systemd, so an unmount also reaches their other copies.
 #pragma once
 
 #include <fcntl.h>

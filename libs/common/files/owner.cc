@@ -14,7 +14,7 @@
 namespace coxswain {
 namespace {
 
-// 0, or errno.
+// Returns 0, or an errno.
 int give(int folder, const struct stat& owner);
 
 int give_entry(int folder, const char* name, const struct stat& owner) {
@@ -23,7 +23,7 @@ int give_entry(int folder, const char* name, const struct stat& owner) {
   return ::fchownat(folder, name, owner.st_uid, owner.st_gid, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
 }
 
-// Its content first: as long as the folder is root's, the new owner cannot put links there.
+// The content changes its owner first: while the folder is root's, the new owner cannot put links there.
 int give(int folder, const struct stat& owner) {
   const int copy = ::dup(folder);
   const std::unique_ptr<DIR, int (*)(DIR*)> entries(copy < 0 ? nullptr : ::fdopendir(copy), ::closedir);

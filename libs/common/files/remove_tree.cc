@@ -57,7 +57,7 @@ class Remover {
     return folder;
   }
 
-  // One pass; true when nothing was there any more.
+  // Makes one pass over the folder. Returns true if the folder was already empty.
   Result<bool> clear(DIR* folder, int level) {
     ::rewinddir(folder);
     bool empty = true;
@@ -82,7 +82,7 @@ class Remover {
     const Folder child = open(folder, name);
     if (!child) return failed(name);
     if (const auto cleared = clear(child.get(), level + 1); !cleared.ok()) return cleared.error();
-    // Not empty: more has come meanwhile, and the next pass takes it.
+    // ENOTEMPTY means that files were added meanwhile; the next pass deletes them.
     if (::unlinkat(folder, name.c_str(), AT_REMOVEDIR) == 0 || errno == ENOENT || errno == ENOTEMPTY)
       return {};
     return failed(name);

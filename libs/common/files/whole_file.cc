@@ -16,7 +16,7 @@
 namespace coxswain {
 namespace {
 
-// False: errno says why.
+// On failure, returns false and sets errno.
 bool write_whole(const std::string& path, const std::string& bytes, int mode, bool synced) {
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
   if (fd < 0) return false;
@@ -38,7 +38,7 @@ void sync_folder_of(const std::string& path) {
   if (folder) ::fsync(folder.get());
 }
 
-// Without a stream of the standard library, which throws when a read fails.
+// Avoids the streams of the standard library, which throw when a read fails.
 Result<std::string> read_start(const std::string& path, int flags, std::size_t most_bytes) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | flags));
   if (!file) return make_error(ErrorCode::kNotFound, "cannot read " + path + ": " + std::strerror(errno));
@@ -72,7 +72,7 @@ Result<void> write_file_atomic(const std::string& path, const std::string& bytes
     const ErrorCode code =
         errno == ENOSPC || errno == EDQUOT ? ErrorCode::kResourceExhausted : ErrorCode::kIo;
     const Error error = make_error(code, "cannot write " + path + ": " + std::strerror(errno));
-    ::unlink(temporary.c_str());  // on a full disk its room matters
+    ::unlink(temporary.c_str());  // frees its space, in case the disk is full
     return error;
   }
   if (synced) sync_folder_of(path);

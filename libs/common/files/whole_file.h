@@ -17,8 +17,8 @@ Result<std::string> read_file_at_once(const std::string& path, std::size_t most_
 // made again. A sync costs milliseconds, and a first start writes some twenty files.
 enum class Durability { kSynced, kRemade };
 
-// The file gets `bytes` and `mode` at once: readers, and a process that starts after a crash, find the old
-// file or the new one, never a part. Until then the bytes are in PATH.tmp, so a file has one writer.
+// Replaces the content and the mode atomically: readers, and a process that starts after a crash, find the
+// old file or the new one, never a part. Until then the bytes are in PATH.tmp, so a file has one writer.
 Result<void> write_file_atomic(const std::string& path, const std::string& bytes, int mode,
                                Durability durability = Durability::kSynced);
 

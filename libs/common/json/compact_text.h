@@ -19,7 +19,7 @@ inline std::size_t behind_string(std::string_view text, std::size_t at) {
   return at + string_at(text, at).size() + 2;
 }
 
-// Where the comma or the bracket is that follows the value at `at`.
+// Returns the position of the comma or bracket that follows the value at `at`.
 inline std::size_t behind_value(std::string_view text, std::size_t at) {
   int depth = 0;
   while (at < text.size()) {
@@ -37,7 +37,7 @@ inline std::size_t behind_value(std::string_view text, std::size_t at) {
   return text.size();
 }
 
-// Calls `visit` with where the name and the value of each member are, until it returns false.
+// Calls `visit` with the positions of each member's name and value, until it returns false.
 template <typename Visit>
 void visit_members(std::string_view text, std::size_t object, Visit visit) {
   if (object >= text.size() || text[object] != '{') return;
@@ -49,7 +49,7 @@ void visit_members(std::string_view text, std::size_t object, Visit visit) {
   }
 }
 
-// Where the value of a member is; npos: there is no such member.
+// Returns the position of a member's value, or npos if there is no such member.
 inline std::size_t find_member(std::string_view text, std::size_t object, std::string_view name) {
   std::size_t found = std::string_view::npos;
   visit_members(text, object, [&](std::size_t key, std::size_t value) {

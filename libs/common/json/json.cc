@@ -32,7 +32,7 @@ namespace coxswain::json {
 // Open addressing with linear probing. A slot holds a position in the members, or one of two marks.
 struct Object::Index {
   static constexpr std::uint32_t kFree = 0xffffffff;
-  static constexpr std::uint32_t kErased = 0xfffffffe;  // searches go on behind it
+  static constexpr std::uint32_t kErased = 0xfffffffe;  // searches continue past such a slot
 
   explicit Index(const std::vector<Member>& members) {
     const std::size_t room = std::max(members.size() + members.size() / 4, members.capacity());
@@ -387,8 +387,8 @@ constexpr std::size_t kUsualDepth = 8;
 
 // The number of members or elements of every container of a text, in the order in which they open: the parser
 // gives each exactly the room that it needs. Vectors that grow by doubling would take up to three times as
-// much, and the time to move their elements. What is no JSON gives numbers that mean nothing, but never
-// larger ones than a text of this size could hold.
+// much, and the time to move their elements. Invalid JSON gives meaningless numbers, but never larger ones
+// than a text of this size could hold.
 class ContainerSizes {
  public:
   explicit ContainerSizes(std::string_view text) : text_(text) {
@@ -502,7 +502,7 @@ class Builder {
     std::string key;  // the member being read
   };
 
-  // For the container that opens: never for more values than will be taken.
+  // The capacity to reserve for the container that opens; never more than max_values still allows.
   std::size_t room() { return std::min(sizes_.next(), options_.max_values - values_); }
 
   bool open(Value&& value) {
@@ -679,8 +679,8 @@ Result<Value> parse(std::string_view text, const ParseOptions& options) {
   rapidjson::MemoryStream stream(text.data(), text.size());
   rapidjson::Reader reader;
   Builder builder(text, options);
-  // Checked as a whole, which is much faster than what the parser does for each character. It is still the
-  // one that says where the wrong byte is.
+  // Checking the whole text is much faster than the parser's check of each character. The parser checks only
+  // an invalid text, to report the position of the wrong byte.
   const rapidjson::ParseResult result =
       is_utf8(text) ? reader.Parse<kFlags>(stream, builder)
                     : reader.Parse<kFlags | rapidjson::kParseValidateEncodingFlag>(stream, builder);
@@ -712,8 +712,8 @@ int depth(const Value& value) {
 }
 
 std::string write_pretty(const Value& value) {
-  // Deep in a document the spaces in front of a value are many times its size. What gets that long is written
-  // without them.
+  // Deep in a document, the indentation is many times the size of a value. Output that reaches this size is
+  // written compactly instead.
   constexpr std::size_t kMaxBytes = 16 * 1024 * 1024;
   std::string out;
   StringStream stream(out, kMaxBytes);

@@ -53,8 +53,8 @@ class Object {
   void reserve(std::size_t members);
   std::size_t size() const;
   bool empty() const;
-  // Values may be changed through these, keys may not (but a key may be moved out of an object that is given
-  // up).
+  // Values may be changed through these, keys may not (but a key may be moved out of an object that is
+  // discarded).
   std::vector<Member>::iterator begin();
   std::vector<Member>::iterator end();
   std::vector<Member>::const_iterator begin() const;
@@ -201,8 +201,8 @@ Result<Value> parse(std::string_view text, const ParseOptions& options = {});
 // would otherwise take 20 times its size; with this it is 16 times.
 constexpr std::size_t max_values_of(std::size_t bytes) { return 16'384 + bytes / 5 * 2; }
 
-// "spec.containers[3].name" out of names and positions. Long paths are cut, so that what is said about a
-// document never outgrows it.
+// Builds a path such as "spec.containers[3].name". Long paths are cut, so that the messages about a document
+// never get larger than the document.
 class PathText {
  public:
   static constexpr std::size_t kMaxBytes = 256;
@@ -224,7 +224,7 @@ bool is_utf8(std::string_view text);
 
 std::string write(const Value& value);                // compact
 void write_to(const Value& value, std::string& out);  // appends
-// Compact, but cut soon after `max_bytes`: what a message shows of a value. Its cost depends on that only.
+// Compact text for messages, cut soon after `max_bytes`. The cost depends only on `max_bytes`.
 std::string write_start(const Value& value, std::size_t max_bytes);
 std::string write_pretty(const Value& value);                // two spaces
 void write_string(std::string_view text, std::string& out);  // one quoted, escaped string

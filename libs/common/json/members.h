@@ -14,7 +14,7 @@ namespace coxswain::json {
 // The elements of a list. They live as long as `object`.
 const Array& list_at(const Value& object, std::string_view key);
 const Array& list_at_path(const Value& object, std::initializer_list<std::string_view> path);
-// Null: the member is not an object.
+// Returns null if the member is not an object.
 const Value* object_at(const Value& object, std::string_view key);
 // For an integer that may be left out.
 std::optional<std::int64_t> int_at(const Value& object, std::string_view key);

@@ -11,7 +11,7 @@ namespace coxswain {
 // Call it in a catch block. Logs the exception that is being handled; at most one line a second.
 void log_contained(std::string_view what) noexcept;
 
-// Runs `task`. False: it threw, and that was logged with `what` as the name of the task.
+// Runs `task`. If it throws, logs the exception with `what` as the name of the task, and returns false.
 template <typename Task>
 bool contain(std::string_view what, Task&& task) noexcept {
   try {

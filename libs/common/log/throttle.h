@@ -1,4 +1,4 @@
-// Keeps a message that is repeated out of the log.
+// Limits how often a repeated message is logged.
 #pragma once
 
 #include <cstddef>

@@ -18,8 +18,8 @@ class BlockCache {
   BlockCache& operator=(const BlockCache&) = delete;
   ~BlockCache();  // frees the blocks that it has
 
-  // The number of bytes to ask malloc for, so that the block can later serve all requests of its shelf.
-  // The sizes are those that the malloc of glibc gives anyway: 24, 40, 56 and so on.
+  // The number of bytes to ask malloc for, so that the block can later serve all requests of its size class
+  // (shelf). The sizes are those that the malloc of glibc gives anyway: 24, 40, 56 and so on.
   static constexpr std::size_t rounded(std::size_t size) {
     return size > kLargestBlock ? size : kSmallestBlock + shelf_of(size) * kStep;
   }

@@ -17,10 +17,10 @@ using CipherContext = std::unique_ptr<EVP_CIPHER_CTX, Freer<EVP_CIPHER_CTX_free>
 const unsigned char* as_octets(const char* bytes) { return reinterpret_cast<const unsigned char*>(bytes); }
 unsigned char* as_octets(char* bytes) { return reinterpret_cast<unsigned char*>(bytes); }
 
-// Encrypts or decrypts `in` to `out`. The caller deals with the tag. Null: it has failed.
+// Encrypts or decrypts `in` to `out`. The caller deals with the tag. Returns null on failure.
 CipherContext run_gcm(bool encrypts, const CipherKey& key, const char* nonce, std::string_view context,
                       std::string_view in, char* out) {
-  // To look the cipher up takes longer than to encrypt a Secret.
+  // Looking up the cipher takes longer than encrypting a Secret.
   static const EVP_CIPHER* const cipher = EVP_CIPHER_fetch(nullptr, "AES-256-GCM", nullptr);
   CipherContext state(EVP_CIPHER_CTX_new());
   const auto feed = [&state](std::string_view bytes, unsigned char* to) {

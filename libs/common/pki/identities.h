@@ -3,16 +3,16 @@
 
 namespace coxswain::pki {
 
-// The api-server as a client of kubelets. It may ask kubelets, and nothing else: an api-server refuses it,
-// so that an address that leads back to an api-server gets nothing from it.
+// The api-server's identity as a client of kubelets. Api-servers refuse this user, so a kubelet address that
+// leads back to an api-server gains nothing.
 inline constexpr const char* kKubeletClientUser = "kube-apiserver-kubelet-client";
 inline constexpr const char* kKubeletClientGroup = "coxswain:kubelet-clients";
 
-// The api-server as a client of the servers of APIServices, which trust it to identify the user. An
-// api-server refuses it, too.
+// The api-server's identity as a client of the servers of APIServices, which trust it to identify the user.
+// Api-servers refuse this user, too.
 inline constexpr const char* kFrontProxyUser = "front-proxy-client";
 
-// A kubelet, as client and as server: this and the node's name, in this group.
+// A kubelet's identity, as client and as server, is this prefix plus the node's name, in this group.
 inline constexpr const char* kNodeUserPrefix = "system:node:";
 inline constexpr const char* kNodesGroup = "system:nodes";
 

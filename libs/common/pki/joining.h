@@ -1,5 +1,5 @@
-// Names and formats that a machine that joins a cluster, the api-server and the approver of its requests
-// agree on (decision 0031).
+// The names and formats that are shared by a joining machine, the api-server, and the approver of the
+// machine's certificate requests (decision 0031).
 #pragma once
 
 #include <string>

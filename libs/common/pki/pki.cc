@@ -199,7 +199,7 @@ Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms) {
     const Key key = parse_key(key_text);
     if (certificate != nullptr && key != nullptr &&
         X509_check_private_key(certificate.get(), key.get()) == 1) {
-      // They may have been copied here just now. Half of them after a power loss would be a damaged CA.
+      // The files may just have been copied here. If only one survived a power loss, the CA would be damaged.
       COX_RETURN_IF_ERROR(sync_file(paths.key_path));
       COX_RETURN_IF_ERROR(sync_file(paths.certificate_path));
       return paths;

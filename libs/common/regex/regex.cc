@@ -8,11 +8,11 @@
 namespace coxswain {
 namespace {
 
-// Searches fill all the memory that a pattern may take, with a cache. So a pattern gets the least of these
-// steps that it fits into.
+// RE2's search cache grows until it fills a pattern's memory limit. So each pattern gets the smallest of
+// these limits that it fits into.
 constexpr int kLeastBytes = 16 << 10, kMaxBytes = 1 << 20, kStep = 4;
-// RE2 reads the whole pattern before it looks at its memory. A class such as \pL takes 5 KB then, also in a
-// part that it drops later.
+// RE2 parses the whole pattern before it checks the memory limit. Meanwhile a class such as \pL takes 5 KB,
+// even in a part that RE2 drops later.
 constexpr std::size_t kMaxTextBytes = 64 << 10, kMaxUnicodeClasses = 100, kSizeOfUnicodeClass = 500;
 constexpr std::size_t kMaxQuotedBytes = 256;
 

@@ -1,4 +1,5 @@
-// Bytes from a thread that must not wait, for a thread that waits for them and for other descriptors.
+// Passes bytes from a thread that must not block to a thread that polls for them along with other
+// descriptors.
 #pragma once
 
 #include <cstddef>
@@ -23,8 +24,8 @@ class ByteQueue {
   // kResourceExhausted: this process has no descriptor left.
   static Result<std::shared_ptr<ByteQueue>> make(std::size_t most_bytes);
 
-  // Any thread. All bytes are taken. False: the queue is full, so the next push() has to wait until take()
-  // calls `on_room`.
+  // Any thread. Always takes all bytes. Returns false if the queue is now full; the next push() must then
+  // wait until take() calls `on_room`.
   bool push(std::string_view bytes);
   void close();
 
@@ -45,7 +46,7 @@ class ByteQueue {
   // guarded by mutex_
   std::string bytes_;
   bool closed_ = false;
-  bool full_ = false;  // push() has said so
+  bool full_ = false;  // push() has returned false
 };
 
 }  // namespace coxswain

@@ -12,7 +12,7 @@ void StreamThreads::reap() {
       ++at;
       continue;
     }
-    at->thread.join();  // it is past its last use of us
+    at->thread.join();  // the thread no longer uses this object
     at = items_.erase(at);
   }
 }

@@ -1,5 +1,5 @@
 // Decides whether a list of certificates may be read. OpenSSL decodes the key of every certificate before it
-// checks who signed it. A key with an elliptic curve of its own takes it 0.2 s. So only keys that are cheap
+// checks who signed it. Decoding a key with a custom elliptic curve takes 0.2 s. So only keys that are cheap
 // to decode may be in the list: RSA, Ed25519, Ed448, and those on the curves P-256, P-384 and P-521.
 #pragma once
 

@@ -15,8 +15,8 @@ Error cannot_use(const char* what, const std::string& path) {
                     std::string("cannot use ") + what + " " + path + ": " + openssl_error());
 }
 
-// Before a client has shown a certificate it chooses among these. Others cost the server several times as
-// much. Every client of Kubernetes has at least one of the groups.
+// Limits the algorithms that a client can choose before it has shown a certificate. Other algorithms cost the
+// server several times as much. Every Kubernetes client supports at least one of the groups.
 bool limit_algorithms(SSL_CTX* context) {
   // For TLS 1.2, too, allow only AEAD ciphers (TLS 1.3 has no others) with ephemeral keys.
   // AES-128 comes first, as in Kubernetes, because it is faster. Clients without AES hardware get ChaCha20.

@@ -33,8 +33,7 @@ SSL_CTX* refusing_context() {
   static SSL_CTX* const made = []() -> SSL_CTX* {
     OSSL_LIB_CTX* const library = OSSL_LIB_CTX_new();
     if (library == nullptr || OSSL_PROVIDER_load(library, "null") == nullptr) return nullptr;
-    OSSL_PROVIDER* const algorithms =
-        OSSL_PROVIDER_load(library, "default");  // a context needs some at first
+    OSSL_PROVIDER* const algorithms = OSSL_PROVIDER_load(library, "default");  // needed to create a context
     SSL_CTX* const context = SSL_CTX_new_ex(library, nullptr, TLS_method());
     if (algorithms != nullptr) OSSL_PROVIDER_unload(algorithms);
     if (context != nullptr)
@@ -56,7 +55,7 @@ void on_message(int written, int, int kind, const void* data, std::size_t size, 
   } else if ((kind == SSL3_RT_HEADER || kind == SSL3_RT_INNER_CONTENT_TYPE) &&
              bytes.front() != SSL3_RT_APPLICATION_DATA) {
     // With TLS 1.2, the other side wants a new handshake. OpenSSL would refuse it only after its first
-    // message, for which it takes as much memory as that message says to need: 128 KiB for a few bytes.
+    // message, for which it allocates the size that the message claims: 128 KiB for a few bytes.
     const bool again =
         kind == SSL3_RT_HEADER && bytes.front() == SSL3_RT_HANDSHAKE && SSL_is_init_finished(ssl);
     const std::intptr_t count = again ? kMostRecordsWithoutData + 1 : records(ssl) + 1;
@@ -64,7 +63,7 @@ void on_message(int written, int, int kind, const void* data, std::size_t size, 
   }
 }
 
-// Asked before and after everything that OpenSSL does with the socket. Without a further read, it gives up.
+// OpenSSL calls this before and after each socket operation. Above a limit, reads fail, so OpenSSL gives up.
 template <bool handshake_done>
 long on_socket(BIO* socket, int action, const char*, std::size_t, int, long, int result, std::size_t*) {
   if (action != BIO_CB_READ) return result;

@@ -12,7 +12,7 @@ namespace coxswain::tls {
 //  - Until the handshake is done, the other side may send 32 KiB.
 //  - It may send 64 records that carry no data, such as new keys. Then the connection ends.
 //  - With TLS 1.2, the connection also ends when the other side begins another handshake.
-// False: there is no memory for it.
+// Returns false if there is no memory.
 bool limit_peers(ssl_ctx_st* context);
 
 }  // namespace coxswain::tls

@@ -17,7 +17,7 @@ NameErrors unless(bool is_valid, const char* message) {
   return is_valid ? NameErrors() : NameErrors{message};
 }
 
-// The start of a name may end with a dash.
+// Checks a name prefix, which may end with a dash.
 template <NameErrors (*kCheck)(std::string_view)>
 NameErrors check_prefix(std::string_view text) {
   std::string name(text);

@@ -14,8 +14,8 @@ struct Amount : OpaqueBase {
 
 const Quantity& quantity_of(const Value& value) { return value.as<Amount>().quantity; }
 
-// Equal amounts have the same text in one format, such as "1500e-3". A sum has the format of its first
-// part that is not zero.
+// The identity is the text in exponent format, such as "1500e-3", so equal amounts have the same identity.
+// Adding to `one` converts to that format: a sum has the format of its first non-zero operand.
 Value amount_value(Machine& machine, const Quantity& quantity) {
   machine.work(16);
   const Quantity one = Quantity::from_int(quantity.sign(), Quantity::Format::kDecimalExponent);
