@@ -11,8 +11,8 @@
 namespace coxswain::cli {
 namespace {
 
-// The elements of a list by their merge key: others may have added thousands of them. Several may have the
-// same key, such as port 53 for UDP and for TCP. They count as different ones, in their order.
+// Indexes the elements of a list by their merge key, because other clients may have added thousands. Elements
+// with the same key, such as port 53 for UDP and for TCP, are told apart by their order.
 class Elements {
  public:
   Elements(const json::Value& list, std::string_view key) {
@@ -55,8 +55,8 @@ json::Value order_of(const Elements& elements, const Elements& wanted, std::stri
   return order;
 }
 
-// Changed and new elements in full or in part, `$patch: delete` for elements that were applied before and are
-// gone now.
+// Returns new elements in full, changed elements in part, and `$patch: delete` for elements that were applied
+// before and are gone now.
 json::Value diff_elements(const Elements& last, const Elements& wanted, const Elements& live,
                           const Shape& list) {
   const std::string& key = list.merge_key;
@@ -82,8 +82,8 @@ json::Value diff_elements(const Elements& last, const Elements& wanted, const El
   return out;
 }
 
-// Adds the change of a list of objects with a merge key. Without its order, the server would keep the old one
-// and put new elements at the end, and init containers run in the order of their list.
+// Adds the change of a list of objects with a merge key, and the order of the list. Otherwise the server
+// would append new elements to the old order, and the order matters for init containers.
 void add_keyed_list(const std::string& name, const json::Value& last_list, const json::Value& wanted_list,
                     const json::Value& live_list, const Shape& list, json::Value& patch) {
   const std::string& key = list.merge_key;
@@ -111,8 +111,8 @@ json::Value diff_member(const json::Value& last, const json::Value& wanted, cons
   return wanted == live ? json::Value() : wanted;
 }
 
-// The server adds defaults that depend on other fields, such as `rollingUpdate` for the type `RollingUpdate`.
-// They are deleted when the object changes.
+// Returns the value of `$retainKeys`. The server adds defaults that depend on other fields, such as
+// `rollingUpdate` for the type `RollingUpdate`, and these defaults are deleted when the object changes.
 json::Value keys_of(const json::Value& wanted) {
   json::Value keys = json::Value::array();
   for (const auto& [name, value] : wanted.as_object())
@@ -199,7 +199,7 @@ json::Value apply_patch(const json::Value& object, const json::Value& live, cons
   json::Value patch = three_way_patch(std::move(last), std::move(wanted), live, shape);
   if (patch.is_null()) return patch;
   // The patch fits only the version of the object that it was made from. When the file has a version, the
-  // user edited that one: the server then refuses the patch if the object has changed since.
+  // user edited that version: the server then refuses the patch if the object has changed since.
   const json::Value* in_file = object.find_path({"metadata", "resourceVersion"});
   const json::Value* version = live.find_path({"metadata", "resourceVersion"});
   if (in_file != nullptr && in_file->is_string() && !in_file->as_string().empty()) version = in_file;

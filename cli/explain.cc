@@ -29,8 +29,8 @@ class Explainer {
     return type.empty() || type == "object" ? "Object" : type;
   }
 
-  // `above`: the schemas that this one is in. Some contain themselves, several times: their fields are shown
-  // once.
+  // `above` has the schemas that enclose this one. Some schemas contain themselves several times, and their
+  // fields are shown only once.
   std::string fields(const json::Value& schema, bool recursive, std::vector<const json::Value*> above) const {
     if (std::find(above.begin(), above.end(), &schema) != above.end()) return "";
     above.push_back(&schema);

@@ -9,7 +9,7 @@ namespace {
 
 using Options = std::shared_ptr<StoreOptions>;
 
-// A command that asks the api-server.
+// A command that sends requests to the api-server.
 Command asks(const Options& o, std::string name, std::string summary, std::string examples,
              std::vector<Argument> arguments,
              int (*run)(const GlobalOptions& global, const StoreOptions& options)) {

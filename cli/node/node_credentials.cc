@@ -115,7 +115,7 @@ Result<kubeconfig::Config> with_certificate(kubeconfig::Config config, const std
   return config;
 }
 
-// Negative: it has expired, or it or its key is missing.
+// Returns a negative time if the certificate has expired, or if the certificate or its key is missing.
 std::int64_t valid_for_ms(const std::string& path) {
   if (!read_file(path + ".key").ok()) return -1;
   return pki::certificate_end_unix_ms(path + ".crt").value_or(0) - system_clock().unix_ms();

@@ -10,7 +10,7 @@ namespace coxswain::cli {
 // The CA of the cluster in PEM, if it has the hash of the options. Changes nothing.
 Result<std::string> find_pinned_ca(const NodeOptions& options);
 
-// The name with which the node in this folder has joined; empty: none has.
+// Returns the name with which the node in this folder has joined, or "" if no node has joined.
 std::string joined_name(const std::string& data_dir);
 
 // Asks for each certificate that is missing or expires within 30 days, and writes the kubeconfigs. It reads

@@ -60,7 +60,7 @@ Result<void> check_machine(const NodeOptions& options) {
   return {};
 }
 
-// Empty: it is ready.
+// Returns "" if the daemon is ready.
 std::string why_not_running(const NodeDaemon& daemon, const std::string& dir) {
   const std::string state = read_file(dir + "/run/" + daemon.name + ".state").value_or("");
   if (read_file(dir + "/run/" + daemon.name + ".started").value_or("") == daemon.wanted &&
@@ -71,7 +71,7 @@ std::string why_not_running(const NodeDaemon& daemon, const std::string& dir) {
          read_file(dir + "/run/" + daemon.name + ".failure").value_or("");
 }
 
-// Empty: it is ready.
+// Returns "" if the node is ready.
 std::string why_not_ready(client::ApiClient& api, const NodeOptions& options) {
   const auto node = api.get_json({"", "v1", "Node", "nodes", false}, "", options.name);
   if (!node.ok()) return node.error().message;

@@ -68,7 +68,7 @@ Result<void> remove_pods(const std::string& socket, const std::string& owner) {
       "?filters=" + url_encode(json::write(json::Value::object(
                         {{"label", json::Value::array({"io.coxswain.owner=" + owner})}})));
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> running, containers_of_pods(socket, filter, true));
-  // Programs get ten seconds to end by themselves. One may have ended already.
+  // Containers get ten seconds to stop. Errors are ignored, because a container may have stopped already.
   for (const std::string& path : running)
     static_cast<void>(ask_socket(socket, "POST", path + "/kill?signal=TERM"));
   wait_until(10, [&] { return containers_of_pods(socket, filter, true).value_or({}).empty(); });

@@ -24,7 +24,7 @@ namespace {
 constexpr const char* kNodeUnit = "coxswain-node.service";
 constexpr const char* kNodeUnitPath = "/etc/systemd/system/coxswain-node.service";
 
-// 0: none runs. After a reboot, the number in the file may be that of another process.
+// Returns 0 if no supervisor runs. After a reboot, the pid in the file may belong to another process.
 pid_t supervisor_process(const std::string& data_dir) {
   const std::string state = read_file(data_dir + "/run/supervisor.state").value_or("");
   if (!state.starts_with("pid=")) return 0;
@@ -113,7 +113,7 @@ Result<Descriptor> take_node_dir(const std::string& data_dir) {
   if (!dir || ::fstat(dir.get(), &about) != 0)
     return make_error(ErrorCode::kIo, "cannot open " + data_dir + ": " + std::strerror(errno) +
                                           "; run this as root, or choose another --data-dir");
-  // The folder says which programs run as root.
+  // The files in this folder decide which programs run as root.
   if (about.st_uid != ::geteuid() || (about.st_mode & 022) != 0)
     return make_error(ErrorCode::kPermissionDenied,
                       "other users can change " + data_dir + ": choose a --data-dir that does not exist yet");

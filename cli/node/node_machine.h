@@ -9,22 +9,22 @@
 
 namespace coxswain::cli {
 
-// `leave` removes nothing from a folder without this file. It has the path of Docker's socket.
+// `leave` removes nothing from a folder without this file. The file contains the path of Docker's socket.
 inline constexpr const char* kNodeMarker = "/.coxswain-node";
 
-// Repeats `done` until it is true. False: it timed out.
+// Calls `done` until it returns true. Returns false after a timeout.
 bool wait_until(std::int64_t seconds, const std::function<bool()>& done);
 
 // The body of a successful answer over a unix socket. kNotFound: 404.
 Result<std::string> ask_socket(const std::string& socket, const char* method, const std::string& target);
 
 bool can_listen_at(const std::string& ip, std::uint16_t port);
-bool a_kubelet_runs();  // its port is in use
+bool a_kubelet_runs();  // true if the kubelet's port is in use
 
 Result<NodeMachine> find_node_machine();  // fails when a program is missing
 
-// Makes the folder, or checks that it belongs to a node and that no other user can change it. No other join
-// or leave uses it while the descriptor is open.
+// Makes the folder, or checks that it belongs to a node and that no other user can change it. The folder is
+// locked against another join or leave while the descriptor is open.
 Result<Descriptor> take_node_dir(const std::string& data_dir);
 
 bool supervisor_runs(const std::string& data_dir);

@@ -23,7 +23,7 @@ bool has_control_character(std::string_view text) {
   return std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20; });
 }
 
-// Each flag is "name=value". One of `given` replaces the default of the same name.
+// Each flag is "name=value". A flag in `given` replaces the default of the same name.
 std::string command_lines(const std::vector<std::string>& defaults, const std::vector<std::string>& given) {
   const auto name_of = [](const std::string& flag) { return flag.substr(0, flag.find('=')); };
   std::set<std::string> replaced;
@@ -42,7 +42,7 @@ std::string command_lines(const std::vector<std::string>& defaults, const std::v
 
 std::string reserved_ports_flag(const std::string& server) {
   std::set<std::uint16_t> ports = api::kDaemonPorts;
-  // Services commonly have 443 on their external addresses.
+  // Port 443 is not reserved, because Services commonly use it on their external addresses.
   if (const Result<ServerUrl> url = parse_server_url(server); url.ok() && url->port != 443)
     ports.insert(url->port);
   std::vector<std::string> words;
@@ -50,7 +50,7 @@ std::string reserved_ports_flag(const std::string& server) {
   return "reserved-ports=" + join(words, ",");
 }
 
-// systemd replaces % and $ also between quotes, and the latter only in arguments.
+// systemd expands % and $ even between quotes, but it expands $ only in arguments.
 std::string unit_word(std::string_view word, bool is_program) {
   std::string out = "\"";
   for (const char c : word) {
@@ -100,7 +100,7 @@ Result<void> check_join_options(const NodeOptions& options) {
         return wrong_option("write the flags of daemons as NAME=VALUE without dashes, like max-pods=50");
     }
   }
-  // `leave` finds the pods by these three.
+  // `leave` finds the pods by these three flags, so --kubelet-arg must not override them.
   for (const std::string& flag : options.kubelet_flags) {
     const std::string name = flag.substr(0, flag.find('='));
     if (name == "root-dir" || name == "node-name" || name == "docker-socket")

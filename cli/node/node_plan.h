@@ -33,7 +33,7 @@ struct NodeDaemon {
 };
 std::vector<NodeDaemon> plan_node_daemons(const NodeOptions& options, const NodeMachine& machine);
 
-// The systemd unit that starts them after a reboot.
+// The systemd unit that starts the node's daemons after a reboot.
 std::string node_unit(const std::string& programs, const std::string& data_dir);
 
 }  // namespace coxswain::cli

@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* kKeysPath = "/store/v1/keys";
 constexpr std::int64_t kKeysTimeoutMs = 90'000;
-// When the api-server that rewrites dies, another one continues after 15 s.
+// If the api-server that re-encrypts the Secrets dies, another api-server continues after 15 s.
 constexpr std::int64_t kStalledMs = 60'000;
 
 long long newest_data_key(const json::Value& status) {

@@ -133,7 +133,7 @@ class PartFile {
   std::uint64_t size_ = 0;
 };
 
-// Returns the last entry in the log of the member that is asked. 0: it does not say.
+// Returns the index of the last entry in the member's log, or 0 if the member does not report it.
 std::uint64_t last_index_of(const Session& session) {
   const auto status = session.api->raw("GET", "/store/v1/status");
   return status.ok() ? static_cast<std::uint64_t>(status->get_int("lastIndex", 0)) : 0;

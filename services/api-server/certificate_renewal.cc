@@ -45,7 +45,7 @@ void renew_certificates(const CertificateOptions& server, const CertificateOptio
   // checked often.
   while (sleep_for_ms(60'000, stop)) {
     const std::int64_t now_ms = system_clock().unix_ms();
-    // After a clock was set back, certificates that an earlier release made before may not be valid yet.
+    // Renews at once if the clock was set back: certificates from an earlier release may not be valid yet.
     if (now_ms >= renewed_ms && now_ms - renewed_ms < kEveryMs) continue;
     renewed_ms = now_ms;
     const Result<ServerCertificates> own = ensure_server_certificates(server);

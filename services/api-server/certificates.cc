@@ -26,7 +26,7 @@ bool still_right(const std::string& path, const kubeconfig::Config& wanted) {
          !found->insecure_skip_verify;
 }
 
-// A client certificate and the kubeconfig around it.
+// Ensures that a client certificate and its kubeconfig exist.
 Result<void> ensure_user(const CertificateOptions& options, const pki::KeyPair& ca, const std::string& name,
                          const std::string& user, std::vector<std::string> groups) {
   pki::CertificateRequest request;
@@ -147,7 +147,7 @@ Result<void> ensure_users(const CertificateOptions& options) {
       ensure_user(options, ca, "cloud-controller-manager", "system:cloud-controller-manager", {}));
   if (const std::string own = host_name(); check_node_name(own).ok())
     return ensure_node_certificates(options, own, {"127.0.0.1", options.advertise_address});
-  return {};  // a kubelet here needs --node-name, and `issue-node` makes what belongs to it
+  return {};  // a kubelet here needs --node-name, and `issue-node` makes its certificates
 }
 
 Result<void> check_node_name(const std::string& name) {

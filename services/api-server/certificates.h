@@ -49,7 +49,7 @@ Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& 
 // D/kubeconfig/{admin,scheduler,controller-manager,kube-proxy}.conf and what this host's kubelet needs.
 Result<void> ensure_users(const CertificateOptions& options);
 
-// kInvalidArgument: no Node can have this name.
+// Returns kInvalidArgument if no Node can have this name.
 Result<void> check_node_name(const std::string& name);
 
 // D/pki/kubelet-NAME.{crt,key} (serving) and D/kubeconfig/{kubelet,coxswain-dns}-NAME.conf.

@@ -218,14 +218,14 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   registry_options.kubelet_client.key_pem_path = certificates.kubelet_client.key_path;
   COX_ASSIGN_OR_RETURN(const std::string ca_pem, read_file(certificates.ca.certificate_path));
 
-  // The port may be any free one, and what is written into objects and kubeconfigs must be the real
-  // one: listen first, then make the registry behind a gate.
+  // The kernel may choose the port, and objects and kubeconfigs must contain the real port. So the server
+  // listens first, and `gate` holds requests off until the registry exists.
   registry_options.advertise_port = options.port;
   std::unique_ptr<registry::Registry> registry;
   std::atomic<registry::Registry*> gate{nullptr};
   COX_ASSIGN_OR_RETURN(std::unique_ptr<http::Server> server, listen(options, certificates, gate));
   registry_options.advertise_port = server->port();
-  // Only now, when this server has its store and its port, may kubeconfigs name it.
+  // Kubeconfigs may name this server only now that it has its store and its port.
   ServerOptions real = options;
   real.port = server->port();
   COX_ASSIGN_OR_RETURN(const CertificateOptions users, certificate_options(real, advertise));

@@ -39,7 +39,7 @@ bool has_finalizer(const Service& service) {
   return std::ranges::count(service.metadata.finalizers, kFinalizer) > 0;
 }
 
-// Also an index.
+// Also serves as an index function of the informer.
 Keys concerns_balancers(const Service& service) {
   if (service.spec.type == "LoadBalancer" || has_finalizer(service) || !service.spec.externalIPs.empty())
     return {kAll};
@@ -129,10 +129,11 @@ class Balancers {
         });
   }
 
-  // The finalizer comes before the load balancer, so that none is forgotten. Null: no load balancer yet.
+  // Adds the finalizer before the load balancer is created, so that no load balancer leaks. Returns null if
+  // the Service must not get its load balancer yet.
   ServicePtr with_finalizer(const ServicePtr& service) {
     if (has_finalizer(*service)) return service;
-    // If a user has removed the finalizer of a load balancer that exists, it must be counted in any case.
+    // An existing load balancer must be counted even if a user has removed its finalizer.
     const auto out =
         std::make_shared<ServicePtr>(service->status.loadBalancer.ingress.empty() ? nullptr : service);
     write(service, kGuard, [this, service, out]() -> api::ApiResult<void> {
@@ -181,7 +182,8 @@ class Balancers {
       addresses.insert(ipv4_text(node->address));
     }
     // The status of an Ingress keeps these ports also while its controller restarts. Other controllers copy
-    // the status of a load balancer of their own to their Ingresses, and that must not cost them its ports.
+    // the status of a load balancer of their own to their Ingresses, and that load balancer must not lose its
+    // ports because of this.
     for (const auto& ingress : ingresses_.list()) {
       for (const auto& address : ingress->status.loadBalancer.ingress) {
         if (!addresses.contains(address.ip)) continue;

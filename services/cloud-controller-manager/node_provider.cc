@@ -65,7 +65,8 @@ class PortSharing {
     std::set<std::string> nodes;
     for (const Node& node : cluster.nodes) nodes.insert(ipv4_text(node.address));
     const auto is_node = [&](const std::string& ip) { return nodes.contains(ip); };
-    // A port at the address of a node counts before one that a status lists at any other address.
+    // A port that a status lists at a node's address takes precedence over the same port at any other
+    // address.
     for (const ServicePtr& service : cluster.outward) {
       for (const LoadBalancerIngress& address : service->status.loadBalancer.ingress) {
         if (!is_node(address.ip)) continue;
@@ -74,8 +75,8 @@ class PortSharing {
       }
     }
     // Age decides only among Services that do not have the port yet. Else the user of an old Service could
-    // take any port, by adding it. kube-proxy follows the status, so a port is held until it has left it,
-    // also when the Service no longer wants it or is being deleted.
+    // take any port, by adding it. kube-proxy follows the status, so a port is held until it is removed from
+    // the status, even if the Service no longer wants it or is being deleted.
     for (const ServicePtr& service : cluster.outward) {
       if (service->spec.loadBalancerClass.value_or(kClass) != kClass &&
           std::ranges::none_of(service->status.loadBalancer.ingress, is_node, &LoadBalancerIngress::ip))
@@ -88,7 +89,7 @@ class PortSharing {
     }
   }
 
-  // A new Service gets all of its ports or none. One that has ports keeps those that it can.
+  // A new Service gets all of its ports or none. A Service that already has ports keeps as many as it can.
   Grant grant(const Wish& wish) {
     const Service& service = *wish.service;
     const std::set<Ipv4Address> addresses = addresses_for(wish, oldest_first_, rules_);
@@ -155,7 +156,8 @@ class NodeProvider final : public Provider {
   explicit NodeProvider(PortRules rules) : rules_(std::move(rules)) {}
   std::string_view class_name() const override { return kClass; }
 
-  // It sees the programs of its own machine only. On other nodes, kube-proxy protects them.
+  // The provider sees only the listening programs of its own machine. On other nodes, kube-proxy protects the
+  // ports of such programs.
   std::vector<Grant> ensure(const Cluster& cluster) override {
     std::set<Ipv4Address> own;
     for (const Node& node : cluster.nodes) {

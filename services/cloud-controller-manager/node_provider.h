@@ -17,7 +17,8 @@ namespace coxswain::cloud {
 struct PortRules {
   std::set<std::uint16_t> reserved = api::kDaemonPorts;  // in addition to the SSH port
   std::int64_t first_node_port = 30000, last_node_port = 32767;
-  // The api-server refuses a status with such an address. A node that claims one must not stop all others.
+  // The api-server refuses a status with an address in this range. A node that claims such an address must
+  // not block the addresses of all other nodes.
   Ipv4Range cluster_ips = Ipv4Range::parse("10.96.0.0/16");
 };
 

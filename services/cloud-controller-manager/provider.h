@@ -43,7 +43,8 @@ struct Grant {
   std::string problem;                         // for its user: what is refused, and what to do
 };
 
-// One thread calls it. Both functions are called again and again with the same objects, also after a crash.
+// Only one thread calls a provider. Both functions are called again and again with the same objects, also
+// after a crash.
 class Provider {
  public:
   virtual ~Provider() = default;

@@ -1,4 +1,5 @@
-// The controllers of this process. Each file controllers/NAME.cc without a header is one, and defines
+// The controllers of this process. Each file controllers/NAME.cc without a header is a controller, and
+// defines
 //
 //   std::unique_ptr<Loop> make_NAME(Context& context);
 //

@@ -19,7 +19,7 @@ void lead(Context& context, std::stop_token stop) {
     for (auto& loop : loops) loop->start();
     wait_for_stop(stop);
   }
-  // Informers call into the loops' queues: they stop first.
+  // The informers stop first, because they call into the queues of the loops.
   context.informers.stop();
   for (auto& loop : loops) loop->stop();
 }

@@ -16,7 +16,7 @@ namespace coxswain::dns {
 
 class Connection {
  public:
-  // `names` and `others`, the other name servers, outlive it.
+  // `names` and `others` (the upstream name servers) must outlive the connection.
   Connection(Descriptor client, const Names& names, const std::vector<sockaddr_in>& others,
              std::int64_t step_ms, std::int64_t now_ms);
 
@@ -25,11 +25,11 @@ class Connection {
   bool is_late(std::int64_t now_ms) const { return now_ms >= until_ms_; }
 
   // Both return false when the connection has ended.
-  bool go_on(std::int64_t now_ms);    // when the socket is ready; it does one step at most
+  bool go_on(std::int64_t now_ms);    // performs at most one step; call it when the socket is ready
   bool give_up(std::int64_t now_ms);  // the present step: the next name server is asked, if there is one
 
  private:
-  // The two steps in the middle talk to another name server.
+  // kAsk and kHear talk to an upstream name server.
   enum Step { kReceive, kAsk, kHear, kAnswer };
 
   void begin(Step step, std::string bytes, std::int64_t now_ms);

@@ -25,8 +25,8 @@ void append(std::string& out, std::uint16_t number) {
   out += static_cast<char>(number & 0xff);
 }
 
-// Moves `at` past the name. A name can end with a reference to another place in the message. It has to be
-// before all places that were read, so that the loop ends.
+// Moves `at` past the name. A name can end with a compression pointer. The pointer must lead to an offset
+// before all offsets that were read, so that the loop ends.
 std::optional<std::string> read_name(std::string_view message, std::size_t& at) {
   std::string name;
   std::size_t place = at, least = at;
@@ -76,7 +76,7 @@ std::optional<Query> parse_query(std::string_view message) {
 
 std::string make_answer(std::string_view message, const Query& query, Code code,
                         const std::vector<Record>& records, std::size_t most_bytes) {
-  constexpr std::uint16_t kAnswer = 0x8480;  // with authority; this server also asks others
+  constexpr std::uint16_t kAnswer = 0x8480;  // authoritative, recursion available
   constexpr std::uint16_t kCutOff = 0x0200;
   std::string body(message.substr(kHeadBytes, query.question_end - kHeadBytes));
   for (const Record& record : records) {

@@ -31,7 +31,7 @@ struct Record {
   std::string data;
 };
 
-// nullopt: it is not a query with one question.
+// Returns nullopt unless the message is a query with one question.
 std::optional<Query> parse_query(std::string_view message);
 
 // The answer to `query`, which was parsed from `message`. When it has more than `most_bytes`, it has no
@@ -40,7 +40,7 @@ std::string make_answer(std::string_view message, const Query& query, Code code,
                         const std::vector<Record>& records, std::size_t most_bytes);
 std::string make_query(std::uint16_t id, const Question& question);
 
-// The records of another server's answer that have this type. nullopt: the message is damaged.
+// Returns the records of this type in another server's answer, or nullopt if the message is malformed.
 std::optional<std::vector<Record>> parse_answer(std::string_view message, std::uint16_t type);
 
 // These functions encode record data.

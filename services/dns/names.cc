@@ -17,7 +17,7 @@ std::string key_of(std::string_view ns, std::string_view name) {
   return std::string(ns) + "/" + std::string(name);
 }
 
-// As the first part of the pod's name: its hostname, or its address.
+// Returns the first label of the pod's DNS name: its hostname, or its address.
 std::string host_of(const Endpoint& endpoint) {
   if (endpoint.hostname && !endpoint.hostname->empty()) return *endpoint.hostname;
   std::string out = endpoint.addresses.empty() ? std::string() : endpoint.addresses.front();
@@ -31,7 +31,7 @@ class PodRecords {
  public:
   explicit PodRecords(std::vector<Record>& records) : records_(records) {}
 
-  // False: the search must end.
+  // Returns false if the search must end.
   bool look_at(std::size_t items) {
     looked_at_ += items;
     return looked_at_ <= kMostLookedAt && bytes_ <= kMostRecordBytes;
@@ -96,7 +96,7 @@ void Names::set_slice(const std::shared_ptr<const EndpointSlice>& slice, bool is
   const bool is_used = !is_deleted && label != slice->metadata.labels.end();
   const std::string key = is_used ? key_of(ns, label->second) : std::string();
   const std::lock_guard lock(mutex_);
-  // Its label may have named another Service until now.
+  // The slice's label may have named another Service until now.
   const auto before = service_of_slice_.find(key_of(ns, name));
   if (before != service_of_slice_.end() && before->second != key) {
     Known& known = known_[before->second];

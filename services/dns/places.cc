@@ -8,7 +8,8 @@ Places::Outcome Places::take(Ipv4Address sender, Id id) {
   if (own >= limits_.of_sender) return {};
   Outcome out{true, std::nullopt};
   if (taken_ >= limits_.all) {
-    // With only one more, two senders would take the same place from each other again and again.
+    // The largest sender must have at least two more slots. Otherwise two senders would keep taking the same
+    // slot from each other.
     if (by_count_.empty() || by_count_.rbegin()->first <= own + 1) return {};
     const Ipv4Address largest = by_count_.rbegin()->second;
     out.displaced = *of_sender_.at(largest).begin();

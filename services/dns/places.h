@@ -23,7 +23,7 @@ class Places {
 
   struct Outcome {
     bool taken = false;
-    std::optional<Id> displaced;  // its place is no longer counted: the caller ends it
+    std::optional<Id> displaced;  // a slot that was taken away; the caller must close its connection or query
   };
   Outcome take(Ipv4Address sender, Id id);
   void give_back(Ipv4Address sender, Id id);  // does nothing for a place that was displaced

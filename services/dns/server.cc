@@ -20,7 +20,7 @@
 namespace coxswain::dns {
 namespace {
 
-constexpr int kLookMs = 200;  // for what is late, and for a stop
+constexpr int kLookMs = 200;  // how often timeouts and stop requests are checked
 // The limits for one sender in each round. Its last query may take longer.
 constexpr int kQueriesAtOnce = 16;
 constexpr std::chrono::microseconds kTimeAtOnce{500};
@@ -65,7 +65,7 @@ Result<std::unique_ptr<Server>> Server::listen(const std::string& address, std::
   return server;
 }
 
-// The wait ends when the socket is closed.
+// Registers the socket with epoll. Closing the socket removes the registration.
 bool Server::wait_for(int socket, std::uint32_t events, Id id) {
   epoll_event event{};
   event.events = events;
@@ -103,7 +103,7 @@ void Server::handle(Id id) {
   const std::size_t queue = id % kQueues;
   if (id < kQueues) return in_time_of(queue, kQueriesAtOnce, [&] { return receive_query(udp_[queue]); });
   if (id < 2 * kQueues) return in_time_of(queue, kQueriesAtOnce, [&] { return accept_client(tcp_[queue]); });
-  // It may have lost its place earlier in this round.
+  // The query or connection may have been displaced earlier in this round.
   if (waiting_.contains(id)) receive_answer(id);
   if (clients_.contains(id)) serve_client(id);
 }
@@ -183,7 +183,7 @@ void Server::ask_next(Id id) {
     waiting.asked_id = static_cast<std::uint16_t>(random());
     waiting.until_ms = system_clock().now_ms() + settings_.answer_ms;
     const std::string query = make_query(waiting.asked_id, waiting.asked);
-    // Once it is connected, the kernel takes only what comes from this server.
+    // A connected socket receives only datagrams from this server.
     waiting.socket = Descriptor(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (::connect(waiting.socket.get(), generic(server), sizeof server) == 0 &&
         ::send(waiting.socket.get(), query.data(), query.size(), MSG_NOSIGNAL) >= 0 &&
@@ -217,7 +217,7 @@ void Server::receive_answer(Id id) {
   }
   std::vector<Record> records = waiting.records;
   for (Record& record : parse_answer(message, waiting.asked.type).value_or(std::vector<Record>()))
-    if (record.type == kA || record.type == kAaaa)  // their data has no names, which would be cut off
+    if (record.type == kA || record.type == kAaaa)  // other types may have compressed names
       records.push_back({waiting.asked.name, record.type, std::move(record.data)});
   answer(waiting.client, waiting.message, waiting.query, kNoError, records);
 }
@@ -247,7 +247,7 @@ void Server::serve_client(Id id) {
   wait_or_end(id, goes_on);
 }
 
-// Each wait is for one event, so the socket of an earlier step stays quiet.
+// EPOLLONESHOT keeps the socket of an earlier step from reporting further events.
 void Server::wait_or_end(Id id, bool goes_on) {
   const Client& client = clients_.at(id);
   const Connection& connection = *client.connection;

@@ -31,11 +31,11 @@ namespace coxswain::dns {
 // The addresses in the lines "nameserver ADDRESS" of a resolv.conf; IPv4 only.
 std::vector<std::uint32_t> name_servers(const std::string& resolv_conf);
 
-// Only tests change them.
+// Only tests change these settings.
 struct Settings {
   Places::Limits forwarded{.all = 4096,
                            .of_sender = 256};  // queries over UDP that wait for other name servers
-  Places::Limits connections{.all = 256, .of_sender = 16};  // one for each pod of a /24, when all want one
+  Places::Limits connections{.all = 256, .of_sender = 16};  // enough for one per pod of a /24
   std::int64_t answer_ms = 2'000;  // of another name server over UDP; then the next one is asked
   std::int64_t step_ms = 5'000;    // for each step of a TCP connection
   std::uint16_t port_of_others = 53;

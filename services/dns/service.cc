@@ -24,7 +24,8 @@ json::Value service_of(const Place& place) {
                                    {"labels", Value::object({{"k8s-app", kService},
                                                              {"kubernetes.io/name", "CoreDNS"},
                                                              {"kubernetes.io/cluster-service", "true"}})}})},
-       // Without a selector: each name server adds itself. Pods ask the one on their own node.
+       // The Service has no selector: each name server adds itself. Pods ask the name server on their own
+       // node.
        {"spec", Value::object({{"clusterIP", place.cluster_ip},
                                {"internalTrafficPolicy", "Local"},
                                {"ports", std::move(ports)}})}});

@@ -11,7 +11,7 @@
 namespace coxswain::ingress {
 
 struct Certificate {
-  std::vector<pki::Certificate> chain;  // its own comes first
+  std::vector<pki::Certificate> chain;  // the leaf certificate comes first
   pki::Key key;
 };
 
@@ -94,7 +94,7 @@ Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std:
 }
 
 bool show_certificate(const Certificate& certificate, SSL* connection) {
-  SSL_certs_clear(connection);  // a client may say hello twice
+  SSL_certs_clear(connection);  // a client may send two ClientHello messages
   if (SSL_use_cert_and_key(connection, certificate.chain[0].get(), certificate.key.get(), nullptr, 1) != 1)
     return false;
   for (std::size_t i = 1; i < certificate.chain.size(); ++i) {

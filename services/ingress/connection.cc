@@ -164,7 +164,8 @@ bool Connection::follow_link(std::int64_t now_ms) {
   backend_ = Descriptor(link_ == 0 ? -1 : ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (link_ == 0) return true;
   // A closed connection would keep its port for a minute, and 500 requests a second would take all ports
-  // towards an endpoint. With this, the port is free as soon as the backend has got all bytes and the end.
+  // towards an endpoint. With this option, the port is free as soon as the backend has received all bytes and
+  // the FIN.
   const int never = -1;
   ::setsockopt(backend_.get(), IPPROTO_TCP, TCP_LINGER2, &never, sizeof never);
   sockaddr_in place{};
@@ -191,7 +192,7 @@ bool Connection::read_backend() {
   return true;
 }
 
-// The first bytes that a socket takes show that it is connected.
+// The first successful write shows that the socket is connected.
 bool Connection::write_backend() {
   std::string& bytes = session_.to_backend;
   if (bytes.empty() || link_ != session_.link()) return false;

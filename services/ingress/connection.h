@@ -51,7 +51,7 @@ class Connection {
   Descriptor client_, backend_;
   ssl_st* tls_ = nullptr;
   const Table* table_ = nullptr;  // during work()
-  std::uint64_t link_ = 0;        // of the session, that backend_ belongs to
+  std::uint64_t link_ = 0;        // the Session::link() that backend_ belongs to
   bool connected_ = false;
   bool client_ended_ = false, broken_ = false;
   // Everything is sent. Closing a socket with unread bytes would reset it, and the client could lose the

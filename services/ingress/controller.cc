@@ -32,7 +32,7 @@ constexpr const char* kIsDefault = "ingressclass.kubernetes.io/is-default-class"
 constexpr const char* kOwnersNamespace = "kube-system";
 constexpr const char* kOwnersName = "coxswain-ingress-hosts";
 constexpr std::int64_t kRetryMs = 2'000, kRemindMs = 30 * 60'000;  // events expire after an hour
-constexpr int kMostWrites = 50;                                    // in one round: new endpoints wait for it
+constexpr int kMostWrites = 50;  // per round, because new endpoints wait for the round
 
 const client::ReflectorOptions kOwnersView{.ns = kOwnersNamespace,
                                            .field_selector = std::string("metadata.name=") + kOwnersName};
@@ -121,7 +121,8 @@ class Ingresses {
         plan.reports, [](const Report& r) { return r.served && !r.ingress->spec.tls.empty(); });
     const std::array<std::string, 2> closed{keep_door(kHttp, any), keep_door(kHttps, any_tls)};
     context_.server.set(std::make_shared<const Table>(std::move(plan.table)), doors_);
-    // A host is safe from other namespaces before its user sees an address.
+    // The owner of a host is recorded before its user sees an address, so that no other namespace can take
+    // it.
     const bool is_recorded = record_owners(recorded.get(), plan.owners);
 
     std::map<std::string, Told> before = std::exchange(told_, {});
@@ -137,7 +138,8 @@ class Ingresses {
       if (is_recorded || own.ports.empty()) publish(report.ingress, own);
       tell(report, before[client::key_of(*report.ingress)]);
     }
-    // These have another class now. Their new controller may write the same address, so this happens once.
+    // These Ingresses have another class now. Their new controller may write the same address, so the address
+    // is removed only once.
     for (auto& [key, told] : before) {
       const IngressPtr left = told_.contains(key) ? nullptr : ingresses_.get(key);
       if (left && !publish(left, {own_address_, "", {}})) told_[key] = told;
@@ -263,7 +265,8 @@ class Ingresses {
                      "the owners of hosts");
   }
 
-  // Each node writes its own entry, and removes those of nodes that are gone. Without ports it has none.
+  // Each node writes its own status entry, and removes the entries of deleted nodes. A node without open
+  // ports has no entry.
   bool publish(const IngressPtr& ingress, const Address& own) {
     const std::vector<Address>& before = ingress->status.loadBalancer.ingress;
     std::vector<Address> addresses = before;

@@ -64,8 +64,8 @@ std::string write_request(const RequestHead& request, const Client& client);
 // `framing` and `keep_alive` are those towards the client.
 std::string write_answer(const AnswerHead& answer, const Framing& framing, bool keep_alive);
 
-// Decodes a path and joins repeated slashes. Nothing: it is malformed, or has a segment like "..", with which
-// a backend would serve another path than the one that was routed.
+// Decodes a path and joins repeated slashes. Returns nullopt if the path is malformed, or has a segment like
+// "..", with which a backend would serve another path than the one that was routed.
 std::optional<std::string> plain_path(std::string_view path);
 
 }  // namespace coxswain::ingress

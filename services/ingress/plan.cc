@@ -15,7 +15,7 @@ using api::networking::v1::IngressServiceBackend;
 
 constexpr std::size_t kMostProblems = 5;
 constexpr std::size_t kMostHostsOfNamespace = 500;
-// Each costs a search through the ports and slices of its Service, in every plan.
+// Each backend costs a search through the ports and slices of its Service, in every plan.
 constexpr std::size_t kMostBackendsOfNamespace = 1'000;
 // Each backend has its own list of endpoints. So a slice counts, with its ports and endpoints, for each
 // backend.
@@ -28,7 +28,7 @@ std::string owner_key(const std::string& host) {
   return host[0] == '*' ? "_" + host.substr(1) : host;
 }
 
-// The hosts that an Ingress has rules for. One that has nothing but a default backend is for all hosts.
+// The hosts that an Ingress has rules for. An Ingress with only a default backend applies to all hosts.
 std::set<std::string> hosts_with_rules(const Ingress& ingress) {
   std::set<std::string> out;
   for (const auto& rule : ingress.spec.rules) out.insert(rule.host);

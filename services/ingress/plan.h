@@ -31,7 +31,7 @@ using Owners = std::map<std::string, std::string>;
 struct Guard {
   Ipv4Range pods;
   std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;  // and that of SSH, outside of the pods
-  std::set<Endpoint> proxies;                                  // they would get their own requests again
+  std::set<Endpoint> proxies;                                  // a proxy would get its own requests
 };
 
 struct Objects {

@@ -79,8 +79,8 @@ bool Session::read_request(const Table& table) {
   return true;
 }
 
-// A backend may close an idle connection at any moment, so only a request that can be repeated uses one
-// again.
+// A backend may close an idle connection at any moment, so only a request that can be retried reuses a
+// connection.
 void Session::forward(const RequestHead& request, Backend backend) {
   now_.backend = std::move(backend);
   random_ = random_ * 6364136223846793005u + 1442695040888963407u;

@@ -31,7 +31,7 @@ class Session {
   void advance(const Table& table);
   bool wants_client_bytes() const;
   bool wants_backend_bytes() const;
-  // The connection to a backend that it needs. Each one has a new number; 0: none.
+  // Identifies the backend connection that the session needs. Each connection has a new number; 0 means none.
   std::uint64_t link() const { return link_; }
   const Endpoint& endpoint() const { return endpoint_; }
   bool finished() const { return phase_ == Phase::kFinished; }  // close the connection after to_client
@@ -75,7 +75,7 @@ class Session {
     bool is_head = false, http_1_0 = false, websocket = false, keep_alive = false, keep_link = false;
     Backend backend;
     std::size_t index = 0, attempts = 0;
-    std::string repeat;  // the request, while it could have met a connection that the backend was closing
+    std::string repeat;  // the request, kept for a retry if the backend closes a reused connection
     Body request, answer;
   } now_;
 };

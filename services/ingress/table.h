@@ -33,8 +33,8 @@ struct Site {
   CertificatePtr certificate;
 };
 
-// A host uses its own site, then that of its wildcard, then that for all hosts. The first one that exists
-// decides the namespace: sites of other namespaces get neither its requests nor its handshakes.
+// A host uses its own site, then the site of its wildcard, then the site for all hosts. The first site that
+// exists decides the namespace: sites of other namespaces get neither the host's requests nor its handshakes.
 struct Table {
   std::map<std::string, Site, std::less<>> sites;  // by "a.example.com", "*.example.com" or ""
 

@@ -33,9 +33,9 @@ class ActivePods {
     friend bool operator==(const Pod&, const Pod&) = default;
   };
 
-  void set(const Pod& pod);  // it keeps its turn if nothing of this has changed
+  void set(const Pod& pod);  // a known pod keeps its turn if these fields are unchanged
   void erase(const std::string& key);
-  // Removes the next one, and returns its key. There must be one.
+  // Removes the next pod, and returns its key. There must be at least one pod.
   std::string pop();
   bool empty() const { return pods_.empty(); }
 
@@ -61,8 +61,8 @@ class ActivePods {
   Lane new_, failed_;    // the same pods
   std::uint64_t number_ = 0;
   int retries_ = 1;         // since the last new pod; at first, a new one is next
-  int first_ = 0;           // new pods of the highest priority, since one of another
-  std::int32_t other_ = 0;  // its priority
+  int first_ = 0;           // new pods of the highest priority that were tried in a row
+  std::int32_t other_ = 0;  // the priority of the last new pod that interrupted such a row
 };
 
 }  // namespace coxswain::scheduler

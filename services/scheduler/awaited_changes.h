@@ -38,8 +38,8 @@ class AwaitedChanges {
   struct Namespace {
     std::size_t pods = 0;
     std::int64_t busy_until_us = 0;  // with the comparisons so far
-    unsigned missed = 0;             // events
-    std::int64_t due_ms = 0;         // in due_, if it has missed any
+    unsigned missed = 0;             // when the time charged for comparisons ends
+    std::int64_t due_ms = 0;         // the events that were not compared
   };
   bool may_compare(const std::string& ns, std::size_t pods, unsigned events, std::int64_t now_ms);
 

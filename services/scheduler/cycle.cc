@@ -6,7 +6,7 @@
 namespace coxswain::scheduler {
 namespace {
 
-// A plugin that has something to say about this pod.
+// A plugin that takes part in the attempt for this pod.
 struct Step {
   const Plugin& plugin;
   Attempt attempt;
@@ -24,7 +24,7 @@ struct Search {
   std::vector<Step> filters;            // those that may refuse a node
   const Plugin* chosen_by = nullptr;    // has named the only nodes that may fit
   std::vector<const NodeInfo*> chosen;  // those of them that exist
-  std::vector<Move> moves;              // of trials, which the filters know
+  std::vector<Move> moves;              // the moves of trials that the filters have been told of
 };
 
 void tell(std::vector<Step>& filters, const Move& move, int sign) {
@@ -61,7 +61,7 @@ bool fits(Search& search, const Cluster& cluster, const NodeInfo& node, Refusal&
   return true;
 }
 
-// Nothing is left if a plugin knows already that no node fits.
+// The search is empty if a plugin already knows that no node fits.
 Search prepare(const PodInfo& pod, const Cluster& cluster, Plugins plugins, Decision& decision) {
   Search search;
   search.filters.reserve(plugins.size());
@@ -215,7 +215,7 @@ Decision decide(const PodInfo& pod, const Cluster& cluster, std::size_t start, s
   const auto accepts = [&](const NodeInfo& node) {
     return fits(search, cluster, node, refusal) && fits_beside_nominated(pod, search, cluster, node, refusal);
   };
-  // Where room was made for the pod, if there is enough by now. No other node is looked at then.
+  // The nominated node is tried first. If the pod fits there by now, no other node is checked.
   const NodeInfo* nominated = wanted == 0 ? nullptr : cluster.node(cluster.nominated_node(pod.key()));
   if (nominated != nullptr && std::find(nodes.begin(), nodes.end(), nominated) != nodes.end() &&
       accepts(*nominated))

@@ -21,7 +21,7 @@ bool FailureReports::add(PodPointer pod, std::string message, std::int64_t now_m
   const bool changed =
       first || told->second.message != hash_text(message) || told->second.nominated_node != nominated_node;
   if (!changed && now_ms - told->second.at_ms < kRenewMs) {
-    stop_waiting(key);  // what users see is right again
+    stop_waiting(key);  // the reported message is right again
     return false;
   }
   const auto [waiting, fresh] = waiting_.try_emplace(key);
@@ -37,7 +37,7 @@ std::optional<FailureReports::Report> FailureReports::next(std::int64_t now_ms) 
   if (turns_.empty()) return std::nullopt;
   const std::string key = turns_.pop().key;
   Report report = std::move(waiting_.extract(key).mapped().report);
-  // A last report of a pod may have come when it was gone already.
+  // Removes stale entries, because a pod's last report may come after the pod was deleted.
   if (now_ms - swept_ms_ >= kRenewMs) {
     std::erase_if(told_, [&](const auto& told) { return now_ms - told.second.at_ms >= 2 * kRenewMs; });
     swept_ms_ = now_ms;

@@ -28,13 +28,13 @@ class FailureReports {
 
   // Records, after a restart, that the pod's status already has a message with the hash_text `message`.
   void shown(const PodInfo& pod, std::size_t message, std::int64_t now_ms);
-  // Call it after each failed attempt. False: there is nothing new to report.
+  // Call it after each failed attempt. Returns false if there is nothing new to report.
   bool add(PodPointer pod, std::string message, std::int64_t now_ms, std::string nominated_node = {});
-  // The next one to be sent.
+  // Returns the next report to send.
   std::optional<Report> next(std::int64_t now_ms);
   // Requeues a report that could not be sent, unless the pod was forgotten meanwhile.
   void failed(const Report& report, std::int64_t now_ms);
-  // The pod has a node, or is gone.
+  // Call it when the pod has a node, or is deleted.
   void forget(const std::string& key);
   bool empty() const { return turns_.empty(); }
 

@@ -49,7 +49,8 @@ void Framework::set_pod(PodPointer pod, std::int64_t now_ms) {
     queue_.remove(key);
     drop(key);
     changed(cluster_.withdraw(key, pod->node_name), now_ms);
-    // The API shows the deletion later, and the kubelet may overwrite the condition.
+    // A victim stays marked as preempted: the API shows its deletion later, and the kubelet may overwrite the
+    // condition.
     const auto leaving = leaving_.find(key);
     if (leaving != leaving_.end() && leaving->second == pod->uid) pod = leaving_node(*pod, true);
     changed(cluster_.set_pod(std::move(pod)), now_ms);
@@ -162,7 +163,7 @@ void Framework::schedule(Queue::Entry entry, std::int64_t now_ms) {
   move_on(key, now_ms);
 }
 
-// A pod that waits for a plugin only goes back to the queue. Others are deleted.
+// A victim that only waits for a plugin goes back to the queue. Other victims are deleted.
 void Framework::preempt(const PodPointer& victim, const PodPointer& preemptor, const std::string& node,
                         std::int64_t now_ms) {
   const std::string key = victim->key();
@@ -174,7 +175,8 @@ void Framework::preempt(const PodPointer& victim, const PodPointer& preemptor, c
   leaving_[key] = victim->uid;
   const PodPointer leaving = leaving_node(*victim, true);
   tasks_.push_back({.kind = Task::Kind::kPreempt, .pod = leaving, .node = node, .preemptor = preemptor});
-  // As the API will show it soon. Until then, this keeps the preemptor from making room a second time.
+  // Marks the victim as deleted before the API shows it, so that the preemptor does not preempt a second
+  // time.
   if (!assumed_.contains(key)) changed(cluster_.set_pod(leaving), now_ms);
 }
 
@@ -255,7 +257,7 @@ void Framework::sent(const Task& task, bool succeeded, std::int64_t now_ms) {
   if (bound) ++scheduled_;
   const std::string key = task.pod->key();
   const auto at = assumed_.find(key);
-  // The API may have shown the result before its answer came.
+  // The watch may have shown the result before the response arrived.
   if (at == assumed_.end() || at->second.attempt != task.attempt) return;
   Assumed& assumed = at->second;
   assumed.sending = false;

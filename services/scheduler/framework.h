@@ -56,7 +56,8 @@ class Framework {
   void set_object(const std::type_info& type, const std::string& key, std::shared_ptr<const void> object,
                   std::int64_t now_ms);
 
-  // Decides until there is something to do for the caller. None: not before next_due_ms() or another call.
+  // Schedules pods until there is a task for the caller. After nullopt, there is no task before next_due_ms()
+  // or another call.
   std::optional<Task> next(std::int64_t now_ms);
   // When next() may have something without any other call; -1: never.
   std::int64_t next_due_ms(std::int64_t now_ms) const;
@@ -80,13 +81,13 @@ class Framework {
     Details reserved;
     PodPointer pod;  // the same version, with what is reserved
     std::string node;
-    std::uint64_t attempt = 0;  // tells a late answer from the one that is awaited
+    std::uint64_t attempt = 0;  // distinguishes a stale answer from the awaited answer
     std::size_t step = 0;       // in steps_; after the last one, the pod is bound
     std::int64_t since_ms = 0;  // when the step began
     std::int64_t wait_ms = 0;   // for how long it may take, by the plugin's last answer
     bool sending = false;       // a request is under way
     bool ask_again = false;     // something changed during the request, so the step runs again afterwards
-    bool bound = false;         // the API has not shown it yet
+    bool bound = false;         // the pod is bound, but the API has not shown it yet
   };
 
   void changed(const Change& change, std::int64_t now_ms);
@@ -116,7 +117,7 @@ class Framework {
   // Keys of assumed_.
   std::set<std::string> ready_;                            // next() moves them on
   std::set<std::string> waiting_;                          // a plugin lets them wait
-  std::set<std::pair<std::int64_t, std::string>> limits_;  // until when
+  std::set<std::pair<std::int64_t, std::string>> limits_;  // the deadlines of waiting pods
   std::map<std::string, std::string> leaving_;             // pods that are deleted to make room: key -> uid
   std::deque<Task> tasks_;
   std::size_t next_start_ = 0;

@@ -31,7 +31,7 @@ void HostPorts::remove(const HostPorts& others) {
 }
 
 bool HostPorts::conflict_with(const HostPorts& others) const {
-  // One of them may have thousands.
+  // Iterates over the smaller set, because a pod may have thousands of ports.
   if (ports_.size() > others.ports_.size()) return others.conflict_with(*this);
   static const std::string kAnyAddress = "0.0.0.0";
   return std::any_of(ports_.begin(), ports_.end(), [&](const HostPort& port) {

@@ -170,7 +170,7 @@ struct Plugin {
   void (*pod_moved)(Attempt&, const PodInfo& pod, const NodeInfo&, int sign) = nullptr;
   // Might the node that the filter refused fit if pods of lower priority left it? Null: no.
   bool (*preemption_may_help)(const Attempt&, const NodeInfo&) = nullptr;
-  // The first plugin that nominates a node is the last one that is asked.
+  // Plugins are asked in order until one nominates a node.
   PostFilterResult (*post_filter)(const PodInfo&, const Cluster&, const Refusals&) = nullptr;
 
   Prepared (*pre_score)(const PodInfo&, const Cluster&, Nodes feasible) = nullptr;
@@ -198,7 +198,7 @@ Plugins plugins();
 // Whether the change may help a pod that the plugin has refused.
 bool may_help(const Plugin& plugin, const PodInfo& pod, const Change& change);
 
-// For Plugin::normalize: the highest score becomes 100, or 0.
+// For Plugin::normalize: the highest score becomes 100, or 0 with normalize_reversed().
 void normalize_by_maximum(std::span<std::int64_t> scores);
 void normalize_reversed(std::span<std::int64_t> scores);
 

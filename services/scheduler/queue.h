@@ -45,7 +45,7 @@ class Queue {
   void on_change(const Change& change, std::int64_t now_ms);
   // When pop() may have something without any other call; -1: never.
   std::int64_t next_due_ms(std::int64_t now_ms) const;
-  // A plugin does not let it be scheduled yet (Plugin::pre_enqueue).
+  // Whether a plugin does not let the pod be scheduled yet (Plugin::pre_enqueue).
   bool holds_back(const std::string& key) const {
     const auto at = entries_.find(key);
     return at != entries_.end() && at->second.place == Place::kGated;

@@ -259,7 +259,8 @@ bool Scheduler::report_failure(const FailureReports::Report& report) {
   const auto patched = patch_status(pod, std::move(condition), report.nominated_node);
   if (patched.ok() || client::is_not_found(patched.error()) || client::is_conflict(patched.error()))
     return true;
-  // The pod has no room for the message, or it is invalid. The reports of other pods do not wait for it.
+  // The message makes the pod too large, or the patch is invalid. A retry would only delay the reports of
+  // other pods.
   const int code = patched.error().code;
   if (code == 400 || code == 413 || code == 422) return true;
   log_warning("cannot report why a pod is not scheduled",

@@ -23,8 +23,8 @@ constexpr std::size_t kMaxSelectorsSize = 100;
 std::size_t selector_size(const api::LabelSelector& selector);
 
 // The selector, with what matchLabelKeys and mismatchLabelKeys add to it: the other pods must have the same
-// value as the pod with these labels, or another one. Without a selector it matches nothing. A selector that
-// exceeds kMaxSelectorsSize is incomplete, and must not be used.
+// value as the pod with these labels, or a different value. Without a selector it matches nothing. A selector
+// that exceeds kMaxSelectorsSize is incomplete, and must not be used.
 api::LabelSelector read_selector(const api::Box<api::meta::v1::LabelSelector>& written,
                                  const std::vector<std::string>& match_keys,
                                  const std::vector<std::string>& mismatch_keys, const api::Labels& labels);

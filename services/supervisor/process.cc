@@ -30,7 +30,7 @@ Error failed(const std::string& what) {
 // In the child: `descriptors` get the numbers from kFirstPassed on, and all others above are closed.
 void renumber(std::vector<int> descriptors) {
   const int end = kFirstPassed + static_cast<int>(descriptors.size());
-  for (int& fd : descriptors) fd = fcntl(fd, F_DUPFD, end);  // out of the way of each other
+  for (int& fd : descriptors) fd = fcntl(fd, F_DUPFD, end);  // so that dup2() overwrites none of them
   for (int fd = kFirstPassed; fd < end; ++fd) {
     if (dup2(descriptors[static_cast<std::size_t>(fd - kFirstPassed)], fd) < 0) _exit(126);
   }

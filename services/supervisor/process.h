@@ -24,7 +24,7 @@ struct Identity {
 };
 Identity identity_of(pid_t pid);  // pid 0: there is no such process, or it has ended
 std::string write_identity(const Identity& identity);
-Identity parse_identity(const std::string& text);  // lines of write_identity, among others
+Identity parse_identity(const std::string& text);  // ignores lines that write_identity() did not write
 
 // A running process. `end` becomes readable when it has ended.
 struct Process {

@@ -39,7 +39,7 @@ bool overwrite(const std::string& path, const std::string& text) {
          ::ftruncate(file.get(), static_cast<off_t>(text.size())) == 0;
 }
 
-// False, for example, when the disk is full: readers see the old file.
+// Returns false, for example, when the disk is full. Readers then see the old file.
 bool write_file(const std::string& path, const std::string& text) {
   const auto written = write_file_atomic(path, text, 0644, Durability::kRemade);
   // On a full disk daemons must be restarted, too: only a running api-server can delete objects to make room.
@@ -70,7 +70,7 @@ void bound_log(const std::string& path) {
   if (size_of(path) < kMaxLog) return;
   std::error_code error;
   std::filesystem::copy_file(path, path + ".1", std::filesystem::copy_options::overwrite_existing, error);
-  if (error) unlink((path + ".1").c_str());  // a part of a copy: the disk is full, and needs its room
+  if (error) unlink((path + ".1").c_str());  // the disk is full, so the partial copy is removed
   std::filesystem::resize_file(path, 0, error);
 }
 
@@ -189,7 +189,7 @@ void Supervisor::look_at(const std::string& name, Daemon& daemon) {
   }
 }
 
-// False: the daemon is not wanted, and it does not run.
+// Returns false if the daemon is not wanted and does not run.
 bool Supervisor::act(const std::string& name, Daemon& daemon) {
   const bool changed = daemon.wanted && daemon.wanted->text != daemon.started_with;
   switch (next_step(daemon.life, daemon.wanted.has_value(), changed, now_ms())) {
@@ -237,7 +237,7 @@ void Supervisor::start(const std::string& name, Daemon& daemon) {
   }
   daemon.process = std::move(child->process);
   daemon.check_since_ms = now_ms();
-  // The file `started` is the last one: without it the next supervisor starts the daemon again.
+  // The file `started` is written last: without it, the next supervisor starts the daemon again.
   if (!write_state(name, daemon) ||
       !write_file(path(name, "pid"), std::to_string(daemon.process->identity.pid)) ||
       !write_file(path(name, "started"), daemon.started_with)) {
@@ -257,7 +257,7 @@ void Supervisor::ended(const std::string& name, Daemon& daemon) {
   const bool silent = is_silent(daemon.life, now_ms());
   const std::string how = reap(*daemon.process) + (silent ? ", after it had not answered for a while" : "");
   daemon.process.reset();
-  if (daemon.check) {  // it asked the process that has ended
+  if (daemon.check) {  // the running check belongs to the process that has ended
     send_signal(*daemon.check, SIGKILL);
     reap(*daemon.check);
     daemon.check.reset();

@@ -25,8 +25,8 @@ namespace coxswain::supervisor {
 
 class Supervisor {
  public:
-  // Fails when another supervisor already manages this folder. SIGTERM and SIGINT wait for run() from then
-  // on.
+  // Fails when another supervisor already manages this folder. From then on, SIGTERM and SIGINT are blocked
+  // until run() handles them.
   static Result<Supervisor> open(const std::string& dir);
   // Returns after SIGTERM or SIGINT. The daemons keep running.
   void run();

@@ -1,4 +1,4 @@
-// What goes wrong in a run.
+// The faults (accidents) that are injected into a run.
 #include <algorithm>
 
 #include "tests/simulation/world.h"
@@ -76,7 +76,7 @@ void World::crash(raft::MemberId id) {
   crash_writing(id);
 }
 
-// In the middle of what it writes next, or when it has written nothing for a while.
+// Crashes the member during its next write, or after a while if it writes nothing.
 void World::crash_writing(raft::MemberId id) {
   if (calm_ || !member(id)->up()) return;
   member(id)->crash_after(static_cast<std::int64_t>(random_->below(6)));
@@ -85,7 +85,7 @@ void World::crash_writing(raft::MemberId id) {
   });
 }
 
-// It is started again after a while.
+// Restarts the member after a while.
 void World::fell(raft::MemberId id) {
   close_connections(id);
   break_connections(id);
@@ -94,7 +94,7 @@ void World::fell(raft::MemberId id) {
   });
 }
 
-// The process has ended, or nothing has happened to it at all: others cannot tell.
+// Other members see their connections to this member break. They cannot tell whether its process has ended.
 void World::break_connections(raft::MemberId id) {
   for (const auto& [other, m] : members_) {
     if (other == id || !chance(noticed_) || !reachable(id, other)) continue;
@@ -114,7 +114,7 @@ void World::break_disk() {
     case 2:
       return m->engine().fail_writes(1 + random_->below(3));
     default:
-      // And when it begins again, writing what it lost fails as well, or not.
+      // A flush fails. When the member recovers, rewriting the lost data may fail as well.
       m->engine().fail_flushes(1);
       at(between(0, 200 * kMs), [this, m] {
         if (!calm_ && m->up()) m->engine().fail_writes(random_->below(4));
@@ -131,16 +131,16 @@ void World::break_whole_disk() {
   m->engine().break_disk();
 }
 
-// Of the log or of the engine; of a member that is down, when it starts.
+// Makes reads of a member's log or engine fail. If the member is down, they fail when it starts.
 void World::fail_reads() {
   const raft::MemberId id = any_member();
   note("reads of " + std::to_string(id) + " fail");
   member(id)->fail_reads(1 + random_->below(3));
 }
 
-// A member that was away gets two changes of members in one write, and falls in it: its disk may have both,
-// and not the record behind them which says that the first one is committed. Then it has to do without its
-// leader.
+// A member that was away gets two membership changes in one write, and crashes during that write. Its disk
+// may have both changes, but not the later record that the first one is committed. Then it is cut off from
+// its leader.
 void World::forget_commit_of_changes(const raft::Message& message) {
   const auto changes =
       std::count_if(message.entries.begin(), message.entries.end(),
@@ -170,8 +170,7 @@ void World::power_cut() {
     if (chance(0.8)) crash(id);
 }
 
-// The last entries of such a leader reach one member, and it cannot tell whether they are committed (figure
-// 8).
+// The leader's last entries reach only one follower, which cannot tell whether they are committed (figure 8).
 void World::isolate_leader_with_one_follower() {
   Member* chief = leader();
   if (chief == nullptr) return;
@@ -187,12 +186,12 @@ void World::isolate_leader_with_one_follower() {
   at(between(50 * kMs, 600 * kMs), [this] { heal(); });
 }
 
-// For longer than it may take to notice.
+// The isolation lasts longer than the leader may take to notice it.
 void World::isolate_leader() {
   Member* chief = leader();
   if (chief == nullptr) return;
   const raft::MemberId id = chief->raft().id();
-  const bool both = chance(0.7);  // else it is heard and hears nothing
+  const bool both = chance(0.7);  // otherwise the leader can send, but not receive
   note("isolate " + std::to_string(id));
   for (const auto& [other, m] : members_) {
     if (other == id) continue;
@@ -202,7 +201,7 @@ void World::isolate_leader() {
   at(between(1200 * kMs, 1800 * kMs), [this] { heal(); });
 }
 
-// A leader that cannot be reached any more gets what was sent to it before: is it still followed?
+// An isolated leader gets delayed messages, which must not make it believe that it still has a quorum.
 void World::cut_leader_with_late_mail() {
   Member* chief = leader();
   if (chief == nullptr) return;
@@ -221,8 +220,8 @@ void World::cut_leader_with_late_mail() {
   at(between(300 * kMs, 700 * kMs), [this] { heal(); });
 }
 
-// One leader after another that reaches few and falls: the last entries of all members differ, and are of
-// many terms (figure 8, once more).
+// Successive leaders each reach few members and crash. So the members' last entries differ, and come from
+// many terms (figure 8 again).
 void World::end_reign(raft::MemberId id) {
   if (calm_) return;
   const bool alone = chance(0.5);
@@ -291,10 +290,10 @@ void World::pause_one() {
   at(between(10 * kMs, chance(0.1) ? 3000 * kMs : 700 * kMs), [this, id] { member(id)->pause(false); });
 }
 
-// Its clock goes ahead, as that of a machine that slept: it never goes back.
+// A member's clock jumps forward, like that of a machine that slept. It never jumps back.
 void World::jump_clock() {
   if (story_ == Story::kCopyOfRunningMember)
-    return;  // its promise needs terms that are not ahead of the clocks
+    return;  // this story's guarantee needs terms that are not ahead of the clocks
   const raft::MemberId id = any_member();
   note("jump the clock of " + std::to_string(id));
   member(id)->jump_clock(chance(0.5) ? between(1, 1000) : between(1, 3'600'000));
@@ -307,7 +306,7 @@ void World::tick_in_bursts() {
   watch_leaders(id);
 }
 
-// It hears and answers, and no time passes for it.
+// A member receives and answers messages, but gets no ticks.
 void World::stop_ticks() {
   const raft::MemberId id = any_member();
   note("no ticks for " + std::to_string(id));
@@ -346,7 +345,7 @@ void World::add_member(raft::MemberId id, const raft::Configuration& initial) {
 void World::change_members() {
   if (handshakes_) return change_list();
   Member* chief = leader();
-  // Members that are damaged are to stay a minority.
+  // Damaged members must stay a minority.
   if (chief == nullptr || chief->busy() || damage_is_about()) return;
   std::vector<raft::Change> changes;
   std::set<raft::MemberId> named;

@@ -48,8 +48,8 @@ void Checker::on_leader(const raft::Raft& leader) {
   }
 }
 
-// With two that may still be replaced, its list of members is two changes old, and a majority of that list
-// need not have a member in common with a majority of the newest one.
+// With two uncommitted changes, the member's configuration may be two changes old. A majority of that
+// configuration need not overlap with a majority of the newest one.
 void Checker::on_candidate(const raft::Raft& member, const std::vector<raft::Index>& changes) const {
   const auto open = changes.end() - std::upper_bound(changes.begin(), changes.end(), member.committed());
   if (open > 1)
@@ -190,8 +190,7 @@ std::vector<store::Revision> Checker::given_revisions() const {
   return given;
 }
 
-// Exactly what happened behind `position` up to what it was told that it has, of its prefix, and in that
-// order.
+// The batch must have exactly the events for `prefix` after `position` and up to `batch.progress`, in order.
 void Checker::check_watch(const std::string& prefix, store::Revision position,
                           const store::WatchBatch& batch) const {
   const auto wrong = [&](const std::string& what, store::Revision revision) {
@@ -223,7 +222,7 @@ void Checker::check_history_read(const std::string& key, store::Revision revisio
                       std::string(found == nullptr ? "nothing" : found->value));
 }
 
-// All of it, and at the revision that was answered.
+// All keys of the operation must have been written, at the revision in its answer.
 void Checker::check_written(const Operation& op) const {
   const auto it = writes_.find(op.revision);
   const auto has = [&](const std::string& key, const std::string& value) {

@@ -1,5 +1,6 @@
-// What must hold at every step of a run, whatever was broken on the way, and of the history that clients saw.
-// The first violation ends the run: fail() throws Violation, which the program prints with the seed.
+// Checks the invariants that must hold at every step of a run despite all faults, and the history that
+// clients saw. The first violation ends the run: fail() throws Violation, which the program prints with the
+// seed.
 #pragma once
 
 #include <algorithm>
@@ -38,7 +39,7 @@ struct Operation {
   std::int64_t began = 0;           // microseconds of the run
   std::int64_t ended = 0;
   store::Revision revision = 0;  // of the commit, or of the state that was seen
-  bool wrote = false;            // a compare may refuse
+  bool wrote = false;            // false if a compare failed
   raft::MemberId through = raft::kNoMember;
 };
 
@@ -48,8 +49,8 @@ class Checker {
  public:
   // Election safety and leader completeness (figure 3 of the paper).
   void on_leader(const raft::Raft& leader);
-  // One change of members at a time (§4.1): a member that leads or wants to lead. `changes` are those in its
-  // log.
+  // Checks that a leader or candidate has at most one uncommitted membership change (§4.1). `changes` are the
+  // indexes of the changes in its log.
   void on_candidate(const raft::Raft& member, const std::vector<raft::Index>& changes) const;
   // Log matching: an entry became durable somewhere.
   void on_stored(const raft::Entry& entry, raft::Term term_before);
@@ -59,23 +60,23 @@ class Checker {
   // State-machine safety: all members apply the same entries, with the same results.
   void on_applied(const raft::Raft& member, const raft::Entry& entry, std::uint64_t state_hash,
                   store::Revision revision);
-  // A member starts from what it has stored, or from what another one had.
+  // A member starts from its stored state, or from a copy of another member's state.
   void on_state(raft::MemberId member, raft::Index applied, std::uint64_t state_hash) const;
   void on_write(const std::vector<std::shared_ptr<const store::Event>>& events);  // of one revision
   void on_leader_cut_off(raft::MemberId member, std::int64_t for_ms);
 
-  // Something of a member is damaged on purpose. No other member may be found damaged.
+  // Records that the member is damaged on purpose. No other member may be found damaged.
   void on_damage(raft::MemberId member) { damaged_.insert(member); }
   void on_distrust(raft::MemberId member, const std::string& why) const;
   void on_alarm(const std::string& what) const;
 
-  // Linearizability of what is known, in full: every operation that was answered has a revision, so there is
-  // one order to check and nothing to guess. Operations with unknown outcome may or may not be in it.
+  // Checks linearizability. Every answered operation has a revision, so there is only one order to check.
+  // Operations with an unknown outcome may or may not be in that order.
   void check_history(std::span<const Operation> operations) const;
 
-  // What a watcher of `prefix` got, which had everything up to `position`: ordered, once, nothing skipped.
+  // Checks that a watcher of `prefix` got the events after `position` in order, once each, and without gaps.
   void check_watch(const std::string& prefix, store::Revision position, const store::WatchBatch& batch) const;
-  // What a member says of an old revision.
+  // Checks a member's answer to a read at an old revision.
   void check_history_read(const std::string& key, store::Revision revision,
                           const store::EntryPtr& found) const;
 
@@ -86,7 +87,7 @@ class Checker {
   }
   // The revision of the last committed entry for which `holds` is true.
   store::Revision last_revision(const std::function<bool(raft::Index, raft::Term)>& holds) const;
-  // What force-alone has taken from a member that had all writes up to revision `needed`.
+  // Checks the data that force-alone has taken from a member that had all writes up to revision `needed`.
   void check_survivor(const Snapshot& taken, store::Revision needed) const;
   Snapshot snapshot_at(store::Revision revision) const;
   std::vector<store::Revision> given_revisions() const;  // of the writes in this world, in their order
@@ -96,7 +97,7 @@ class Checker {
  private:
   struct Applied {
     raft::Term term = 0;
-    raft::Term committed_in = 0;  // or earlier: the least term in which a member applied it
+    raft::Term committed_in = 0;  // the lowest term in which a member applied the entry; an upper bound
     std::uint64_t payload_hash = 0;
     std::uint64_t state_hash = 0;
     store::Revision revision = 0;
@@ -116,7 +117,7 @@ class Checker {
     bool operator==(const Write&) const = default;
   };
   std::map<store::Revision, std::vector<Write>> writes_;  // the one true history
-  std::set<std::string> values_;                          // every one is written by one operation
+  std::set<std::string> values_;                          // each value is written by only one operation
   std::set<raft::MemberId> damaged_;
   Snapshot restored_;  // its revision is 0 if the group began empty
   store::Revision given_before_ = 0;

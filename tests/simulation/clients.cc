@@ -12,11 +12,11 @@ constexpr std::int64_t kMs = 1000;
 
 void World::client_step(std::size_t client) {
   if (!clients_[client].waiting && !clients_rest_) start_operation(client);
-  // In the end there is time for all members to catch up, even where one entry is sent at a time.
+  // In the final phase, clients slow down, so that all members catch up even at one entry per message.
   at(calm_ ? 100 * kMs : between(1 * kMs, 30 * kMs), [this, client] { client_step(client); });
 }
 
-// In the end each member is asked, one after the other.
+// In the final phase, clients ask the members in turn.
 raft::MemberId World::next_of_group() {
   Member* const chief = leader();
   if (chief == nullptr) return any_member();
@@ -36,12 +36,12 @@ void World::start_operation(std::size_t client) {
   Operation op;
   const std::uint64_t key = random_->below(4);
   op.key = "key-" + std::to_string(key);
-  // Clients do not read these keys, so that they cannot see damage in them before it is found. In the end
-  // they do not write them either: a new value would take the place of a damaged one, and hide that it was
-  // missed.
+  // Clients do not read these keys, so that they cannot see damage in them before it is found. In the final
+  // phase, they do not write them either: a new value would take the place of a damaged one, and hide that it
+  // was missed.
   const bool cold = damage_ && !calm_ && chance(0.2);
   if (cold) op.key = "cold-" + std::to_string(key);
-  // In the end each member must have done a write: it gets no reads before that.
+  // In the final phase, each member must complete a write, and gets no reads before that.
   const bool read = !cold && chance(0.4) && !(calm_ && wrote_.count(self.target) == 0);
   op.kind = read          ? Operation::Kind::kRead
             : chance(0.4) ? Operation::Kind::kCompareAndPut

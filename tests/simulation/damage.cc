@@ -35,8 +35,8 @@ std::vector<Found> records_of(std::string_view bytes) {
 
 }  // namespace
 
-// A bit of a current value, or of one of the rows that say where the state is. Not of their first number, the
-// index: behind a seal an older release may have gone on.
+// Flips a bit of a current value, or of a metadata row. The index at the start of the rows "applied" and
+// "seal" is spared, because an older release may have applied more entries after a seal.
 store::EngineWrite* choose_row(std::vector<store::EngineBatch>* batches, Random& random) {
   std::vector<store::EngineWrite*> rows;
   std::string last;
@@ -83,7 +83,7 @@ bool Member::plant(Damage damage) {
   planted_ = damage;
   checker_->on_damage(id_);
   if (outside_.verbose()) note("damage of kind " + std::to_string(static_cast<int>(damage)));
-  if (damage == Damage::kRow) crash();  // else it is not read
+  if (damage == Damage::kRow) crash();  // rows are read only at a start
   return true;
 }
 
@@ -121,8 +121,8 @@ bool Member::damage_row(store::Engine& engine) {
   return engine.write({*row}).ok() && engine.flush().ok();
 }
 
-// Of a record that others behind it, in the log now, know to have been durable: else it looks like a torn
-// one.
+// Damages a record that later records in the log show to be durable. Damage to any other record would look
+// like a torn write.
 bool Member::damage_log() {
   const auto names = env_.list(kLogDir);
   if (!names.ok()) return false;

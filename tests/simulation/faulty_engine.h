@@ -19,7 +19,7 @@ class FaultyEngine : public store::Engine {
   void fail_reads(std::uint64_t next) { failing_reads_ = next; }
   void break_disk() { broken_ = true; }  // every call fails from now on
   bool broken() const { return broken_; }
-  // The thread that scans next stands still behind its last row, while `others` runs.
+  // The next scan pauses after its last row while `others` runs.
   void after_next_scan(std::function<void()> others) { after_scan_ = std::move(others); }
 
   Result<void> write(const store::EngineBatch& batch) override {

@@ -31,7 +31,7 @@ std::shared_ptr<store::MemoryDisk> copy_of(const std::shared_ptr<store::MemoryDi
   return copy;
 }
 
-// How often `files` says that its member was started, or that of another directory.
+// Returns the start counts in `files`: those of their own member, and those of other directories.
 store::StartCounts starts_in(const store::FaultEnv::Files& files) {
   const auto found = files.find(std::string(kDir) + "/STARTS");
   return found == files.end() ? store::StartCounts() : store::decode_starts(found->second).value();
@@ -103,7 +103,7 @@ Result<void> Member::check_log() {
   return company_->starts->count_log(kLogDir);
 }
 
-// The member has started.
+// Called when the member has started.
 void Member::begin_company() {
   company_->care->start();
   const bool listens = outside_.tells_story() && raft().role() == raft::Role::kLeader;
@@ -262,7 +262,8 @@ void World::close_connections(raft::MemberId id) {
 
 // ---- accidents ----
 
-// All other members have the newest state of the list, and have met this machine since then.
+// Whether all other members have this machine in their member list, and have met it after its start number
+// `since_start`.
 bool World::is_known_to_all(raft::MemberId id, std::uint64_t since_start) {
   const raft::Configuration& now = leader()->raft().configuration();
   const std::uint64_t data_id = member(id)->data_id();
@@ -283,11 +284,11 @@ bool World::is_known_to_all(raft::MemberId id, std::uint64_t since_start) {
   return true;
 }
 
-// One member at a time, so that the others are a majority.
+// Only one member at a time loses data, so that the others are a majority.
 bool World::may_forget(raft::MemberId id) {
   const Member* chief = leader();
   if (calm_ || chief == nullptr || forgetful_ != raft::kNoMember) return false;
-  // It would lead alone, and serve while it is cut off. stories.cc lets the others reach it.
+  // A sole first voter would lead alone, and serve while it is cut off. stories.cc lets the others reach it.
   if (member(id)->initial().voters.size() == 1) return false;
   const raft::Configuration& now = chief->raft().configuration();
   // A removal that is under way may make the group so small that it needs this member.
@@ -310,7 +311,8 @@ void World::lose_disk() {
   forget(id, {});
 }
 
-// A copy is put back only after the others have met a later start: before, they cannot know that it is one.
+// A copy is put back only after the others have met a later start: before that, they cannot recognise it as a
+// copy.
 void World::put_old_copy_back() {
   if (!copy_.has_value()) {
     const raft::MemberId id = any_member();
@@ -325,13 +327,13 @@ void World::put_old_copy_back() {
     return;
   note("put an old copy of its disk back to " + std::to_string(id));
   forget(id, disk);
-  // More often than a directory has names of its starts.
+  // The member may start more often than the number of starts that a directory remembers.
   for (std::size_t starts = chance(0.5) ? store::kKeptStarts + 16 : 0; starts > 0; --starts)
     member(id)->start_in_vain();
   copy_.reset();
 }
 
-// The copy has another address. It finds the original by the one that its disk knows.
+// The copy has another address. It finds the original by the address on its disk.
 void World::start_copy_beside() {
   const raft::MemberId id = any_member();
   if (calm_ || !member(id)->up() || id == forgetful_) return;
@@ -448,7 +450,7 @@ void World::replace_forgetful() {
   }
   const store::MemberList list = store::read_members(chief->store().state().snapshot());
   Result<store::Replacement> plan = store::plan_replace(list, now, forgetful_);
-  if (!plan.ok()) return;  // it is under way
+  if (!plan.ok()) return;  // the replacement is under way
   add_member(plan->change.record.id);
   if (!plan->change.txn.ops.empty()) chief->propose(std::move(plan->change.txn));
 }

@@ -67,7 +67,7 @@ void World::put_recorded_copy_back() {
     return list_is_settled() && member(copied)->up() && m.up() &&
            m.raft().applied() == leader()->raft().applied();
   });
-  run_until(now_ + 300 * kMs);  // its disk says that they are committed, too
+  run_until(now_ + 300 * kMs);  // until the witness has stored the commit index, too
   if (chance(0.5)) cut_ = {{witness, keeper}, {keeper, witness}, {witness, copied}, {copied, witness}};
 
   wait_for("the member to copy", [&] { return member(copied)->up(); });
@@ -96,7 +96,7 @@ void World::put_recorded_copy_back() {
   replace(copied);
 }
 
-// Only these two reach each other.
+// Forces another election between two members that reach only each other.
 void World::elect_once_more(raft::MemberId one, raft::MemberId other) {
   const raft::Term before = std::max(member(one)->raft().term(), member(other)->raft().term());
   wait_for("another election", [&] {

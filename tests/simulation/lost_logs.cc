@@ -65,7 +65,8 @@ void World::lose_log() {
   const raft::MemberId id = any_member();
   const auto loss = static_cast<LogLoss>(random_->below(4));
   if (loss != LogLoss::kOldCopy) return lose_log_of(id, loss, {});
-  // Soon, because a state that is flushed meanwhile shows by itself that the log is old.
+  // The old copy returns soon, because a state that is flushed meanwhile would itself reveal that the log is
+  // old.
   at(between(10'000, 200'000), [this, id, earlier = member(id)->disk().durable_files()] {
     lose_log_of(id, LogLoss::kOldCopy, earlier);
   });

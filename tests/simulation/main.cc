@@ -82,7 +82,8 @@ std::map<std::string, std::uint64_t> read_known(const std::string& path) {
   return out;
 }
 
-// In a process of its own, which prints one line: by which seed and which invariant it was found.
+// Tries a mutant in a child process, which prints one line with the seed and the invariant that found the
+// bug.
 pid_t try_mutant(raft::Mutant mutant, std::uint64_t known, std::uint64_t from, std::uint64_t count) {
   std::fflush(stdout);
   const pid_t child = fork();
@@ -107,7 +108,7 @@ int run_mutants(std::uint64_t from, std::uint64_t count, std::uint64_t jobs, con
     int status = 0;
     if (wait(&status) <= 0) return;
     --running;
-    // A crash without a word is no finding.
+    // A child that crashes without a report does not count as finding the bug.
     if (!WIFEXITED(status) || WEXITSTATUS(status) == 0) ++missed;
   };
   for (int i = 1; i < static_cast<int>(raft::Mutant::kCount); ++i) {

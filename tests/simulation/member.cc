@@ -16,7 +16,7 @@ std::uint64_t hash_of(const store::Entry& entry) {
                     std::to_string(entry.version));
 }
 
-// What is not of one key.
+// Hashes the parts of the state that belong to no key.
 std::uint64_t hash_of(store::Revision revision, store::Revision compacted, const store::Sessions& sessions) {
   return hash_bytes(sessions.encode() + std::to_string(revision) + "/" + std::to_string(compacted));
 }
@@ -65,7 +65,7 @@ store::MemberOptions Member::draw_options(Time time) {
   options.raft.id = id_;
   options.raft.seed = random_.next();
   options.raft.flow = {1 + random_.below(8), 4096};
-  // One entry a message now and then: a quorum may then have one of them and not the next (figure 8).
+  // Some members send one entry per message, so that a quorum may have one entry and not the next (figure 8).
   options.raft.max_message_bytes = random_.below(2) == 0 ? 1 : 300;
   options.raft.max_apply_bytes = 500;
   options.raft.max_uncommitted_bytes = 20'000;
@@ -99,7 +99,7 @@ store::MemberOptions Member::draw_options(Time time) {
   options.log_cache_bytes = random_.below(2) == 0 ? 0 : 4096;
   options.checkpoint_log_bytes = 500 + random_.below(4000);
   options.keep_entries = random_.below(30);
-  options.keep_bytes_for_copy = id_ % 2 == 0 ? 0 : 16'384;  // else few would need a state
+  options.keep_bytes_for_copy = id_ % 2 == 0 ? 0 : 16'384;  // else few would need a copy
   options.checks.compare_ms = 100 + static_cast<std::int64_t>(random_.below(300));
   options.checks.scrub_ms = 100 + static_cast<std::int64_t>(random_.below(200));
   options.checks.scrub_step_ms = 5;
@@ -130,7 +130,7 @@ void Member::start(Time time) {
   if (!started.ok()) return refuse(started.error().message);
   check_fall_back();
   if (company_.has_value()) begin_company();
-  planted_ = Damage::kNone;  // it reads everything it has when it starts: no bit of it is wrong
+  planted_ = Damage::kNone;  // a start reads all stored data, so no damage is left undetected
   if (outside_.verbose()) note("starts at entry " + std::to_string(member_->applied().index));
 }
 
@@ -145,7 +145,7 @@ void Member::refuse(const std::string& why) {
   engine_.reset();
 }
 
-// The state is there and the log is open: the first time that the core moves.
+// Called at the first step of the Raft core, when the state is loaded and the log is open.
 void Member::check_disk() {
   take_state();
   if (clean_) {
@@ -215,7 +215,8 @@ void Member::pause(bool on) {
   if (!on && up()) catch_up();
 }
 
-// Whatever a member does goes through here: it takes as long as the disk does, and may be its end.
+// All work of a member goes through here. The work takes as long as its disk writes, and may crash the
+// member.
 void Member::work(const std::function<void()>& what) {
   if (!up()) return;
   const std::int64_t before = env_.steps();
@@ -268,8 +269,8 @@ void Member::tick() {
   });
 }
 
-// As the transport does: its rows go to the disk as they come, whatever the member is doing. False: there is
-// no room, as another state has arrived and was not taken yet.
+// Like the transport, writes the rows to the disk as they arrive, whatever the member is doing. Returns false
+// if there is no room, because an earlier state copy has not been installed yet.
 bool Member::receive_state(const Envelope& envelope) {
   auto copy = engine_->start_copy();
   if (!copy.ok()) return false;
@@ -293,7 +294,7 @@ void Member::handle(Envelope envelope) {
     if (envelope.state == nullptr) {
       std::vector<raft::Message> messages;
       messages.push_back(std::move(envelope.message));
-      // What came meanwhile goes into the same write, up to the next state.
+      // Messages that arrived meanwhile go into the same write, up to the next state copy.
       while (!inbox_.empty() && inbox_.front().state == nullptr) {
         messages.push_back(std::move(inbox_.front().message));
         inbox_.pop_front();
@@ -379,7 +380,7 @@ void Member::applied(const raft::Entry& entry, const store::State::Plan& plan) {
     checker_->on_distrust(marked, "member " + std::to_string(id_) + " marks it");
   if (outside_.verbose())
     note("applies " + std::to_string(entry.index) + " of term " + std::to_string(entry.term));
-  // What a damaged value was before is not known here.
+  // The original of a damaged value is not known here, so the hash cannot be checked.
   if (planted_ != Damage::kValueInMemory)
     checker_->on_applied(member_->raft(), entry, hash_ ^ hash_of(members), now.revision);
 }
@@ -393,7 +394,7 @@ void Member::installed(const store::Applied& applied) {
   take_state();
 }
 
-// As it was stored here or somewhere else.
+// Hashes and checks a state that was loaded from the disk or copied from another member.
 void Member::take_state() {
   const store::Applied& applied = member_->applied();
   hash_ = hash_of(member_->state(), applied.sessions);
@@ -410,7 +411,7 @@ bool Member::write(std::size_t operation, const store::Txn& txn, std::string val
     batch.push_back({store::encode_txn(txn),
                      [this, operation, value, ops = txn.ops.size()](Result<store::TxnResult> result) {
                        if (!result.ok()) {
-                         // Of what is not known the client hears nothing.
+                         // If the outcome is unknown, the client gets no answer.
                          if (result.error().code != ErrorCode::kDeadlineExceeded)
                            outside_.finished(operation, false, 0, false, value);
                          return;

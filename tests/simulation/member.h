@@ -1,5 +1,5 @@
-// One simulated machine: the production member (libs/store/member/member.h) over a disk that loses what was
-// not synced, tears what was being written, runs full and fails.
+// One simulated machine: the production member (libs/store/member/member.h) on a disk that loses unsynced
+// data, tears writes, fills up and fails.
 #pragma once
 
 #include <atomic>
@@ -36,7 +36,7 @@ struct DiskCopy {
   std::string cluster;
 };
 
-// What the operator starts a member with.
+// The flags with which the operator starts a member.
 struct Flags {
   raft::Configuration initial;  // empty: it joins
   std::string cluster;          // empty: it begins alone, and each empty directory gets a random id
@@ -51,7 +51,7 @@ struct Company {
   std::unique_ptr<store::MemberCare> care;
 };
 
-// What a bit that flips can do to a machine.
+// The kinds of damage that a flipped bit can cause.
 enum class Damage {
   kNone,
   kValueInMemory,  // a value is no longer what was written
@@ -70,7 +70,7 @@ struct Knowledge {
   bool histories = false;        // members write the number of their history (membership/group_history.h)
 };
 
-class Outside {  // what a machine can do to the world
+class Outside {  // the interface from a machine to the simulated world
  public:
   virtual ~Outside() = default;
   virtual std::int64_t now_us() const = 0;
@@ -83,16 +83,16 @@ class Outside {  // what a machine can do to the world
   virtual void wake_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;    // wake(life)
   virtual void flush_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;   // flush(life)
   virtual void damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) = 0;  // on their way
-  virtual bool spoils_copy() = 0;  // a disk damages a state that has just arrived there
+  virtual bool spoils_copy() = 0;  // whether the disk damages a state copy that has just arrived
   virtual Knowledge knowledge(raft::MemberId id) const = 0;
   virtual bool handshakes() const = 0;      // members ask each other who they are
-  virtual bool drops_records() const = 0;   // of what the members have confirmed; live_copy.cc
+  virtual bool drops_records() const = 0;   // drop the writes that record confirmed entries; live_copy.cc
   virtual bool tells_story() const = 0;     // stories.cc
   virtual bool room_is_scarce() const = 0;  // members need room now and then, and delete their logs in steps
-  // It stops because its leader lacks writes that it knows to be committed.
+  // The member stops because its leader lacks writes that the member knows to be committed.
   virtual void found_forgetful_group(raft::MemberId id, const std::string& said) = 0;
-  virtual void removed(raft::MemberId id) = 0;  // it knows that it is a member no more, and ends
-  virtual void fell(raft::MemberId id) = 0;     // it has crashed or stopped; start() it again
+  virtual void removed(raft::MemberId id) = 0;  // the member has learned of its removal, and exits
+  virtual void fell(raft::MemberId id) = 0;     // the member has crashed or stopped; start() it again
   virtual void leads(raft::MemberId id) = 0;
   virtual void committed(raft::MemberId id, raft::Index index) = 0;
   // The leader applies this entry, which takes a vote away and leaves the voters of `after`.
@@ -117,43 +117,45 @@ class Member : private store::MemberHost {
   void set_checker(Checker& checker) { checker_ = &checker; }
   store::FaultEnv& disk() { return env_; }
   FaultyEngine& engine() { return *engine_; }
-  // The state before the last step: what was counted in this step was counted by it, or by the present one.
+  // The configuration before the last step. That step counted its quorums by this configuration or by the
+  // current one.
   const raft::Configuration& configuration_before() const { return configuration_before_; }
   bool holds(raft::Index index, raft::Term term) const;       // on disk
   raft::Index known_commit() const { return known_commit_; }  // as its log says, also while it is off
-  bool would_replace(const raft::Message& message) const;     // other entries than are there
+  bool would_replace(const raft::Message& message) const;     // whether it conflicts with stored entries
 
-  // Damages it now; false: there is nothing to damage. Whatever was damaged before counts as found or gone.
+  // Damages the member now. Returns false if there is nothing to damage. Earlier damage counts as found or
+  // gone.
   bool plant(Damage damage);
   Damage planted() const { return planted_; }
-  bool lost() const { return lost_; }  // it refuses to start, for good
+  bool lost() const { return lost_; }  // the member permanently refuses to start
 
-  // Of a machine that is off: its directory is replaced (restores.cc). force_alone() returns what it has
-  // taken.
+  // These replace the directory of a machine that is off (restores.cc). force_alone() returns the data that
+  // it has kept.
   void restore(const Snapshot& snapshot, std::vector<store::MemberRecord> removed = {});
   Snapshot force_alone();
-  // Of a machine that is off. `earlier` has the files of an earlier time. False: that cannot happen to this
-  // log.
+  // The machine must be off. `earlier` has the files of an earlier time. Returns false if this loss cannot
+  // happen to this log.
   bool lose_log(LogLoss loss, const store::FaultEnv::Files& earlier);
 
   enum class Time { kByChance, kAhead, kRight };  // what the clock of a new process shows
-  void start(Time time = Time::kByChance);        // after the world knows it
+  void start(Time time = Time::kByChance);        // call it after the world has registered the member
   void crash();                                   // at once
-  void crash_after(std::int64_t steps);           // of the disk: in the middle of whatever it does then
+  void crash_after(std::int64_t steps);           // crashes after this many disk operations
   void pause(bool on);
-  void fail_reads(std::uint64_t next);  // of the log or of the engine; of one that is down: when it starts
+  void fail_reads(std::uint64_t next);  // log or engine reads fail; if the member is down, at its start
   void tick();
   void jump_clock(std::int64_t ms) { clock_.jump(ms); }
   void deliver(Envelope envelope);
   void wake(std::uint64_t life);
   void flush(std::uint64_t life);
-  bool write(std::size_t operation, const store::Txn& txn, std::string value);  // false: not here
+  bool write(std::size_t operation, const store::Txn& txn, std::string value);  // false if refused
   bool read(std::size_t operation, const std::string& key);
 
   bool confirm_changes(raft::Index index);  // as a replica asks before it answers the operator
 
-  // handshakes.cc: what the connections of its process do. Each of these may write to its disk, and be its
-  // end.
+  // handshakes.cc: the actions of the process's connections. Each may write to the disk, and so crash the
+  // member.
   bool stands_still() const { return paused_; }
   std::uint64_t data_id() const { return data_id_; }
   const std::string& cluster() const { return cluster_; }
@@ -162,9 +164,9 @@ class Member : private store::MemberHost {
   Result<void> greet(const store::Hello& hello);
   Result<void> admit(raft::MemberId id, const store::DataLife& life, store::Contact contact);
   void answered(raft::MemberId id, const Result<void>& outcome);
-  bool knows_directory(raft::MemberId id) const;  // whether its connections know what data that one has
+  bool knows_directory(raft::MemberId id) const;  // whether the roster knows that member's data directory
   void propose(store::Txn txn);                   // no client waits for it
-  // Of a machine that is off, the second one.
+  // replace_disk() requires that the machine is off.
   DiskCopy copy_disk() const;
   void replace_disk(const DiskCopy& copy);
   void start_in_vain();  // the process ends before it has spoken with another member
@@ -172,7 +174,7 @@ class Member : private store::MemberHost {
   static constexpr const char* kDir = "/store";
   static constexpr const char* kLogDir = "/store/raft";
 
-  // Something is done to the core.
+  // Runs `action` on the Raft core.
   template <typename Action>
   void control(Action action) {
     work([&] {
@@ -241,7 +243,7 @@ class Member : private store::MemberHost {
   Checker* checker_;
   Random& random_;
   Flags flags_;
-  std::vector<raft::MemberId> named_;  // by its flags; force-alone changes only what the directory says
+  std::vector<raft::MemberId> named_;  // the voters in its flags; force-alone changes only the directory
   WorldClock clock_;
   store::FaultEnv env_;
   std::shared_ptr<store::MemoryDisk> disk_;
@@ -256,20 +258,20 @@ class Member : private store::MemberHost {
   bool lost_ = false;
   std::uint64_t failing_reads_ = 0;  // of the engine, when it starts
   const std::shared_ptr<std::atomic<bool>> bad_image_ = std::make_shared<std::atomic<bool>>(false);
-  bool clean_ = true;  // it did not fall in the middle of a write
+  bool clean_ = true;  // the member did not crash in the middle of a write
   bool busy_ = false;
   bool paused_ = false;
   bool working_ = false;
   std::int64_t written_us_ = 0;  // by the work that is being done
   std::deque<Envelope> inbox_;
   std::deque<std::unique_ptr<store::EngineCopy>> arrived_;  // of the envelopes in inbox_ that have a state
-  bool copy_spoiled_ = false;                               // one of these, or one before them
+  bool copy_spoiled_ = false;  // one of these copies, or an earlier one, was damaged
   int missed_ticks_ = 0;
 
   std::uint64_t checked_life_ = 0;
-  std::uint64_t hash_ = 0;                     // of the state, whatever way led there...
-  std::uint64_t revisions_hash_ = 0;           // ...and the share of its revisions
-  std::map<raft::Index, raft::Term> durable_;  // behind held_
+  std::uint64_t hash_ = 0;                     // of the state, independent of how it was reached
+  std::uint64_t revisions_hash_ = 0;           // the part of hash_ for revisions and sessions
+  std::map<raft::Index, raft::Term> durable_;  // the terms of the durable entries after held_
   raft::Index known_commit_ = 0;
   raft::Index held_ = 0;  // everything up to here is in the state
   std::optional<store::RaftLog::Origin>
@@ -281,7 +283,7 @@ class Member : private store::MemberHost {
 
 std::string address_of(raft::MemberId id);
 
-// Flips a bit that counts in one of the rows of a state; null: there is none.
+// Flips a significant bit in one row of a state. Returns that row, or null if no row is suitable.
 store::EngineWrite* choose_row(std::vector<store::EngineBatch>* batches, Random& random);
 
 }  // namespace coxswain::simulation

@@ -27,7 +27,7 @@ bool World::list_is_settled() {
          });
 }
 
-// Adds, promotes and removes members, but not the voter `kept`. The power may go everywhere after each
+// Adds, promotes and removes members, but not the voter `kept`. All machines may lose power after each
 // command.
 void World::shape_group(std::size_t voters, std::size_t learners, raft::MemberId kept) {
   for (;;) {
@@ -40,7 +40,7 @@ void World::shape_group(std::size_t voters, std::size_t learners, raft::MemberId
   }
 }
 
-// False: the group has this shape.
+// Returns false if the group already has this shape.
 bool World::change_shape(std::size_t voters, std::size_t learners, raft::MemberId kept) {
   Member& chief = *leader();
   const raft::Configuration now = chief.raft().configuration();
@@ -67,7 +67,7 @@ bool World::change_shape(std::size_t voters, std::size_t learners, raft::MemberI
   return true;
 }
 
-// Until a client has the answer to a write that begins after this call.
+// Waits until a client has the answer to a write that begins after this call.
 void World::await_writes() {
   const std::size_t first = operations_.size();
   wait_for("a write",

@@ -5,14 +5,14 @@
 
 namespace coxswain::simulation {
 
-// From chance of its own, so that all other runs stay what they are.
+// Uses its own random numbers, so that all other runs stay the same.
 void World::draw_releases() {
   const auto random = seeded_random(seed_ ^ 0x6c6576656cULL);
   const double release = random->unit();
   mixed_ = release < 0.2;
   histories_ = release > 0.62 && release < 0.74;  // no seed of mutants.txt is one of these
   clock_goes_back_ = release > 0.40 && release < 0.50;
-  handshakes_ = release > 0.91 && release < 0.98;  // nor one of these, but for bugs of the handshake
+  handshakes_ = release > 0.91 && release < 0.98;  // likewise, except for bugs of the handshake
   if (restoration_ != nullptr) {                   // a restored state has a history and the newest level
     mixed_ = false;
     histories_ = true;
@@ -25,7 +25,7 @@ void World::draw_releases() {
     if (random->unit() < 0.7) older_.insert(id);
 }
 
-// The first leaders reach few and fall, so that several of them begin a history.
+// The first leaders reach few members and crash, so that several of them begin a history.
 void World::begin_badly() {
   constexpr std::int64_t kMs = 1000;
   if (!histories_) return;
@@ -53,7 +53,7 @@ void World::upgrade_one() {
 
 void Member::check_release(const std::string& said) const {
   if (said.find("this release is too old") == std::string::npos) return;
-  // One that was removed may still get what came after its removal.
+  // A removed member may still get entries from after its removal.
   if (member_->applied().configuration.contains(id_))
     fail("levels", "member " + std::to_string(id_) + " met what its release does not know: " + said);
 }

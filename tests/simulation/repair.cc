@@ -1,5 +1,4 @@
-// Members that are damaged: one at a time, so that they stay a minority; and what an operator does about
-// them.
+// Damages members, one at a time so that they stay a minority, and replaces them as an operator would.
 #include <algorithm>
 
 #include "tests/simulation/world.h"
@@ -58,7 +57,7 @@ void World::replace_lost() {
   }
 }
 
-// Whether the members that are not lost can decide anything, whichever of them is right about the members.
+// Whether the members that are not lost form a quorum in the configuration of every running member.
 bool World::repairable() const {
   return std::all_of(members_.begin(), members_.end(), [this](const auto& item) {
     if (!item.second->up()) return true;
@@ -72,7 +71,7 @@ bool World::repairable() const {
 bool World::everything_works(std::size_t first_operation) {
   Member* chief = leader();
   if (chief == nullptr || chief->raft().configuration().joint()) return false;
-  std::set<raft::MemberId> wrote;  // through these
+  std::set<raft::MemberId> wrote;  // the members through which a write succeeded
   for (std::size_t i = first_operation; i < operations_.size(); ++i)
     if (operations_[i].kind != Operation::Kind::kRead && operations_[i].state == Operation::State::kDone)
       wrote.insert(operations_[i].through);

@@ -20,7 +20,7 @@ constexpr std::int64_t kIn2023Ms = 1'700'000'000'000;  // what a clock without a
 
 class Operator {
  public:
-  // The random numbers are its own, so the first world is the same as without restores.
+  // The operator has its own random numbers, so the first world is the same as without restores.
   Operator(std::uint64_t seed, bool verbose)
       : random_(seeded_random(seed ^ 0x726573746fULL)), verbose_(verbose) {}
 
@@ -40,7 +40,7 @@ class Operator {
       ++sum->restores;
       latest_ms_ = std::max(latest_ms_, next_.unix_ms + one.virtual_ms);
       note_revisions(world.checker());
-      // Such a snapshot has a revision that is above the time when the clock goes back.
+      // A snapshot of a restored world has a revision that is ahead of the clock if the clock goes back.
       if (random_->below(4) == 0) (void)save_snapshot(world.checker());
     }
   }
@@ -53,7 +53,7 @@ class Operator {
     return revisions[random_->below(revisions.size())];
   }
 
-  // The writes after it are lost by the restore. False: nothing was written.
+  // The restore loses the writes after this snapshot. Returns false if nothing was written.
   bool save_snapshot(const Checker& world) {
     const std::vector<store::Revision> given = world.given_revisions();
     if (!given.empty()) next_.snapshot = world.snapshot_at(any_of(given));
@@ -68,7 +68,8 @@ class Operator {
     if (!given.empty()) next_.watched.insert(next_.watched.end(), {any_of(given), given.back()});
   }
 
-  // A clock that goes back shows no time of an earlier restore: the store could not know of that restore.
+  // A clock that goes back never shows the time of an earlier restore, because the store could not know of
+  // that restore.
   void set_clock() {
     const bool goes_back = random_->below(3) == 0;
     if (goes_back) earliest_ms_ -= kDayMs + up_to(30 * kDayMs);

@@ -29,6 +29,6 @@ struct Restoration {
 // Runs the world of this seed. For some seeds, restored worlds follow it, or one with a story (stories.cc).
 // Throws Violation.
 Summary run_seed(std::uint64_t seed, bool verbose);
-Summary run_story(std::uint64_t seed, bool verbose);  // only that world, if the seed has one
+Summary run_story(std::uint64_t seed, bool verbose);  // runs only the seed's story, if it has one
 
 }  // namespace coxswain::simulation

@@ -1,5 +1,5 @@
-// The last act of a run: the operator takes one member after the other away, and its disk with it. Then the
-// power goes everywhere, and a minority of those that are left may never come back. The rest must go on.
+// The last phase of a run: the operator removes members one by one, with their disks. Then all machines lose
+// power, and a minority of the remaining members may never come back. The rest must keep working.
 #include <utility>
 #include <vector>
 
@@ -19,8 +19,9 @@ bool World::comes_true(const std::function<bool()>& what, std::int64_t step_us) 
   return false;
 }
 
-// Whom `group` lost, as far as its leader or that member itself knows: it leaves as soon as it does. Only one
-// that led until then waits for the others: a leader hands over before it removes itself.
+// Returns the member that was removed from `group`, as far as the leader or that member knows. A member
+// leaves as soon as it learns of its removal. Only the previous leader `led` waits for the others, because a
+// leader transfers leadership before it removes itself.
 raft::MemberId World::removed_from(const raft::Configuration& group, raft::Index since, raft::MemberId led) {
   const auto knows = [&](const Member* m, raft::MemberId id) {
     return m != nullptr && m->up() && m->raft().applied() > since && !m->raft().configuration().contains(id);
@@ -30,10 +31,10 @@ raft::MemberId World::removed_from(const raft::Configuration& group, raft::Index
   return raft::kNoMember;
 }
 
-// The leader may fall meanwhile; another one is asked again then.
+// If the leader crashes meanwhile, the next leader is asked.
 bool World::remove_one() {
   raft::Configuration group;
-  raft::Index since = 0;  // it was so up to here
+  raft::Index since = 0;  // the applied index at which `group` was read
   raft::MemberId led = raft::kNoMember;
   raft::MemberId gone = raft::kNoMember;
   bool may_crash = chance(0.3);  // once: a leader that crashes at every attempt removes no member
@@ -88,7 +89,7 @@ void World::destroy(raft::MemberId id) {
 
 void World::shrink() {
   const raft::Configuration now = leader()->raft().configuration();
-  // Those that were removed earlier in this run are not there either.
+  // Members that were removed earlier in this run are destroyed, too.
   for (const auto& [id, m] : members_)
     if (!now.contains(id)) destroy(id);
   std::size_t left = now.members().size();

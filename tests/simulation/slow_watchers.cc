@@ -15,7 +15,7 @@ store::Txn put_of(const std::string& key, const std::string& value) {
 
 }  // namespace
 
-// Clients write no more from here on.
+// Stops the clients, and returns a follower.
 raft::MemberId World::quiet_follower() {
   shape_group(3, 0);
   wait_until_everything_works("three members");
@@ -27,7 +27,7 @@ raft::MemberId World::quiet_follower() {
   return any_of(followers);
 }
 
-// The member is cut off until it mostly needs a copy of the state, and then catches up.
+// The member is cut off until it probably needs a copy of the state, and then catches up.
 void World::fall_behind(raft::MemberId id, bool with_events) {
   for (const auto& [other, m] : members_) cut_.insert({{id, other}, {other, id}});
   for (int i = 0; i < 100; ++i) {

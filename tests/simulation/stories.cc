@@ -201,7 +201,7 @@ void World::restore_beside_old_data() {
   wait_until_everything_works("the restored members");
 }
 
-// The leader stands still, and has never met the `late` member. That one helps to acknowledge writes, and
+// The leader is paused, and has never met the `late` member. The late member helps to acknowledge writes, and
 // loses its disk. When the leader wakes up, the two would be a majority without these writes.
 void World::lose_restored_disk(const std::vector<raft::MemberId>& first, raft::MemberId late) {
   if (leader() == nullptr) return;

@@ -18,7 +18,7 @@ bool World::connect(Viewer* viewer) {
   if (viewer->position == 0) return false;
   auto watcher = m.store().hub()->watch(viewer->prefix, viewer->position);
   if (!watcher.ok()) {
-    // kOutOfRange: that member has not got so far.
+    // kOutOfRange means that the member has not reached this revision yet.
     if (watcher.error().code == ErrorCode::kCompacted) viewer->position = 0;
     return false;
   }

@@ -250,7 +250,7 @@ void World::committed(raft::MemberId id, raft::Index index) {
   if (strays_.contains(id)) return;
   const raft::Raft& leader = member(id)->raft();
   const std::optional<raft::Term> term = leader.log().term(index);
-  if (term != leader.term()) return;  // learnt, not counted
+  if (term != leader.term()) return;  // this leader did not count a quorum for the entry
   std::vector<raft::MemberId> holders;
   // A member may lose its disk after it has confirmed an entry, and before that is counted.
   for (const auto& [other, m] : members_)
@@ -278,7 +278,7 @@ void World::settle() {
     if (m->up()) m->engine().fail_writes(0);
     if (m->up()) m->engine().fail_flushes(0);
     m->fail_reads(0);
-    m->crash_after(std::int64_t{1} << 40);  // not any more
+    m->crash_after(std::int64_t{1} << 40);  // cancels a planned crash
     m->pause(false);
     if (m->planted() == Damage::kLog) m->crash();     // found when it is read
     if (m->up() && m->engine().broken()) m->crash();  // it starts again with a disk that works

@@ -29,13 +29,13 @@ struct Summary {
   std::size_t snapshots = 0;
   std::size_t watched = 0;
   std::size_t damages = 0;
-  std::size_t lost = 0;          // members that were found to be damaged, for good
-  std::size_t unrepairable = 0;  // runs in which a quorum was lost by that
-  std::size_t forgotten = 0;     // disks that were lost, or set back
+  std::size_t lost = 0;          // members that refuse to start because of damage
+  std::size_t unrepairable = 0;  // runs in which these members cost the quorum
+  std::size_t forgotten = 0;     // disks that were lost, or replaced by an old copy
   std::size_t restores = 0;
   std::size_t lost_logs = 0;
   std::size_t strays = 0;  // members that ran with other data beside the cluster
-  std::size_t forced = 0;  // times that a member went on alone
+  std::size_t forced = 0;  // uses of force-alone
 
   Summary& operator+=(const Summary& other);
 };
@@ -201,7 +201,7 @@ class World : private Outside {
   std::string describe_members() const;
 
   // handshakes.cc
-  struct Line {  // a connection, or the place of one
+  struct Line {  // a connection between two members, open or closed
     bool open = false;
     std::int64_t retry_at = 0;
     std::uint64_t from_life = 0, to_life = 0;
@@ -282,7 +282,7 @@ class World : private Outside {
   const Restoration* const restoration_;
   const Story story_;
   std::unique_ptr<Random> random_;
-  // For accidents that came later: runs without them are what they were before.
+  // Accidents that were added later use their own random numbers, so that runs without them stay the same.
   const std::unique_ptr<Random> later_random_ = seeded_random(~seed_);
   std::int64_t now_ = 0;
   std::uint64_t order_ = 0;
@@ -304,13 +304,13 @@ class World : private Outside {
   double loss_ = 0;
   double duplication_ = 0;
   std::int64_t delay_us_ = 2000;
-  double torn_tail_ = 0;       // members that fall while they replace what an earlier leader left there
-  double short_reign_ = 0;     // leaders that fall as soon as they lead
-  bool torn_changes_ = false;  // members fall while they write two changes of members at once
+  double torn_tail_ = 0;       // chance of a crash while a member replaces an earlier leader's entries
+  double short_reign_ = 0;     // chance that a new leader crashes at once
+  bool torn_changes_ = false;  // members crash while they write two membership changes at once
   std::int64_t patience_us_ = 400'000;  // of clients
   std::int64_t late_most_us_ = 3'000'000;
-  double noticed_ = 0;  // connections that break, of all that do
-  double late_ = 0;     // messages that come long after everything else
+  double noticed_ = 0;  // chance that a member notices a broken connection
+  double late_ = 0;     // chance that a message arrives very late
   std::vector<Operation> operations_;
   std::vector<Client> clients_;
   std::vector<Viewer> viewers_;
@@ -319,11 +319,11 @@ class World : private Outside {
   bool damage_ = false;  // bits flip in this run
   raft::MemberId next_id_ = 101;
   std::map<raft::MemberId, std::int64_t> no_ticks_until_;
-  std::int64_t pause_us_ = 0;               // between two of them, at most
+  std::int64_t pause_us_ = 0;               // the longest pause between two accidents
   bool calm_ = false;                       // no more accidents
-  raft::MemberId asked_ = raft::kNoMember;  // the last one that was, then
-  std::set<raft::MemberId> wrote_;          // in the end, a write was done through these
-  bool histories_ = false;                  // Knowledge
+  raft::MemberId asked_ = raft::kNoMember;  // the member that clients asked last while calm_
+  std::set<raft::MemberId> wrote_;          // members through which a write succeeded while calm_
+  bool histories_ = false;                  // see Knowledge::histories
   bool mixed_ = false;                      // members of two releases began together...
   std::set<raft::MemberId> older_;          // ...and these still have the older one
   std::set<raft::MemberId> destroyed_;      // these never come back

@@ -85,7 +85,7 @@ std::string member_type(const Catalogue& catalogue, const Schema& schema, const 
   return optional ? "std::optional<" + element + ">" : element;
 }
 
-// apiVersion and kind are the codec's business.
+// The codec handles apiVersion and kind itself.
 bool is_type_meta(const Schema& schema, const Field& field) {
   return (field.name == "apiVersion" || field.name == "kind") && field.protobuf == 0 &&
          !schema.fields.empty();

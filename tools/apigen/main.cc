@@ -1,5 +1,5 @@
-// apigen CATALOGUE OUTPUT_DIR: generates the schema table and the typed structs. Files that would not
-// change are left alone, so that a comment in the catalogue does not rebuild the world.
+// apigen CATALOGUE OUTPUT_DIR: generates the schema table and the typed structs. Files that would not change
+// are left alone, so that a comment in the catalogue does not rebuild everything.
 #include <cstdio>
 #include <filesystem>
 #include <fstream>

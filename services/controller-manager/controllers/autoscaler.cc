@@ -24,8 +24,8 @@ constexpr std::int64_t kScalerPeriodMs = 15'000;
 constexpr std::int64_t kChangedScalerMs = 1'000;  // between two looks at an autoscaler whose spec changes
 constexpr std::int64_t kKnownKindsMs = 10'000;
 constexpr int kScaleAttempts = 5;
-// Any number of small autoscalers can name one target. Each keeps its selector, and may quote it in its
-// status.
+// Any number of small autoscalers can name one target. Each autoscaler keeps the target's selector, and may
+// quote it in its status.
 constexpr std::size_t kMostScaleSelectorBytes = 2048;
 
 std::int32_t replicas_in(const json::Value& scale, const char* part) {
@@ -154,8 +154,9 @@ class Autoscalers {
   }
 
   // The informer keeps too little of a pod, and more would cost memory in clusters without autoscalers. So
-  // the pods are listed. Each is listed by one autoscaler at most, because those that share pods do nothing.
-  // Mirror pods do not count: any node can make them, with the labels of any target and with any usage.
+  // the pods are listed. Each pod is listed by one autoscaler at most, because those that share pods do
+  // nothing. Mirror pods do not count: any node can make them, with the labels of any target and with any
+  // usage.
   PlannedEvent read_pods(const HorizontalPodAutoscaler& scaler, const std::string& text,
                          std::vector<ScaledPod>& pods) {
     const Result<api::LabelSelector> selector = selector_of_scale(text);
@@ -189,7 +190,7 @@ class Autoscalers {
                                                                const client::ServedKinds& served,
                                                                const std::string& selector) {
     const std::int64_t until_ms = context_.clock.now_ms() + kScalerPeriodMs;
-    std::map<std::string, api::ApiResult<json::Value>> answers;  // by path: all resources have the same one
+    std::map<std::string, api::ApiResult<json::Value>> answers;  // by path; resource metrics share one
     const auto read = [&](const scaling::MetricSpec& metric) -> Result<MetricReading, std::string> {
       const auto path = metric_path(served, scaler.metadata.namespace_, selector, metric);
       if (!path.ok()) return path.error().message;
@@ -209,8 +210,8 @@ class Autoscalers {
     return readings;
   }
 
-  // The status of the target changes often, which is no reason to give up. It gives up when a user has
-  // changed the replicas meanwhile.
+  // A conflict is retried, because the status of the target changes often. The write is abandoned if a user
+  // has changed the replicas meanwhile.
   api::ApiResult<json::Value> write_scale(const std::string& path, const json::Value& read,
                                           std::int32_t replicas) {
     json::Value wanted = read;

@@ -48,7 +48,8 @@ Tolerance tolerance_of(const Scaler& scaler) {
   return out;
 }
 
-// The largest proposal. nullopt: there is none, or a metric that has failed might need more replicas than it.
+// Returns the largest proposal. Returns nullopt if there is none, or if a failed metric might need more
+// replicas.
 std::optional<Proposal> best_proposal(const Scaler& scaler, const ScalerObservation& seen,
                                       ScalingPlan& plan) {
   const auto& metrics = scaler.spec.metrics;

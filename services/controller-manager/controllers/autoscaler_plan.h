@@ -42,7 +42,7 @@ struct ScalingPlan {
   ScalingHistory history;
 };
 
-// False: the plan depends neither on pods nor on readings.
+// Returns false if the plan depends neither on pods nor on readings.
 bool needs_metrics(const scaling::HorizontalPodAutoscaler& scaler, std::int32_t replicas);
 
 ScalingPlan plan_scaling(const scaling::HorizontalPodAutoscaler& scaler, const ScalerObservation& seen,

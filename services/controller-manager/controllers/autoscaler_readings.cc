@@ -102,7 +102,7 @@ api::ApiResult<std::string> metric_path(const client::ServedKinds& served, const
   if (metric.type == "Object" && metric.object) {
     const scaling::CrossVersionObjectReference& object = metric.object->describedObject;
     COX_ASSIGN_OR_RETURN(const client::ServedKind* kind, kind_of_reference(served, object));
-    if (kind->group.empty() && kind->kind == "Namespace")  // its own, whatever the name is
+    if (kind->group.empty() && kind->kind == "Namespace")  // always the autoscaler's namespace
       return custom_metric_path(served, ns, "metrics", "", metric.object->metric);
     const api::GroupResource plural{kind->group, kind->plural};
     COX_ASSIGN_OR_RETURN(const std::string resource, path_part(plural.qualified()));

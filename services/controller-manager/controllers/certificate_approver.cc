@@ -41,7 +41,8 @@ class CertificateApprover {
   }
 
  private:
-  // The Node is created first, so that only one key gets its name, also before its kubelet has started.
+  // The Node is created first, so that only one key gets the node's name, even before the kubelet has
+  // started.
   ReconcileResult decide_join(const CertificateSigningRequest& request, const Approval& approval,
                               const std::string& key_hash) const {
     using json::Value;
@@ -68,7 +69,8 @@ class CertificateApprover {
                       "\" already: choose another name, or delete that Node if its machine is gone");
   }
 
-  // False: the token has no node left. The count is in its Secret, which neither it nor a node can write.
+  // Returns false if no more nodes may join with the token. The count is in the token's Secret, which neither
+  // the token's user nor a node can write.
   api::ApiResult<bool> count_node(const std::string& token, const std::string& node) const {
     using json::Value;
     const auto secret = context_.client.get_json(kTokenSecrets, "kube-system", token);

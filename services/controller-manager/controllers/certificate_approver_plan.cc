@@ -11,7 +11,7 @@
 namespace coxswain::controllers {
 namespace {
 
-// Empty: it is not the user of a kubelet.
+// Returns "" if `user` is not the user of a kubelet.
 std::string node_of_kubelet_user(const std::string& user) {
   const std::string_view prefix = pki::kNodeUserPrefix;
   if (!user.starts_with(prefix)) return {};

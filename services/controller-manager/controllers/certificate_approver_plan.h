@@ -28,14 +28,14 @@ struct Approval {
   bool operator==(const Approval&) const = default;
 };
 
-// nullopt: an administrator decides.
+// Returns nullopt if an administrator must decide.
 std::optional<Approval> plan_approval(const AskedCertificate& asked);
 
-// The name of the Secret of the bootstrap token with this user. Empty: it is not the user of a token.
+// Returns the name of the Secret of this user's bootstrap token, or "" if the user is not that of a token.
 std::string token_secret_of(const std::string& user);
 
-// How many more nodes may join with a token after `node`. `left` and `last_node` are its annotations.
-// nullopt: this node may not join.
+// Returns how many more nodes may join with a token after `node`, or nullopt if `node` may not join. `left`
+// and `last_node` are the token's annotations.
 std::optional<std::int64_t> nodes_left_after(const std::string& node, const std::string& left,
                                              const std::string& last_node);
 

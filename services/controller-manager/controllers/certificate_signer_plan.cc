@@ -23,7 +23,7 @@ bool is_reserved(const std::string& name) {
          name.starts_with("system:store-member") || name.find('\0') != std::string::npos;
 }
 
-// These two return why the request is refused; empty: it is not.
+// These two functions return why the request is refused, or "" if it is allowed.
 std::string check_kubelet(bool serves, const pki::RequestedNames& names) {
   if (names.organizations != std::vector<std::string>{pki::kNodesGroup})
     return "subject organization is not system:nodes";

@@ -15,7 +15,7 @@ namespace coxswain::controllers {
 
 bool is_built_in_signer(std::string_view signer);
 
-// `signer` is a built-in one. An error says why it never signs this request.
+// `signer` is a built-in signer. An error says why this signer never signs the request.
 Result<pki::Grant> plan_certificate(std::string_view signer, const pki::RequestedNames& names,
                                     const std::vector<std::string>& usages,
                                     std::optional<std::int32_t> expiration_seconds, std::int64_t now_unix_ms);

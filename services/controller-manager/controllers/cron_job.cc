@@ -28,7 +28,7 @@ class Zones {
  public:
   explicit Zones(Clock& clock) : clock_(clock) {}
 
-  // `name` empty: the time zone of this machine. Null: this machine does not know the time zone.
+  // An empty `name` means the local time zone. Returns null if this machine does not know the time zone.
   std::shared_ptr<const api::TimeZone> get(const std::string& name) {
     if (!name.empty() && !api::is_time_zone(name)) return nullptr;  // it becomes a part of a path
     const std::lock_guard lock(mutex_);
@@ -129,7 +129,7 @@ api::ApiResult<TextSet> CronJobs::find_gone(const CronJob& cron_job, const std::
   return gone;
 }
 
-// False: there are so many Jobs to delete that the rest has to wait for the next turn.
+// Returns false if there are so many Jobs to delete that the rest has to wait for the next turn.
 api::ApiResult<bool> CronJobs::remove(const std::string& key, const CronJob& cron_job,
                                       const CronJobPlan& plan) {
   const Turn turn(context_.clock);
@@ -157,7 +157,7 @@ api::ApiResult<void> CronJobs::start(const CronJob& cron_job, const api::TimeZon
   if (job.ok()) {
     event(cron_job, false, "SuccessfulCreate", "Created job " + job->metadata.name);
   } else if (client::is_already_exists(job.error())) {
-    // Another program has created it, or this controller has, but could not write the status afterwards.
+    // Another program has created the Job, or this controller has created it and failed to write the status.
     job = context_.client.get<Job>(wanted.metadata.namespace_, wanted.metadata.name);
     if (!job.ok()) return job.error();
     const auto* owner = controller_of(job->metadata.ownerReferences);

@@ -161,7 +161,7 @@ class ChangedNodes {
         pods_(context.informers.get<PodView>().lister()),
         sets_queue_(sets_queue) {}
 
-  // Whether it matters to any DaemonSet.
+  // Returns whether the change may matter to any DaemonSet.
   bool remember(const client::Change<Node>& change) {
     const Node& node = *change.object;
     if (change.old_object && change.old_object->metadata.labels == node.metadata.labels &&

@@ -114,7 +114,7 @@ Round::Pair Round::pair_of(const Place& place) const {
   return pair;
 }
 
-// The pods of a node that run. Removes finished ones, but a failed one only when it may be replaced.
+// Returns the node's unfinished pods. Removes finished pods, but a failed pod only when it may be replaced.
 std::vector<PodPointer> Round::running(const Place& place) {
   std::vector<PodPointer> out;
   for (const auto& pod : place.pods) {
@@ -153,7 +153,7 @@ void Round::keep_pair(std::vector<PodPointer> pods) {
 
 void Round::manage(const Place& place) {
   if (!place.exists) {
-    // The garbage collector for pods removes those that have a node.
+    // The pod garbage collector removes the pods that are bound to the missing node.
     for (const auto& pod : place.pods)
       if (pod->node.empty() && !pod->metadata.deleting) plan_.remove.push_back(pod);
   } else if (place.node.fits && place.pods.empty()) {
@@ -296,7 +296,7 @@ std::vector<api::core::v1::Toleration> daemon_tolerations(const api::core::v1::P
     toleration.key = automatic.key;
     toleration.operator_ = "Exists";
     toleration.effect = automatic.effect;
-    // It replaces the same toleration of the user, which may have tolerationSeconds.
+    // This toleration replaces the user's matching toleration, which may have tolerationSeconds.
     std::erase_if(out, [&](const auto& own) {
       return own.key == toleration.key && own.effect == toleration.effect && own.operator_ == "Exists" &&
              own.value.empty();

@@ -28,7 +28,8 @@ class DaemonPlacement {
  public:
   explicit DaemonPlacement(const DaemonSet& set);  // `set` must outlive this object
   DaemonNode on(const api::core::v1::Node& node) const;
-  // True: the node affinity is too large to evaluate. Existing pods stay, and no node gets a new one.
+  // Whether the node affinity is too large to evaluate. If so, existing pods stay, and no node gets a new
+  // pod.
   bool is_too_large() const { return is_too_large_; }
   // The template's tolerations, plus those that every DaemonSet pod gets.
   const std::vector<api::core::v1::Toleration>& tolerations() const { return tolerations_; }
@@ -53,7 +54,7 @@ struct DaemonSetPlan {
   api::apps::v1::DaemonSetStatus status;
   std::int64_t recheck_ms = -1;  // when to plan again without an event; -1: never
 };
-// `nodes` in the order of their names. `failed`: by the names of nodes.
+// `nodes` is sorted by name. The keys of `failed` are node names.
 DaemonSetPlan plan_daemonset(const DaemonSet& set, const std::vector<DaemonNode>& nodes,
                              const std::vector<PodPointer>& pods, const DaemonRevision& revision,
                              const FailedPlaces& failed, std::int64_t now_unix_ms);
@@ -61,7 +62,7 @@ DaemonSetPlan plan_daemonset(const DaemonSet& set, const std::vector<DaemonNode>
 // Where a pod runs, or will run. "" for a pod that the controller has not made.
 const std::string& target_node(const PodView& pod);
 
-// The template of the pods, and the one for a node.
+// The template that all pods share, and the template of the pod for one node.
 json::Value daemon_template(const DaemonSet& set, const DaemonPlacement& placement,
                             const DaemonRevision& revision);
 json::Value daemon_template_on(json::Value pod_template, const std::string& node);

@@ -120,8 +120,8 @@ std::int32_t Round::total(bool old_only) const {
   return sum;
 }
 
-// How many pods may be added now. A set that was told to shrink may still have its pods: until its
-// controller has reported, they count, and nothing is added.
+// How many pods may be added now. A set that was told to shrink may still have its pods: these pods count,
+// and no pod is added until the set's status is up to date.
 std::int32_t Round::surge_room() const {
   std::int32_t occupied = 0;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
@@ -309,7 +309,7 @@ void Round::shrink_old() {
     scale_to(entry, entry.size - cut);
     budget -= cut;
   }
-  // An old set that is still shrinking counts only what its spec keeps.
+  // An old set that is still shrinking counts with at most the replicas in its spec.
   std::int32_t available = 0;
   for (const auto& entry : entries_) available += std::min(entry.set->status.availableReplicas, entry.size);
   std::int32_t spare = std::min(available - least, budget);
@@ -408,7 +408,7 @@ void Round::judge_progress(DeploymentStatus& status) {
     return;
   }
   if (was_complete && status.replicas == status.updatedReplicas && !plan_.create) {
-    return;  // pods come and go, or the size changes: no rollout
+    return;  // pods are replaced or scaled, which is not a rollout
   }
   const bool moved = status.updatedReplicas > old.updatedReplicas ||
                      status.replicas - status.updatedReplicas < old.replicas - old.updatedReplicas ||

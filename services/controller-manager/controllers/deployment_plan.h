@@ -51,11 +51,11 @@ struct OwnedSet {
 // `old_pods_alive`: a pod of an old set still exists (Recreate waits for it).
 DeploymentPlan plan_rollout(const Deployment& deployment, const std::vector<OwnedSet>& sets,
                             bool old_pods_alive, std::int64_t now_unix_ms);
-// Compares the templates first.
+// Like plan_rollout(), but first compares the templates to find the current ReplicaSet.
 DeploymentPlan plan_deployment(const Deployment& deployment, const std::vector<ReplicaSet>& sets,
                                bool old_pods_alive, std::int64_t now_unix_ms);
 
-// Surge rounds up and unavailable down; never both zero.
+// maxSurge is rounded up, and maxUnavailable is rounded down. They are never both zero.
 struct RollingLimits {
   std::int32_t surge = 0;
   std::int32_t unavailable = 0;

@@ -34,7 +34,7 @@ class Scales {
         stateful_sets_(context.informers.get<StatefulSet>().lister()),
         deployments_(context.informers.get<Deployment>().lister()) {}
 
-  // The error says why the number is unknown; "": there is no such owner.
+  // The error says why the number is unknown. It is "" if there is no such owner.
   Result<Scale, std::string> of(const std::string& ns, const OwnerReference& owner) {
     if (owner.kind == "ReplicaSet" && owner.apiVersion.starts_with("apps/")) {
       const auto set = sets_.get(ns, owner.name);
@@ -72,7 +72,7 @@ class Scales {
         const json::Value* spec = scale->find("spec");
         return Scale{owner.uid, spec == nullptr ? 0 : spec->get_int("replicas")};
       }
-      if (scale.ok() || !scale.error().name.empty()) break;  // another object has the name, or none
+      if (scale.ok() || !scale.error().name.empty()) break;  // the owner was replaced or deleted
       return kind.plural + (kind.group.empty() ? "" : "." + kind.group) +
              " does not implement the scale subresource";
     }
@@ -181,7 +181,7 @@ class BudgetsOfNamespace {
   Controller& controller_;
 };
 
-// Kubelets write the status of pods often. Most of it means nothing to a budget.
+// Kubelets write the status of pods often, and most of these changes do not affect a budget.
 bool concerns_budgets(const client::Change<PodView>& change) {
   if (!change.old_object) return true;
   const PodView &before = *change.old_object, &now = *change.object;

@@ -17,7 +17,7 @@ bool needs_scale(const PodDisruptionBudget& budget);
 
 struct DisruptionPlan {
   api::policy::v1::PodDisruptionBudgetStatus status;
-  std::int64_t recheck_ms = -1;  // when the next eviction that has not happened is forgotten; -1: never
+  std::int64_t recheck_ms = -1;  // when the next unused eviction expires; -1: never
 };
 // `pods`: all that the budget selects. `expected`: how many there should be, if the budget needs_scale().
 DisruptionPlan plan_disruption(const PodDisruptionBudget& budget, const std::vector<PodPointer>& pods,

@@ -22,8 +22,8 @@ using api::core::v1::Node;
 constexpr const char* kApiService = "default/kubernetes";
 constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by";
 
-// The EndpointSlices of Services that have one manager's label. Make it before the controller watches slices:
-// it must know of a new slice before the Service is reconciled because of it.
+// The EndpointSlices of Services that have one manager's label. Construct this object before the controller
+// watches slices: it must learn of a new slice before that slice triggers a reconciliation.
 class Slices {
  public:
   Slices(Context& context, std::string_view manager)
@@ -149,7 +149,7 @@ ReconcileResult Slices::update(const std::string& service,
   return write(service, plan(of(service)));
 }
 
-// The Service is gone, or is no longer ours to publish.
+// Called when the Service is gone, or when this controller no longer publishes its endpoints.
 ReconcileResult Slices::remove_all(const std::string& service) {
   expectations_.forget(service);
   const Turn turn(clock_);
@@ -163,8 +163,8 @@ ReconcileResult Slices::remove_all(const std::string& service) {
 
 ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan) {
   const Turn turn(clock_);
-  // Updates first: they free the addresses that new slices may carry.
-  // While pods change all the time, a turn may be too short for all slices: each one begins at another slice.
+  // Updates come first, because they free the addresses that new slices may carry. While pods keep changing,
+  // a turn may be too short for all slices, so each turn begins at a different slice.
   constexpr std::size_t kUsual = 100;  // 10,000 endpoints
   const std::size_t count = plan.update.size();
   const std::size_t first = count == 0 ? 0 : static_cast<std::size_t>(clock_.now_ms()) % count;
@@ -293,8 +293,8 @@ std::unique_ptr<Loop> make_endpoints(Context& context) {
         changed.remember(change);
         queue.enqueue(client::key_of(*change.object));
       });
-  // Copying large objects that users write takes time, and other Services must not wait for it. So it has a
-  // queue and a worker of its own.
+  // Copying large objects that users write takes time, and other Services must not wait for it. So mirroring
+  // has a queue and a worker of its own.
   auto mirror =
       build_controller<Mirror>(context, {.name = "endpoints-mirror", .queue = {.backoff_max_ms = 10'000}})
           .reconciles<Service>()

@@ -19,8 +19,8 @@ using api::discovery::v1::EndpointPort;
 constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by";
 
 // Several subsets may have a port in common. Their addresses for that port are merged, as in Kubernetes: an
-// address that two of them name is one endpoint, and it is not ready if one says so. Addresses have numbers
-// here, so that subsets which repeat each other cost little.
+// address in two subsets is one endpoint, which is not ready if either subset says so. Addresses are
+// numbered, so that subsets which repeat each other cost little.
 class Subsets {
  public:
   explicit Subsets(const Endpoints& endpoints) : members_(endpoints.subsets.size()) {

@@ -11,8 +11,8 @@ namespace coxswain::controllers {
 inline constexpr std::string_view kMirroredBy = "endpointslicemirroring-controller.k8s.io";
 
 // The limits for mirroring one object: the first endpoints of a subset, as in Kubernetes, and the first
-// subsets, after those with the same ports were put together. Each one becomes a slice of its own, so a list
-// of 3,000 ports would cost as many writes.
+// subsets, after those with the same ports were put together. Each subset becomes a slice of its own, so a
+// list of 3,000 ports would cost as many writes.
 inline constexpr std::size_t kMaxMirroredEndpoints = 1000;
 inline constexpr std::size_t kMaxMirroredSubsets = 100;
 

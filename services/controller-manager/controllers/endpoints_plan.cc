@@ -252,7 +252,7 @@ SlicePlan plan_slices(const Service& service, const std::vector<EndpointGroup>& 
     const auto matching = by_ports.find(key);
     place(service, group, matching == by_ports.end() ? std::vector<Draft*>{} : matching->second, plan);
   }
-  // Empty slices go, but one stays as a sign that the Service was seen.
+  // Empty slices are deleted, but one slice is kept to show that the Service was reconciled.
   std::size_t kept = plan.create.size();
   for (auto& draft : drafts) {
     const bool orphaned = used.count(draft.ports) == 0;

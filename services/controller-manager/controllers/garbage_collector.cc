@@ -30,12 +30,12 @@ constexpr std::int64_t kShortPauseMs = 100;
 // After a change of a CustomResourceDefinition, discovery is read this often, until it has been quiet for a
 // while: the api-server that answers may not have the change yet.
 constexpr std::int64_t kChangingPeriodMs = 500, kChangingMs = 3'000;
-// A kind that is gone is followed a little longer, because the deletions of its objects may be on their way.
+// A kind that is no longer served is watched a little longer, because deletion events may still arrive.
 constexpr std::int64_t kLastEventsMs = 1'500;
 // One kind that cannot be listed must not stop the collection of all others.
 constexpr std::int64_t kFirstListMs = 30'000;
-// Each owner that is not in the graph costs a request to the API. Objects have one or two owners. One that
-// names thousands waits for a worker that does nothing else, so that all others are collected meanwhile.
+// Each owner that is not in the graph costs a request to the API. Most objects have one or two owners. An
+// object with thousands waits for a dedicated worker, so that all other objects are collected meanwhile.
 constexpr std::size_t kFewOwners = 4;
 
 // Users decide how large an object is, and how many others name it as their owner. So the server is asked for
@@ -95,7 +95,7 @@ class Feed : public client::ReflectorSink {
   const ServedKind& resource() const { return resource_; }
   bool synced() const { return synced_; }
 
-  // Only the thread that follows discovery changes these, `retired` with the collector's mutex.
+  // Only the discovery thread changes these fields. It holds the collector's mutex to change `retired`.
   bool retired = false;
   std::optional<std::int64_t> missing_since_ms;
 
@@ -150,7 +150,7 @@ class Collector : public Loop {
     object.seen = ++seen_;
     enqueue(graph_.upsert(std::move(object)));
   }
-  // `deleted`: the server has said so. Otherwise the object may only be out of sight.
+  // `deleted` means that the server has reported the deletion. Otherwise the object may still exist.
   void erase(const std::string& uid, bool deleted = false) {
     constexpr std::size_t kMostDeleted = 100'000;
     std::lock_guard lock(mutex_);
@@ -185,7 +185,7 @@ class Collector : public Loop {
     std::uint64_t asked = 0;  // seen_ before the request
     std::string uid;          // empty: there was no such object
   };
-  // An object with more than `most_owners` to ask for is left to `many_owners_`.
+  // An object that needs more than `most_owners` owner lookups is left to `many_owners_`.
   ReconcileResult reconcile(const std::string& key, std::size_t most_owners);
   api::ApiResult<bool> owner_present(const OwnerLink& owner, const GraphObject& object);
   ReconcileResult drop_owners(const GraphObject& object, const std::vector<std::string>& uids);
@@ -210,8 +210,8 @@ class Collector : public Loop {
   TextSet of_unknown_kinds_;    // objects with an owner whose kind is not served; guarded by mutex_
   bool kinds_changed_ = false;  // guarded by mutex_
   std::condition_variable_any wake_;
-  // Changes under mutex_. A new feed takes the place of a retired one. A write that meets the wrong kind
-  // because of that fails: each names a uid or a resourceVersion.
+  // Changes under mutex_. A new feed takes the place of a retired one. If a write goes to the wrong kind
+  // because of that, it fails, since every write names a uid or a resourceVersion.
   std::vector<std::unique_ptr<Feed>> feeds_;
   std::jthread thread_;
 };
@@ -306,7 +306,7 @@ void Collector::follow(const std::vector<ServedKind>& kinds) {
   for (const auto& [name, kind] : wanted) add_feed(*kind);
 }
 
-// Kinds come and go; judging starts when every known one is in the graph.
+// The served kinds change over time. Collection starts when every known kind is in the graph.
 void Collector::follow_discovery(std::stop_token stop) {
   Clock& clock = system_clock();
   std::int64_t changing_until_ms = 0;

@@ -26,7 +26,7 @@ struct GraphObject {
   std::string name;
   std::string uid;
   std::string resource_version;
-  std::uint64_t seen = 0;  // how many changes the caller had seen when it came
+  std::uint64_t seen = 0;  // how many changes the caller had seen when it added this object
   std::vector<OwnerLink> owners;
   bool deleting = false;
   bool foreground = false;  // finalizer foregroundDeletion: dependents go first

@@ -90,7 +90,8 @@ void Jobs::forget(const std::string& key) {
   memories_.erase(key);
 }
 
-// The uids of pods that have lost their finalizer while the informer still shows it. Forgets all others.
+// Returns the uids of pods whose finalizer was removed but is still shown by the informer. Forgets the other
+// uids.
 TextSet Jobs::still_released(Memory& memory, const std::vector<PodPointer>& pods) {
   TextSet released;
   for (const PodPointer& pod : pods) {
@@ -120,7 +121,7 @@ api::ApiResult<void> Jobs::write(Job& job, const JobStatus& status, Memory& memo
   return {};
 }
 
-// False: there are so many pods to release that the rest has to wait for the next turn.
+// Returns false if there are so many pods to release that the rest has to wait for the next turn.
 api::ApiResult<bool> Jobs::release(const std::vector<PodPointer>& pods, Memory& memory) {
   const Turn turn(context_.clock);
   for (const PodPointer& pod : pods) {
@@ -143,7 +144,7 @@ ReconcileResult Jobs::apply(const Job& job, JobPlan plan, Memory& memory,
     const auto removed =
         control_.remove(owner, plan.remove, plan.remove_uncounted ? kJobFinalizer : std::string_view());
     if (!removed.result.ok()) return removed.result;
-    // The status that belongs to the plan is only right when all of them are deleted.
+    // The planned status is only right when all these pods are deleted.
     if (static_cast<std::size_t>(removed.count) < plan.remove.size()) return Requeue::after(0);
   }
   PodControl::Changes created;

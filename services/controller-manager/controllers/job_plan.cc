@@ -33,7 +33,7 @@ std::int64_t wait_after(std::int64_t failures, std::int64_t last_unix_ms, std::i
 
 int phase_rank(const std::string& phase) { return phase == "Running" ? 2 : phase == "Unknown" ? 1 : 0; }
 
-// Pods that have done the least work go first.
+// Pods that have done the least work are deleted first.
 bool goes_before(const PodView& a, const PodView& b) {
   if (a.node.empty() != b.node.empty()) return a.node.empty();
   if (phase_rank(a.phase) != phase_rank(b.phase)) return phase_rank(a.phase) < phase_rank(b.phase);
@@ -54,8 +54,9 @@ JobCondition make_condition(const char* type, const char* status, std::string re
   return condition;
 }
 
-// False: nothing has changed. A condition that is missing is not added with the status "False". Unlike
-// set_condition(), a new reason or message also changes lastTransitionTime, as Kubernetes does it for Jobs.
+// Returns false if nothing has changed. A condition that is missing is not added with the status "False".
+// Unlike set_condition(), a new reason or message also changes lastTransitionTime, as Kubernetes does it for
+// Jobs.
 bool change_condition(JobStatus& status, JobCondition condition) {
   for (JobCondition& old : status.conditions) {
     if (old.type != condition.type) continue;
@@ -162,7 +163,7 @@ class Planner {
   std::vector<IndexRange> succeeded_indexes_;
   std::vector<IndexRange> failed_indexes_;
   std::vector<IndexRange> active_indexes_;
-  // By index: the last pod that has failed. Its replacement needs the numbers of earlier failures in it.
+  // The last failed pod of each index. Its replacement needs the failure counts that this pod carries.
   std::map<std::int32_t, const Pod*> delayed_;
   std::size_t new_indexes_ = 0;
 };
@@ -495,7 +496,7 @@ void Planner::track(const Pod& p) {
       ++new_indexes_;
     return;
   }
-  // When the Job has failed, so have all pods that still ran. When it has succeeded, they were not needed.
+  // If the Job has failed, the pods that still ran count as failed. If it has succeeded, they do not count.
   const bool counts = plan_.end ? !plan_.end->success || p.pod->phase == "Failed" : failed(p);
   if (counts && !ignored(p)) uncounted.failed.push_back(uid);
 }

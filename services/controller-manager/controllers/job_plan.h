@@ -53,12 +53,12 @@ struct JobEnd {
 
 struct JobPlan {
   std::vector<PodPointer> remove;
-  bool remove_uncounted = false;  // they are not needed any more, and do not count as failed
+  bool remove_uncounted = false;  // the pods in `remove` are not needed, and do not count as failed
   std::vector<NewJobPod> create;
   // The status to write after the pods above are deleted. The new pods must be added to `active`.
   api::batch::v1::JobStatus status;
-  std::vector<PodPointer> release;  // which lose their finalizer as soon as the status is written
-  bool more = false;                // there are more of them: the next round goes on
+  std::vector<PodPointer> release;  // pods that lose their finalizer as soon as the status is written
+  bool more = false;                // the next round has more pods to release
   std::optional<JobEnd> end;
   JobFailures failures;  // to remember as soon as the status is written
   std::vector<PlannedEvent> events;
@@ -70,10 +70,11 @@ JobPlan plan_job(const JobInput& input);
 // Whether the Job is Complete or Failed.
 bool is_finished(const api::batch::v1::Job& job);
 
-// Whether spec.managedBy names another controller. This one does nothing with such a Job then.
+// Whether spec.managedBy names another controller. The Job controller ignores such a Job.
 bool is_managed_elsewhere(const api::batch::v1::Job& job);
 
-// Replaces uids in uncountedTerminatedPods by numbers, except those in `tracked`, which have their finalizer.
+// Replaces the uids in uncountedTerminatedPods by counts, except those in `tracked`, whose pods still have
+// their finalizer.
 void count_released(api::batch::v1::JobStatus& status, const TextSet& tracked);
 
 // Adds the last condition, if nothing is left to count or to wait for, and returns the events for it.

@@ -10,7 +10,7 @@ namespace coxswain::controllers {
 // The template that all pods of the Job share.
 json::Value job_pod_template(const api::batch::v1::Job& job);
 
-// Gives a pod of an Indexed Job its index, and a name that has it. Others stay as they are.
+// Adds the index to a pod of an Indexed Job, and to the pod's name. Pods of other Jobs are not changed.
 void set_job_index(const api::batch::v1::Job& job, const NewJobPod& wanted, json::Value& pod);
 
 }  // namespace coxswain::controllers

@@ -32,14 +32,14 @@ std::string count_text(const std::map<std::string, int>& counts, const char* suf
   return out;
 }
 
-// Counting what is left may take long, and others may never take their finalizers away. So the pause grows
-// with the time of the count.
+// Counting the remaining objects may take long, and other controllers may never remove their finalizers. So
+// the pause grows with the duration of the count.
 std::int64_t pause_ms(std::int64_t counted_ms, std::int64_t least_ms) {
   constexpr std::int64_t kTimes = 20, kMostMs = 60'000;
   return std::clamp(kTimes * counted_ms, least_ms, kMostMs);
 }
 
-// It changes whenever a pod of a namespace changes or goes away.
+// A fingerprint that changes whenever a pod of a namespace changes or is deleted.
 struct PodsSeen {
   std::size_t count = 0;
   std::int64_t newest_version = 0;
@@ -109,7 +109,7 @@ class Namespaces {
     auto status = write_conditions(*ns, content);
     if (!status.ok()) return ignore_not_found(status.error());
     if (!content.discovery_failure.empty()) return api::service_unavailable(content.discovery_failure);
-    if (content.unfinished) return Requeue::after(500);  // what can be deleted goes on
+    if (content.unfinished) return Requeue::after(500);  // continue with what can be deleted
     if (content.waits_for_pods && content.failures.empty()) progress.waits_for = pods;
     progress.pause_ms = pause_ms(content.listed_ms, content.finalizers.empty() ? 500 : 2'000);
     return Requeue::after(progress.pause_ms);
@@ -156,7 +156,7 @@ class Namespaces {
                                                    count_text(content.finalizers, " in ") +
                                                    (content.more_finalizers ? ", and others" : ""))};
     auto conditions = ns.status.conditions;
-    // The first two are about discovery, which has not been asked while there are pods.
+    // The first two conditions are about discovery, which is not queried while there are pods.
     for (const auto& one : std::span(wanted).subspan(content.waits_for_pods ? 2 : 0))
       set_condition(conditions, one, context_.clock.unix_ms());
     auto list = json::Value::array();

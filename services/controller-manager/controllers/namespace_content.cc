@@ -28,7 +28,7 @@ void count_finalizer(const std::string& name, int objects, NamespaceContent& con
     content.more_finalizers = true;
 }
 
-// The objects of one resource that are deleted and still there.
+// The objects of one resource that are being deleted but still exist.
 struct Left {
   int objects = 0;
   NamespaceContent finalizers;
@@ -71,7 +71,7 @@ struct Round {
   std::optional<Turn> turn = {};
   std::int64_t removing_since_ms = 0;
 
-  // False: the turn is over.
+  // Returns false if the turn is over.
   bool may_remove() {
     if (!turn) {
       turn.emplace(clock);
@@ -93,9 +93,9 @@ struct Round {
       add_failure(label, removed.error().message, content);
   }
 
-  // Deletes the objects of a resource with one request if `page` has all of them, which bounds its time.
-  // False: they must be deleted one by one. That also finds those that can go when the server refuses one of
-  // them.
+  // Deletes the objects of a resource with one request if `page` has all of them, which bounds the request's
+  // duration. Returns false if they must be deleted one by one. That way, an object that the server refuses
+  // to delete does not block the rest.
   bool remove_collection(const client::ServedKind& resource, const client::ListPage& page) {
     const auto is_alive = [](const json::Value& item) { return !is_being_deleted(item); };
     if (!page.continue_token.empty() || !resource.has_verb("deletecollection") ||
@@ -167,7 +167,7 @@ NamespaceContent empty_namespace(client::ApiClient& client, const std::string& n
     return std::move(round.content);
   }
   for (const client::ServedKind& resource : *resources) {
-    // Two groups serve events over one storage: one of them is enough.
+    // Two API groups serve the same Events, so deleting them in one group is enough.
     if (resource.namespaced && resource.group != "events.k8s.io") round.empty(resource);
   }
   return std::move(round.content);

@@ -53,7 +53,7 @@ class PodRanges {
  private:
   Context& context_;
   const client::Lister<Node>& nodes_;
-  std::map<std::string, std::string> given_;  // the only worker's
+  std::map<std::string, std::string> given_;  // used only by the single worker
 };
 
 }  // namespace

@@ -96,7 +96,7 @@ void NodeLifecycle::limit_eviction(const Node& node, NodePlan& plan) {
                       : "nodes are ready again: pods of lost nodes may be evicted",
                   {});
     }
-    // While everything was down, no node could report: the others get a new grace period.
+    // No node could report during the outage, so all nodes get a new grace period.
     for (auto& [name, heartbeat] : heartbeats_) heartbeat.seen_ms = now_ms;
   }
   all_disrupted_ = all;

@@ -82,7 +82,7 @@ std::optional<std::vector<Taint>> plan_taints(const Node& node,
   return out;
 }
 
-// Conditions that a silent kubelet no longer vouches for.
+// Returns the conditions that become Unknown when the kubelet stops reporting.
 std::vector<api::core::v1::NodeCondition> unknown_conditions(const Node& node, std::int64_t now_unix_ms) {
   std::vector<api::core::v1::NodeCondition> out;
   for (const char* type : {"Ready", "MemoryPressure", "DiskPressure", "PIDPressure"}) {
@@ -170,7 +170,7 @@ std::optional<std::int64_t> eviction_unix_ms(const std::vector<Taint>& taints,
     if (!tolerated) return now_unix_ms;
     if (!seconds) continue;
     const std::int64_t added = taint.timeAdded ? taint.timeAdded->unix_ms : now_unix_ms;
-    // The clock of a kubelet that says when the pod came may be ahead.
+    // The bind time may come from a kubelet whose clock is ahead.
     const std::int64_t since = std::max(added, std::min(bound_unix_ms, now_unix_ms));
     const std::int64_t due = since + *seconds * 1000;
     when = when ? std::min(*when, due) : due;

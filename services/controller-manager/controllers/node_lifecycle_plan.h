@@ -28,7 +28,7 @@ struct NodePlan {
 NodePlan plan_node(const Node& node, const std::string& sign, NodeHeartbeat& heartbeat, std::int64_t grace_ms,
                    std::int64_t now_ms, std::int64_t now_unix_ms);
 
-// Does the step from `now` to `wanted` taints start the eviction of a lost node's pods?
+// Whether changing the taints from `now` to `wanted` starts the eviction of a lost node's pods.
 bool wants_eviction_turn(const std::vector<Taint>& now, const std::vector<Taint>& wanted);
 // Returns the wanted taints (default: `now`) without the taints that evict the pods of a lost node, or
 // nullopt if the result equals `now`.

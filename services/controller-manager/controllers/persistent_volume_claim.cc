@@ -95,7 +95,8 @@ class Claims {
     return Requeue::none();  // the new volume leads to the next step
   }
 
-  // The claims to look at when a volume changes: its own one, or all that wait for a volume.
+  // Returns the claims to reconcile when a volume changes: the volume's claim, or all claims that wait for
+  // one.
   std::vector<std::string> keys_of(const VolumeView& volume) const {
     if (!volume.claim.empty()) return {volume.claim};
     std::vector<std::string> out;

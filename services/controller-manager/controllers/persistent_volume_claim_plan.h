@@ -1,5 +1,5 @@
 // How a PersistentVolumeClaim gets its volume, one step at a time. Pure: each step follows from the objects
-// as they are, so a controller that was killed between two of them goes on.
+// as they are, so a controller that was killed between two steps can resume.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ struct ClaimStep {
     kNothing,
     kReserve,      // write the claim into the volume
     kTake,         // write the volume into the claim
-    kFinish,       // both know each other: the claim is bound
+    kFinish,       // claim and volume name each other: the claim is bound
     kMakeVolume,   // on the claim's selected node
     kVolumeIsLost  // a bound claim has no volume any more
   };

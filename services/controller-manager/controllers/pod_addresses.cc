@@ -55,7 +55,7 @@ void from_json(const json::Value& value, PublishedAddress& address) {
   if (ports != nullptr && ports->is_string()) address.ports = ports->as_string();
 }
 
-// An index. A pod that has finished has given its address back.
+// An index function. A finished pod has released its address.
 std::vector<std::string> address_in_use(const PodView& pod) {
   if (pod.finished()) return {};
   for (const std::string& ip : pod.ips)
@@ -63,7 +63,7 @@ std::vector<std::string> address_in_use(const PodView& pod) {
   return {};
 }
 
-// An index.
+// An index function.
 std::vector<std::string> pod_range_of(const api::core::v1::Node& node) { return {node.spec.podCIDR}; }
 
 std::string published_ports(const PodView& pod) {
@@ -108,7 +108,7 @@ class PodAddresses {
         nodes_(context.informers.get<Node>().lister()),
         addresses_(context.informers.get<PublishedAddress>().lister()) {}
 
-  // The key is an address. Each write brings it back, through the informer.
+  // The key is an address. After each write, the informer enqueues the key again.
   ReconcileResult reconcile(const std::string& address) {
     const auto known = addresses_.get(address);
     if (known && !known->ports) return Requeue::none();
@@ -167,8 +167,8 @@ class PodAddresses {
     return found == all.end() ? nullptr : *found;
   }
 
-  // A node that registers can name any range. As for the routes of the kubelets, it must be inside that of
-  // the cluster. Of ranges that overlap, one that node-ipam could have given out wins, and then the older
+  // A node that registers can name any range. As for the kubelets' routes, the range must be inside the
+  // cluster's range. If ranges overlap, a range that node-ipam could have allocated wins, and then the older
   // Node.
   bool has_address(const Node& node, Ipv4Address address) const {
     const Ipv4Range own = Ipv4Range::parse(node.spec.podCIDR);

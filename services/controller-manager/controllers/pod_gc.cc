@@ -48,7 +48,7 @@ class PodCollector {
     bool operator<(const Due& other) const { return key < other.key; }
   };
 
-  // One namespace may have thousands of such pods: the others get their turns.
+  // One namespace may have thousands of such pods, so namespaces take turns.
   ReconcileResult collect_all() {
     if (due_.empty() || context_.clock.now_ms() - looked_ms_ >= kPeriodMs) look();
     const Turn turn(context_.clock);
@@ -72,7 +72,7 @@ class PodCollector {
     const PodGcPlan plan = plan_pod_gc(input);
     missing_since_ms_ = plan.missing_since_ms;
     gone_.clear();
-    due_ = {};  // a decision must not be old
+    due_ = {};  // earlier decisions may be stale
     looked_ms_ = input.now_ms;
     for (const auto& pod : plan.orphaned)
       due_.insert(pod->metadata.namespace_, {client::key_of(*pod), pod, true});
@@ -95,7 +95,7 @@ class PodCollector {
       fail(pod, "its node is gone", {.reason = "DeletionByPodGC", .message = "PodGC: node no longer exists"});
   }
 
-  // Its end will never be reported, so the pod counts as failed.
+  // No kubelet will report the end of this pod, so it counts as failed.
   void fail(const PodView& pod, const char* why, client::Eviction eviction) {
     eviction.phase = "Failed";
     eviction.grace_period_seconds = 0;

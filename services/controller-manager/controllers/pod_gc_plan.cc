@@ -4,7 +4,7 @@
 
 namespace coxswain::controllers {
 namespace {
-constexpr std::int64_t kQuarantineMs = 40'000;  // a node may only be late in the cache
+constexpr std::int64_t kQuarantineMs = 40'000;  // the cache may not show a new node yet
 
 // The pod has ended, and only finalizers keep it. A pod that has not ended is not done, because its Job would
 // wait for it.

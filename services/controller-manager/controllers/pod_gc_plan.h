@@ -19,7 +19,7 @@ struct PodGcInput {
   std::int64_t terminated_threshold = 12'500;
 };
 struct PodGcPlan {
-  std::vector<PodPointer> orphaned;  // their node is gone: check that it is, live
+  std::vector<PodPointer> orphaned;  // their node seems gone: ask the api-server to confirm it
   std::vector<PodPointer> remove;    // with grace period 0
   std::map<std::string, std::int64_t> missing_since_ms;
 };

@@ -63,7 +63,7 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
   if (!claimed.ok()) return ignore_not_found(claimed.error());
   if (!claimed->has_value()) return Requeue::after(0);  // there are more to adopt
   const std::vector<PodPointer>& owned = **claimed;
-  // Crowding matters only to the choice of what to delete, and costs a look at the sibling sets.
+  // The pods per node matter only for a scale-down, and counting them means reading the sibling sets.
   const bool shrinks = static_cast<int>(owned.size()) > set->spec.replicas.value_or(1);
   const auto related = shrinks ? related_per_node(*set) : std::map<std::string, int>{};
   FailedPlaces failed = failures_.remember(key, owned, [](const PodView&) { return std::string(); });

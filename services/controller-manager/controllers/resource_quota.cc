@@ -37,7 +37,7 @@ void from_json(const json::Value& value, QuotaView& quota) {
 
 constexpr client::ResourceInfo kQuotas = client::resource_of<QuotaView>();
 
-// Quotas have names of their own for these, such as `pods`. They call all others `count/RESOURCE.GROUP`.
+// Quotas have short names for these kinds, such as `pods`. All other kinds are called `count/RESOURCE.GROUP`.
 constexpr client::ResourceInfo kKinds[] = {
     client::kPods,
     {"", "v1", "Service", "services", true},
@@ -55,7 +55,7 @@ class ResourceQuotas {
       : context_(context), quotas_(context.informers.get<QuotaView>().lister()) {}
 
   // The quota is read before the objects, and written only if it has not changed meanwhile. Each write of an
-  // object changes it, so none can be missed.
+  // object changes the quota, so no write can be missed.
   ReconcileResult reconcile(const std::string& key) {
     const client::NamespacedName id = client::split_key(key);
     const std::int64_t began_ms = context_.clock.now_ms();

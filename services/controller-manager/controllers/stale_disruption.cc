@@ -17,7 +17,7 @@ bool may_be_stale(const PodView& pod) { return pod.disrupted && pod.active(); }
 std::int64_t stale_from_ms(const json::Value& pod) {
   for (const json::Value& condition : json::list_at_path(pod, {"status", "conditions"})) {
     if (condition.get_string("type") != kType || condition.get_string("status") != "True") continue;
-    // The kubelet may take long until it has ended a pod.
+    // The kubelet may take a long time to terminate a pod.
     if (condition.get_string("reason") == "TerminationByKubelet") return 0;
     std::int64_t since_ms = 0;
     parse_rfc3339(condition.get_string("lastTransitionTime"), &since_ms);

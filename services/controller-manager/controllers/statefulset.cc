@@ -54,7 +54,7 @@ class StatefulSets {
   FailureMemory failures_;
 };
 
-// False: there is more to do in the next turn.
+// Returns false if there is more to do in the next turn.
 api::ApiResult<bool> StatefulSets::keep_claims(const StatefulSet& set, const StatefulSetPlan& plan) {
   if (set.spec.volumeClaimTemplates.empty()) return true;
   const Turn turn(context_.clock);
@@ -126,7 +126,8 @@ ReconcileResult StatefulSets::create(const StatefulSet& set, std::vector<Statefu
 
 ReconcileResult StatefulSets::apply(const StatefulSet& set, const StatefulSetPlan& plan,
                                     const Revisions& revisions, const RevisionView& current) {
-  // First the owners of claims: the garbage collector deletes a claim with its pod only if the pod owns it.
+  // The owners of claims are set first: the garbage collector deletes a claim with its pod only if the pod
+  // owns it.
   const auto kept = keep_claims(set, plan);
   if (!kept.ok()) return kept.error();
   if (!*kept) return Requeue::after(0);

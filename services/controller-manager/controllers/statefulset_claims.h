@@ -30,9 +30,10 @@ class StatefulClaims {
  public:
   explicit StatefulClaims(const Tools& tools);
 
-  // Creates the claims that a pod needs. False: some of them are not there yet, so the pod has to wait.
+  // Creates the claims that a pod needs. Returns false if some are not there yet, so that the pod has to
+  // wait.
   api::ApiResult<bool> prepare(const StatefulSet& set, std::int64_t ordinal);
-  // See new_claim_owners(). True: a claim was changed.
+  // See new_claim_owners(). Returns true if a claim was changed.
   api::ApiResult<bool> set_owners(const StatefulSet& set, const PodView& pod, bool leaving);
 
  private:

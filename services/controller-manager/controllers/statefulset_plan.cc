@@ -36,7 +36,7 @@ class Round {
   void count();
   bool starts_updated(std::int64_t ordinal) const;
 
-  // Each one does its part, and says whether the next one may begin.
+  // The steps of a round. Each step that returns a bool says whether the next step may begin.
   bool keep_replicas();
   bool keep(const PodPointer& pod);
   bool remove_leaving();
@@ -115,7 +115,7 @@ void Round::count() {
   }
 }
 
-// A pod that is missing during a rollout gets the revision that the rollout has reached there.
+// A pod that is missing during a rollout gets the new revision if the rollout has reached its ordinal.
 bool Round::starts_updated(std::int64_t ordinal) const {
   const auto& rolling_update = set_.spec.updateStrategy.rollingUpdate;
   if (rolling_update) return ordinal >= start_ + rolling_update->partition.value_or(0);

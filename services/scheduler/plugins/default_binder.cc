@@ -10,7 +10,7 @@ namespace {
 // need no encoding in a path.
 Write bind(const AssumedPod& assumed) {
   const PodInfo& pod = assumed.pod;
-  // Written without a json::Value, because the scheduler decides nothing meanwhile.
+  // The JSON is written directly, which is faster than a json::Value: scheduling waits for this function.
   std::string body;
   const auto add = [&](const char* text, const std::string& value) {
     body += text;

@@ -53,7 +53,8 @@ class Search {
       Candidate candidate = victims_on(*node);
       if (!candidate.victims.empty()) found.push_back(std::move(candidate));
     }
-    // Each attempt sees other nodes then, and a message that changes is reported each time.
+    // An incomplete search gets a fixed message. Each attempt sees different nodes, and every changed message
+    // would be reported.
     if (seen < nodes.size()) why_not_ = {{kNoVictims, static_cast<int>(nodes.size())}};
     const auto best = std::min_element(found.begin(), found.end(),
                                        [](const auto& a, const auto& b) { return cost(a) < cost(b); });
@@ -67,7 +68,7 @@ class Search {
   static std::tuple<std::size_t, std::int32_t, std::int64_t, std::size_t, std::int64_t> cost(
       const Candidate& candidate) {
     const std::int32_t highest = candidate.victims.front()->priority;
-    std::int64_t sum = 0;  // of priorities that begin at 0: one victim is always better than two like it
+    std::int64_t sum = 0;  // priorities are shifted to start at 0, so that one victim costs less than two
     std::int64_t earliest = std::numeric_limits<std::int64_t>::max();
     for (const PodInfo* victim : candidate.victims) {
       sum += std::int64_t{victim->priority} - std::numeric_limits<std::int32_t>::min();
@@ -118,8 +119,7 @@ class Search {
     Trial trial(cluster_);
     for (const PodInfo* other : lower) {
       trial.remove(*other, node);
-      steps_ +=
-          4 * (1 + other->selectors + pod_.selectors);  // it comes back, perhaps leaves again, and is back
+      steps_ += 4 * (1 + other->selectors + pod_.selectors);  // removed, added, perhaps twice
       steps_ += budgets_.in_namespace(other->ns);
     }
     const std::vector<std::string> reasons = ask(node);

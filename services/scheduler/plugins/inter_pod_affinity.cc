@@ -51,12 +51,12 @@ struct Term {
 
 using Terms = std::vector<Term>;
 
-// In PodInfo::details of pods that have any.
+// Stored in PodInfo::details of pods that have affinity or anti-affinity terms.
 struct Affinity {
   Terms near;              // required
   Terms away;              // required
   Terms preferred;         // both
-  bool too_large = false;  // then it has none
+  bool too_large = false;  // if true, the lists of terms are empty
 };
 
 // A label of a node. The text belongs to terms and nodes.
@@ -125,14 +125,14 @@ void for_each_pod(const Terms& terms, const Cluster& cluster, const Found& found
 
 // ---- What is required
 
-// With the number of reasons for each place.
+// Counts the matching terms of pods for each topology domain.
 using Reasons = std::map<Place, std::int64_t>;
 
 struct Places {
-  Reasons near;                 // where the pods are that it must be near to
-  Reasons away;                 // where the pods are that it must keep away from
-  Reasons forbidden;            // by placed pods
-  bool is_near_itself = false;  // it must be near to pods like itself: the first one may be anywhere
+  Reasons near;                 // domains with pods that this pod must be near
+  Reasons away;                 // domains with pods that this pod must avoid
+  Reasons forbidden;            // domains that the anti-affinity of placed pods forbids
+  bool is_near_itself = false;  // the pod matches its own affinity, so the first such pod may go anywhere
 };
 
 void add(Reasons& places, const Term& term, const NodeInfo& node, std::int64_t count) {
@@ -239,7 +239,7 @@ Prepared pre_score(const PodInfo& pod, const Cluster& cluster, Nodes) {
       }
     });
   }
-  // Placed pods have their preferences, too. One that must be near to such a pod counts a little.
+  // The preferences of placed pods count, too. A required affinity to this pod counts with weight 1.
   for (const auto& [other, node] : cluster.pods_with<Affinity>()) {
     const auto* theirs = other->details.find<Affinity>();
     for (const Term& term : theirs->near) {

@@ -11,8 +11,8 @@ bool matches(const PodInfo& pod, const NodeInfo& node) {
   return api::node_matches(pod.node_selector, pod.node_affinity, node.name, node.labels);
 }
 
-// The nodes that the terms name, so that the pods of a DaemonSet need no look at all nodes. Empty when a term
-// names none.
+// The nodes that the terms name, so that the pods of a DaemonSet are not checked against all nodes. Empty
+// when a term names none.
 std::set<std::string> named_nodes(const api::core::v1::NodeSelector& required) {
   std::set<std::string> names;
   for (const auto& term : required.nodeSelectorTerms) {

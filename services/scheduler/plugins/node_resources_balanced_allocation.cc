@@ -11,7 +11,8 @@ double share(std::int64_t used, std::int64_t allocatable) {
   return std::min(1.0, static_cast<double>(used) / static_cast<double>(allocatable));
 }
 
-// The closer the shares of cpu and memory in use, the better: half the difference is their deviation.
+// The score is higher the closer the used shares of CPU and memory are. Their standard deviation is half
+// their difference.
 std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
   const PodInfo& pod = attempt.pod;
   const double cpu = share(node.requested.cpu_milli + pod.requests.cpu_milli, node.allocatable.cpu_milli);

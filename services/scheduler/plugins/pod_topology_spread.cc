@@ -70,11 +70,11 @@ class CountedNodes {
   std::unordered_map<const NodeInfo*, Node> nodes_;
 };
 
-// In PodInfo::details of pods that have any.
+// Stored in PodInfo::details of pods that have topology spread constraints.
 struct Spread {
   Constraints required;    // DoNotSchedule
   Constraints preferred;   // ScheduleAnyway
-  bool too_large = false;  // then it has none
+  bool too_large = false;  // if true, the lists of constraints are empty
 };
 
 // How many matching pods the domains of one constraint have, by the value of the label. The text belongs to
@@ -141,7 +141,7 @@ struct Limit {
 };
 
 struct Limits {
-  std::vector<Limit> of;  // each constraint
+  std::vector<Limit> of;  // one for each constraint
   CountedNodes counted;
 };
 
@@ -234,7 +234,7 @@ Prepared pre_score(const PodInfo& pod, const Cluster& cluster, Nodes feasible) {
   return {.state = std::move(preferences)};
 }
 
-// The more matching pods there are in the node's domains, the higher; normalize() turns it around.
+// The more matching pods the node's domains have, the higher the score. normalize() reverses the order.
 std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
   const auto& preferences = attempt.state_as<std::vector<Preference>>();
   const Constraints& constraints = attempt.pod.details.find<Spread>()->preferred;

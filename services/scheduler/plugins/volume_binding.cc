@@ -68,7 +68,7 @@ Prepared pre_filter(const PodInfo& pod, const Cluster& cluster) {
     if (storage_class == nullptr || !storage_class->waits)
       return {.fits_nowhere = "pod has unbound immediate PersistentVolumeClaims"};
     if (claim->selected_node.empty()) continue;
-    // Its volume is being made there.
+    // The claim's volume is being provisioned on the selected node.
     if (!out.only_nodes.empty() && !out.only_nodes.contains(claim->selected_node))
       return {.fits_nowhere = "the volumes of the pod are on different nodes"};
     out.only_nodes = {claim->selected_node};
