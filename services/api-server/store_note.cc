@@ -75,13 +75,17 @@ void note_store(const ServerOptions& options, store::Revision revision) {
 }
 
 void note_revisions(const ServerOptions& options, const store::Store& store, const std::stop_token& stop) {
-  constexpr std::int64_t kEveryMs = 30'000;
+  constexpr std::int64_t kFirstMs = 1'000, kEveryMs = 30'000;
   if (options.store_backend != "local") return;
   const store::Revision at_start = store.revision();
+  std::int64_t pause_ms = kFirstMs;
   for (bool goes_on = true; goes_on;) {
-    goes_on = sleep_for_ms(kEveryMs, stop);
+    goes_on = sleep_for_ms(pause_ms, stop);
     // A restored group that has no leader yet still needs the revision from before the restore.
-    if (const store::Revision now = store.revision(); now != at_start) note_store(options, now);
+    const store::Revision now = store.revision();
+    if (now == at_start) continue;
+    note_store(options, now);
+    pause_ms = kEveryMs;
   }
 }
 

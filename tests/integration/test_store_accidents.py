@@ -155,12 +155,16 @@ def test_a_restore_continues_above_revisions_that_are_ahead_of_the_clock(s):
     coxctl(s, "store", "snapshot", "save", snapshot)
     s.stop()
     ahead = int(time.time() + 86400) * 1_000_000
-    note = s.data / "STORE"
-    note.write_text(re.sub(r"revision \d+", f"revision {ahead}", note.read_text()))
-    shutil.rmtree(s.data / "store")
-    coxctl(s, "store", "snapshot", "restore", snapshot, "--data-dir", s.data)
-    s.start()
-    check(revision(s) > ahead, f"revision {revision(s)} is above {ahead}")
+    note, given = s.data / "STORE", ahead
+    for _ in range(2):  # the second restore finds the same note, as after a crash
+        note.write_text(re.sub(r"revision \d+", f"revision {ahead}", note.read_text()))
+        shutil.rmtree(s.data / "store")
+        coxctl(s, "store", "snapshot", "restore", snapshot, "--data-dir", s.data)
+        s.start()
+        check(revision(s) > given, f"revision {revision(s)} is above {given}")
+        put_maps(s, "new", 20)
+        given = revision(s)
+        s.stop()
 
 
 def test_the_log_from_before_a_restore(s):

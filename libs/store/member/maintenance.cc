@@ -65,10 +65,11 @@ std::optional<raft::Payload> Member::raise_of_revisions() {
   // A clock that shows an earlier year is wrong, but it still runs.
   const Revision elapsed = time >= kFirstTime ? time - kFirstTime : time % kThreeYears;
   const Revision to = time > applied_.revision ? time : applied_.revision + restored_ + elapsed;
-  // A machine without a clock battery shows about the same time after each boot.
+  // The clock is behind the revisions that this machine has noted. The time is added here, too, because the
+  // next restore may find the same note.
   constexpr Revision kNotNotedYet = 10'000'000;  // more than the writes between two notes
-  const Revision least = options_.noted_revision == 0 ? 0 : options_.noted_revision + kNotNotedYet;
-  return std::make_shared<const std::string>(encode_raise(std::max(to, least)));
+  const Revision noted = options_.noted_revision;
+  return std::make_shared<const std::string>(encode_raise(to > noted ? to : noted + kNotNotedYet + elapsed));
 }
 
 // log_commands() puts the `raise` command before the first write. This function logs it without a write, so
