@@ -1,5 +1,4 @@
-// The controllers of this process. Each file controllers/NAME.cc without a header is a controller, and
-// defines
+// The controllers of this process. Each file controllers/NAME.cc without a header is a controller. It defines
 //
 //   std::unique_ptr<Loop> make_NAME(Context& context);
 //

@@ -26,7 +26,7 @@ class Connection {
 
   // Both return false when the connection has ended.
   bool go_on(std::int64_t now_ms);    // performs at most one step; call it when the socket is ready
-  bool give_up(std::int64_t now_ms);  // the present step: the next name server is asked, if there is one
+  bool give_up(std::int64_t now_ms);  // abandons the current step, and asks the next name server, if any
 
  private:
   // kAsk and kHear talk to an upstream name server.
