@@ -1559,12 +1559,13 @@ components:
         optional: {type: boolean, x-pointer: true, x-protobuf: 5, description: "True if the pod may start without them."}
         path: {type: string, x-required: true, x-protobuf: 4, description: "File path below the mount point."}
     io.k8s.api.core.v1.ComponentCondition:
+      description: "One aspect of a component's state."
       type: object
       properties:
-        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.ComponentConditionType", x-required: true, x-protobuf: 1}
-        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2}
-        message: {type: string, x-protobuf: 3}
-        error: {type: string, x-protobuf: 4}
+        type: {$ref: "#/components/schemas/io.k8s.api.core.v1.ComponentConditionType", x-required: true, x-protobuf: 1, description: "Name of the aspect."}
+        status: {$ref: "#/components/schemas/io.k8s.api.core.v1.ConditionStatus", x-required: true, x-protobuf: 2, description: "True, False or Unknown."}
+        message: {type: string, x-protobuf: 3, description: "Explanation for people."}
+        error: {type: string, x-protobuf: 4, description: "The error of the health check, if there was one."}
     io.k8s.api.core.v1.ComponentConditionType:
       {type: string, x-values: [Healthy]}
     io.k8s.api.core.v1.ComponentStatus:
@@ -1581,8 +1582,8 @@ components:
       properties:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
-        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ComponentCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2}
+        metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.ComponentCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 2, description: "The observed state of the component."}
     io.k8s.api.core.v1.ConditionStatus:
       {type: string, x-values: ["True", "False", Unknown]}
     io.k8s.api.core.v1.ConfigMap:
