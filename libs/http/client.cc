@@ -43,12 +43,13 @@ struct Call {
 };
 
 // Returns false if the call must end.
-bool take_header(Call& call, std::string_view line) {
-  call.header_bytes += line.size();
+bool take_header(Call& call, std::string_view raw_line) {
+  call.header_bytes += raw_line.size();  // libcurl keeps the spaces, too
   if (call.header_bytes > kMaxHeaderBytes) {
     call.too_large = true;
     return false;
   }
+  const std::string_view line = trim(raw_line);
   if (line.starts_with("HTTP/")) {  // a new answer: 100 Continue goes before the real one
     call.response.headers.clear();
     call.response.status = 0;
@@ -84,9 +85,7 @@ bool take_body(Call& call, std::string_view bytes) {
 std::size_t on_header(char* data, std::size_t size, std::size_t count, void* user) {
   auto& call = *static_cast<Call*>(user);
   bool wants_more = false;
-  call.threw = !contain("answer's headers", [&] {
-    wants_more = take_header(call, trim({data, size * count}));
-  });
+  call.threw = !contain("answer's headers", [&] { wants_more = take_header(call, {data, size * count}); });
   return wants_more ? size * count : 0;
 }
 

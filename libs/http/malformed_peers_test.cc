@@ -473,6 +473,23 @@ TEST_CASE("a client that connects and asks for nothing has little time") {
   CHECK(served->receive_until("done").find("done") != std::string::npos);
 }
 
+TEST_CASE("the client counts the spaces in headers towards its limit") {
+  ServerOptions plain;
+  plain.tls_enabled = false;
+  auto server = serve(plain, [](std::shared_ptr<Exchange> exchange) {
+    exchange->begin(200, Headers(70, {"A", "b" + std::string(4'000, ' ')}));
+    exchange->end();
+  });
+  REQUIRE(server.ok());
+  ClientOptions options;
+  options.base_url = "http://127.0.0.1:" + std::to_string((*server)->port());
+  ClientRequest request;
+  request.target = "/";
+  const auto answer = (*make_client(options))->send(request, {});
+  REQUIRE_FALSE(answer.ok());
+  CHECK(answer.error().code == ErrorCode::kResourceExhausted);
+}
+
 TEST_CASE("the client: a cancelled, stuck or endless call does not hold up others; calls may nest") {
   Fixture f;
   ClientOptions options;
