@@ -298,6 +298,12 @@ TEST_CASE("a pod with more containers or volumes than a node can bear fails at o
     w.pod.spec.containers.emplace_back().volumeMounts.assign(6, deep);
     CHECK(refusal(w.pod).find("11400 folders") != std::string::npos);
   }
+  SECTION("deep paths of termination messages") {
+    v1::Container deep;
+    for (int level = 0; level < 1'900; ++level) deep.terminationMessagePath += "/a";
+    w.pod.spec.containers.insert(w.pod.spec.containers.end(), 6, deep);
+    CHECK(refusal(w.pod).find("folders") != std::string::npos);
+  }
   SECTION("subPath mounts") {
     v1::VolumeMount plain, expanded;
     plain.subPath = "a";

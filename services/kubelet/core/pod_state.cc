@@ -217,6 +217,7 @@ std::string refusal(const v1::Pod& pod) {
     for (const auto& c : *list) {
       mounts += c.volumeMounts.size();
       folders += static_cast<std::size_t>(std::ranges::count(c.workingDir, '/'));
+      folders += static_cast<std::size_t>(std::ranges::count(c.terminationMessagePath, '/'));
       for (const auto& m : c.volumeMounts) {
         sub_paths += !m.subPath.empty() || !m.subPathExpr.empty();
         folders += static_cast<std::size_t>(std::ranges::count(m.mountPath, '/'));
