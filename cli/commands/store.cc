@@ -165,8 +165,8 @@ Command snapshot_command(const Options& o) {
                 "An id for the new group, the same for all members (default for one member: a random id)"},
                {"--bump-revision",
                 &o->bump_revision,
-                "Amount to add to the snapshot's revision. New revisions are derived from the current time, "
-                "so they exceed all old ones. Set this only if the machine's clock is behind",
+                "Amount to add to the snapshot's revision, if that is above the Unix time in microseconds. "
+                "Otherwise new revisions continue from the time, so set the machine's clock first",
                 {.positive = true, .show_default = true}}},
               &run_snapshot_restore)}};
 }
