@@ -32,7 +32,8 @@ api::ApiResult<void> read_options(Call& call, const http::Request& head) {
       call.subresource == nullptr || !(call.subresource->streams || call.subresource->leaves_http);
   if (is_object) {
     const std::string_view accept = http::find_header(head.headers, "Accept");
-    const bool is_review = call.subresource != nullptr && call.subresource->name.empty();
+    const bool is_review =
+        call.subresource != nullptr && call.subresource->name.empty() && head.method == "POST";
     const std::optional<Output> output = is_review ? negotiate_without_table(accept) : negotiate(accept);
     if (!output) return api::not_acceptable(std::string(kSupportedMediaTypes));
     const bool pretty = call.output.pretty;
