@@ -52,7 +52,7 @@ def test_the_last_member_comes_back_alone(s, group):
         coxctl(one, "store", "transfer-leader", 1)
     for gone in (2, 3):
         said = coxctl(one, "store", "member", "remove", gone)
-        check("for good" in said and "disable its service" in said, f"member {gone} is removed: {said}")
+        check("removed permanently" in said and "disable its service" in said, f"member {gone} is removed: {said}")
         member = group.members[gone]
         wait_until("it ends by itself", 20, lambda: member.process.poll() is not None)
         shutil.rmtree(member.data)

@@ -430,7 +430,7 @@ def test_members_of_a_group(s, group):
     equal(rows(table)[str(gone)]["HEALTH"], "unreachable", "a dead member")
     check(f"member {gone}: unreachable" in table, "and why")
     check("could not be asked" in coxctl(one, "store", "hash", code=1), "it cannot be compared")
-    check("for good" in coxctl(one, "store", "member", "remove", gone), "removed")
+    check("removed permanently" in coxctl(one, "store", "member", "remove", gone), "removed")
     check(str(gone) not in rows(coxctl(one, "store", "status")), "it is not shown any more")
     check("equal: 3 members" in coxctl(one, "store", "hash"), "the others are equal")
     check("removed" in coxctl(one, "store", "member", "list"), "the list remembers")
