@@ -10,6 +10,7 @@
 #include "libs/registry/sealing/key_file.h"
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/store/etcd/open.h"
+#include "libs/store/replica/note.h"
 #include "services/api-server/store_note.h"
 
 namespace coxswain::apiserver {
@@ -23,7 +24,10 @@ store::LocalStoreOptions local_options(const ServerOptions& options) {
   if (options.store_checkpoint_log_bytes != 0)
     local.checkpoint_log_bytes = options.store_checkpoint_log_bytes;
   if (options.store_keep_entries != 0) local.keep_entries = options.store_keep_entries;
-  local.noted_revision = noted_revision(options);
+  const store::Note note = store::read_note(local.dir);
+  local.noted_revision = note.revision;
+  if (note.data_id != 0 && note.data_id == store::data_id_of(local.dir))
+    local.noted_index = note.applied_index;
   local.on_event = [](const std::string& text) { log_warning("store: " + text); };
   return local;
 }
@@ -59,7 +63,7 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
   COX_RETURN_IF_ERROR(check_store_is_there(options));
   group.founding_timeout_ms = options.initial_cluster_timeout_seconds * 1000;
   auto store = store::open_group_store(std::move(group));
-  if (store.ok()) note_store(options, std::max(noted_revision(options), (*store)->revision()));
+  if (store.ok()) note_store(options, **store);
   return store;
 }
 
@@ -115,7 +119,7 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
     return make_error(ErrorCode::kInvalidArgument, "--member-id requires --initial-cluster");
   COX_RETURN_IF_ERROR(check_store_is_there(options));
   auto store = store::open_local_store(local_options(options));
-  if (store.ok()) note_store(options, std::max(noted_revision(options), (*store)->revision()));
+  if (store.ok()) note_store(options, **store);
   return store;
 }
 

@@ -236,7 +236,9 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
       {certificates.front_proxy.certificate_path, certificates.front_proxy.key_path, ca_pem});
   gate.store(registry.get(), std::memory_order_release);
   const std::jthread renewal([&](const std::stop_token& stop) { renew_certificates(wanted, users, stop); });
-  std::jthread notes([&](const std::stop_token& stop) { note_revisions(options, *store, stop); });
+  std::jthread notes([&](const std::stop_token& stop) {
+    note_revisions(options, *store, registry_options.store_admin, stop);
+  });
   const Result<void> started = start_and_wait(options, *registry, advertise, *server, wait_for_stop);
   registry->begin_shutdown();
   server->shutdown(5'000);

@@ -352,5 +352,37 @@ def test_an_old_copy_of_a_directory_is_refused(s, group):
         equal(len([n for n in maps(member) if n.startswith("new-")]), 50, "everything that was acknowledged")
 
 
+@with_group
+def test_an_old_folder_is_refused_when_no_other_member_could_tell(s, group):
+    """The third member has been away since before the copy was taken, so only the file STORE exposes it."""
+    witness, copied, away = group.members.values()
+    store, copy, newest = copied.data / "store", copied.home / "copy", copied.home / "newest"
+    put_maps(witness, "old", 5)
+    away.stop()
+    copied.stop()
+    shutil.copytree(store, copy)
+    copied.launch()
+    for member in (copied, witness):
+        wait_until("it is ready", 30, member.well)
+    put_maps(copied, "new", 50)
+    copied.stop()
+    witness.stop()
+    os.rename(store, newest)
+    os.rename(copy, store)
+    away.launch()
+    for _ in range(3):
+        copied.launch()
+        wait_until("it refuses to start", 30, lambda: copied.process.poll() is not None)
+        copied.process = None
+        check("is an old copy" in copied.log.read_text().splitlines()[-1], "it says why")
+    said = run_coxctl(copied, "store", "member", "force-alone", "--data-dir", copied.data).stdout
+    check("WARNING: this api-server had reached revision" in said, f"force-alone warns: {said}")
+    shutil.rmtree(store)
+    os.rename(newest, store)
+    copied.launch()
+    wait_until("it is ready", 30, away.well)
+    equal(len([n for n in maps(away) if n.startswith("new-")]), 50, "everything that was acknowledged")
+
+
 if __name__ == "__main__":
     main(globals())

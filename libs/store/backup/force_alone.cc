@@ -20,6 +20,7 @@
 #include "libs/store/membership/replace.h"
 #include "libs/store/membership/starts.h"
 #include "libs/store/replica/format.h"
+#include "libs/store/replica/note.h"
 
 namespace coxswain::store {
 namespace {
@@ -50,7 +51,10 @@ Result<void> swap_directories(const std::string& a, const std::string& b) {
 }
 
 // Says why the directory or its log is known to be an old copy; empty if that is not known.
-std::string why_old_copy(const std::string& dir) {
+std::string why_old_copy(const std::string& dir, Revision revision) {
+  if (const Revision noted = read_note(dir).revision; revision < noted)
+    return "this api-server had reached revision " + std::to_string(noted) + ", as " + note_path(dir) +
+           " says";
   const Result<OwnLife> life = decode_life(read_file(dir + "/LIFE").value_or(""));
   if (!life.ok()) return "";
   if (life->refused_by != 0)
@@ -97,7 +101,7 @@ Result<void> ForceAlone::read() {
   COX_RETURN_IF_ERROR(prepare_log(env, dir_, format, options.segment_bytes, engine));
   COX_ASSIGN_OR_RETURN(applied_, read_survivor(engine, options, &state_));
   COX_ASSIGN_OR_RETURN(warning_, History(engine).refusal());
-  if (warning_.empty()) warning_ = why_old_copy(dir_);
+  if (warning_.empty()) warning_ = why_old_copy(dir_, applied_.revision);
   const State::Snapshot now = state_.snapshot();
   const Level level = group_level(now.index, kFirstLevel);
   if (level > this_release().level) return newer_level_error(level, this_release().level);

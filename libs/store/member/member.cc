@@ -24,11 +24,12 @@ raft::Term term_floor(const MemberOptions& options) {
   return static_cast<raft::Term>(now_ms - now_ms % options.term_step_ms);
 }
 
-Error older_than_noted(Revision revision, Revision noted) {
+// `unit` is "revision" or "entry".
+Error older_than_noted(const std::string& unit, std::uint64_t reached, std::uint64_t noted) {
   return make_error(
       ErrorCode::kInvalidArgument,
-      "the store ends at revision " + std::to_string(revision) +
-          ", but this api-server had reached revision " + std::to_string(noted) +
+      "the store ends at " + unit + " " + std::to_string(reached) + ", but this api-server had reached " +
+          unit + " " + std::to_string(noted) +
           ": the folder store is an old copy, and lacks acknowledged writes. Put the "
           "newest folder back, or restore a backup (coxctl store snapshot restore). If other members have "
           "the data, replace this one (coxctl store member replace). To go on with this copy nevertheless, "
@@ -74,6 +75,8 @@ Result<void> Member::start() {
                      options_.spare_log_segments, options_.close_log_segments},
                     origin);
   if (!opened.ok()) return std::move(opened).error();
+  if ((*opened)->last_index() < options_.noted_index)
+    return older_than_noted("entry", (*opened)->last_index(), options_.noted_index);
   log_ = std::move(opened).value();
   COX_RETURN_IF_ERROR(read_own_history());
   start_raft();
@@ -91,7 +94,8 @@ Result<void> Member::start() {
   // copy.
   if (sole_voter() && is_leader() && applied_.index == log_->last_index() && restored_ == 0 &&
       applied_.revision < options_.noted_revision)
-    return older_than_noted(applied_.revision, options_.noted_revision);
+    return older_than_noted("revision", static_cast<std::uint64_t>(applied_.revision),
+                            static_cast<std::uint64_t>(options_.noted_revision));
   writer_.flush_at(options_.checkpoint_log_bytes);
   const std::int64_t now_ms = options_.clock->now_ms();
   upkeep_.start(applied_.revision, now_ms);

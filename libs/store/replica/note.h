@@ -1,0 +1,30 @@
+// The file STORE lies beside the folder of the built-in store, and records how far that folder had come. It
+// is outside of the folder, so it stays when the folder is lost or set back.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "libs/common/base/result.h"
+#include "libs/store/store.h"
+
+namespace coxswain::store {
+
+struct Note {
+  bool on_volume = false;  // The folder below a volume may have an old copy of the store.
+  Revision revision = 0;
+  std::uint64_t data_id = 0;        // of the member's folder; 0: the api-server has no group
+  std::uint64_t applied_index = 0;  // the last entry that the folder with `data_id` had applied
+  bool operator==(const Note&) const = default;
+};
+
+// `dir` is DATA_DIR/store in all functions.
+std::string note_path(const std::string& dir);
+// Facts that the file does not have are 0.
+Note read_note(const std::string& dir);
+Result<void> write_note(const std::string& dir, const Note& note);
+
+// Returns 0 if the folder does not belong to a member of a group.
+std::uint64_t data_id_of(const std::string& dir);
+
+}  // namespace coxswain::store
