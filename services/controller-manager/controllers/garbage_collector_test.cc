@@ -114,6 +114,11 @@ TEST_CASE("the garbage collector follows kinds that come, change their version a
   REQUIRE(eventually([&] { return !exists(kMaps + "/deleted") && !exists(shirts + "/deleted"); }));
   CHECK(exists(kMaps + "/kept"));
 
+  // As in Kubernetes, only a watch reports the deletion of the objects of a kind that goes. The list of v1
+  // may have been enough so far, so another deletion shows that its watch has begun.
+  cluster.api.json("POST", shirts, 201, map_of("watched", ""));
+  cluster.api.json("DELETE", shirts + "/watched?propagationPolicy=Foreground", 200);
+  REQUIRE(eventually([&] { return !exists(shirts + "/watched"); }));
   cluster.api.json("DELETE", kDefinitions + "/shirts.example.com", 200);
   CHECK(eventually([&] { return !exists(kMaps + "/kept"); }));
 }

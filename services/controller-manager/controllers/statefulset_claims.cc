@@ -31,6 +31,11 @@ bool same_owners(const OwnerReferences& a, const OwnerReferences& b) {
   });
 }
 
+bool deletes_claims_when_scaled(const StatefulSet& set) {
+  const auto& policy = set.spec.persistentVolumeClaimRetentionPolicy;
+  return policy && policy->whenScaled == "Delete";
+}
+
 }  // namespace
 
 std::string claim_name(const std::string& claim_template, const StatefulSet& set, std::int64_t ordinal) {
@@ -60,7 +65,7 @@ std::optional<OwnerReferences> new_claim_owners(const StatefulSet& set, const Po
   std::erase_if(out, [&](const auto& owner) { return names(owner, set_ref) || names(owner, pod_ref); });
   const auto& policy = set.spec.persistentVolumeClaimRetentionPolicy;
   const bool with_set = policy && policy->whenDeleted == "Delete";
-  const bool with_pod = policy && policy->whenScaled == "Delete" && leaving;
+  const bool with_pod = deletes_claims_when_scaled(set) && leaving;
   if (controller_of(out) == nullptr) {  // else another controller manages the claim
     if (with_pod) {
       out.push_back(owner_reference(pod_ref));
@@ -93,8 +98,7 @@ api::ApiResult<void> StatefulClaims::create(const StatefulSet& set,
 }
 
 api::ApiResult<bool> StatefulClaims::prepare(const StatefulSet& set, std::int64_t ordinal) {
-  const auto& policy = set.spec.persistentVolumeClaimRetentionPolicy;
-  const bool deleted_with_pod = policy && policy->whenScaled == "Delete";
+  const bool deleted_with_pod = deletes_claims_when_scaled(set);
   const client::ObjectRef new_pod =
       client::ref_to_pod(set.metadata.namespace_, pod_name(set, ordinal), std::string());
   const Turn turn(tools_.clock);
@@ -116,8 +120,14 @@ api::ApiResult<bool> StatefulClaims::set_owners(const StatefulSet& set, const Po
   bool changed = false;
   const std::int64_t ordinal = ordinal_of(set.metadata.name, pod.metadata.name);
   for (const auto& claim_template : set.spec.volumeClaimTemplates) {
-    const auto claim =
-        claims_.get(set.metadata.namespace_, claim_name(claim_template.metadata.name, set, ordinal));
+    const std::string name = claim_name(claim_template.metadata.name, set, ordinal);
+    std::shared_ptr<const ClaimView> claim = claims_.get(set.metadata.namespace_, name);
+    // The cache may not have a new claim yet. When the pod is gone, nothing gives the claim an owner.
+    if (!claim && leaving && !pod.metadata.deleting && deletes_claims_when_scaled(set)) {
+      auto live = tools_.client.get<ClaimView>(set.metadata.namespace_, name);
+      if (!live.ok() && !client::is_not_found(live.error())) return std::move(live).error();
+      if (live.ok()) claim = std::make_shared<const ClaimView>(*std::move(live));
+    }
     if (!claim) continue;
     const MetaView& meta = claim->metadata;
     const auto owners = new_claim_owners(set, pod, leaving, meta.ownerReferences);

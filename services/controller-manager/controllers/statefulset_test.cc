@@ -99,11 +99,13 @@ TEST_CASE("a StatefulSet makes its pods one after the other, rolls out a templat
 
 TEST_CASE("the pods of a StatefulSet keep their claims, until the policy says otherwise") {
   TestCluster cluster;
+  cluster.run("statefulset");
+  const bool cache_lags = GENERATE(false, true);
+  if (cache_lags) cluster.hold("persistentvolumeclaims?watch=");
   cluster.api.json("POST", kSets, 201, body(R"("replicas":2,"podManagementPolicy":"Parallel",
       "persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete","whenDeleted":"Retain"},
       "volumeClaimTemplates":[{"metadata":{"name":"data"},"spec":{"accessModes":["ReadWriteOnce"],
       "resources":{"requests":{"storage":"1Gi"}}}}],)"));
-  cluster.run("statefulset");
   CHECK(eventually([&] { return names(cluster, kPods) == "web-0 web-1"; }));
   CHECK(names(cluster, kClaims) == "data-web-0 data-web-1");
   const json::Value claim = cluster.api.json("GET", kClaims + "/data-web-1", 200);
