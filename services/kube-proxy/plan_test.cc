@@ -529,6 +529,12 @@ TEST_CASE("a load balancer has the ports that its status lists, or all") {
   const Node node({balanced(kNode, "", {80})}, around_two_nodes());
   CHECK(node.ask(kOutside, kNode, 80) == kBoth);
   CHECK(node.ask(kOutside, kNode, 81).empty());
+  ServiceInput other = balanced("203.0.113.1", "", {80});
+  auto vip = std::make_shared<api::core::v1::Service>(*other.service);
+  vip->status.loadBalancer.ingress.front().ipMode = "VIP";  // as another provider writes it
+  other.service = vip;
+  CHECK(Node({other}).ask(kOutside, "203.0.113.1", 80) == kBoth);
+  CHECK(Node({other}).ask(kOutside, "203.0.113.1", 81).empty());
   CHECK(Node({balanced(kNode, "", {}, {})}).send(kOutside, kNode, 80).otherwise == Outcome::kRejected);
   const Node local({balanced(kNode, R"("externalTrafficPolicy":"Local",)")});
   CHECK(local.ask(kOutside, kNode, 80) == Endpoints{{"10.244.0.2", 8080}});

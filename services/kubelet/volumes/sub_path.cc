@@ -83,11 +83,12 @@ Result<void> make_point(const std::string& point, bool folder) {
 }  // namespace
 
 Result<void> mount_sub_path(const std::string& volume, const std::string& relative, const std::string& point,
-                            const std::string& propagation) {
+                            const std::string& propagation, const std::function<Result<void>()>& may_create) {
   const Descriptor root(::open(volume.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!root) return io_error("cannot open volume " + volume);
   Descriptor found = open_inside(root.get(), relative, O_PATH, Inside::kFolder);
   if (!found && errno == ENOENT) {
+    if (may_create) COX_RETURN_IF_ERROR(may_create());
     COX_RETURN_IF_ERROR(make_folders(root.get(), relative));
     found = open_inside(root.get(), relative, O_PATH, Inside::kFolder);
   }

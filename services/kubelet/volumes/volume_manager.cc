@@ -212,8 +212,21 @@ Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t
   return {};
 }
 
+// The folders in volumes of Secrets and the like count for no pod. With subPathExpr and an annotation that
+// changes, each attempt to start a container would add more.
+Result<void> VolumeManager::count_missing_sub_path(const std::string& uid) {
+  constexpr std::size_t kMostMissing = 512;  // above the number of subPaths that a pod may have
+  const std::lock_guard lock(mutex_);
+  if (++missing_sub_paths_[uid] <= kMostMissing) return {};
+  return make_error(ErrorCode::kResourceExhausted,
+                    "this pod has named more than " + std::to_string(kMostMissing) +
+                        " subPaths that its ConfigMaps, Secrets and downward API volumes do not have: use "
+                        "the names of their files, or create the pod again");
+}
+
 void VolumeManager::forget_pod(const std::string& uid) {
   const std::lock_guard lock(mutex_);
+  missing_sub_paths_.erase(uid);
   file_bytes_.erase(uid);
   sub_path_files_.erase(uid);
 }
@@ -307,7 +320,10 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
     }
     if (!relative.empty()) {
       const std::string point = pod_dir(uid) + "/subpaths/" + container.name + "/" + std::to_string(i);
-      COX_RETURN_IF_ERROR(mount_sub_path(mount.source, relative, point, mount.propagation));
+      const auto may_create = [&] {
+        return has_files(*volume) ? count_missing_sub_path(uid) : Result<void>();
+      };
+      COX_RETURN_IF_ERROR(mount_sub_path(mount.source, relative, point, mount.propagation, may_create));
       mount.source = point;
     }
     out.push_back(std::move(mount));

@@ -69,11 +69,13 @@ class VolumeManager {
                            std::int64_t node_memory_bytes);
   Result<void> mount_claim(const v1::Pod& pod, const v1::Volume& volume, const ObjectSource& objects);
   Result<void> claim_file_bytes(const std::string& uid, std::size_t bytes);
+  Result<void> count_missing_sub_path(const std::string& uid);
   void forget_pod(const std::string& uid);
   const std::string root_dir_;
   const std::size_t most_file_bytes_;
   mutable std::mutex mutex_;
-  std::map<std::string, std::size_t> file_bytes_;  // by pod uid; guarded by mutex_
+  std::map<std::string, std::size_t> file_bytes_;         // by pod uid; guarded by mutex_
+  std::map<std::string, std::size_t> missing_sub_paths_;  // by pod uid; guarded by mutex_
   // By pod uid and mount point; guarded by mutex_.
   std::map<std::string, std::map<std::string, std::shared_ptr<const Descriptor>>> sub_path_files_;
 };

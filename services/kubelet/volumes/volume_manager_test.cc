@@ -403,6 +403,24 @@ TEST_CASE("volumes: a new subPath folder is made as it should be and not changed
   CHECK(mode_of(volume + "/x") == 0777);
 }
 
+TEST_CASE("volumes: a subPath that keeps changing cannot fill a volume that counts for no pod") {
+  NEEDS_MOUNTS();
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  v1::Volume volume;
+  volume.name = "data";
+  volume.projected.emplace();
+  const bool counts_for_pod = GENERATE(false, true);
+  const v1::Pod pod = pod_with(counts_for_pod ? empty_dir() : volume);
+  REQUIRE(volumes.prepare(pod, {}, {}).ok());
+  int made = 0;
+  for (int i = 0; i < 600; ++i) made += volumes.mounts(pod, container("data", std::to_string(i)), {}).ok();
+  CHECK(made == (counts_for_pod ? 600 : 512));
+  CHECK(fs::exists(volumes.volume_dir("uid-1", "data") + "/599") == counts_for_pod);
+  CHECK(volumes.mounts(pod, container("data", "0"), {}).ok());
+  CHECK(volumes.tear_down("uid-1").ok());
+}
+
 TEST_CASE("volumes: subPath folders are open to every user, links may not lead out") {
   NEEDS_MOUNTS();
   const Disk disk;
