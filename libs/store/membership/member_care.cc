@@ -13,6 +13,20 @@ constexpr std::int64_t kIntroduceMs = 1000;
 constexpr std::int64_t kLeaveMs = 10'000;  // how long a removed member waits until the others know it
 constexpr std::int64_t kKeepUpMs = 1000;   // how far a member may lag, and still count for a change
 
+// The leader may close the connection before the removed member learns that it has left. That member must
+// then work out who remains: the other voters that it knows, and those that the list of members asks for.
+bool remaining_voters_know_removal(const Standing& standing, raft::MemberId self, raft::Configuration known,
+                                   const std::vector<MemberRecord>& records) {
+  if (has_left(self, known)) return majority_knows_removal(standing, known);
+  std::erase(known.voters, self);
+  std::erase(known.outgoing, self);
+  raft::Configuration wanted;
+  for (const MemberRecord& record : records)
+    if (record.role == MemberRole::kVoter) wanted.voters.push_back(record.id);
+  return was_removed(standing) && majority_knows_removal(standing, known) &&
+         majority_knows_removal(standing, wanted);
+}
+
 }  // namespace
 
 void MemberCare::start() {
@@ -122,8 +136,11 @@ void MemberCare::notice_removal() {
   const MemberRecord* own = list_->find(options_.self.id);
   const bool wanted = own != nullptr && own->role == MemberRole::kRemoved;
   const raft::Raft& raft = member_.raft();
-  if (!wanted || removed_) return;
+  if (!wanted || (removed_ && removal_is_known_)) return;
   const Standing standing = roster_.standing();
+  removal_is_known_ =
+      remaining_voters_know_removal(standing, options_.self.id, raft.configuration(), list_->records);
+  if (removed_) return;
   const bool left = has_left(options_.self.id, raft.configuration());
   if (!left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
   const std::string why = "member " + std::to_string(options_.self.id) +
@@ -132,7 +149,6 @@ void MemberCare::notice_removal() {
   roster_.set_refusal(why);
   const std::int64_t now_ms = options_.clock->now_ms();
   if (!leave_at_ms_.has_value()) leave_at_ms_ = now_ms + kLeaveMs;
-  removal_is_known_ = left && majority_knows_removal(standing, raft.configuration());
   if (left && !removal_is_known_ && now_ms < *leave_at_ms_) {
     for (const raft::MemberId id : raft.configuration().voters) member_.tell_commit(id);
     return;

@@ -195,9 +195,12 @@ void Replica::answer_members() {
     const raft::Configuration& group = member_.raft().configuration();
     if (wait.settled == 0 && is_settled(wait.record, group)) wait.settled = member_.applied().index;
     // The log of a removed member has ended, so it cannot write to find out what the others know.
-    const bool known =
-        wait.settled != 0 && (group.contains(self_.id) ? member_.confirm_changes(wait.settled)
-                                                       : care_ != nullptr && care_->removal_is_known());
+    // Its own removal may never reach its log. Then it learns of it when the others refuse it.
+    const bool is_own_removal = wait.record.id == self_.id && wait.record.role == MemberRole::kRemoved;
+    const bool removal_is_known = care_ != nullptr && care_->removal_is_known();
+    const bool known = (is_own_removal && removal_is_known) ||
+                       (wait.settled != 0 && (group.contains(self_.id) ? member_.confirm_changes(wait.settled)
+                                                                       : removal_is_known));
     if (known) {
       wait.done(std::move(wait.record));
     } else if (clock_.now_ms() >= wait.until_ms) {

@@ -127,7 +127,10 @@ TEST_CASE("a removal is answered by the leader, and by the removed member itself
   SECTION("the leader is asked") {}
   SECTION("the removed member is asked") { asked = third; }
   SECTION("the leader is asked to remove itself") { removed = leader; }
-  REQUIRE(cluster.remove(asked, removed).ok());
+  const auto answer = cluster.remove(asked, removed);
+  CAPTURE(leader, asked, removed);
+  INFO((answer.ok() ? "" : answer.error().message));
+  REQUIRE(answer.ok());
   for (const std::uint64_t id : {leader, follower, third}) {
     if (id != removed)
       CHECK(eventually([&] { return !cluster.admin(id).status().members.at(removed - 1).in_group; }));
