@@ -138,21 +138,24 @@ void MemberCare::notice_removal() {
   const raft::Raft& raft = member_.raft();
   if (!wanted || (removed_ && removal_is_known_)) return;
   const Standing standing = roster_.standing();
+  const bool left = has_left(options_.self.id, raft.configuration());
+  if (!removed_ && !left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
+  const std::int64_t now_ms = options_.clock->now_ms();
+  if (!leave_at_ms_.has_value()) leave_at_ms_ = now_ms + kLeaveMs;
   removal_is_known_ =
       remaining_voters_know_removal(standing, options_.self.id, raft.configuration(), list_->records);
+  // An idle connection brings no refusal, so the others are told also when one of them has reported it.
+  const bool waits = !removal_is_known_ && now_ms < *leave_at_ms_;
+  if (waits) {
+    for (const raft::MemberId id : raft.configuration().voters)
+      if (id != options_.self.id) member_.tell_commit(id);
+  }
   if (removed_) return;
-  const bool left = has_left(options_.self.id, raft.configuration());
-  if (!left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
   const std::string why = "member " + std::to_string(options_.self.id) +
                           " was removed from this cluster. To use its machine again, " + kMoveStoreAway +
                           ", and add it as a new member (coxctl store member add)";
   roster_.set_refusal(why);
-  const std::int64_t now_ms = options_.clock->now_ms();
-  if (!leave_at_ms_.has_value()) leave_at_ms_ = now_ms + kLeaveMs;
-  if (left && !removal_is_known_ && now_ms < *leave_at_ms_) {
-    for (const raft::MemberId id : raft.configuration().voters) member_.tell_commit(id);
-    return;
-  }
+  if (left && waits) return;
   removed_ = true;
   if (options_.on_removed) options_.on_removed(why);
 }
