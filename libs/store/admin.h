@@ -54,6 +54,7 @@ struct GroupStatus {
   std::uint64_t last_index = 0;       // of its log
   std::uint64_t committed_index = 0;  // as far as it knows
   std::uint64_t applied_index = 0;
+  std::uint64_t applied_term = 0;  // of that entry
   std::uint64_t log_first_index = 0;
   std::int64_t log_bytes = 0;
   std::int64_t state_bytes = 0;

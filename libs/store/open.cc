@@ -97,6 +97,7 @@ Result<void> open_directory(const std::shared_ptr<BallastEnv>& ballast, const Lo
   member->log_dir = log_dir(options.dir);
   member->noted_revision = options.noted_revision;
   member->noted_index = options.noted_index;
+  member->noted_term = options.noted_term;
   fit_log(env, options, member);
   return prepare_log(env, options.dir, format, member->log_segment_bytes, member->engine);
 }

@@ -57,7 +57,7 @@ struct LocalStoreOptions {
   std::uint64_t keep_log_bytes = 256u << 20;         // ... unless the log has more than that
   std::function<void(const std::string&)> on_event;  // one line for the log; any thread
   Revision noted_revision = 0;                       // see MemberOptions
-  std::uint64_t noted_index = 0;                     // see MemberOptions
+  std::uint64_t noted_index = 0, noted_term = 0;     // see MemberOptions
 };
 
 struct InitialMember {

@@ -26,8 +26,9 @@ store::LocalStoreOptions local_options(const ServerOptions& options) {
   if (options.store_keep_entries != 0) local.keep_entries = options.store_keep_entries;
   const store::Note note = store::read_note(local.dir);
   local.noted_revision = note.revision;
-  if (note.data_id != 0 && note.data_id == store::data_id_of(local.dir))
-    local.noted_index = note.applied_index;
+  const store::NotedEntry entry = note.entry_of(store::data_id_of(local.dir));
+  local.noted_index = entry.index;
+  local.noted_term = entry.term;
   local.on_event = [](const std::string& text) { log_warning("store: " + text); };
   return local;
 }

@@ -13,13 +13,11 @@ namespace {
 
 std::string store_dir(const ServerOptions& options) { return options.data_dir + "/store"; }
 
-// A member applies committed entries again after a crash, so its index may be lower for a while.
 store::Note with_progress(store::Note note, const std::string& dir, std::uint64_t data_id,
                           const store::StoreAdmin& admin) {
-  const std::uint64_t earlier = note.data_id == data_id ? note.applied_index : 0;
+  const store::GroupStatus status = admin.status();
   note.on_volume = note.on_volume || is_mount_point(dir);
-  note.data_id = data_id;
-  note.applied_index = std::max(earlier, admin.status().applied_index);
+  note.add({data_id, status.applied_index, status.applied_term});
   return note;
 }
 

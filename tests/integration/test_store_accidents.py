@@ -28,6 +28,13 @@ def says(member, words, seconds=20):
     wait_until(f"member {member.id} says {words!r}", seconds, lambda: words in reason(member))
 
 
+def is_refused(member, words):
+    member.launch()
+    wait_until("it refuses to start", 30, lambda: member.process.poll() is not None)
+    member.process = None
+    check(words in member.log.read_text().splitlines()[-1], f"it says why: {member.log.read_text()[-500:]}")
+
+
 def tree(directory):
     return sorted(str(p.relative_to(directory)) for p in directory.rglob("*") if p.parent.name != "state")
 
@@ -371,14 +378,17 @@ def test_an_old_folder_is_refused_when_no_other_member_could_tell(s, group):
     os.rename(copy, store)
     away.launch()
     for _ in range(3):
-        copied.launch()
-        wait_until("it refuses to start", 30, lambda: copied.process.poll() is not None)
-        copied.process = None
-        check("is an old copy" in copied.log.read_text().splitlines()[-1], "it says why")
+        is_refused(copied, "the store ends at entry")
     said = run_coxctl(copied, "store", "member", "force-alone", "--data-dir", copied.data).stdout
     check("WARNING: this api-server had reached revision" in said, f"force-alone warns: {said}")
     shutil.rmtree(store)
     os.rename(newest, store)
+    # As if the last entries had never been committed, and a later leader had replaced them.
+    note = copied.data / "STORE"
+    noted = note.read_text()
+    note.write_text(re.sub(r"term (\d+)", lambda found: f"term {int(found[1]) + 1}", noted))
+    is_refused(copied, "the store ends at term")
+    note.write_text(noted)
     copied.launch()
     wait_until("it is ready", 30, away.well)
     equal(len([n for n in maps(away) if n.startswith("new-")]), 50, "everything that was acknowledged")

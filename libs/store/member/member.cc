@@ -24,7 +24,7 @@ raft::Term term_floor(const MemberOptions& options) {
   return static_cast<raft::Term>(now_ms - now_ms % options.term_step_ms);
 }
 
-// `unit` is "revision" or "entry".
+// `unit` is "revision", "entry" or "term".
 Error older_than_noted(const std::string& unit, std::uint64_t reached, std::uint64_t noted) {
   return make_error(
       ErrorCode::kInvalidArgument,
@@ -77,6 +77,9 @@ Result<void> Member::start() {
   if (!opened.ok()) return std::move(opened).error();
   if ((*opened)->last_index() < options_.noted_index)
     return older_than_noted("entry", (*opened)->last_index(), options_.noted_index);
+  // The copy of a former leader may be longer, with entries that were never committed.
+  if (const auto term = (*opened)->term(options_.noted_index); term && *term < options_.noted_term)
+    return older_than_noted("term", *term, options_.noted_term);
   log_ = std::move(opened).value();
   COX_RETURN_IF_ERROR(read_own_history());
   start_raft();
@@ -92,7 +95,7 @@ Result<void> Member::start() {
   if (damaged()) return make_error(ErrorCode::kCorruption, damage_);
   // The only voter has now applied all that it has ever acknowledged. No other member could expose an old
   // copy.
-  if (sole_voter() && is_leader() && applied_.index == log_->last_index() && restored_ == 0 &&
+  if (sole_voter() && applied_.index == log_->last_index() && restored_ == 0 &&
       applied_.revision < options_.noted_revision)
     return older_than_noted("revision", static_cast<std::uint64_t>(applied_.revision),
                             static_cast<std::uint64_t>(options_.noted_revision));

@@ -68,8 +68,10 @@ struct MemberOptions {
   // A revision that the store had earlier, from a record outside of its directory; 0: there is no record. The
   // only voter does not start with an older state, and a restored state continues above it.
   Revision noted_revision = 0;
-  // An entry that this very directory had applied, from the same record. No member starts with a shorter log.
+  // An entry that this very directory had applied, from the same record. No member starts with a log that
+  // ends before it, or has another entry in its place.
   raft::Index noted_index = 0;
+  raft::Term noted_term = 0;
   // The number of this process. Later processes of the member have greater numbers, and those that run at the
   // same time differ in the lowest 20 bits.
   std::uint64_t incarnation = 0;

@@ -39,6 +39,7 @@ GroupStatus Replica::status() const {
   status.last_index = group.last;
   status.committed_index = group.committed;
   status.applied_index = group.applied;
+  status.applied_term = group.applied_term;
   status.log_first_index = group.log_first;
   status.log_bytes = status.stats.disk_bytes - status.state_bytes;
   Checks checks;

@@ -1,6 +1,8 @@
 #include "libs/store/replica/note.h"
 
-#include <charconv>
+#include <algorithm>
+#include <cinttypes>
+#include <cstdio>
 #include <filesystem>
 #include <string_view>
 
@@ -13,17 +15,24 @@ namespace {
 
 constexpr std::string_view kVolumeLine = "A volume is mounted at the folder store.";
 constexpr std::string_view kRevisionLine = "The store has reached revision ";
-constexpr std::string_view kDataLine = "The data of this member has the id ";
-constexpr std::string_view kIndexLine = "That data has applied the log up to entry ";
-
-// Leaves `number` as it is, unless the line has this beginning and a number after it.
-template <typename Number>
-void read_noted_number(std::string_view line, std::string_view beginning, Number* number) {
-  if (line.starts_with(beginning))
-    std::from_chars(line.data() + beginning.size(), line.data() + line.size(), *number);
-}
+constexpr char kEntryLine[] =
+    "The data with the id %" PRIu64 " has applied entry %" PRIu64 " of term %" PRIu64;
+constexpr std::size_t kMostFolders = 8;
 
 }  // namespace
+
+NotedEntry Note::entry_of(std::uint64_t data_id) const {
+  const auto found = std::ranges::find(entries, data_id, &NotedEntry::data_id);
+  return found != entries.end() ? *found : NotedEntry{data_id};
+}
+
+void Note::add(NotedEntry entry) {
+  if (entry.data_id == 0) return;
+  if (const NotedEntry known = entry_of(entry.data_id); known.index > entry.index) entry = known;
+  std::erase_if(entries, [&](const NotedEntry& other) { return other.data_id == entry.data_id; });
+  entries.insert(entries.begin(), entry);
+  if (entries.size() > kMostFolders) entries.resize(kMostFolders);
+}
 
 std::string note_path(const std::string& dir) {
   return std::filesystem::path(dir).replace_filename("STORE").string();
@@ -33,9 +42,11 @@ Note read_note(const std::string& dir) {
   Note note;
   for (const std::string& line : split(read_file(note_path(dir)).value_or(""), '\n')) {
     note.on_volume |= line == kVolumeLine;
-    read_noted_number(line, kRevisionLine, &note.revision);
-    read_noted_number(line, kDataLine, &note.data_id);
-    read_noted_number(line, kIndexLine, &note.applied_index);
+    if (line.starts_with(kRevisionLine))
+      note.revision = parse_int64(line.substr(kRevisionLine.size())).value_or(0);
+    if (NotedEntry entry;
+        std::sscanf(line.c_str(), kEntryLine, &entry.data_id, &entry.index, &entry.term) == 3)
+      note.entries.push_back(entry);
   }
   return note;
 }
@@ -46,9 +57,10 @@ Result<void> write_note(const std::string& dir, const Note& note) {
       "the api-server does not start. To begin with an empty cluster, delete this file, too.\n";
   if (note.on_volume) text.append(kVolumeLine).append("\n");
   text.append(kRevisionLine).append(std::to_string(note.revision)).append("\n");
-  if (note.data_id != 0) {
-    text.append(kDataLine).append(std::to_string(note.data_id)).append("\n");
-    text.append(kIndexLine).append(std::to_string(note.applied_index)).append("\n");
+  for (const NotedEntry& entry : note.entries) {
+    char line[160];
+    std::snprintf(line, sizeof line, kEntryLine, entry.data_id, entry.index, entry.term);
+    text.append(line).append("\n");
   }
   if (read_file(note_path(dir)).value_or("") == text) return {};
   return write_file_atomic(note_path(dir), text, 0644);

@@ -4,18 +4,29 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "libs/common/base/result.h"
 #include "libs/store/store.h"
 
 namespace coxswain::store {
 
+// The last entry that one folder of a member has applied.
+struct NotedEntry {
+  std::uint64_t data_id = 0;  // 0: the api-server has no group
+  std::uint64_t index = 0;
+  std::uint64_t term = 0;
+};
+
 struct Note {
   bool on_volume = false;  // The folder below a volume may have an old copy of the store.
   Revision revision = 0;
-  std::uint64_t data_id = 0;        // of the member's folder; 0: the api-server has no group
-  std::uint64_t applied_index = 0;  // the last entry that the folder with `data_id` had applied
-  bool operator==(const Note&) const = default;
+  // One for each of the last folders, the latest one first. An operator may try an earlier folder in between.
+  std::vector<NotedEntry> entries;
+
+  NotedEntry entry_of(std::uint64_t data_id) const;  // The index is 0 if the folder is unknown.
+  // Keeps a later entry of the same folder, because a member applies entries again after a crash.
+  void add(NotedEntry entry);
 };
 
 // `dir` is DATA_DIR/store in all functions.

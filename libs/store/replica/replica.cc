@@ -444,6 +444,7 @@ void Replica::publish_status() {
   group_.last = raft.last_index();
   group_.committed = raft.committed();
   group_.applied = member_.applied().index;
+  group_.applied_term = member_.applied().term;
   group_.log_first = member_.log().first_index();
   if (group_.members != raft.configuration()) group_.members = raft.configuration();
   if (checks_ != member_.applied().checks) checks_ = member_.applied().checks;

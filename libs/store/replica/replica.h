@@ -84,6 +84,7 @@ class Replica : public Store,
     raft::Index last = 0;
     raft::Index committed = 0;
     raft::Index applied = 0;
+    raft::Term applied_term = 0;
     raft::Index log_first = 0;  // the oldest entry that it can send
     raft::Configuration members;
     std::map<raft::MemberId, raft::Index> match;  // the leader's
