@@ -579,6 +579,7 @@ def test_save_and_restore_a_group(s, group):
     (two.data / "store").rename(two.data / "store-restored")
     (two.data / "store-of-before").rename(two.data / "store")
     two.launch()
+    wait_until("it listens", 20, lambda: two.call("GET", "/readyz").status)
     wait_until("it is told why", 20, lambda: "cluster" in two.log.read_text()[-3000:])
     time.sleep(1)
     check(not two.ready(), "a member of the lost group does not serve")
