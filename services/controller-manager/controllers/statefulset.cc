@@ -37,7 +37,6 @@ class StatefulSets {
                         const RevisionView& current);
   ReconcileResult create(const StatefulSet& set, std::vector<StatefulSetPlan::NewPod> pods,
                          const Revisions& revisions, const RevisionView& current);
-  api::ApiResult<bool> keep_claims(const StatefulSet& set, const StatefulSetPlan& plan);
   ReconcileResult label(const StatefulSet& set, const PodView& pod);
   ReconcileResult count_only(const StatefulSet& set);
   ReconcileResult write_status(const StatefulSet& set, const api::apps::v1::StatefulSetStatus& status);
@@ -53,25 +52,6 @@ class StatefulSets {
   StatefulClaims claims_;
   FailureMemory failures_;
 };
-
-// Returns false if there is more to do in the next turn.
-api::ApiResult<bool> StatefulSets::keep_claims(const StatefulSet& set, const StatefulSetPlan& plan) {
-  if (set.spec.volumeClaimTemplates.empty()) return true;
-  const Turn turn(context_.clock);
-  for (const auto* pods : {&plan.members, &plan.leaving}) {
-    for (const auto& pod : *pods) {
-      const bool leaving = pods == &plan.leaving;
-      if (!leaving && pod->phase == "Pending") {  // its claims may have been deleted
-        const auto prepared = claims_.prepare(set, ordinal_of(set.metadata.name, pod->metadata.name));
-        if (!prepared.ok()) return prepared.error();
-      }
-      const auto changed = claims_.set_owners(set, *pod, leaving);
-      if (!changed.ok()) return changed.error();
-      if (*changed && turn.over()) return false;
-    }
-  }
-  return true;
-}
 
 ReconcileResult StatefulSets::label(const StatefulSet& set, const PodView& pod) {
   const json::Value labels = identity_labels(set, ordinal_of(set.metadata.name, pod.metadata.name));
@@ -128,7 +108,7 @@ ReconcileResult StatefulSets::apply(const StatefulSet& set, const StatefulSetPla
                                     const Revisions& revisions, const RevisionView& current) {
   // The owners of claims are set first: the garbage collector deletes a claim with its pod only if the pod
   // owns it.
-  const auto kept = keep_claims(set, plan);
+  const auto kept = claims_.keep(set, plan);
   if (!kept.ok()) return kept.error();
   if (!*kept) return Requeue::after(0);
   for (const auto& pod : plan.unlabelled) {

@@ -6,7 +6,6 @@
 #include "libs/client/pods.h"
 #include "libs/controllers/ownership.h"
 #include "libs/controllers/turn.h"
-#include "services/controller-manager/controllers/statefulset_plan.h"
 
 namespace coxswain::controllers {
 namespace {
@@ -116,34 +115,54 @@ api::ApiResult<bool> StatefulClaims::prepare(const StatefulSet& set, std::int64_
   return true;
 }
 
-api::ApiResult<bool> StatefulClaims::set_owners(const StatefulSet& set, const PodView& pod, bool leaving) {
-  bool changed = false;
-  const std::int64_t ordinal = ordinal_of(set.metadata.name, pod.metadata.name);
-  for (const auto& claim_template : set.spec.volumeClaimTemplates) {
-    const std::string name = claim_name(claim_template.metadata.name, set, ordinal);
-    std::shared_ptr<const ClaimView> claim = claims_.get(set.metadata.namespace_, name);
-    // The cache may not have a new claim yet. When the pod is gone, nothing gives the claim an owner.
-    if (!claim && leaving && !pod.metadata.deleting && deletes_claims_when_scaled(set)) {
-      auto live = tools_.client.get<ClaimView>(set.metadata.namespace_, name);
-      if (!live.ok() && !client::is_not_found(live.error())) return std::move(live).error();
-      if (live.ok()) claim = std::make_shared<const ClaimView>(*std::move(live));
+api::ApiResult<bool> StatefulClaims::keep(const StatefulSet& set, const StatefulSetPlan& plan) {
+  if (set.spec.volumeClaimTemplates.empty()) return true;
+  // Reading a claim that does not exist makes no progress, so a later turn would have to repeat it.
+  constexpr int kMostMisses = 16;
+  int misses = 0;
+  const Turn turn(tools_.clock);
+  for (const auto* pods : {&plan.members, &plan.leaving}) {
+    const bool leaving = pods == &plan.leaving;
+    for (const auto& pod : *pods) {
+      const std::int64_t ordinal = ordinal_of(set.metadata.name, pod->metadata.name);
+      if (!leaving && pod->phase == "Pending") {  // its claims may have been deleted
+        if (const auto prepared = prepare(set, ordinal); !prepared.ok()) return prepared.error();
+      }
+      // The cache may not have a new claim yet. When the pod is gone, nothing gives the claim an owner.
+      const bool last_chance = leaving && !pod->metadata.deleting && deletes_claims_when_scaled(set);
+      for (const auto& claim_template : set.spec.volumeClaimTemplates) {
+        const std::string name = claim_name(claim_template.metadata.name, set, ordinal);
+        std::shared_ptr<const ClaimView> claim = claims_.get(set.metadata.namespace_, name);
+        if (!claim && last_chance && misses < kMostMisses) {
+          auto live = tools_.client.get<ClaimView>(set.metadata.namespace_, name);
+          if (!live.ok() && !client::is_not_found(live.error())) return std::move(live).error();
+          if (live.ok()) claim = std::make_shared<const ClaimView>(*std::move(live));
+          misses += claim ? 0 : 1;
+        }
+        if (!claim) continue;
+        const auto changed = set_owners(set, *pod, leaving, *claim);
+        if (!changed.ok()) return changed.error();
+        if (*changed && turn.over()) return false;
+      }
     }
-    if (!claim) continue;
-    const MetaView& meta = claim->metadata;
-    const auto owners = new_claim_owners(set, pod, leaving, meta.ownerReferences);
-    if (!owners) continue;
-    json::Value list = json::Value::array();
-    for (const auto& owner : *owners) list.push_back(to_json(owner));
-    const json::Value patch =
-        json::Value::object({{"metadata", json::Value::object({{"uid", meta.uid},
-                                                               {"resourceVersion", meta.resourceVersion},
-                                                               {"ownerReferences", std::move(list)}})}});
-    auto done =
-        tools_.client.patch_json(kClaims, meta.namespace_, meta.name, client::PatchType::kMerge, patch);
-    if (!done.ok() && !client::is_not_found(done.error())) return std::move(done).error();
-    changed = true;
   }
-  return changed;
+  return true;
+}
+
+api::ApiResult<bool> StatefulClaims::set_owners(const StatefulSet& set, const PodView& pod, bool leaving,
+                                                const ClaimView& claim) {
+  const MetaView& meta = claim.metadata;
+  const auto owners = new_claim_owners(set, pod, leaving, meta.ownerReferences);
+  if (!owners) return false;
+  json::Value list = json::Value::array();
+  for (const auto& owner : *owners) list.push_back(to_json(owner));
+  const json::Value patch =
+      json::Value::object({{"metadata", json::Value::object({{"uid", meta.uid},
+                                                             {"resourceVersion", meta.resourceVersion},
+                                                             {"ownerReferences", std::move(list)}})}});
+  auto done = tools_.client.patch_json(kClaims, meta.namespace_, meta.name, client::PatchType::kMerge, patch);
+  if (!done.ok() && !client::is_not_found(done.error())) return std::move(done).error();
+  return true;
 }
 
 }  // namespace coxswain::controllers

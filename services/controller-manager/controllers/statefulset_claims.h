@@ -11,6 +11,7 @@
 #include "libs/controllers/loop.h"
 #include "libs/controllers/meta_view.h"
 #include "libs/controllers/pod_view.h"
+#include "services/controller-manager/controllers/statefulset_plan.h"
 #include "services/controller-manager/controllers/volume_views.h"
 
 namespace coxswain::controllers {
@@ -33,12 +34,16 @@ class StatefulClaims {
   // Creates the claims that a pod needs. Returns false if some are not there yet, so that the pod has to
   // wait.
   api::ApiResult<bool> prepare(const StatefulSet& set, std::int64_t ordinal);
-  // See new_claim_owners(). Returns true if a claim was changed.
-  api::ApiResult<bool> set_owners(const StatefulSet& set, const PodView& pod, bool leaving);
+  // Gives the claims of the pods their owners (see new_claim_owners()). Returns false if there is more to do
+  // in the next turn.
+  api::ApiResult<bool> keep(const StatefulSet& set, const StatefulSetPlan& plan);
 
  private:
   api::ApiResult<void> create(const StatefulSet& set, const api::core::v1::PersistentVolumeClaim& from,
                               const std::string& name);
+  // Returns true if the claim was changed.
+  api::ApiResult<bool> set_owners(const StatefulSet& set, const PodView& pod, bool leaving,
+                                  const ClaimView& claim);
 
   const Tools tools_;
   const client::Lister<ClaimView>& claims_;

@@ -123,5 +123,24 @@ TEST_CASE("the pods of a StatefulSet keep their claims, until the policy says ot
         nullptr);
 }
 
+TEST_CASE("a StatefulSet asks for only a few claims that do not exist") {
+  TestCluster cluster;
+  std::string templates;
+  for (int i = 0; i < 200; ++i) {
+    templates += std::string(i == 0 ? "" : ",") + R"({"metadata":{"name":"t)" + std::to_string(i) +
+                 R"("},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}}}})";
+  }
+  cluster.api.json("POST", kSets, 201,
+                   body(R"("replicas":0,"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete"},
+                           "volumeClaimTemplates":[)" +
+                        templates + "],"));
+  cluster.api.json("POST", kPods, 201, R"({"metadata":{"name":"web-0","labels":{"a":"b"}},
+      "spec":{"containers":[{"name":"c","image":"i"}]}})");
+  cluster.run("statefulset");
+  REQUIRE(eventually([&] { return names(cluster, kPods).empty(); }));
+  CHECK(cluster.requests("persistentvolumeclaims/t") > 0);
+  CHECK(cluster.requests("persistentvolumeclaims/t") < 200);
+}
+
 }  // namespace
 }  // namespace coxswain::controllers
