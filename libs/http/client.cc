@@ -230,6 +230,7 @@ class ClientImpl final : public AsyncClient {
     if (!server_.options.bearer_token.empty()) add("Authorization: Bearer " + server_.options.bearer_token);
     call.request_headers = headers;
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, headers);
+    curl_easy_setopt(handle, CURLOPT_HTTP_TRANSFER_DECODING, request.keeps_chunk_framing ? 0L : 1L);
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, &call);
     curl_easy_setopt(handle, CURLOPT_WRITEDATA, &call);
     end_when_stopped(handle, call.stop);

@@ -40,6 +40,7 @@ class ReservedPort {
   }
 
   std::uint16_t number() const { return number_; }
+  int descriptor() const { return holder_; }  // for a test that is the server itself
 
  private:
   int holder_ = -1;

@@ -5,9 +5,11 @@
 
 #include <atomic>
 #include <chrono>
+#include <thread>
 
 #include "libs/common/base/clock.h"
 #include "libs/common/base/test_reserved_port.h"
+#include "libs/common/files/descriptor.h"
 #include "libs/grpc/protobuf.h"
 #include "libs/grpc/test_server.h"
 #include "services/kubelet/pods/hook_listener.h"
@@ -153,6 +155,23 @@ TEST_CASE("prober: the host of a TCP probe is an address or a name") {
   CHECK(ask("::1").message.starts_with("dial tcp ::1:" + server.port() + ": "));  // it is an address
   CHECK(ask("127.0.0.1/x@y").message == "the host is neither an address nor a name");
   CHECK_FALSE(ask("no.such.name.invalid").success);
+}
+
+TEST_CASE("prober: an endless chunk extension counts as the body of the answer") {
+  FakeRuntime runtime(system_clock());
+  const ReservedPort port;
+  REQUIRE(::listen(port.descriptor(), 1) == 0);
+  const std::jthread server([&port] {
+    const Descriptor client(::accept(port.descriptor(), nullptr, nullptr));
+    std::string text = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1;";
+    while (::send(client.get(), text.data(), text.size(), MSG_NOSIGNAL) > 0) text.assign(4'096, 'x');
+  });
+  v1::Probe probe;
+  probe.timeoutSeconds = 10;
+  probe.httpGet.emplace().port = api::IntOrString::of(port.number());
+  const ProbeOutcome outcome = run_probe_action(runtime, "c", {}, probe, "127.0.0.1", {});
+  INFO(outcome.message);
+  CHECK(outcome.success);
 }
 
 // A runtime may keep the commands that it has run for minutes.
