@@ -21,8 +21,8 @@
 #include "services/kubelet/runtime/docker/docker_client.h"
 #include "services/kubelet/runtime/docker/docker_json.h"
 #include "services/kubelet/runtime/docker/docker_streams.h"
-#include "services/kubelet/runtime/docker/engine_reads.h"
 #include "services/kubelet/runtime/docker/open_commands.h"
+#include "services/kubelet/runtime/docker/user_cover.h"
 #include "services/kubelet/runtime/host/end_process.h"
 #include "services/kubelet/runtime/host/image_mount.h"
 #include "services/kubelet/runtime/host/own_memory.h"
@@ -216,7 +216,7 @@ class DockerRuntime : public Runtime {
   Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,
                           std::int64_t timeout_ms, std::stop_token stop) override {
     COX_RETURN_IF_ERROR(earlier_command_has_begun(id));
-    COX_ASSIGN_OR_RETURN(const EngineReads::Limit limited, limit_reads(id));
+    COX_RETURN_IF_ERROR(hide_files(id));
     COX_ASSIGN_OR_RETURN(const std::string exec_id, make_command(id, command, {false, true, true, false}));
     http::ClientRequest request;
     request.method = "POST";
@@ -246,7 +246,7 @@ class DockerRuntime : public Runtime {
   // The command goes on when its client has gone, as with Kubernetes' other runtimes.
   Result<int> exec(const std::string& id, const std::vector<std::string>& command,
                    ProcessStreams& client) override {
-    COX_ASSIGN_OR_RETURN(const EngineReads::Limit limited, limit_reads(id));
+    COX_RETURN_IF_ERROR(hide_files(id));
     std::string exec_id;
     COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
     COX_RETURN_IF_ERROR(pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
@@ -448,6 +448,7 @@ class DockerRuntime : public Runtime {
     if (!body.ok()) return;
     const json::Value* state = body->find("State");
     if (state && state->get_bool("Running") && !kill(id).ok()) return;
+    if (names_user(*body)) unmount_ended(engine_mount(id, *body).value_or(""));
     for (const WrittenFolder& folder : written_folders(*body)) {
       if (!folder.volume.empty() && !is_only_user(id, folder.volume)) continue;
       if (const auto cleared = remove_tree(folder.path); !cleared.ok())
@@ -496,23 +497,29 @@ class DockerRuntime : public Runtime {
 
   // The Engine looks up users in the files of the container, but only where the container or its image names
   // one.
-  Result<EngineReads::Limit> limit_reads(const std::string& container) {
+  static bool names_user(const json::Value& inspected) {
+    return !inspected.get_string_path({"Config", "User"}).empty();
+  }
+
+  // See user_cover.h.
+  Result<void> hide_files(const std::string& container) {
     COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/containers/" + container + "/json",
                                                               nullptr, kSignalTimeoutMs));
     const json::Value* state = body.find("State");
-    const bool running = state && state->get_bool("Running");
-    if (!running || body.get_string_path({"Config", "User"}).empty()) return EngineReads::Limit();
+    if (!state || !state->get_bool("Running") || !names_user(body)) return {};
     COX_ASSIGN_OR_RETURN(const std::string mount, engine_mount(container, body));
-    auto limited = reads_.limit(mount);
-    if (!limited.ok() && !is_mount_point(mount)) return EngineReads::Limit();  // the container has just ended
-    if (!limited.ok() && !said_unlimited_.exchange(true)) {
+    const std::lock_guard lock(cover_mutex_);
+    const Result<void> covered = cover_users(mount);
+    if (covered.ok()) can_cover_ = true;
+    if (covered.ok() || !is_mount_point(mount)) return {};  // the container has just ended
+    if (can_cover_) return covered;                         // a pod may have caused this failure
+    if (!std::exchange(said_uncovered_, true)) {
       log_warning(
           "a program in a pod can fill the memory of the container runtime when a command starts in its "
-          "container: let Docker store its images in the usual way (overlay2)",
-          {{"container", container}, {"error", limited.error().message}});
+          "container: use Linux 5.12 or later, and let Docker store its images in the usual way (overlay2)",
+          {{"container", container}, {"error", covered.error().message}});
     }
-    if (!limited.ok()) return EngineReads::Limit();
-    return limited;
+    return {};
   }
 
   // Returns the id of the command, which has not begun yet.
@@ -698,9 +705,9 @@ class DockerRuntime : public Runtime {
   const DockerClient client_;
   const std::string owner_;
   std::atomic<bool> slices_ = false;  // systemd manages control groups
-  EngineReads reads_;
   UserFiles user_files_;
-  std::atomic<bool> said_unlimited_ = false;
+  std::mutex cover_mutex_;
+  bool can_cover_ = false, said_uncovered_ = false;  // guarded by cover_mutex_
   std::mutex mutex_;
   std::string pause_image_;  // its id, because its name may come to mean another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_

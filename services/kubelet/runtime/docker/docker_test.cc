@@ -549,6 +549,15 @@ TEST_CASE("a command starts at once, however large the files are that name users
   const auto ran = node.runtime->exec(*id, {"echo", "hello"}, 3'000);
   if (!ran.ok()) FAIL(ran.error().message);
   CHECK(ran->output == "hello\n");
+
+  // What the container does later is hidden from the Engine, too, also between commands.
+  REQUIRE(node.runtime->exec(*id, {"mkfifo", "/etc/fifo"}, 3'000).value().exit_code == 0);
+  const auto inspected = DockerClient::make(socket)->call("GET", "/containers/" + *id + "/json");
+  const std::string mount = inspected.value().get_string_path({"GraphDriver", "Data", "MergedDir"});
+  CHECK(std::filesystem::exists(mount + "/etc/passwd"));
+  CHECK_FALSE(std::filesystem::exists(mount + "/etc/fifo"));
+  CHECK(node.runtime->remove(*id).ok());
+  CHECK_FALSE(std::filesystem::exists(mount));
 }
 
 TEST_CASE("no container is made of an image whose users would harm the Engine", "[docker]") {

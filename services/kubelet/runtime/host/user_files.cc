@@ -16,8 +16,6 @@
 namespace coxswain::kubelet {
 namespace {
 
-// The runtime gives a container all groups that name its user, and needs memory of the node for each.
-constexpr std::int64_t kMostUserFileBytes = 256 << 10;
 constexpr int kMostPathSteps = 256;
 constexpr std::size_t kMostRememberedImages = 1000;
 

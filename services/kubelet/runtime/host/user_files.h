@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <mutex>
 #include <set>
 #include <string>
@@ -11,6 +12,9 @@
 #include "services/kubelet/runtime/runtime.h"
 
 namespace coxswain::kubelet {
+
+// The runtime gives a container all groups that name its user, and needs memory of the node for each.
+inline constexpr std::int64_t kMostUserFileBytes = 256 << 10;
 
 // `root` has the files of an image, and does not change. Opens none of them. kInvalidArgument: reading
 // /etc/passwd or /etc/group would do harm.
