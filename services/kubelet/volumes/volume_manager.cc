@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -77,6 +78,16 @@ Result<void> mount_tmpfs(const std::string& path, mode_t mode, std::int64_t grou
     return io_error("cannot mount tmpfs on " + path);
   }
   return {};
+}
+
+// The memory of a volume, with the deleted files that are still open. It counts for the kubelet, which has
+// written them, and not for the pod.
+std::size_t tmpfs_bytes(const std::string& path) {
+  constexpr std::size_t kInodeBytes = 1024;
+  struct statvfs seen {};
+  if (!is_mount_point(path) || ::statvfs(path.c_str(), &seen) != 0) return 0;
+  return std::max((seen.f_blocks - seen.f_bfree) * seen.f_frsize,
+                  (seen.f_files - seen.f_ffree) * kInodeBytes);
 }
 
 // The folder has its mode and group before it gets its name, so that they are set once: later they belong to
@@ -179,14 +190,21 @@ Result<void> VolumeManager::prepare(const v1::Pod& pod, const PodFacts& facts, c
                       "MountVolume.SetUp failed for volume \"" + volume.name + "\" : " + error.message);
   };
   std::vector<VolumeFiles> files;
-  std::size_t left = kMostFileBytes;
+  std::size_t left = kMostFileBytes, held = 0;
   for (const auto& volume : pod.spec.volumes) {
     if (auto named = check_name(volume.name); !named.ok()) return failed(volume, named.error());
     auto found = volume_files(pod, volume, facts, objects, left);
     if (!found.ok()) return failed(volume, found.error());
     files.push_back(*std::move(found));
+    if (keeps_secrets(volume)) held += tmpfs_bytes(volume_dir(pod.metadata.uid, volume.name));
   }
-  COX_RETURN_IF_ERROR(claim_file_bytes(pod.metadata.uid, kMostFileBytes - left));
+  if (held > 2 * kMostFileBytes) {
+    return make_error(ErrorCode::kResourceExhausted,
+                      "the programs of this pod keep " + std::to_string(held >> 20) +
+                          " MiB of old files of its Secrets and projected volumes open. It gets new files "
+                          "when they have closed them");
+  }
+  COX_RETURN_IF_ERROR(claim_file_bytes(pod.metadata.uid, std::max(held, kMostFileBytes - left)));
   for (std::size_t i = 0; i < files.size(); ++i) {
     const v1::Volume& volume = pod.spec.volumes[i];
     auto made = volume.persistentVolumeClaim ? mount_claim(pod, volume, objects)

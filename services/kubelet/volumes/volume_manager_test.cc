@@ -285,6 +285,23 @@ TEST_CASE("volumes: a pod with many files waits until the node has memory for th
   CHECK(volumes.prepare(second, {}, {}).ok());
 }
 
+TEST_CASE("volumes: a pod that keeps its old files open gets no more new ones") {
+  NEEDS_MOUNTS();
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  std::vector<std::ifstream> open;
+  const auto update = [&](int round) {
+    if (!volumes.prepare(pod_with_files("uid-1", 50, 200'000 + round), {}, {}).ok()) return false;
+    for (int i = 0; i < 50; ++i)
+      open.emplace_back(volumes.volume_dir("uid-1", "data") + "/f" + std::to_string(i));
+    return true;
+  };
+  for (int round = 0; round < 4; ++round) REQUIRE(update(round));
+  CHECK_FALSE(update(4));
+  open.clear();
+  CHECK(update(4));
+}
+
 // The kubelet deletes what pods_on_disk() says and the API does not know.
 TEST_CASE("volumes: a folder that this kubelet did not make is not taken for that of a deleted pod") {
   const Disk disk;
