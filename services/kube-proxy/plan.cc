@@ -23,6 +23,9 @@ using api::discovery::v1::EndpointSlice;
 constexpr std::size_t kMaxComplaints = 5;
 constexpr std::size_t kMaxExternalRows = 10'000;  // external addresses times ports
 constexpr std::size_t kMaxSources = 1'000;        // each is a rule that a new connection may have to pass
+// Each choice of a port is a rule that uses a map, or several such rules with session affinity. The kernel
+// compares each new use of a map with all earlier ones, and holds a processor meanwhile.
+constexpr std::size_t kMaxChoices = 2'000, kMaxChoicesWithAffinity = 500;
 constexpr std::uint32_t kDefaultAffinityS = 10800;
 constexpr std::uint32_t kMaxAffinityS = 86400;
 
@@ -351,8 +354,21 @@ class Planner {
       // endpoints, so that a node drains what a load balancer still sends.
       plan.anywhere = choose(found->second, &Group::Members::anywhere);
       plan.here = choose(found->second, &Group::Members::here);
+      bound_choices(what, plan.anywhere, choices_anywhere_);
+      bound_choices(what, plan.here, choices_here_);
     }
     out_.ports.push_back(std::move(plan));
+  }
+
+  // `used` counts the choices of the earlier ports.
+  void bound_choices(const std::string& port, std::vector<Choice>& choices, std::size_t& used) {
+    const std::size_t most = out_.affinity_s != 0 ? kMaxChoicesWithAffinity : kMaxChoices;
+    if (choices.size() > most - used) {
+      choices.resize(most - used);
+      leave_out("endpoints of " + port,
+                "a Service leads to at most " + std::to_string(most) + " target ports: use several Services");
+    }
+    used += choices.size();
   }
 
   // The range of node ports is an option of the api-servers, and may contain the cluster's own ports.
@@ -387,6 +403,7 @@ class Planner {
   const Service& service_;
   const Surroundings& surroundings_;
   ServicePlan out_;
+  std::size_t choices_anywhere_ = 0, choices_here_ = 0;
   std::map<std::map<PortName, std::uint16_t>, Group> groups_;
   std::map<PortName, std::vector<Offer>> by_port_;
   std::set<std::pair<std::uint8_t, std::uint16_t>> seen_ports_;

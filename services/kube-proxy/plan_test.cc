@@ -496,6 +496,39 @@ TEST_CASE("a Service costs the sum of its ports and endpoints") {
   CHECK(node.proxy.take_complaints().size() == 1);
 }
 
+// The time that the kernel needs grows with the square of the rules that use one map.
+TEST_CASE("the rules that use one map are limited") {
+  const auto [affinity, most] = GENERATE(std::pair("None", 2'000), std::pair("ClientIP", 500));
+  std::string ports;
+  for (int i = 1; i <= 2'100; ++i)
+    ports += (i > 1 ? ",{\"name\":\"p" : "{\"name\":\"p") + std::to_string(i) +
+             "\",\"port\":" + std::to_string(i) + "}";
+  const ServiceInput input =
+      web(R"("sessionAffinity":")" + std::string(affinity) + R"(","ports":[)" + ports + "]",
+          {make_slice(R"({"addresses":["10.244.1.1"]})", ports)});
+  Node node({input});
+  CHECK(node.ask(kPod, "10.96.0.5", most).count({"10.244.1.1", most}) == 1);
+  CHECK(node.ask(kPod, "10.96.0.5", most + 1).count({"10.244.1.1", most + 1}) == 0);
+  CHECK(node.proxy.take_complaints().size() == 1);
+
+  Ruleset ruleset;
+  Changes changes;
+  ruleset.reset(around(), {}, changes);
+  const auto maps = [&changes] {
+    return std::ranges::count_if(changes.commands, [](const auto& command) {
+      return std::holds_alternative<netfilter::AddSet>(command);
+    });
+  };
+  ServicePlan plan = plan_service(*input.service, input.slices, around());
+  plan.affinity_s = 0;
+  const auto before = maps();
+  for (const char* name : {"ns/a", "ns/b", "ns/c"}) {
+    plan.name = name;
+    ruleset.set(std::make_shared<const ServicePlan>(plan), changes);
+  }
+  CHECK(maps() == before + 3);  // such Services share no map of endpoints
+}
+
 namespace {
 
 // A load balancer with the ports 80 and 81 in its spec. With `granted` ports, its status is that of the

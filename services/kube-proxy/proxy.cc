@@ -15,6 +15,8 @@ constexpr std::int64_t kVerifyMs = 4'500;      // how soon rules that another pr
 constexpr std::int64_t kCollectMs = 1'000;     // the minimum time before unused objects are deleted
 constexpr std::size_t kMaxCommands = 500'000;  // in one transaction: some 100 MB of memory for a moment
 constexpr std::size_t kHuge = 10'000;          // ports and endpoints of one Service
+// The kernel holds a processor for a whole transaction, and the rules of Services with many choices are slow.
+constexpr std::size_t kManyChoices = 100, kMostSlowChoices = 4'000;
 constexpr std::size_t kMostClients = 200'000;  // with session affinity, that a new table remembers
 constexpr int kMaxAttempts = 10;
 
@@ -148,11 +150,14 @@ Result<void, netfilter::Failure> Proxy::commit(const Changes& changes) {
 Result<void, netfilter::Failure> Proxy::set_all(std::vector<PlanPtr> plans, Changes& changes) {
   std::stable_sort(plans.begin(), plans.end(),
                    [](const PlanPtr& a, const PlanPtr& b) { return size_of(*a) < size_of(*b); });
+  std::size_t slow_choices = 0;
   for (const PlanPtr& plan : plans) {
-    if (changes.commands.size() > kMaxCommands || size_of(*plan) > kHuge) {
+    if (changes.commands.size() > kMaxCommands || size_of(*plan) > kHuge || slow_choices > kMostSlowChoices) {
       if (auto done = commit(changes); !done.ok()) return done;
       changes = {};
+      slow_choices = 0;
     }
+    if (const std::size_t choices = choices_in(*plan); choices > kManyChoices) slow_choices += choices;
     ruleset_.set(plan, changes);
   }
   return commit(changes);

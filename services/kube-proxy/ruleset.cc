@@ -17,7 +17,7 @@ constexpr std::uint32_t kMasquerade =
 // so the rules of Services come first, in whatever order kube-proxy and Docker were started: the kernel takes
 // the first translation.
 constexpr int kBeforeDocker = -101;
-constexpr std::size_t kEndpointsPerMap = 256;  // one Service may have more
+constexpr std::size_t kEndpointsPerMap = 256, kChoicesPerMap = 256;  // one Service may have more
 
 // The sets and maps that Services share. Rows are held by their number here.
 enum Table : char {
@@ -382,6 +382,13 @@ std::size_t endpoints_in(const ServicePlan& plan) {
 
 }  // namespace
 
+std::size_t choices_in(const ServicePlan& plan) {
+  std::size_t out = 0;
+  for (const PortPlan& port : plan.ports)
+    out += (uses_all(plan, port) ? port.anywhere.size() : 0) + (uses_here(plan, port) ? port.here.size() : 0);
+  return out;
+}
+
 std::map<std::string, ClientMap> client_maps(const ServicePlan& plan) {
   std::map<std::string, ClientMap> out;
   if (plan.affinity_s == 0) return out;
@@ -460,13 +467,17 @@ void Ruleset::set(PlanPtr plan, Changes& out) {
 Ruleset::Place Ruleset::add_endpoints(const ServicePlan& plan, Transaction& out) {
   const std::size_t count = endpoints_in(plan);
   if (count == 0) return {};
-  if (!endpoint_maps_.contains(last_map_) || next_key_ + count > kEndpointsPerMap) {
+  const std::size_t choices = choices_in(plan);
+  if (!endpoint_maps_.contains(last_map_) || next_key_ + count > kEndpointsPerMap ||
+      last_map_choices_ + choices > kChoicesPerMap) {
     ++last_map_;
     next_key_ = 0;
+    last_map_choices_ = 0;
     out.push_back(AddSet{endpoints_name(last_map_), {Part::kNumber}, {Part::kAddress}});
   }
   const Place place{last_map_, next_key_, count};
   endpoint_maps_[last_map_] += count;
+  last_map_choices_ += choices;
   for (const auto& list : plan.lists) {
     for (const Address address : list)
       out.push_back(AddElement{endpoints_name(last_map_), host_order_32(next_key_++), key_of(address), ""});

@@ -90,8 +90,12 @@ class Ruleset {
   TextMap<Claimants> claims_;                           // by set and key
   std::map<std::uint32_t, std::size_t> endpoint_maps_;  // the element count of each existing map
   std::uint32_t last_map_ = 0, next_key_ = 0;
+  std::size_t last_map_choices_ = 0;
   Unused young_, old_;
 };
+
+// The number of choices for which the Service has rules. Each of these rules uses its map of endpoints.
+std::size_t choices_in(const ServicePlan& plan);
 
 // client_maps() returns the names of the session affinity maps, which remember the endpoint of each client. A
 // ClientMap says which endpoints of a port (`anywhere` or `here`) such a map chooses from.
