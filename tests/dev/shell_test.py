@@ -931,6 +931,12 @@ def test_a_removed_api_server_keeps_its_folder_when_a_disk_is_mounted_there(m):
     check(not folder.exists(), "without a mount, the folder is deleted")
 
 
+def test_an_api_server_leaves_only_when_its_removal_is_confirmed(m):
+    coxctl = 'coxctl() { if [ "$3" = list ]; then printf "2 api-server-2 removed\\n4 api-server-2 removed\\n"; else echo "$*"; return "$CODE"; fi; }'
+    check(m.run(coxctl + "; group_leave api-server-2", CODE="1").returncode != 0, "the group has not confirmed it")
+    check(m.output(coxctl + "; group_leave api-server-2", CODE="0").strip() == "store member remove 4", "the latest member of that name")
+
+
 def test_merging_uses_the_kubeconfig_that_kubectl_reads(m):
     """kubectl looks in $HOME, which is not always the folder in /etc/passwd."""
     make_cluster(m.home)

@@ -88,10 +88,11 @@ group_remove() {
   rm -rf --one-file-system -- "$dir"
 }
 
-# group_leave NAME: removes a member. Returns false until the group has confirmed the removal.
+# group_leave NAME: removes a member. Returns false until the group has confirmed the removal. The list says "removed" while the
+# vote of the member may still be needed, so the removal is repeated in that case, too.
 group_leave() {
   local id
-  id=$(member_id "$1") || return 1
+  id=$(coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name { id = $1 } END { print id }') || return 1
   [ -z "$id" ] || coxctl store member remove "$id"
 }
 
