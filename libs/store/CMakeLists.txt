@@ -32,7 +32,7 @@ coxswain_library(store
   SRCS open.cc
        env/ballast.cc env/env_posix.cc
        engine/adoption.cc engine/engine_rocksdb.cc engine/manifest.cc engine/rocksdb_files.cc
-       replica/admin.cc replica/note.cc membership/identity.cc replica/replica.cc replica/reads.cc membership/replace.cc
+       replica/admin.cc note.cc membership/identity.cc replica/replica.cc replica/reads.cc membership/replace.cc
        replica/room.cc replica/room_care.cc replica/room_keeper.cc
   DEPS cox_store_member cox_store_peer cox_base
   PRIVATE_DEPS cox_files cox_rocksdb)
@@ -80,7 +80,7 @@ coxswain_test(store_empty_members_test SRCS replica/empty_members_test.cc DEPS c
 coxswain_test(store_etcd_test SRCS etcd/etcd_store_test.cc etcd/etcd_faults_test.cc DEPS cox_store_testing
   TIMEOUT 300 WRAPPER ${PROJECT_SOURCE_DIR}/tests/with-etcd)
 coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc engine/compaction_test.cc
-  engine/engine_test.cc replica/local_test.cc replica/note_test.cc
+  engine/engine_test.cc env/env_posix_test.cc note_test.cc replica/local_test.cc
   DEPS cox_store_testing cox_rocksdb TIMEOUT 300)
 
 coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc membership/replace_test.cc

@@ -242,7 +242,7 @@ std::map<raft::MemberId, PeerAddress> addresses(const std::vector<MemberRecord>&
 bool may_have_data(const LocalStoreOptions& options, const OwnLife& life) {
   Env& env = options.env != nullptr ? *options.env : posix_env();
   const auto state = env.list(options.dir + "/state");
-  return life.has_log || (state.ok() && !state->empty());
+  return life.has_log || (state.ok() ? !state->empty() : state.error().code != ErrorCode::kNotFound);
 }
 
 Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& options,

@@ -10,13 +10,13 @@
 #include "libs/registry/sealing/key_file.h"
 #include "libs/registry/sealing/sealed_store.h"
 #include "libs/store/etcd/open.h"
-#include "libs/store/replica/note.h"
+#include "libs/store/note.h"
 #include "services/api-server/store_note.h"
 
 namespace coxswain::apiserver {
 namespace {
 
-store::LocalStoreOptions local_options(const ServerOptions& options) {
+Result<store::LocalStoreOptions> local_options(const ServerOptions& options) {
   store::LocalStoreOptions local;
   local.dir = options.data_dir + "/store";
   local.limits = store_limits(options);
@@ -24,7 +24,7 @@ store::LocalStoreOptions local_options(const ServerOptions& options) {
   if (options.store_checkpoint_log_bytes != 0)
     local.checkpoint_log_bytes = options.store_checkpoint_log_bytes;
   if (options.store_keep_entries != 0) local.keep_entries = options.store_keep_entries;
-  const store::Note note = store::read_note(local.dir);
+  COX_ASSIGN_OR_RETURN(const store::Note note, store::read_note(local.dir));
   local.noted_revision = note.revision;
   const store::NotedEntry entry = note.entry_of(store::data_id_of(local.dir));
   local.noted_index = entry.index;
@@ -43,7 +43,7 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
     return make_error(ErrorCode::kInvalidArgument,
                       "a member needs a port that the others know: set --secure-port");
   store::GroupStoreOptions group;
-  group.local = local_options(options);
+  COX_ASSIGN_OR_RETURN(group.local, local_options(options));
   group.member_id = options.member_id;
   group.name = options.member_name.empty() ? host_name() + "-" + std::to_string(options.member_id)
                                            : options.member_name;
@@ -89,7 +89,7 @@ Result<std::unique_ptr<store::Store>> open_etcd(const ServerOptions& options) {
 Result<std::uint64_t> store_member_id(const ServerOptions& options) {
   if (options.initial_cluster.empty()) return std::uint64_t{0};
   store::GroupStoreOptions group;
-  group.local = local_options(options);
+  COX_ASSIGN_OR_RETURN(group.local, local_options(options));
   group.member_id = options.member_id;
   COX_RETURN_IF_ERROR(store::follow_replacement(&group));
   return group.member_id;
@@ -119,7 +119,8 @@ Result<std::unique_ptr<store::Store>> open_store(const ServerOptions& options,
   if (options.member_id != 0)
     return make_error(ErrorCode::kInvalidArgument, "--member-id requires --initial-cluster");
   COX_RETURN_IF_ERROR(check_store_is_there(options));
-  auto store = store::open_local_store(local_options(options));
+  COX_ASSIGN_OR_RETURN(store::LocalStoreOptions local, local_options(options));
+  auto store = store::open_local_store(std::move(local));
   if (store.ok()) note_store(options, **store);
   return store;
 }

@@ -6,19 +6,22 @@
 #include "libs/common/base/sleep.h"
 #include "libs/common/files/mounts.h"
 #include "libs/common/log/log.h"
-#include "libs/store/replica/note.h"
+#include "libs/store/note.h"
 
 namespace coxswain::apiserver {
 namespace {
 
 std::string store_dir(const ServerOptions& options) { return options.data_dir + "/store"; }
 
-store::Note with_progress(store::Note note, const std::string& dir, std::uint64_t data_id,
-                          const store::StoreAdmin& admin) {
+// An earlier note that cannot be read is kept, because it may know of other folders.
+Result<void> note_progress(const std::string& dir, std::uint64_t data_id, const store::StoreAdmin& admin,
+                           store::Revision revision, bool may_go_back) {
+  COX_ASSIGN_OR_RETURN(store::Note note, store::read_note(dir));
   const store::GroupStatus status = admin.status();
   note.on_volume = note.on_volume || is_mount_point(dir);
   note.add({data_id, status.applied_index, status.applied_term});
-  return note;
+  note.revision = may_go_back ? revision : std::max(note.revision, revision);
+  return store::write_note(dir, note);
 }
 
 void warn_of_old_note(const Error& error) {
@@ -34,7 +37,8 @@ Result<void> check_store_is_there(const ServerOptions& options) {
   // `coxctl store member replace` leaves only the file MEMBER.
   const bool has_store =
       std::filesystem::exists(dir + "/FORMAT", ignored) || std::filesystem::exists(dir + "/MEMBER", ignored);
-  if (has_store && store::read_note(dir).on_volume && !is_mount_point(dir)) {
+  COX_ASSIGN_OR_RETURN(const store::Note noted, store::read_note(dir));
+  if (has_store && noted.on_volume && !is_mount_point(dir)) {
     return make_error(ErrorCode::kInvalidArgument,
                       "a volume was mounted at " + dir +
                           ", but now there is none, and the files in that folder may be old. Mount the "
@@ -58,11 +62,9 @@ Result<void> check_store_is_there(const ServerOptions& options) {
 
 void note_store(const ServerOptions& options, store::Store& store) {
   const std::string dir = store_dir(options);
-  store::Note note =
-      with_progress(store::read_note(dir), dir, store::data_id_of(dir), *store::admin_of(store));
-  note.revision = std::max(note.revision, store.revision());
-  if (const Result<void> written = store::write_note(dir, note); !written.ok())
-    warn_of_old_note(written.error());
+  const Result<void> written = note_progress(dir, store::data_id_of(dir), *store::admin_of(store),
+                                             store.revision(), /*may_go_back=*/false);
+  if (!written.ok()) warn_of_old_note(written.error());
 }
 
 void note_revisions(const ServerOptions& options, const store::Store& store, const store::StoreAdmin* admin,
@@ -79,9 +81,7 @@ void note_revisions(const ServerOptions& options, const store::Store& store, con
     // A restored group that has no leader yet still needs the revision from before the restore.
     const store::Revision now = store.revision();
     if (now == at_start) continue;
-    store::Note note = with_progress(store::read_note(dir), dir, data_id, *admin);
-    note.revision = now;
-    const Result<void> written = store::write_note(dir, note);
+    const Result<void> written = note_progress(dir, data_id, *admin, now, /*may_go_back=*/true);
     if (!written.ok() && !failed) warn_of_old_note(written.error());
     failed = !written.ok();
     pause_ms = kEveryMs;

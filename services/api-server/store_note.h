@@ -1,4 +1,4 @@
-// Keeps the file STORE (libs/store/replica/note.h) up to date. Without it, an api-server whose disk is not
+// Keeps the file STORE (libs/store/note.h) up to date. Without it, an api-server whose disk is not
 // mounted would begin an empty cluster, or serve an old copy, and the nodes would delete their pods.
 #pragma once
 

@@ -387,7 +387,7 @@ def test_an_old_folder_is_refused_when_no_other_member_could_tell(s, group):
     note = copied.data / "STORE"
     noted = note.read_text()
     note.write_text(re.sub(r"term (\d+)", lambda found: f"term {int(found[1]) + 1}", noted))
-    is_refused(copied, "the store ends at term")
+    is_refused(copied, "the store has entry")
     note.write_text(noted)
     copied.launch()
     wait_until("it is ready", 30, away.well)

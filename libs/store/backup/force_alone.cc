@@ -19,8 +19,8 @@
 #include "libs/store/membership/members.h"
 #include "libs/store/membership/replace.h"
 #include "libs/store/membership/starts.h"
+#include "libs/store/note.h"
 #include "libs/store/replica/format.h"
-#include "libs/store/replica/note.h"
 
 namespace coxswain::store {
 namespace {
@@ -52,7 +52,9 @@ Result<void> swap_directories(const std::string& a, const std::string& b) {
 
 // Says why the directory or its log is known to be an old copy; empty if that is not known.
 std::string why_old_copy(const std::string& dir, Revision revision) {
-  if (const Revision noted = read_note(dir).revision; revision < noted)
+  const Result<Note> note = read_note(dir);
+  if (!note.ok()) return note_path(dir) + " cannot be read, so this may be an old copy";
+  if (const Revision noted = note->revision; revision < noted)
     return "this api-server had reached revision " + std::to_string(noted) + ", as " + note_path(dir) +
            " says";
   const Result<OwnLife> life = decode_life(read_file(dir + "/LIFE").value_or(""));

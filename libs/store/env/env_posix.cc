@@ -189,11 +189,17 @@ class PosixEnv : public Env {
     DIR* handle = ::opendir(dir.c_str());
     if (handle == nullptr) return posix_error("list", dir, errno);
     std::vector<std::string> names;
-    while (const dirent* entry = ::readdir(handle)) {
+    // A failed read must not look like an empty folder, because a new log would then replace the old one.
+    for (;;) {
+      errno = 0;
+      const dirent* entry = ::readdir(handle);
+      if (entry == nullptr) break;
       const std::string name = entry->d_name;
       if (name != "." && name != "..") names.push_back(name);
     }
+    const int failure = errno;
     ::closedir(handle);
+    if (failure != 0) return posix_error("list", dir, failure);
     std::sort(names.begin(), names.end());
     return names;
   }

@@ -24,12 +24,11 @@ raft::Term term_floor(const MemberOptions& options) {
   return static_cast<raft::Term>(now_ms - now_ms % options.term_step_ms);
 }
 
-// `unit` is "revision", "entry" or "term".
-Error older_than_noted(const std::string& unit, std::uint64_t reached, std::uint64_t noted) {
+// `has` and `noted` name a revision or an entry.
+Error older_than_noted(const std::string& has, const std::string& noted) {
   return make_error(
       ErrorCode::kInvalidArgument,
-      "the store ends at " + unit + " " + std::to_string(reached) + ", but this api-server had reached " +
-          unit + " " + std::to_string(noted) +
+      "the store " + has + ", but this api-server had reached " + noted +
           ": the folder store is an old copy, and lacks acknowledged writes. Put the "
           "newest folder back, or restore a backup (coxctl store snapshot restore). If other members have "
           "the data, replace this one (coxctl store member replace). To go on with this copy nevertheless, "
@@ -75,11 +74,13 @@ Result<void> Member::start() {
                      options_.spare_log_segments, options_.close_log_segments},
                     origin);
   if (!opened.ok()) return std::move(opened).error();
+  const std::string noted_entry = "entry " + std::to_string(options_.noted_index);
   if ((*opened)->last_index() < options_.noted_index)
-    return older_than_noted("entry", (*opened)->last_index(), options_.noted_index);
+    return older_than_noted("ends at entry " + std::to_string((*opened)->last_index()), noted_entry);
   // The copy of a former leader may be longer, with entries that were never committed.
   if (const auto term = (*opened)->term(options_.noted_index); term && *term < options_.noted_term)
-    return older_than_noted("term", *term, options_.noted_term);
+    return older_than_noted("has " + noted_entry + " of term " + std::to_string(*term),
+                            noted_entry + " of term " + std::to_string(options_.noted_term));
   log_ = std::move(opened).value();
   COX_RETURN_IF_ERROR(read_own_history());
   start_raft();
@@ -97,8 +98,8 @@ Result<void> Member::start() {
   // copy.
   if (sole_voter() && applied_.index == log_->last_index() && restored_ == 0 &&
       applied_.revision < options_.noted_revision)
-    return older_than_noted("revision", static_cast<std::uint64_t>(applied_.revision),
-                            static_cast<std::uint64_t>(options_.noted_revision));
+    return older_than_noted("ends at revision " + std::to_string(applied_.revision),
+                            "revision " + std::to_string(options_.noted_revision));
   writer_.flush_at(options_.checkpoint_log_bytes);
   const std::int64_t now_ms = options_.clock->now_ms();
   upkeep_.start(applied_.revision, now_ms);

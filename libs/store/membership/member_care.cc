@@ -134,30 +134,28 @@ void MemberCare::tell_members() {
 // they know. Members that already know refuse its message.
 void MemberCare::notice_removal() {
   const MemberRecord* own = list_->find(options_.self.id);
-  const bool wanted = own != nullptr && own->role == MemberRole::kRemoved;
+  if (own == nullptr || own->role != MemberRole::kRemoved || removal_is_known_) return;
   const raft::Raft& raft = member_.raft();
-  if (!wanted || (removed_ && removal_is_known_)) return;
   const Standing standing = roster_.standing();
-  const bool left = has_left(options_.self.id, raft.configuration());
-  if (!removed_ && !left && !(raft.leader() == raft::kNoMember && was_removed(standing))) return;
   const std::int64_t now_ms = options_.clock->now_ms();
-  if (!leave_at_ms_.has_value()) leave_at_ms_ = now_ms + kLeaveMs;
-  removal_is_known_ =
-      remaining_voters_know_removal(standing, options_.self.id, raft.configuration(), list_->records);
-  // An idle connection brings no refusal, so the others are told also when one of them has reported it.
-  const bool waits = !removal_is_known_ && now_ms < *leave_at_ms_;
-  if (waits) {
-    for (const raft::MemberId id : raft.configuration().voters)
-      if (id != options_.self.id) member_.tell_commit(id);
-  }
-  if (removed_) return;
   const std::string why = "member " + std::to_string(options_.self.id) +
                           " was removed from this cluster. To use its machine again, " + kMoveStoreAway +
                           ", and add it as a new member (coxctl store member add)";
-  roster_.set_refusal(why);
-  if (left && waits) return;
-  removed_ = true;
-  if (options_.on_removed) options_.on_removed(why);
+  if (!leave_at_ms_.has_value()) {
+    const bool refused = raft.leader() == raft::kNoMember && was_removed(standing);
+    if (!refused && !has_left(options_.self.id, raft.configuration())) return;
+    leave_at_ms_ = now_ms + kLeaveMs;
+    roster_.set_refusal(why);
+  }
+  removal_is_known_ =
+      remaining_voters_know_removal(standing, options_.self.id, raft.configuration(), list_->records);
+  // An idle connection brings no refusal, so the others are told also when one of them has reported it.
+  if (!removal_is_known_ && now_ms < *leave_at_ms_) {
+    for (const raft::MemberId id : raft.configuration().voters)
+      if (id != options_.self.id) member_.tell_commit(id);
+    return;
+  }
+  if (!std::exchange(removed_, true) && options_.on_removed) options_.on_removed(why);
 }
 
 void MemberCare::introduce_self() {

@@ -18,8 +18,8 @@ namespace fs = std::filesystem;
 
 bool has_store(Env& env, const std::string& dir) {
   const auto names = env.list(dir);
-  return names.ok() &&
-         std::any_of(names->begin(), names->end(), [](const std::string& name) { return name != "LOCK"; });
+  if (!names.ok()) return names.error().code != ErrorCode::kNotFound;
+  return std::any_of(names->begin(), names->end(), [](const std::string& name) { return name != "LOCK"; });
 }
 
 bool is_before(const ReplacedMember& member, std::uint64_t id) {

@@ -11,6 +11,9 @@ namespace {
 
 constexpr int kAttempts = 8;  // attempts of a change that conflicts with other changes
 constexpr std::int64_t kPatienceMs = 10'000;
+// The request for a hand-over can be lost, and the leader gives up after one election time-out. Writes wait
+// during each attempt, so there are only a few.
+constexpr std::int64_t kRepeatHandOverMs = 3'500;
 
 Error alone_error() {
   return make_error(ErrorCode::kConflict,
@@ -161,7 +164,9 @@ void Replica::transfer_leader(std::uint64_t id, LeaderDone done) {
       refusal = make_error(ErrorCode::kUnavailable, "the group has no leader at the moment");
     } else {
       mail_.hand_over = id;
-      leader_waits_.push_back({id, group_.leader, std::move(done), clock_.now_ms() + kPatienceMs});
+      const std::int64_t now_ms = clock_.now_ms();
+      leader_waits_.push_back(
+          {id, group_.leader, std::move(done), now_ms + kPatienceMs, now_ms + kRepeatHandOverMs});
       arrived_.notify_one();
       return;
     }
@@ -234,6 +239,10 @@ void Replica::answer_leaders() {
             make_error(ErrorCode::kDeadlineExceeded,
                        "the new leader did not take over in time; look at the members' status"));
       } else {
+        if (now_ms >= wait.repeat_at_ms) {
+          mail_.hand_over = wait.id;
+          wait.repeat_at_ms = now_ms + kRepeatHandOverMs;
+        }
         return false;
       }
       return true;

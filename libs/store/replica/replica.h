@@ -245,6 +245,7 @@ class Replica : public Store,
     std::uint64_t before = 0;  // the previous leader
     LeaderDone done;
     std::int64_t until_ms = 0;
+    std::int64_t repeat_at_ms = 0;
   };
   std::vector<MemberWait> member_waits_;
   std::vector<LeaderWait> leader_waits_;

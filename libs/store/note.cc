@@ -1,4 +1,4 @@
-#include "libs/store/replica/note.h"
+#include "libs/store/note.h"
 
 #include <algorithm>
 #include <cinttypes>
@@ -38,9 +38,17 @@ std::string note_path(const std::string& dir) {
   return std::filesystem::path(dir).replace_filename("STORE").string();
 }
 
-Note read_note(const std::string& dir) {
+Result<Note> read_note(const std::string& dir) {
+  const Result<std::string> text = read_file(note_path(dir));
+  std::error_code ignored;
+  if (!text.ok() &&
+      std::filesystem::status(note_path(dir), ignored).type() != std::filesystem::file_type::not_found) {
+    return make_error(ErrorCode::kIo, text.error().message + ". This file tells whether " + dir +
+                                          " is an old copy. Repair it, or delete it if you are sure that "
+                                          "the folder has the latest data");
+  }
   Note note;
-  for (const std::string& line : split(read_file(note_path(dir)).value_or(""), '\n')) {
+  for (const std::string& line : split(text.value_or(""), '\n')) {
     note.on_volume |= line == kVolumeLine;
     if (line.starts_with(kRevisionLine))
       note.revision = parse_int64(line.substr(kRevisionLine.size())).value_or(0);

@@ -31,8 +31,8 @@ struct Note {
 
 // `dir` is DATA_DIR/store in all functions.
 std::string note_path(const std::string& dir);
-// Facts that the file does not have are 0.
-Note read_note(const std::string& dir);
+// Facts that the file does not have are 0. It may be missing, but a file that cannot be read is an error.
+Result<Note> read_note(const std::string& dir);
 Result<void> write_note(const std::string& dir, const Note& note);
 
 // Returns 0 if the folder does not belong to a member of a group.
