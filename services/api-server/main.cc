@@ -99,9 +99,9 @@ int main(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--bind-address", options.bind_address, "Address to listen on").capture_default_str();
   line.add_option("--secure-port", options.port, "HTTPS port; 0: any free one").capture_default_str();
-  line.add_option(
-      "--advertise-address", options.advertise_address,
-      "IP address at which nodes and pods reach this server (default: that of the default route)");
+  line.add_option("--advertise-address", options.advertise_address,
+                  "IP address at which nodes and pods reach this server (default: --bind-address, or that of "
+                  "the default route)");
   line.add_option("--control-plane-endpoint", options.control_plane_endpoint,
                   "HOST[:PORT] of a load balancer in front of several api-servers. Kubeconfigs contain it, "
                   "and the certificate is valid for it");

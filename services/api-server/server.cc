@@ -56,7 +56,9 @@ std::string default_address() {
 }
 
 std::string advertised(const ServerOptions& options) {
-  return options.advertise_address.empty() ? default_address() : options.advertise_address;
+  if (!options.advertise_address.empty()) return options.advertise_address;
+  const bool one_address = parse_ipv4(options.bind_address).value_or(0) != 0;  // no other one reaches it
+  return one_address ? options.bind_address : default_address();
 }
 
 Result<bool> uses_roles(const ServerOptions& options) {

@@ -27,6 +27,15 @@ def test_wrong_starts(s):
 
 
 @starts_itself
+def test_kubeconfigs_name_the_only_address_that_it_listens_at(s):
+    arguments = s.arguments(0)
+    at = arguments.index("--advertise-address")
+    s.arguments = lambda port: arguments[:at] + arguments[at + 2:]
+    s.start()
+    check("https://127.0.0.1:" in (s.data / "kubeconfig/admin.conf").read_text(), "the address of --bind-address")
+
+
+@starts_itself
 def test_a_newer_format_is_refused(s):
     s.start()
     s.put_map("a", {})

@@ -16,6 +16,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::size_t kMostCommandBytes = 32 << 10;  // runtimes keep commands for minutes after their end
+constexpr std::size_t kArgumentBytes = 48;           // what a runtime needs for an empty argument
 
 constexpr std::size_t kMostBodyBytes = 10 * 1024;  // of an answer; more is not read
 constexpr int kMostRedirects = 10;
@@ -164,10 +165,12 @@ ProbeOutcome run_probe_action(Runtime& runtime, const std::string& container_id,
   if (probe.tcpSocket) return tcp_connect(*probe.tcpSocket, container, ip, timeout_ms, stop);
   if (probe.exec) {
     std::size_t bytes = 0;
-    for (const auto& word : probe.exec->command) bytes += word.size() + 1;
+    for (const auto& word : probe.exec->command) bytes += word.size() + kArgumentBytes;
     if (bytes > kMostCommandBytes)
-      return {false, "the command has more than " + std::to_string(kMostCommandBytes >> 10) +
-                         " KiB: put a long script into a ConfigMap, and mount it as a volume"};
+      return {
+          false,
+          "the command has more than " + std::to_string(kMostCommandBytes >> 10) +
+              " KiB, or hundreds of arguments: put a long script into a ConfigMap, and mount it as a volume"};
     auto ran = runtime.exec(container_id, probe.exec->command, timeout_ms, stop);
     if (!ran.ok()) {
       const bool late = ran.error().code == ErrorCode::kDeadlineExceeded;

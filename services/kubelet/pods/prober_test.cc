@@ -184,5 +184,8 @@ TEST_CASE("prober: a command has a limit") {
   };
   CHECK(message(32'000) == "No such container: absent");
   CHECK(message(33'000).find("more than 32 KiB") != std::string::npos);
+  probe.exec->command.assign(1'000, "");
+  CHECK_THAT(run_probe_action(runtime, "absent", {}, probe, "", {}).message,
+             Catch::Contains("hundreds of arguments"));
   CHECK(runtime.calls("exec").size() == 1);
 }

@@ -108,6 +108,13 @@ Result<void> prepare_empty_dir(const std::string& dir, const v1::EmptyDirVolumeS
   return {};
 }
 
+// runc before 1.2.8 follows links in the place of these devices, with the rights of the node (CVE-2025-31133,
+// CVE-2025-52565).
+bool replaces_devices(const std::string& target) {
+  const std::string path = fs::path(target + "/").lexically_normal().string();
+  return path == "/dev/" || path == "/dev/null/" || path == "/dev/console/" || path.starts_with("/dev/pts/");
+}
+
 // hostPath types: https://kubernetes.io/docs/concepts/storage/volumes/#hostpath
 Result<void> check_host_path(const v1::HostPathVolumeSource& source) {
   const std::string type = source.type.value_or("");
@@ -326,6 +333,13 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
     Mount mount;
     mount.source = volume->hostPath ? volume->hostPath->path : volume_dir(uid, m.name);
     mount.target = m.mountPath[0] == '/' ? m.mountPath : "/" + m.mountPath;
+    const bool privileged =
+        container.securityContext && container.securityContext->privileged.value_or(false);
+    if (!volume->hostPath && !privileged && replaces_devices(mount.target)) {
+      return make_error(ErrorCode::kInvalidArgument,
+                        "volume \"" + m.name + "\" would replace devices that the container runtime needs: " +
+                            "choose another mountPath, such as /dev/shm");
+    }
     mount.read_only = m.readOnly || has_files(*volume) || volume->image ||
                       (volume->persistentVolumeClaim && volume->persistentVolumeClaim->readOnly);
     const std::string propagation = m.mountPropagation.value_or("None");

@@ -302,6 +302,25 @@ TEST_CASE("volumes: a pod that keeps its old files open gets no more new ones") 
   CHECK(update(4));
 }
 
+TEST_CASE("volumes: a volume that the pod fills cannot replace the devices of the runtime") {
+  const Disk disk;
+  VolumeManager volumes(disk.root());
+  v1::Volume empty;
+  empty.name = "data";
+  const auto accepts = [&](const v1::Volume& volume, const char* path) {
+    v1::Container c = container("data", "");
+    c.volumeMounts[0].mountPath = path;
+    return volumes.mounts(pod_with(volume), c, {}).ok();
+  };
+  for (const char* path :
+       {"/dev", "dev", "//dev/.", "/a/../dev/null", "/dev/pts", "/dev/pts/0", "/dev/console"}) {
+    INFO(path);
+    CHECK_FALSE(accepts(empty, path));
+    CHECK(accepts(host_path("/dev"), path));
+  }
+  for (const char* path : {"/dev/shm", "/devices", "/dev/nulls"}) CHECK(accepts(empty, path));
+}
+
 // The kubelet deletes what pods_on_disk() says and the API does not know.
 TEST_CASE("volumes: a folder that this kubelet did not make is not taken for that of a deleted pod") {
   const Disk disk;
