@@ -231,8 +231,11 @@ std::string member_table(const json::Value& members) {
   if (members.is_array()) {
     for (const json::Value& member : members.as_array()) {
       const std::string url = member.get_string("clientUrl");
-      rows.push_back({member.get_string("id"), member.get_string("name"), member.get_string("role"),
-                      member.get_string("peerAddress"), url.empty() ? "<unknown>" : url});
+      // Such a member may still be needed for a majority, so its data must not be deleted yet.
+      const bool removing = member.get_string("role") == "removed" && member.get_bool("inGroup");
+      rows.push_back({member.get_string("id"), member.get_string("name"),
+                      removing ? "removing" : member.get_string("role"), member.get_string("peerAddress"),
+                      url.empty() ? "<unknown>" : url});
     }
   }
   return align(rows);

@@ -198,6 +198,8 @@ TEST_CASE("sizes are formatted for people, and lists of members for flags") {
   CHECK(cli::had_place_before(nullptr, 5).empty());
   CHECK(cli::member_table(*parse(status(1, "leader", 9)).find("members")).find("4     m4     removed") !=
         std::string::npos);
+  CHECK(cli::member_table(parse(R"([{"id":"2","role":"removed","inGroup":true}])")).find("removing") !=
+        std::string::npos);
 }
 
 TEST_CASE("members that differ, or that cannot be asked, are not called equal") {

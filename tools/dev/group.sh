@@ -40,7 +40,7 @@ group_prepare() {
 
 is_member() { [ -f "$(api_server_dir "$1")/store/MEMBER" ]; }
 
-member_id() { coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name && $3 != "removed" { print $1 }'; }
+member_id() { coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name && $3 !~ /^remov/ { print $1 }'; }
 
 # group_join NAME: adds an api-server to the group before its first start, and saves its flags.
 group_join() {
@@ -57,7 +57,7 @@ group_join() {
   id=$(member_id "$name")
   [ -n "$id" ] || coxctl store member add "$name" --peer-address "$(peer_address "$name")" >/dev/null
   id=$(member_id "$name")
-  list=$(coxctl store member list | awk '$3 != "removed" && NR > 1 { print $1 "=" $4 }' | paste -sd,)
+  list=$(coxctl store member list | awk '$3 !~ /^remov/ && NR > 1 { print $1 "=" $4 }' | paste -sd,)
   cluster=$(coxctl store status -o yaml | sed -n 's/^clusterId: //p')
   printf '%s\n' --member-id "$id" --initial-cluster "$list" --initial-cluster-state existing --cluster-id "$cluster" \
     >"$dir/member.new"
@@ -88,8 +88,8 @@ group_remove() {
   rm -rf --one-file-system -- "$dir"
 }
 
-# group_leave NAME: removes a member. Returns false until the group has confirmed the removal. The list says "removed" while the
-# vote of the member may still be needed, so the removal is repeated in that case, too.
+# group_leave NAME: removes a member. Returns false until the group has confirmed the removal. The removal is repeated whatever the
+# list says, because the list of one api-server may be ahead of the others.
 group_leave() {
   local id
   id=$(coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name { id = $1 } END { print id }') || return 1
