@@ -22,7 +22,7 @@ using api::discovery::v1::EndpointSlice;
 
 constexpr std::size_t kMaxComplaints = 5;
 constexpr std::size_t kMaxExternalRows = 10'000;  // external addresses times ports
-constexpr std::size_t kMaxSources = 1'000;        // each is a rule that a new connection may have to pass
+constexpr std::size_t kMaxSources = 1'000;        // source ranges of a load balancer
 // Each choice of a port is a rule that uses a map, or several such rules with session affinity. The kernel
 // compares each new use of a map with all earlier ones, and holds a processor meanwhile.
 constexpr std::size_t kMaxChoices = 2'000, kMaxChoicesWithAffinity = 500;

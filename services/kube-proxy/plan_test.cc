@@ -586,6 +586,27 @@ TEST_CASE("source ranges close the load balancer, and not the node port") {
         kBoth);
 }
 
+TEST_CASE("many source ranges need few rules, and allow only the clients of their own Service") {
+  std::string ranges = R"("10.1.0.0/16")";
+  for (int i = 0; i < 250; ++i) ranges += ",\"198.51.100." + std::to_string(i) + "/32\"";
+  ServiceInput closed =
+      balanced("203.0.113.2", R"("loadBalancerSourceRanges":["10.2.0.0/16","10.2.0.1/32"],)");
+  auto other = std::make_shared<api::core::v1::Service>(*closed.service);
+  other->metadata.name = "closed";
+  other->spec.clusterIP = "10.96.0.7";
+  closed.name = "ns/closed";
+  closed.service = other;
+  const Node node({balanced("203.0.113.1", R"("loadBalancerSourceRanges":[)" + ranges + "],"), closed});
+  CHECK(node.ask("198.51.100.249", "203.0.113.1", 80) == kBoth);
+  CHECK(node.ask("10.1.9.9", "203.0.113.1", 80) == kBoth);
+  CHECK(node.ask("198.51.100.250", "203.0.113.1", 80).empty());
+  CHECK(node.ask("198.51.100.249", "203.0.113.2", 80).empty());
+  CHECK(std::ranges::count_if(node.kernel.transactions.front(), [](const auto& command) {
+          const auto* rule = std::get_if<netfilter::AddRule>(&command);
+          return rule != nullptr && rule->chain == "sources/ns/lb";
+        }) == 3);
+}
+
 TEST_CASE("externalIPs take nothing from a load balancer, and neither takes a port of a program") {
   const ServiceInput thief = web(R"("externalIPs":["192.0.2.10","192.0.2.11"],)" + std::string(kPort),
                                  {make_slice(R"({"addresses":["10.244.0.66"]})")});

@@ -33,8 +33,9 @@ enum Table : char {
   kNodes,           // addresses of nodes
   kBalancers,       // addresses of load balancers
   kUnservedBalancers,
+  kAllowedSources,  // of load balancers: the ClusterIP of the Service, a network, and its mask
 };
-const std::array<AddSet, 12> kTables{{
+const std::array<AddSet, 13> kTables{{
     {"cluster_ips", {Part::kAddress}, {}},
     {"service_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
     {"external_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
@@ -47,6 +48,7 @@ const std::array<AddSet, 12> kTables{{
     {"node_ips", {Part::kAddress}, {}},
     {"balancer_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
     {"unserved_balancer_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
+    {"allowed_sources", {Part::kAddress, Part::kAddress, Part::kAddress}, {}},
 }};
 
 // Client, protocol, port of the Service, port of the endpoint.
@@ -186,6 +188,7 @@ bool checks_sources(const ServicePlan& plan, const PortPlan& port) {
 }
 // All ports of a Service share this chain.
 std::string sources_name(const ServicePlan& plan) { return "sources/" + plan.name; }
+std::string mask_of(int length) { return key_of(~Address{0} << (32 - length)); }
 bool uses_all(const ServicePlan& plan, const PortPlan& port) {
   return !port.anywhere.empty() && (!plan.internal_local || is_external(plan, port));
 }
@@ -214,6 +217,10 @@ std::vector<Row> rows_of(const ServicePlan& plan) {
   if (plan.ports.empty()) return out;
   add(kClusterIps, key_of(plan.cluster_ip));
   for (const Address address : plan.neighbours) add(kNeighbours, key_of(address) + key_of(address));
+  if (plan.sources) {
+    for (const Range& range : *plan.sources)
+      add(kAllowedSources, key_of(plan.cluster_ip) + key_of(range.network) + mask_of(range.length));
+  }
   for (const PortPlan& port : plan.ports) {
     const std::string cluster_key = key_of(plan.cluster_ip, port.protocol, port.port);
     if (!(plan.internal_local ? port.here : port.anywhere).empty())
@@ -275,10 +282,17 @@ class ChainWriter {
   }
 
  private:
+  // One rule for each length of a prefix, not for each range. In every transaction, the kernel checks these
+  // rules again for each port that leads to them.
   std::vector<Rule> source_rules() const {
+    std::set<int> lengths;
+    for (const Range& range : *plan_.sources) lengths.insert(range.length);
     std::vector<Rule> out;
-    for (const Range& range : *plan_.sources)
-      out.push_back(address_in(PacketField::kSourceAddress, range) + Rule{Verdict{Verdict::kReturn, ""}});
+    for (const int length : lengths) {
+      out.push_back({LoadValue{key_of(plan_.cluster_ip), 0}, LoadField{PacketField::kSourceAddress, 1},
+                     Bits{1, mask_of(length), key_of(Address{0})}, LoadValue{mask_of(length), 2},
+                     InSet{kTables[kAllowedSources].name, 0}, Verdict{Verdict::kReturn, ""}});
+    }
     out.push_back(Rule{Verdict{Verdict::kDrop, ""}});
     return out;
   }
