@@ -17,7 +17,8 @@ Descriptor open_inside(int folder, const std::string& relative, int flags, Insid
   constexpr int kAttempts = 32;  // retries after EAGAIN, which a concurrent rename causes
   open_how how{};
   how.flags = static_cast<std::uint64_t>(flags) | O_CLOEXEC;
-  how.resolve = RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS;
+  how.resolve = RESOLVE_NO_MAGICLINKS;
+  how.resolve |= inside == Inside::kRoot ? RESOLVE_IN_ROOT | RESOLVE_NO_XDEV : RESOLVE_BENEATH;
   if (inside == Inside::kSameMount) how.resolve |= RESOLVE_NO_SYMLINKS | RESOLVE_NO_XDEV;
   int fd = -1;
   for (int i = 0; i < kAttempts; ++i) {

@@ -29,6 +29,7 @@ class Descriptor {
 enum class Inside {
   kFolder,     // links are followed as long as they stay inside of the folder
   kSameMount,  // no links at all, and nothing that is mounted there
+  kRoot,       // links are followed as if the folder were the root; nothing that is mounted there
 };
 
 // Opens `relative` below `folder`; the kernel refuses any path that leads out of it (openat2). `flags` are

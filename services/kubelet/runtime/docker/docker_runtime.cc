@@ -216,7 +216,7 @@ class DockerRuntime : public Runtime {
   Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,
                           std::int64_t timeout_ms, std::stop_token stop) override {
     COX_RETURN_IF_ERROR(earlier_command_has_begun(id));
-    COX_RETURN_IF_ERROR(hide_files(id));
+    COX_RETURN_IF_ERROR(cover_before_command(id));
     COX_ASSIGN_OR_RETURN(const std::string exec_id, make_command(id, command, {false, true, true, false}));
     http::ClientRequest request;
     request.method = "POST";
@@ -246,7 +246,7 @@ class DockerRuntime : public Runtime {
   // The command goes on when its client has gone, as with Kubernetes' other runtimes.
   Result<int> exec(const std::string& id, const std::vector<std::string>& command,
                    ProcessStreams& client) override {
-    COX_RETURN_IF_ERROR(hide_files(id));
+    COX_RETURN_IF_ERROR(cover_before_command(id));
     std::string exec_id;
     COX_ASSIGN_OR_RETURN(const auto engine, begin_command(id, command, client, exec_id));
     COX_RETURN_IF_ERROR(pass_streams(*engine, client, client.wanted().terminal, resizer("/exec/" + exec_id)));
@@ -501,19 +501,28 @@ class DockerRuntime : public Runtime {
     return !inspected.get_string_path({"Config", "User"}).empty();
   }
 
-  // See user_cover.h.
-  Result<void> hide_files(const std::string& container) {
+  // The result of engine_mount(), or nullopt if the container names no user or has ended.
+  Result<std::optional<std::string>> place_of_users(const std::string& container) {
     COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/containers/" + container + "/json",
                                                               nullptr, kSignalTimeoutMs));
     const json::Value* state = body.find("State");
-    if (!state || !state->get_bool("Running") || !names_user(body)) return {};
-    COX_ASSIGN_OR_RETURN(const std::string mount, engine_mount(container, body));
-    const std::lock_guard lock(cover_mutex_);
-    const Result<void> covered = cover_users(mount);
-    if (covered.ok()) can_cover_ = true;
-    if (covered.ok() || !is_mount_point(mount)) return {};  // the container has just ended
-    if (can_cover_) return covered;                         // a pod may have caused this failure
-    if (!std::exchange(said_uncovered_, true)) {
+    if (!state || !state->get_bool("Running") || !names_user(body)) return std::optional<std::string>();
+    COX_ASSIGN_OR_RETURN(std::string mount, engine_mount(container, body));
+    return std::optional(std::move(mount));
+  }
+
+  // See user_cover.h. A command runs without a cover only if this machine cannot make one.
+  Result<void> cover_before_command(const std::string& container) {
+    COX_ASSIGN_OR_RETURN(const std::optional<std::string> mount, place_of_users(container));
+    if (!mount) return {};
+    const Result<void> covered = [&] {
+      const std::lock_guard lock(cover_mutex_);
+      return cover_users(*mount);
+    }();
+    if (covered.ok()) return {};
+    if (is_mount_point(*mount) && covered.error().code != ErrorCode::kUnimplemented) return covered;
+    if (!said_uncovered_ && place_of_users(container).value_or(std::nullopt) &&
+        !said_uncovered_.exchange(true)) {
       log_warning(
           "a program in a pod can fill the memory of the container runtime when a command starts in its "
           "container: use Linux 5.12 or later, and let Docker store its images in the usual way (overlay2)",
@@ -707,7 +716,7 @@ class DockerRuntime : public Runtime {
   std::atomic<bool> slices_ = false;  // systemd manages control groups
   UserFiles user_files_;
   std::mutex cover_mutex_;
-  bool can_cover_ = false, said_uncovered_ = false;  // guarded by cover_mutex_
+  std::atomic<bool> said_uncovered_ = false;
   std::mutex mutex_;
   std::string pause_image_;  // its id, because its name may come to mean another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_

@@ -1,12 +1,10 @@
 #include "services/kubelet/runtime/docker/user_cover.h"
 
 #include <fcntl.h>
-#include <linux/openat2.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -26,8 +24,11 @@ namespace {
 
 using Copies = std::map<std::string, std::string>;  // the text of each path
 
+// A container cannot cause the first three errors: the kernel is too old, has no overlays, or forbids mounts.
 Error failed(const std::string& what) {
-  return make_error(ErrorCode::kIo, what + ": " + std::strerror(errno));
+  const bool impossible = errno == ENOSYS || errno == ENODEV || errno == EPERM;
+  return make_error(impossible ? ErrorCode::kUnimplemented : ErrorCode::kIo,
+                    what + ": " + std::strerror(errno));
 }
 
 // The Engine's own mount can be written, also that of a container with a read-only root.
@@ -39,16 +40,7 @@ bool is_cover(const std::string& mount) {
 
 // Opens the file for reading only when it is known to be an ordinary one.
 std::optional<std::string> read_ordinary(const Descriptor& root, const std::string& path) {
-  constexpr int kAttempts = 32;  // any rename on the machine can make a path with ".." fail
-  open_how how{};
-  how.flags = O_PATH | O_CLOEXEC;
-  how.resolve = RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS | RESOLVE_NO_XDEV;
-  long fd = -1;
-  for (int attempt = 0; attempt < kAttempts; ++attempt) {
-    fd = ::syscall(SYS_openat2, root.get(), path.c_str(), &how, sizeof how);
-    if (fd >= 0 || errno != EAGAIN) break;
-  }
-  const Descriptor file(static_cast<int>(fd));
+  const Descriptor file = open_inside(root.get(), path, O_PATH, Inside::kRoot);
   struct stat seen {};
   if (!file || ::fstat(file.get(), &seen) != 0 || !S_ISREG(seen.st_mode) || seen.st_size > kMostUserFileBytes)
     return std::nullopt;
@@ -115,7 +107,7 @@ Result<void> cover_users(const std::string& mount) {
 void unmount_ended(const std::string& mount) {
   if (!is_mount_point(mount)) return;
   while (is_mount_point(mount))
-    if (::umount2(mount.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) != 0) return;
+    if (!unmount(mount)) return;
   ::rmdir(mount.c_str());
 }
 
