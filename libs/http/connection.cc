@@ -420,6 +420,8 @@ void Connection::judge() {
   head.remote_address = client_.name;
   head.tls = client_.tls;
   is_head_ = head.method == "HEAD";
+  if (transport_->peer_has_expired())
+    return send_error(401, "the client certificate has expired: connect again with a new one");
   const bool is_first = !std::exchange(has_asked_, true);
   Verdict verdict;
   try {

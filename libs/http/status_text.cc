@@ -75,6 +75,8 @@ std::string status_body(int status, const std::string& message) {
   const char* reason = "BadRequest";
   if (status == 413)
     reason = "RequestEntityTooLarge";
+  else if (status == 401)
+    reason = "Unauthorized";
   else if (status == 415)
     reason = "UnsupportedMediaType";
   else if (status == 408)

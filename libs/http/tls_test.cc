@@ -273,6 +273,25 @@ TEST_CASE("invalid client certificates are refused") {
   CHECK(good->body == "bob:group-a,group-b");
 }
 
+TEST_CASE("a certificate that expires stops working on an open connection") {
+  Fixture f;
+  const pki::KeyPair pair = f.cluster.issue("alice", false, true, system_clock().unix_ms() - kYearMs + 4'000);
+  ClientOptions options;
+  options.base_url = "https://127.0.0.1:" + std::to_string(f.server->port());
+  options.ca_pem_path = f.cluster.ca.certificate_path;
+  options.certificate_pem_path = pair.certificate_path;
+  options.key_pem_path = pair.key_path;
+  const auto client = *make_client(options);
+  REQUIRE(client->send({})->status == 200);
+  const std::int64_t end_ms = *pki::certificate_end_unix_ms(pair.certificate_path);
+  std::this_thread::sleep_for(std::chrono::milliseconds(end_ms + 1'100 - system_clock().unix_ms()));
+  const auto refused = client->send({});
+  REQUIRE(refused.ok());
+  CHECK(refused->status == 401);
+  CHECK_THAT(refused->body, Catch::Contains("Unauthorized"));
+  CHECK_FALSE(client->send({}).ok());
+}
+
 TEST_CASE("a client refuses servers that it cannot trust") {
   Fixture f;
   const Authority other;

@@ -1,6 +1,9 @@
 #include "libs/http/transport.h"
 
+#include <algorithm>
 #include <cerrno>
+#include <ctime>
+#include <limits>
 #include <sys/socket.h>
 
 #include <openssl/err.h>
@@ -67,7 +70,10 @@ class TlsTransport final : public Transport {
     if (done != 1 && ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST) explain_tls();
     // With read-ahead, a request takes one system call instead of two. Strangers do not get it: the limit on
     // records without data (tls/peer_limits.h) acts only when OpenSSL reads from the socket.
-    if (done == 1 && verified_certificate() != nullptr) SSL_set_read_ahead(ssl_, 1);
+    if (done == 1 && verified_certificate() != nullptr) {
+      SSL_set_read_ahead(ssl_, 1);
+      note_expiry();
+    }
     return status_of(done);
   }
 
@@ -106,6 +112,8 @@ class TlsTransport final : public Transport {
     return identity;
   }
 
+  bool peer_has_expired() const override { return std::time(nullptr) > expires_; }
+
   bool has_answered() const override {
     const OSSL_HANDSHAKE_STATE state = SSL_get_state(ssl_);
     return state != TLS_ST_BEFORE && state != TLS_ST_SR_CLNT_HELLO;
@@ -119,6 +127,15 @@ class TlsTransport final : public Transport {
  private:
   const X509* verified_certificate() const {
     return SSL_get_verify_result(ssl_) == X509_V_OK ? SSL_get0_peer_certificate(ssl_) : nullptr;
+  }
+
+  void note_expiry() {
+    const STACK_OF(X509)* const chain = SSL_get0_verified_chain(ssl_);
+    for (int i = 0; i < sk_X509_num(chain); ++i) {
+      std::tm end{};
+      if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &end) == 1)
+        expires_ = std::min(expires_, ::timegm(&end));
+    }
   }
 
   Status status_of(int result) const {
@@ -150,7 +167,8 @@ class TlsTransport final : public Transport {
 
   SSL* ssl_;
   std::uint64_t given_bytes_ = 0;  // by read(), which often takes them from what OpenSSL has read ahead
-  bool needs_socket_ = false;      // the last read() has found no whole record
+  std::time_t expires_ = std::numeric_limits<std::time_t>::max();  // of the client's certificate
+  bool needs_socket_ = false;  // the last read() has found no whole record
 };
 
 class TlsContextImpl final : public TlsContext {

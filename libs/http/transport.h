@@ -23,6 +23,7 @@ class Transport {
   virtual bool pending() const = 0;       // bytes are ready that the socket will not announce
   virtual void close_notify() = 0;        // best effort
   virtual PeerIdentity peer() const = 0;  // after the handshake
+  virtual bool peer_has_expired() const { return false; }  // its certificate was valid at the handshake
   virtual bool has_answered() const = 0;  // the server has answered the peer's whole first message
   // A number that grows whenever bytes move, to or from the socket or out of read().
   virtual std::uint64_t moved_bytes() const = 0;
