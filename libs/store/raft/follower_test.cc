@@ -237,8 +237,11 @@ TEST_CASE("the only voter stops when another member knows a committed entry that
     Index commit;
     Term commit_term;
     bool forgot;
+    Index confirmed = 0;
   };
   const Row row = GENERATE(values<Row>({
+      {"a reminder of its last entry", MessageKind::kHeartbeatReply, 0, 0, false, 3},
+      {"a reminder of an entry that it lacks", MessageKind::kHeartbeatReply, 0, 0, true, 4},
       {"an earlier entry", MessageKind::kPreVote, 2, 2, false},
       {"its own entry", MessageKind::kPreVote, 3, 3, false},
       {"an earlier entry of another term", MessageKind::kPreVote, 2, 1, true},
@@ -260,6 +263,7 @@ TEST_CASE("the only voter stops when another member knows a committed entry that
   Message message = from_leader(row.kind);
   message.commit = row.commit;
   message.commit_term = row.commit_term;
+  message.hint = row.confirmed;
   alone.step(message);
   CHECK(alone.has_lost_entries() == row.forgot);
   CHECK((alone.role() == Role::kLeader) == !row.forgot);

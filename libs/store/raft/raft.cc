@@ -110,10 +110,9 @@ void Raft::step(Message message) {
     has_lost_entries_ = true;
   }
   note_commit(message);  // what is committed stays committed, so the term of the message does not matter
-  if (alone_lacks_commit(message)) {
-    has_lost_entries_ = true;
-    become_follower(term_, kNoMember);  // a leader without other members would go on serving reads
-  }
+  if (alone_lacks_commit(message)) has_lost_entries_ = true;
+  // A leader without other members would go on serving reads.
+  if (has_lost_entries_ && role_ == Role::kLeader) become_follower(term_, kNoMember);
   if (has_lost_entries_ || refuse_old_sole_voter(message) || !step_term(message)) return;
   if (question || message.kind == MessageKind::kVoteReply || message.kind == MessageKind::kPreVoteReply)
     learn_commit(message);
