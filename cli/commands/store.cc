@@ -137,6 +137,13 @@ Command snapshot_command(const Options& o) {
                 {"--local", &o->local,
                  "Save the data of the member that is asked, even when there is no quorum"}},
                &run_snapshot_save),
+          works_alone(
+              o, "rescue", "Save the objects of an api-server that does not start because of its log",
+              "Example:\n  coxctl store snapshot rescue cluster.snap --data-dir /var/lib/coxswain\n\n"
+              "It reads the state, and the part of the log that is not damaged. It warns if it knows\n"
+              "that writes are missing. In a group with a quorum, replace the member instead.",
+              {file_of(o), data_dir_of(o, "The data directory of the api-server, which must not run")},
+              &run_snapshot_rescue),
           works_alone(o, "verify", "Check whether a snapshot is complete and undamaged",
                       "Example:\n  coxctl store snapshot verify cluster.snap",
                       {file_of(o), {"-o,--output", &o->output, "json", {.one_of = {"json"}}}},

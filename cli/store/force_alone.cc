@@ -26,7 +26,8 @@ void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
       "It can continue alone, as a new cluster. The consequences:\n"
       "  - Every acknowledged write that this member has not received is lost. There is no list of these "
       "writes.\n"
-      "  - Writes that failed or got no answer may have been stored.\n");
+      "  - Writes that failed or got no answer may have been stored. Their resourceVersions may be those of\n"
+      "    lost writes, so restart the clients that have kept objects.\n");
   if (alone.others().empty()) return;
   sayf(
       "  - The other members must never start again: together they would continue the old cluster.\n"

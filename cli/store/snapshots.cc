@@ -1,4 +1,4 @@
-// coxctl store snapshot: save (over HTTP, checked on arrival), verify and restore (without a server).
+// coxctl store snapshot: save (over HTTP, checked on arrival), rescue, verify and restore (without a server).
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -14,6 +14,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/http/async_client.h"
 #include "libs/store/backup/restore.h"
+#include "libs/store/backup/stopped_store.h"
 #include "libs/store/env/env.h"
 
 namespace coxswain::cli {
@@ -133,6 +134,17 @@ class PartFile {
   std::uint64_t size_ = 0;
 };
 
+Result<store::SnapshotSummary> finish_saving(store::SnapshotDecoder& decoder, PartFile& part,
+                                             const std::string& path) {
+  COX_ASSIGN_OR_RETURN(store::SnapshotSummary summary, decoder.finish());
+  COX_RETURN_IF_ERROR(part.finish());
+  sayf("saved %s: %s\n", path.c_str(), describe(summary).c_str());
+  sayf(
+      "To read its Secrets, a restore needs the key file of the api-server, pki/secrets.key: back it up, "
+      "too.\n");
+  return summary;
+}
+
 // Returns the index of the last entry in the member's log, or 0 if the member does not report it.
 std::uint64_t last_index_of(const Session& session) {
   const auto status = session.api->raw("GET", "/store/v1/status");
@@ -209,14 +221,31 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
                                               "; try again, or ask another member with --kubeconfig"));
   }
   if (response->status != 200) return fail_store(status_of(*response));
-  const auto summary = decoder.finish();
+  const auto summary = finish_saving(decoder, **part, options.file);
   if (!summary.ok()) return fail(summary.error());
-  if (const Result<void> done = (*part)->finish(); !done.ok()) return fail(done.error());
-  sayf("saved %s: %s\n", options.file.c_str(), describe(*summary).c_str());
-  sayf(
-      "To read its Secrets, a restore needs the key file of the api-server, pki/secrets.key: back it up, "
-      "too.\n");
   warn_of_unapplied(last_index, summary->header);
+  return 0;
+}
+
+int run_snapshot_rescue(const StoreOptions& options) {
+  const auto part = PartFile::create(options.file);
+  if (!part.ok()) return fail(part.error());
+  store::SnapshotDecoder decoder({});
+  Progress progress("saving");
+  const std::string dir = (fs::path(options.data_dir) / "store").string();
+  const auto doubts = store::rescue_store(dir, [&](std::string_view bytes) -> Result<void> {
+    COX_RETURN_IF_ERROR(decoder.feed(bytes));
+    progress.at(decoder.bytes(), decoder.entries());
+    return (*part)->append(bytes);
+  });
+  progress.clear();
+  if (!doubts.ok()) return fail(doubts.error());
+  const auto summary = finish_saving(decoder, **part, options.file);
+  if (!summary.ok()) return fail(summary.error());
+  for (const std::string& doubt : *doubts)
+    complain("Warning: the snapshot may lack acknowledged writes: " + doubt + ".\n");
+  sayf("To continue with this data, move %s to a safe place, and run coxctl store snapshot restore.\n",
+       dir.c_str());
   return 0;
 }
 

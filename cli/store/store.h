@@ -40,8 +40,9 @@ int run_keys_status(const GlobalOptions& global, const StoreOptions& options);
 int run_keys_rotate(const GlobalOptions& global, const StoreOptions& options);
 int run_keys_reset(const GlobalOptions& global, const StoreOptions& options);
 
-// These are in snapshots.cc. verify and restore need no server.
+// These are in snapshots.cc. Only save needs a server.
 int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options);
+int run_snapshot_rescue(const StoreOptions& options);
 int run_snapshot_verify(const StoreOptions& options);
 int run_snapshot_restore(const StoreOptions& options);
 

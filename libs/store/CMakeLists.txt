@@ -49,7 +49,8 @@ coxswain_library(store_backup
   SRCS backup/live_entries.cc backup/sha256.cc backup/snapshot_file.cc
   DEPS cox_store_member cox_base
   PRIVATE_DEPS OpenSSL::Crypto)
-coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc DEPS cox_store cox_store_backup PRIVATE_DEPS cox_files)
+coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc backup/stopped_store.cc log/remains.cc
+  DEPS cox_store cox_store_backup PRIVATE_DEPS cox_files)
 
 # Shared by the tests: the plainest store, the disk that breaks, the list of stores.
 coxswain_library(store_faults SRCS env/fault_env.cc DEPS cox_base)
@@ -83,7 +84,7 @@ coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc eng
   engine/engine_test.cc env/env_posix_test.cc note_test.cc replica/local_test.cc
   DEPS cox_store_testing cox_rocksdb TIMEOUT 300)
 
-coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc membership/replace_test.cc
+coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc log/remains_test.cc membership/replace_test.cc
   DEPS cox_files cox_store_restore cox_store_testing)
 
 coxswain_executable(store_bench

@@ -280,6 +280,7 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
     if (tell && throttle->due(why.substr(0, kHead))) tell(why);
   };
   peer.on_stranger = log;
+  peer.on_warning = log;
   // The last refusal explains in /readyz why there is no leader. A port scanner must not replace it.
   peer.on_refusal = [roster, log](const std::string& why) {
     roster->set_refusal(why);
@@ -306,7 +307,9 @@ Error with_backup(Error error, const std::string& dir) {
   if (std::filesystem::exists(uncut, ignored))
     error.message += "; the files of the state as they were found are in " + uncut;
   if (error.message.find("backup") == std::string::npos)
-    error.message += "; move " + dir + " away and restore a backup";
+    error.message += "; save what can be read with `coxctl store snapshot rescue FILE --data-dir " +
+                     dir.substr(0, dir.rfind('/')) + "`, then move " + dir +
+                     " away and restore that file, or restore a backup";
   return error;
 }
 
@@ -319,7 +322,8 @@ Error with_way_out(Error error, const GroupStoreOptions& options) {
         "member replace " +
         std::to_string(options.member_id) + " --data-dir " +
         options.local.dir.substr(0, options.local.dir.rfind('/')) +
-        ". Otherwise restore a snapshot for all members";
+        ". Otherwise restore a snapshot for all members; `coxctl store snapshot rescue` makes one from what "
+        "can be read here";
   }
   return with_room(std::move(error), options.local.dir);
 }

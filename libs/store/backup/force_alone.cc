@@ -9,7 +9,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/files/owner.h"
-#include "libs/common/files/whole_file.h"
+#include "libs/store/backup/stopped_store.h"
 #include "libs/store/backup/survivor.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
@@ -19,13 +19,10 @@
 #include "libs/store/membership/members.h"
 #include "libs/store/membership/replace.h"
 #include "libs/store/membership/starts.h"
-#include "libs/store/note.h"
 #include "libs/store/replica/format.h"
 
 namespace coxswain::store {
 namespace {
-
-constexpr std::size_t kFrameBytes = 4u << 20;  // the approximate size of a snapshot frame
 
 // Returns an unused name beside the old directory.
 std::string free_name_beside(const std::string& dir) {
@@ -48,22 +45,6 @@ Result<void> swap_directories(const std::string& a, const std::string& b) {
   }
   const std::string parent = std::filesystem::path(a).parent_path().string();
   return posix_env().sync_dir(parent.empty() ? "." : parent);
-}
-
-// Says why the directory or its log is known to be an old copy; empty if that is not known.
-std::string why_old_copy(const std::string& dir, Revision revision) {
-  const Result<Note> note = read_note(dir);
-  if (!note.ok()) return note_path(dir) + " cannot be read, so this may be an old copy";
-  if (const Revision noted = note->revision; revision < noted)
-    return "this api-server had reached revision " + std::to_string(noted) + ", as " + note_path(dir) +
-           " says";
-  const Result<OwnLife> life = decode_life(read_file(dir + "/LIFE").value_or(""));
-  if (!life.ok()) return "";
-  if (life->refused_by != 0)
-    return "member " + std::to_string(life->refused_by) + " has refused this directory as an old copy";
-  const Result<StartCounts> log = decode_starts(read_file(log_dir(dir) + "/STARTS").value_or(""));
-  if ((log.ok() ? log->self : 0) >= life->log_starts) return "";
-  return log_dir(dir) + " is an old copy of the log, or has lost its file STARTS";
 }
 
 }  // namespace
@@ -142,33 +123,8 @@ Result<Restored> ForceAlone::write(const std::string& to) const {
   options.members = {{options.member_id, std::move(address)}};
   options.cluster_id = make_uuid(system_random());
   COX_ASSIGN_OR_RETURN(const auto restore, Restore::open(std::move(options)));
-  SnapshotEncoder encoder;
-  SnapshotHeader header;
-  header.cluster_id = identity_.cluster;
-  header.member = identity_.member;
-  header.revision = applied_.revision;
-  header.compacted = applied_.compacted;
-  header.index = applied_.index;
-  header.term = applied_.term;
-  header.created_unix_ms = system_clock().unix_ms();
-  COX_RETURN_IF_ERROR(restore->feed(encoder.begin(header)));
-  std::vector<EntryPtr> entries;
-  std::size_t bytes = 0;
-  Result<void> outcome;
-  const auto send = [&] {
-    if (!entries.empty()) outcome = restore->feed(encoder.entries(entries));
-    entries.clear();
-    bytes = 0;
-  };
-  state_.snapshot().index.scan("", [&](const EntryPtr& entry) {
-    entries.push_back(entry);
-    bytes += entry->key.size() + entry->value.size();
-    if (bytes >= kFrameBytes) send();
-    return outcome.ok();
-  });
-  if (outcome.ok()) send();
-  COX_RETURN_IF_ERROR(outcome);
-  COX_RETURN_IF_ERROR(restore->feed(encoder.end()));
+  const auto feed = [&restore](std::string_view bytes) { return restore->feed(bytes); };
+  COX_RETURN_IF_ERROR(encode_state(identity_, applied_, state_, feed));
   return restore->finish();
 }
 

@@ -9,6 +9,7 @@
 #include "libs/common/files/own_mounts.h"
 #include "libs/store/backup/live_entries.h"
 #include "libs/store/backup/restore.h"
+#include "libs/store/backup/stopped_store.h"
 #include "libs/store/membership/identity.h"
 #include "libs/store/membership/members.h"
 #include "libs/store/open.h"
@@ -119,6 +120,42 @@ struct Original {
 };
 
 }  // namespace
+
+TEST_CASE("the data of a store whose log is damaged can be rescued") {
+  Directory home;
+  const std::string dir = home.path + "/old";
+  put(*open(dir), "in the state", "first-value@");
+  std::filesystem::copy(dir + "/state", home.path + "/state");
+  std::string file;
+  const auto append = [&file](std::string_view bytes) {
+    file += bytes;
+    return Result<void>();
+  };
+  {
+    const auto store = open(dir);
+    for (const char* key : {"second", "third", "fourth"}) put(*store, key, key + std::string("-value@"));
+    CHECK(rescue_store(dir, append).error().code == ErrorCode::kUnavailable);
+  }
+  std::filesystem::remove_all(dir + "/state");  // as after a crash: only the log has the last writes
+  std::filesystem::rename(home.path + "/state", dir + "/state");
+  const std::string damaged = GENERATE("first-value", "third-value");
+  std::fstream log(dir + "/raft/00000000000000000001.wal", std::ios::in | std::ios::out | std::ios::binary);
+  std::string bytes(1 << 16, '\0');
+  log.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  log.seekp(static_cast<std::streamoff>(bytes.find(damaged))).put('x').flush();
+  LocalStoreOptions options;
+  options.dir = dir;
+  REQUIRE_THAT(open_local_store(options).error().message, Catch::Contains("snapshot rescue"));
+
+  const auto doubts = rescue_store(dir, append);
+  REQUIRE(doubts.ok());
+  const bool complete = damaged == "first-value";
+  CHECK(doubts->empty() == complete);
+  REQUIRE(restore(file, into(home.path + "/new")).ok());
+  const auto store = open(home.path + "/new");
+  for (const char* key : {"in the state", "second"}) CHECK(store->get(key).ok());
+  for (const char* key : {"third", "fourth"}) CHECK(store->get(key).ok() == complete);
+}
 
 TEST_CASE("a restored store has what the old one had, at a revision that no client has seen") {
   const Original old;

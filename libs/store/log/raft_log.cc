@@ -4,13 +4,13 @@
 
 #include "libs/common/base/check.h"
 #include "libs/common/base/wire.h"
+#include "libs/store/log/payload.h"
 #include "libs/store/log/record.h"
 #include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
 namespace {
 
-enum class Kind : std::uint8_t { kMark = 1, kHardState = 2, kEntry = 3, kBegin = 4 };
 constexpr std::size_t kMostHeadBytes = 64;  // six numbers and the kind, of any size
 
 void put_hard_state(std::string* out, const raft::HardState& state) {
@@ -19,15 +19,7 @@ void put_hard_state(std::string* out, const raft::HardState& state) {
   put_varint(out, state.commit);
 }
 
-raft::HardState read_hard_state(WireReader& reader) {
-  raft::HardState state;
-  state.term = reader.varint();
-  state.vote = reader.varint();
-  state.commit = reader.varint();
-  return state;
-}
-
-std::string mark_record(Kind kind, const raft::HardState& state, raft::Index index, raft::Term term) {
+std::string mark_record(PayloadKind kind, const raft::HardState& state, raft::Index index, raft::Term term) {
   std::string out(1, static_cast<char>(kind));
   put_hard_state(&out, state);
   put_varint(&out, index);
@@ -36,30 +28,17 @@ std::string mark_record(Kind kind, const raft::HardState& state, raft::Index ind
 }
 
 std::string hard_state_record(const raft::HardState& state) {
-  std::string out(1, static_cast<char>(Kind::kHardState));
+  std::string out(1, static_cast<char>(PayloadKind::kHardState));
   put_hard_state(&out, state);
   return out;
 }
 
 std::string entry_head(const raft::Entry& entry) {
-  std::string out(1, static_cast<char>(Kind::kEntry));
+  std::string out(1, static_cast<char>(PayloadKind::kEntry));
   put_varint(&out, entry.index);
   put_varint(&out, entry.term);
   put_varint(&out, static_cast<std::uint64_t>(entry.kind));
   return out;
-}
-
-// Reads the part of an entry record that follows its kind.
-std::optional<raft::Entry> read_entry(WireReader& reader) {
-  raft::Entry entry;
-  entry.index = reader.varint();
-  entry.term = reader.varint();
-  const std::uint64_t kind = reader.varint();
-  if (!reader.ok() || entry.index == 0 || kind > static_cast<std::uint64_t>(raft::EntryKind::kConfiguration))
-    return std::nullopt;
-  entry.kind = static_cast<raft::EntryKind>(kind);
-  if (!reader.rest().empty()) entry.data = std::make_shared<const std::string>(reader.rest());
-  return entry;
 }
 
 }  // namespace
@@ -123,17 +102,18 @@ Result<void> RaftLog::recover(const Origin& origin) {
 }
 
 Result<void> RaftLog::replay(std::uint64_t number, std::string_view payload) {
-  const auto kind = payload.empty() ? Kind{} : static_cast<Kind>(payload.front());
+  const auto kind = payload.empty() ? PayloadKind{} : static_cast<PayloadKind>(payload.front());
   WireReader reader(payload.empty() ? payload : payload.substr(1));
   const auto broken = [&] { return damaged("record " + std::to_string(number) + " has impossible values"); };
-  if (kind == Kind::kEntry) {
-    std::optional<raft::Entry> entry = read_entry(reader);
+  if (kind == PayloadKind::kEntry) {
+    std::optional<raft::Entry> entry = read_log_entry(reader);
     if (!entry.has_value() || !has_mark_) return broken();
     return replay_entry(number, std::move(*entry));
   }
-  if (kind != Kind::kMark && kind != Kind::kHardState && kind != Kind::kBegin) return broken();
+  if (kind != PayloadKind::kMark && kind != PayloadKind::kHardState && kind != PayloadKind::kBegin)
+    return broken();
   const raft::HardState state = read_hard_state(reader);
-  if (kind == Kind::kHardState) {
+  if (kind == PayloadKind::kHardState) {
     if (!reader.ok() || !reader.done() || !has_mark_) return broken();
     hard_state_ = state;
     return {};
@@ -141,7 +121,7 @@ Result<void> RaftLog::replay(std::uint64_t number, std::string_view payload) {
   const raft::Index index = reader.varint();
   const raft::Term term = reader.varint();
   if (!reader.ok() || !reader.done()) return broken();
-  if (kind == Kind::kBegin) {
+  if (kind == PayloadKind::kBegin) {
     if (!has_mark_) return broken();
     begin(index, term);
   } else if (!has_mark_) {
@@ -185,7 +165,7 @@ Result<void> RaftLog::reserve(std::size_t bytes) {
 
 // Returns the first record of a segment, which describes the log at that point.
 std::string RaftLog::mark() const {
-  return mark_record(Kind::kMark, hard_state_, last_, term(last_).value_or(0));
+  return mark_record(PayloadKind::kMark, hard_state_, last_, term(last_).value_or(0));
 }
 
 Result<void> RaftLog::append(const std::optional<raft::HardState>& hard_state,
@@ -249,7 +229,7 @@ Result<void> RaftLog::restart(raft::Index index, raft::Term term) {
   if (wal_ != nullptr) {
     std::vector<std::string> records;
     if (wal_->segment_is_empty()) records.push_back(mark());
-    records.push_back(mark_record(Kind::kBegin, state, index, term));
+    records.push_back(mark_record(PayloadKind::kBegin, state, index, term));
     std::vector<Wal::Piece> group;
     for (const std::string& record : records) group.push_back({record, {}});
     COX_RETURN_IF_ERROR(wal_->append(group));
@@ -359,9 +339,10 @@ std::vector<raft::Entry> RaftLog::entries(raft::Index from, raft::Index to, std:
     const raft::Index stop = std::min(to, cached_from);
     // Replaced entries and marks are skipped: only the newest record of an index counts.
     const auto read = wal_->read(number_of(from), [&](std::uint64_t number, std::string_view payload) {
-      if (static_cast<Kind>(payload.front()) != Kind::kEntry || number != number_of(from)) return true;
+      if (static_cast<PayloadKind>(payload.front()) != PayloadKind::kEntry || number != number_of(from))
+        return true;
       WireReader reader(payload.substr(1));
-      const std::optional<raft::Entry> entry = read_entry(reader);
+      const std::optional<raft::Entry> entry = read_log_entry(reader);
       return entry.has_value() && take(*entry) && ++from < stop;
     });
     starved_ = !read.ok() && read.error().code == ErrorCode::kResourceExhausted ? read.error().message : "";

@@ -146,10 +146,15 @@ Result<void> Member::replay(const raft::LogReader& log, raft::Index to, State* s
   while (applied->index < to) {
     const auto entries = log.entries(applied->index + 1, to + 1, kReplayBytes);
     if (entries.empty()) return make_error(ErrorCode::kIo, "the log cannot be read");
-    for (const raft::Entry& entry : entries) {
-      COX_ASSIGN_OR_RETURN(const Planned planned, plan_entry(entry, this_release().level, *state, applied));
-      if (!planned.repeated) state->commit(planned.plan);
-    }
+    COX_RETURN_IF_ERROR(replay(entries, state, applied));
+  }
+  return {};
+}
+
+Result<void> Member::replay(const std::vector<raft::Entry>& entries, State* state, Applied* applied) {
+  for (const raft::Entry& entry : entries) {
+    COX_ASSIGN_OR_RETURN(const Planned planned, plan_entry(entry, this_release().level, *state, applied));
+    if (!planned.repeated) state->commit(planned.plan);
   }
   return {};
 }

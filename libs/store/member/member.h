@@ -162,6 +162,7 @@ class Member : private raft::LogReader {
   bool busy() const;  // upkeep() has more to do at once
   // Applies the entries of `log` up to `to`, committed or not, to a state that has no readers yet.
   static Result<void> replay(const raft::LogReader& log, raft::Index to, State* state, Applied* applied);
+  static Result<void> replay(const std::vector<raft::Entry>& entries, State* state, Applied* applied);
   // A reader has found damaged data in the engine: this member stops, and checks everything at its next
   // start.
   void report_corruption(const std::string& what);

@@ -57,6 +57,10 @@ bool runs_after_restore(const State::Snapshot& state) {
   return has_restored_history(state.index) && state.revision > state.index.find(kHistoryKey)->create_revision;
 }
 
+bool is_just_restored(const State::Snapshot& state) {
+  return has_restored_history(state.index) && !runs_after_restore(state);
+}
+
 void OwnHistory::applied(const Index& state) {
   const EntryPtr entry = state.find(kHistoryKey);
   const std::uint64_t number = entry == nullptr ? 0 : read_number(entry->value);

@@ -44,6 +44,8 @@ bool began_with_own_data(const Index& state);
 // Whether the group was restored from a snapshot, and a majority of its members has committed something
 // since.
 bool runs_after_restore(const State::Snapshot& state);
+// Whether the group was restored from a snapshot, and has committed nothing since.
+bool is_just_restored(const State::Snapshot& state);
 
 class OwnHistory {
  public:

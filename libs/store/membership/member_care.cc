@@ -82,6 +82,7 @@ void MemberCare::consider_voting() {
   beginner.runs_after_restore = runs_after_restore(state);
   beginner.objects = static_cast<std::uint64_t>(state.index.size());
   roster_.set_objects(beginner.objects);
+  roster_.set_just_restored(is_just_restored(state));
   if (!beginner.strangers.empty() && (beginner.empty || beginner.began_empty))
     beginner.strangers.merge(heirs_of_founders(standing, list_->records));
   beginner.alone =

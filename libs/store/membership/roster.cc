@@ -82,6 +82,16 @@ bool Roster::yields(std::uint64_t objects) const {
   return yields_ && has_less(objects_, objects);
 }
 
+void Roster::set_just_restored(bool just_restored) {
+  const std::lock_guard lock(mutex_);
+  just_restored_ = just_restored;
+}
+
+bool Roster::has_taken_part() const {
+  const std::lock_guard lock(mutex_);
+  return is_settled(history_) && !just_restored_;
+}
+
 void Roster::set_objects(std::uint64_t objects) {
   const std::lock_guard lock(mutex_);
   objects_ = objects;

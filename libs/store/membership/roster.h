@@ -41,6 +41,9 @@ class Roster {
   // Sets the history of this member's data.
   void set_history(HistoryMark history);
   HistoryMark history() const;
+  void set_just_restored(bool just_restored);  // see is_just_restored()
+  // Whether this member has data that its group has committed.
+  bool has_taken_part() const;
 
   // How many objects the data of this member has.
   void set_objects(std::uint64_t objects);
@@ -78,6 +81,7 @@ class Roster {
   MetLevels met_levels_;                     // guarded by mutex_
   HistoryMark history_ = kNoHistory;         // guarded by mutex_
   std::uint64_t objects_ = 0;                // guarded by mutex_
+  bool just_restored_ = false;               // guarded by mutex_
   bool yields_ = false;                      // guarded by mutex_
   std::string refusal_;                      // guarded by mutex_
   std::set<std::uint64_t> refused_;          // guarded by mutex_

@@ -77,8 +77,8 @@ struct Hello {
 };
 
 // Each member uses its own clock for Leases, certificates and the ages of objects. Members whose clocks
-// differ by hours would disagree about all of these, so they do not connect. A clock that becomes wrong
-// later does not end a connection.
+// differ by hours would disagree about all of these, so they do not begin a group, and a new member does not
+// join one. Members that have worked together only log a warning.
 inline constexpr std::int64_t kMaxClockGapMs = 60 * 60 * 1000;
 Result<void> check_clock(const Hello& hello, std::int64_t ours_unix_ms);  // kPermissionDenied
 

@@ -485,6 +485,26 @@ TEST_CASE("an old copy is refused as such, also when its clock is wrong") {
   }));
 }
 
+TEST_CASE("a wrong clock keeps out a new member, but not the messages that expose an old copy") {
+  const HistoryMark theirs = GENERATE(kNoHistory, HistoryMark{9});
+  const bool has_taken_part = GENERATE(false, true);
+  CAPTURE(theirs, has_taken_part);
+  Authority authority;
+  ManualClock behind(system_clock().unix_ms() - 2 * 3'600'000);
+  Peer one(authority, 1, [&](PeerOptions& options) {
+    options.clock = &behind;
+    options.has_taken_part = [=] { return has_taken_part; };
+  });
+  Peer two(authority, 2, [&](PeerOptions& options) { options.history = [=] { return theirs; }; });
+  two.transport->set_peers({{1, one.address()}});
+  const bool connects = has_taken_part && is_settled(theirs);
+  CHECK(eventually([&] {
+    two.transport->send(heartbeat(2, 1));
+    return connects ? one.mails() > 0 : two.refused("the clock of member 2");
+  }));
+  CHECK(one.refused("warning: the clock of member 2") == connects);
+}
+
 TEST_CASE("clocks may be a little apart") {
   constexpr std::int64_t kNow = 1'700'000'000'000;
   const auto fits = [](std::int64_t theirs) {

@@ -65,6 +65,7 @@ struct Peer : Transport::Receiver {
       refusals += why + "\n";
     };
     options.on_stranger = [tell = options.on_refusal](const std::string& why) { tell("stranger: " + why); };
+    options.on_warning = [tell = options.on_refusal](const std::string& why) { tell("warning: " + why); };
     change(options);
     transport = TlsTransport::open(std::move(options)).value();
     REQUIRE(transport->start(*this).ok());

@@ -459,7 +459,11 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   // A machine that was set back has an old directory and an old clock. Only the refusal of the directory
   // keeps it from voting, so the directory is checked before the clock.
   COX_RETURN_IF_ERROR(admit_caller(options_, hello));
-  return check_clock(hello, options_.clock->unix_ms());
+  const Result<void> clocks = check_clock(hello, options_.clock->unix_ms());
+  if (clocks.ok() || !options_.has_taken_part() || !is_settled(hello.history)) return clocks;
+  // Some old copies are exposed only by Raft messages, so members that both have data must connect.
+  options_.on_warning(clocks.error().message);
+  return {};
 }
 
 Result<raft::Message> TlsTransportImpl::message_of(const Hello& hello, std::string_view bytes) const {

@@ -60,6 +60,8 @@ struct PeerOptions {
   std::map<raft::MemberId, PeerAddress> elsewhere;
   // The present history of this member's data, which is told to other members. Any thread.
   std::function<HistoryMark()> history = [] { return kUntoldHistory; };
+  // Whether this member has data that its group has committed. Any thread.
+  std::function<bool()> has_taken_part = [] { return false; };
   // Whether a member, known by its certificate, may speak with this one; asked by both sides. Any thread.
   std::function<Result<void>(raft::MemberId, const DataLife&, Contact)> admit =
       [](raft::MemberId, const DataLife&, Contact) { return Result<void>(); };
@@ -90,6 +92,8 @@ struct PeerOptions {
   std::function<void(const std::string&)> on_refusal = [](const std::string&) {};  // one line; any thread
   // The same for a client without the certificate of a member. Anyone can cause this call.
   std::function<void(const std::string&)> on_stranger = [](const std::string&) {};
+  // The same for something that is wrong, but ends no connection.
+  std::function<void(const std::string&)> on_warning = [](const std::string&) {};
 };
 
 class TlsTransport : public Transport {

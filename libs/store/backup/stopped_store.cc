@@ -1,0 +1,144 @@
+#include "libs/store/backup/stopped_store.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "libs/common/base/clock.h"
+#include "libs/common/files/owner.h"
+#include "libs/common/files/whole_file.h"
+#include "libs/store/backup/snapshot_file.h"
+#include "libs/store/engine/rocksdb.h"
+#include "libs/store/env/ballast.h"
+#include "libs/store/log/remains.h"
+#include "libs/store/member/member.h"
+#include "libs/store/membership/starts.h"
+#include "libs/store/note.h"
+#include "libs/store/replica/format.h"
+
+namespace coxswain::store {
+namespace {
+
+// Reads zeros in the place of blocks that the disk cannot read.
+Result<std::string> read_around_errors(Env& env, const std::string& path) {
+  constexpr std::uint64_t kBlockBytes = 4096;
+  COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env.open(path, false));
+  COX_ASSIGN_OR_RETURN(const std::uint64_t size, file->size());
+  std::string bytes;
+  for (std::uint64_t at = 0; at < size; at += kBlockBytes) {
+    const std::uint64_t length = std::min(kBlockBytes, size - at);
+    bytes += file->read_at(at, length).value_or("");
+    bytes.resize(at + length);
+  }
+  return bytes;
+}
+
+Result<void> read_remains(Env& env, const std::string& dir, LogRemains* remains) {
+  Result<std::vector<std::string>> names = env.list(log_dir(dir));
+  if (!names.ok()) return names.error().code == ErrorCode::kNotFound ? Result<void>() : names.error();
+  std::erase_if(*names, [](const std::string& name) { return !name.ends_with(".wal"); });
+  if (names->empty()) return {};
+  COX_RETURN_IF_ERROR(check_log_is_own(env, dir));
+  std::ranges::sort(*names);
+  for (const std::string& name : *names) {
+    COX_ASSIGN_OR_RETURN(const std::string bytes, read_around_errors(env, log_dir(dir) + "/" + name));
+    remains->take_file(bytes);
+  }
+  return {};
+}
+
+Result<Applied> load_stopped_state(Env& env, const std::string& dir, State* state,
+                                   std::vector<std::string>* doubts) {
+  const auto ballast = std::make_shared<BallastEnv>(env, dir + "/reserve");
+  COX_ASSIGN_OR_RETURN(
+      std::shared_ptr<Engine> engine,
+      open_rocksdb_engine(dir + "/state", [ballast](std::uint64_t bytes) { return ballast->lend(bytes); }));
+  const History history(std::move(engine));
+  COX_ASSIGN_OR_RETURN(const std::string refusal, history.refusal());
+  if (!refusal.empty() && refusal != kOldCopyRefusal) return make_error(ErrorCode::kCorruption, refusal);
+  if (!refusal.empty()) doubts->push_back(refusal);
+  return history.load(state);
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink) {
+  Env& env = posix_env();
+  std::error_code ignored;
+  if (!std::filesystem::exists(dir + "/FORMAT", ignored))
+    return make_error(ErrorCode::kInvalidArgument, dir + " has no file FORMAT: is --data-dir right?");
+  COX_ASSIGN_OR_RETURN(const std::unique_ptr<FileLock> lock, env.lock(dir + "/LOCK"));
+  COX_RETURN_IF_ERROR(check_format(env, dir));
+  std::vector<std::string> doubts;
+  State state;
+  Result<Applied> loaded = load_stopped_state(env, dir, &state, &doubts);
+  // Also after a failure: RocksDB has made files, and the api-server may not run as root.
+  COX_RETURN_IF_ERROR(give_to_owner_of(dir, dir));
+  COX_ASSIGN_OR_RETURN(Applied applied, std::move(loaded));
+  LogRemains remains(applied.index, applied.term);
+  COX_RETURN_IF_ERROR(read_remains(env, dir, &remains));
+  COX_RETURN_IF_ERROR(Member::replay(remains.entries(), &state, &applied));
+  if (remains.last_named() > remains.last())
+    doubts.push_back("entries " + std::to_string(remains.last() + 1) + " to " +
+                     std::to_string(remains.last_named()) +
+                     " are left out, because the log is damaged before or among them");
+  if (remains.last_named() < remains.last())
+    doubts.emplace_back("the log is missing or ends before the state, so it may have had later entries");
+  if (applied.revision == 0)
+    return make_error(ErrorCode::kCorruption, dir + " has no data that can be read: restore a backup");
+  if (std::string why = why_old_copy(dir, applied.revision); !why.empty()) doubts.push_back(std::move(why));
+  Identity alone;
+  alone.member = 1;
+  const Identity identity = load_identity(env, dir).value_or(std::nullopt).value_or(alone);
+  if (applied.configuration.members().size() > 1)
+    doubts.emplace_back("this is one member of a group, and another one may have later writes");
+  COX_RETURN_IF_ERROR(encode_state(identity, applied, state, sink));
+  return doubts;
+}
+
+Result<void> encode_state(const Identity& of, const Applied& applied, const State& state,
+                          const SnapshotSink& sink) {
+  constexpr std::size_t kFrameBytes = 4u << 20;  // the approximate size of a snapshot frame
+  SnapshotEncoder encoder;
+  SnapshotHeader header;
+  header.cluster_id = of.cluster;
+  header.member = of.member;
+  header.revision = applied.revision;
+  header.compacted = applied.compacted;
+  header.index = applied.index;
+  header.term = applied.term;
+  header.created_unix_ms = system_clock().unix_ms();
+  Result<void> outcome = sink(encoder.begin(header));
+  std::vector<EntryPtr> entries;
+  std::size_t bytes = 0;
+  const auto send = [&] {
+    if (outcome.ok() && !entries.empty()) outcome = sink(encoder.entries(entries));
+    entries.clear();
+    bytes = 0;
+  };
+  state.snapshot().index.scan("", [&](const EntryPtr& entry) {
+    entries.push_back(entry);
+    bytes += entry->key.size() + entry->value.size();
+    if (bytes >= kFrameBytes) send();
+    return outcome.ok();
+  });
+  send();
+  COX_RETURN_IF_ERROR(outcome);
+  return sink(encoder.end());
+}
+
+std::string why_old_copy(const std::string& dir, Revision revision) {
+  const Result<Note> note = read_note(dir);
+  if (!note.ok()) return note_path(dir) + " cannot be read, so this may be an old copy";
+  if (const Revision noted = note->revision; revision < noted)
+    return "this api-server had reached revision " + std::to_string(noted) + ", as " + note_path(dir) +
+           " says";
+  const Result<OwnLife> life = decode_life(read_file(dir + "/LIFE").value_or(""));
+  if (!life.ok()) return "";
+  if (life->refused_by != 0)
+    return "member " + std::to_string(life->refused_by) + " has refused this directory as an old copy";
+  const Result<StartCounts> log = decode_starts(read_file(log_dir(dir) + "/STARTS").value_or(""));
+  if ((log.ok() ? log->self : 0) >= life->log_starts) return "";
+  return log_dir(dir) + " is an old copy of the log, or has lost its file STARTS";
+}
+
+}  // namespace coxswain::store

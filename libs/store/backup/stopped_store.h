@@ -1,0 +1,28 @@
+// Makes snapshots from the directory of an api-server that does not run.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libs/store/membership/identity.h"
+#include "libs/store/mvcc/history.h"
+
+namespace coxswain::store {
+
+using SnapshotSink = std::function<Result<void>(std::string_view bytes)>;
+
+// Gives `sink` a snapshot of the state in `dir` (DATA_DIR/store), with the entries that follow it in the log,
+// as far as they can be read. The log may be damaged or missing, and is not changed. Returns the known
+// reasons why the snapshot may lack acknowledged writes. kUnavailable: the api-server is running.
+Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink);
+
+// Gives `sink` a snapshot of `state`, piece by piece.
+Result<void> encode_state(const Identity& of, const Applied& applied, const State& state,
+                          const SnapshotSink& sink);
+
+// Says why the directory or its log is known to be an old copy; empty if that is not known.
+std::string why_old_copy(const std::string& dir, Revision revision);
+
+}  // namespace coxswain::store

@@ -1,0 +1,41 @@
+// Finds the entries that follow a state in a log that may be damaged. A start refuses such a log, even if the
+// state already has the damaged entries. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "libs/store/raft/types.h"
+
+namespace coxswain::store {
+
+class LogRemains {
+ public:
+  // The position of the last entry that the state has applied.
+  LogRemains(raft::Index index, raft::Term term) : index_(index), term_(term) {}
+
+  // Takes the bytes of a file of the log. Call it for all files, oldest first.
+  void take_file(std::string_view bytes);
+
+  // The entries that follow the state, up to the first one that is missing or in doubt.
+  const std::vector<raft::Entry>& entries() const { return entries_; }
+  raft::Index last() const { return index_ + entries_.size(); }
+  // The last entry that a readable record names. If it is above last(), entries are lost. If it is below
+  // the state, the log has lost its end, or is an old copy.
+  raft::Index last_named() const { return last_named_; }
+
+ private:
+  void take_payload(std::string_view payload);
+  void take_entry(raft::Entry entry);
+
+  const raft::Index index_;
+  const raft::Term term_;
+  std::vector<raft::Entry> entries_;
+  std::uint64_t record_ = 0;  // the number of the last readable record
+  raft::Index last_named_ = 0;
+  bool after_gap_ = false;  // records are missing since the last entry that was taken
+  bool follows_ = true;     // false: the log has another entry at the position of the state
+};
+
+}  // namespace coxswain::store
