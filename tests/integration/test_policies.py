@@ -133,6 +133,16 @@ def test_only_users_with_a_cluster_wide_right_choose_the_addresses_of_services(s
     equal(patch({"spec": {"externalIPs": ["192.0.2.2", "192.0.2.3"]}}), 403, "and no other")
 
 
+def test_the_owner_of_the_namespace_default_cannot_change_where_pods_find_the_api(s):
+    service, owner = "/api/v1/namespaces/default/services/kubernetes", {"Impersonate-User": "owner"}
+    binding = {"metadata": {"name": "owner"}, "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}, "subjects": [{"kind": "User", "name": "owner"}]}
+    created(s, "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", binding)
+    wait_until("the binding", 30, lambda: s.call("GET", service, headers=owner).status == 200)
+    port = {"spec": {"ports": [{"name": "https", "port": 1}]}}
+    for change, user, code in ((port, owner, 403), ({"metadata": {"labels": {"team": "a"}}}, owner, 200), (port, {}, 200)):
+        equal(s.call("PATCH", service, json.dumps(change), {"Content-Type": "application/merge-patch+json", **user}).status, code, change)
+
+
 def test_expensive_expressions_run_to_their_limit(s):
     expensive = "lists.range(int(object.data.n)).all(a, lists.range(100).all(b, true))"
     created(s, POLICIES, policy("p", "configmaps", expensive, "object.metadata.name != 'bad'", failurePolicy="Ignore"))

@@ -35,8 +35,25 @@ std::string mutate(Surroundings&, Operation& operation) {
          "\"default\"), and only api-servers may change it";
 }
 
+// Api-servers restore the Service, but a user who repeats a change would still cut off the pods of all
+// namespaces.
+std::string validate(Surroundings& surroundings, const Operation& operation) {
+  if (operation.resource != "services" || !operation.group.empty() || operation.ns != "default" ||
+      operation.action == Action::kDelete || operation.old == nullptr ||
+      operation.old->get_string_path({"metadata", "name"}) != "kubernetes")
+    return {};
+  if (same_at(*operation.old, operation.object, {"spec"}) || operation.user->name == kApiServerUser)
+    return {};
+  for (const char* verb : {"patch", "update"})
+    if (surroundings.user_may({.verb = verb, .resource = "services"})) return {};
+  return "all pods reach the API through this Service, so only users who may change the Services of all "
+         "namespaces may change its spec";
+}
+
 }  // namespace
 
-AdmissionPlugin server_endpoints() { return {.name = "", .order = 100, .mutate = mutate}; }
+AdmissionPlugin server_endpoints() {
+  return {.name = "", .order = 100, .mutate = mutate, .validate = validate};
+}
 
 }  // namespace coxswain::registry
