@@ -549,6 +549,15 @@ def test_containers_need_a_dns_server_that_they_reach(m):
     check(done.returncode == 0 and "it names none" in done.stderr, f"without the file: {done}")
 
 
+def test_a_runc_with_known_escapes_gets_a_warning(m):
+    for version, warned in {"1.1.5+ds1": True, "1.2.7": True, "1.3.2": True, "1.2.8": False, "1.2.10": False, "1.3.3": False, "1.10.0": False}.items():
+        m.program("runc", f"echo runc version {version}")
+        done = m.run("check_runc")
+        check(done.returncode == 0 and ("may escape" in done.stderr) == warned, f"{version}: {done}")
+    m.program("runc", "exit 127")
+    check(m.run("check_runc").returncode == 0, "without runc")
+
+
 def test_a_user_without_root_is_told_the_whole_command(m):
     """sudo does not pass on COXSWAIN_HOME: `sudo ./dev up` would start another cluster."""
     m.program("id", "echo 1000")

@@ -236,6 +236,7 @@ cluster_up() {
   done
   nodes_up "$nodes"
   check_dns
+  check_runc
   check_ingress_ports
   stage "example: guestbook"
   example_up
