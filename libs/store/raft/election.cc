@@ -141,7 +141,10 @@ bool Raft::alone_lacks_commit(const Message& m) const {
 // true if the message is dropped.
 bool Raft::refuse_old_sole_voter(const Message& m) {
   if (!is_from_leader(m.kind) || m.hint == 0 || planted(Mutant::kOldSoleVoterFollowed)) return false;
-  if (!log_.contradicts(m.hint, m.term) && !(m.term >= term_ && contradicts_committed(m))) return false;
+  // The log cannot show that two leaders chose the same term if the entries in question are deleted.
+  const bool term_is_taken = m.term == term_ && leader_ != kNoMember && leader_ != m.from;
+  if (!term_is_taken && !log_.contradicts(m.hint, m.term) && !(m.term >= term_ && contradicts_committed(m)))
+    return false;
   Message reply;
   reply.kind = MessageKind::kHeartbeatReply;
   reply.to = m.from;

@@ -230,6 +230,25 @@ TEST_CASE("a follower tells the only voter of an old configuration what is commi
   CHECK(ready.after_persist[0].commit == (old ? 4 : 0));
 }
 
+TEST_CASE("the only voter of an old configuration cannot take over the term of another leader") {
+  const StoredLog log({1, 1, 2});
+  Raft member = follower_of_three(log, 3);
+  const bool leads = GENERATE(false, true);
+  if (leads) {
+    member.campaign();
+    member.step(from_leader(MessageKind::kPreVoteReply));
+    member.step(from_leader(MessageKind::kVoteReply));
+  } else {
+    member.step(from_leader(MessageKind::kHeartbeat));
+  }
+  REQUIRE(member.term() == 3);
+  Message heartbeat = from_leader(MessageKind::kHeartbeat);
+  heartbeat.from = 3;
+  heartbeat.hint = 4;  // where its term begins
+  member.step(heartbeat);
+  CHECK(member.leader() == (leads ? 2 : 1));
+}
+
 TEST_CASE("the only voter stops when another member knows a committed entry that it lacks") {
   struct Row {
     const char* name;

@@ -186,6 +186,7 @@ TEST_CASE("a leader that has lost its quorum still recognises a copy of a runnin
   if (cluster.admin(1).status().term != term) return;  // on a busy machine, member 2 may have led meanwhile
   cluster.open(2, cluster.of_three(2));
   CHECK(cluster.says(2, "an old copy?"));
+  CHECK(eventually([&] { return !cluster[2].range({}).ok(); }));
 }
 
 TEST_CASE("members that have forgotten a term do not use it again", "[open-group]") {
