@@ -138,7 +138,7 @@ Command snapshot_command(const Options& o) {
                  "Save the data of the member that is asked, even when there is no quorum"}},
                &run_snapshot_save),
           works_alone(
-              o, "rescue", "Save the objects of an api-server that does not start because of its log",
+              o, "rescue", "Save the objects of an api-server whose files are damaged",
               "Example:\n  coxctl store snapshot rescue cluster.snap --data-dir /var/lib/coxswain\n\n"
               "It reads the state, and the part of the log that is not damaged. It warns if it knows\n"
               "that writes are missing. In a group with a quorum, replace the member instead.",

@@ -157,6 +157,21 @@ TEST_CASE("the data of a store whose log is damaged can be rescued") {
   for (const char* key : {"third", "fourth"}) CHECK(store->get(key).ok() == complete);
 }
 
+TEST_CASE("a young store whose state is damaged can be rescued from its log") {
+  Directory home;
+  put(*open(home.path + "/old"), "key", "value@");
+  std::ofstream(home.path + "/old/state/CURRENT") << "damage";
+  std::string file;
+  const auto doubts = rescue_store(home.path + "/old", [&file](std::string_view bytes) {
+    file += bytes;
+    return Result<void>();
+  });
+  REQUIRE(doubts.ok());
+  CHECK(doubts->size() == 1);
+  REQUIRE(restore(file, into(home.path + "/new")).ok());
+  CHECK(open(home.path + "/new")->get("key").ok());
+}
+
 TEST_CASE("a restored store has what the old one had, at a revision that no client has seen") {
   const Original old;
   const auto restored = restore(old.file, into(old.dir()));

@@ -18,7 +18,7 @@
 namespace coxswain::store {
 namespace {
 
-// Reads zeros in the place of blocks that the disk cannot read.
+// Blocks that the disk cannot read become bytes that are neither a record nor unused space.
 Result<std::string> read_around_errors(Env& env, const std::string& path) {
   constexpr std::uint64_t kBlockBytes = 4096;
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env.open(path, false));
@@ -27,7 +27,7 @@ Result<std::string> read_around_errors(Env& env, const std::string& path) {
   for (std::uint64_t at = 0; at < size; at += kBlockBytes) {
     const std::uint64_t length = std::min(kBlockBytes, size - at);
     bytes += file->read_at(at, length).value_or("");
-    bytes.resize(at + length);
+    bytes.resize(at + length, '\xff');
   }
   return bytes;
 }
@@ -59,6 +59,31 @@ Result<Applied> load_stopped_state(Env& env, const std::string& dir, State* stat
   return history.load(state);
 }
 
+void add_doubts_of_log(const LogRemains& remains, std::vector<std::string>* doubts) {
+  if (remains.last_named() > remains.last())
+    doubts->push_back("entries " + std::to_string(remains.last() + 1) + " to " +
+                      std::to_string(remains.last_named()) +
+                      " are left out, because the log is damaged before or among them");
+  if (remains.last_named() < remains.last())
+    doubts->emplace_back("the log is missing or ends before the state, so it may have had later entries");
+  if (remains.end_is_lost())
+    doubts->emplace_back(
+        "the end of the log is damaged or missing, or a crash has interrupted its last write");
+}
+
+// Returns the identity for the header of the snapshot.
+Identity identify(Env& env, const std::string& dir, const Applied& applied,
+                  std::vector<std::string>* doubts) {
+  const Result<std::optional<Identity>> found = load_identity(env, dir);
+  Identity alone;
+  alone.member = 1;
+  const Identity identity = found.value_or(std::nullopt).value_or(alone);
+  // Even the only voter of a group may have been followed by others, if this is an old copy.
+  if (!found.ok() || found->has_value() || applied.configuration.members().size() > 1)
+    doubts->emplace_back("this is one member of a group, and another one may have later writes");
+  return identity;
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink) {
@@ -66,32 +91,34 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
   std::error_code ignored;
   if (!std::filesystem::exists(dir + "/FORMAT", ignored))
     return make_error(ErrorCode::kInvalidArgument, dir + " has no file FORMAT: is --data-dir right?");
-  COX_ASSIGN_OR_RETURN(const std::unique_ptr<FileLock> lock, env.lock(dir + "/LOCK"));
+  const Result<std::unique_ptr<FileLock>> lock = env.lock(dir + "/LOCK");
+  if (!lock.ok() && lock.error().code == ErrorCode::kUnavailable) return lock.error();
+  if (!lock.ok())
+    return make_error(lock.error().code, lock.error().message +
+                                             ": copy the data directory to a disk that "
+                                             "can be written, and rescue the copy");
   COX_RETURN_IF_ERROR(check_format(env, dir));
   std::vector<std::string> doubts;
-  State state;
-  Result<Applied> loaded = load_stopped_state(env, dir, &state, &doubts);
+  State stored, empty;
+  const Result<Applied> loaded = load_stopped_state(env, dir, &stored, &doubts);
   // Also after a failure: RocksDB has made files, and the api-server may not run as root.
   COX_RETURN_IF_ERROR(give_to_owner_of(dir, dir));
-  COX_ASSIGN_OR_RETURN(Applied applied, std::move(loaded));
+  // A log that still begins with its first entry needs no state.
+  State& state = loaded.ok() ? stored : empty;
+  Applied applied = loaded.value_or(Applied());
   LogRemains remains(applied.index, applied.term);
   COX_RETURN_IF_ERROR(read_remains(env, dir, &remains));
   COX_RETURN_IF_ERROR(Member::replay(remains.entries(), &state, &applied));
-  if (remains.last_named() > remains.last())
-    doubts.push_back("entries " + std::to_string(remains.last() + 1) + " to " +
-                     std::to_string(remains.last_named()) +
-                     " are left out, because the log is damaged before or among them");
-  if (remains.last_named() < remains.last())
-    doubts.emplace_back("the log is missing or ends before the state, so it may have had later entries");
-  if (applied.revision == 0)
-    return make_error(ErrorCode::kCorruption, dir + " has no data that can be read: restore a backup");
+  if (applied.revision == 0) {
+    const std::string why = loaded.ok() ? "its state is empty" : loaded.error().message;
+    return make_error(ErrorCode::kCorruption,
+                      "nothing can be rescued from " + dir +
+                          ", so restore a backup. Its log lacks the first entries, and " + why);
+  }
+  if (!loaded.ok()) doubts.push_back("only the log was used, because " + loaded.error().message);
+  add_doubts_of_log(remains, &doubts);
   if (std::string why = why_old_copy(dir, applied.revision); !why.empty()) doubts.push_back(std::move(why));
-  Identity alone;
-  alone.member = 1;
-  const Identity identity = load_identity(env, dir).value_or(std::nullopt).value_or(alone);
-  if (applied.configuration.members().size() > 1)
-    doubts.emplace_back("this is one member of a group, and another one may have later writes");
-  COX_RETURN_IF_ERROR(encode_state(identity, applied, state, sink));
+  COX_RETURN_IF_ERROR(encode_state(identify(env, dir, applied, &doubts), applied, state, sink));
   return doubts;
 }
 

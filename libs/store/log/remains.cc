@@ -7,10 +7,16 @@ namespace coxswain::store {
 
 void LogRemains::take_file(std::string_view bytes) {
   constexpr std::size_t kAlignment = 8;
-  for (std::size_t at = kSegmentHeaderBytes; at + kRecordHeaderBytes <= bytes.size();) {
-    const std::optional<Record> record = bytes[at] == '\0' ? std::nullopt : parse_record(bytes.substr(at));
+  if (parse_segment_header(bytes) == record_ + 1) closed_ = false;
+  for (std::size_t at = bytes.find_first_not_of('\0', kSegmentHeaderBytes); at != std::string_view::npos;
+       at = bytes.find_first_not_of('\0', at)) {
+    at -= at % kAlignment;
+    const std::optional<Record> record = parse_record(bytes.substr(at));
     at += record.has_value() ? record->bytes : kAlignment;
+    if (!record.has_value()) unreadable_end_ = true;
+    if (record.has_value() && record->index == 0) closed_ = true;
     if (!record.has_value() || record->index <= record_ || record->payload.empty()) continue;
+    unreadable_end_ = closed_ = false;
     after_gap_ = after_gap_ || record->index != record_ + 1;
     record_ = record->index;
     take_payload(record->payload);

@@ -24,6 +24,8 @@ class LogRemains {
   // The last entry that a readable record names. If it is above last(), entries are lost. If it is below
   // the state, the log has lost its end, or is an old copy.
   raft::Index last_named() const { return last_named_; }
+  // Whether something follows the last readable record: damage, an interrupted write, or a missing file.
+  bool end_is_lost() const { return unreadable_end_ || closed_; }
 
  private:
   void take_payload(std::string_view payload);
@@ -34,6 +36,8 @@ class LogRemains {
   std::vector<raft::Entry> entries_;
   std::uint64_t record_ = 0;  // the number of the last readable record
   raft::Index last_named_ = 0;
+  bool unreadable_end_ = false;
+  bool closed_ = false;     // the last record says that there is a later file
   bool after_gap_ = false;  // records are missing since the last entry that was taken
   bool follows_ = true;     // false: the log has another entry at the position of the state
 };

@@ -53,5 +53,31 @@ TEST_CASE("the remains of a log continue a state as far as they are certain") {
   CHECK(remains.last_named() == row.last_named);
 }
 
+TEST_CASE("the remains of a log tell whether its end is lost") {
+  const std::string whole = file_with({{1, 1}, {2, 1}});
+  std::string closed = whole.substr(0, whole.size() - 64);
+  append_record(&closed, 0, 3, "", "");
+  struct Row {
+    const char* name;
+    std::vector<std::string> files;
+    bool lost;
+  };
+  const Row rows[] = {
+      {"no damage", {whole}, false},
+      {"earlier damage", {file_with({{1, 1, true}, {2, 1}})}, false},
+      {"the last record is damaged", {file_with({{1, 1}, {2, 1, true}})}, true},
+      {"the last record is cut", {whole.substr(0, whole.size() - 64 - 30)}, true},
+      {"the last file is missing", {closed}, true},
+      {"the last file is cut to nothing", {closed, ""}, true},
+      {"the last file has no records yet", {closed, make_segment_header(3)}, false},
+  };
+  for (const Row& row : rows) {
+    INFO(row.name);
+    LogRemains remains(0, 0);
+    for (const std::string& file : row.files) remains.take_file(file);
+    CHECK(remains.end_is_lost() == row.lost);
+  }
+}
+
 }  // namespace
 }  // namespace coxswain::store

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "libs/store/backup/force_alone.h"
+#include "libs/store/backup/stopped_store.h"
 #include "libs/store/replica/test_group.h"
 
 namespace coxswain::store::testing {
@@ -174,6 +175,18 @@ TEST_CASE("a member that has lost its disk gets no vote", "[open-group]") {
   std::this_thread::sleep_for(milliseconds(3 * 300));  // a leader that misses its quorum notices it
   REQUIRE(eventually([&] { return cluster.put(1, "key", "still").ok(); }));
   CHECK_FALSE(cluster.admin(1).status().members.at(1).votes);
+}
+
+TEST_CASE("the rescue of a member warns that others may have later writes", "[open-group]") {
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
+  std::filesystem::remove_all(cluster.dir(1) + "/state");  // as if it had never been flushed
+  const auto doubts = rescue_store(cluster.dir(1), [](std::string_view) { return Result<void>(); });
+  REQUIRE(doubts.ok());
+  REQUIRE(doubts->size() == 1);
+  CHECK_THAT(doubts->front(), Catch::Contains("one member of a group"));
 }
 
 TEST_CASE("no id is given again after force-alone", "[open-group]") {
