@@ -62,6 +62,21 @@ void Roster::met(std::uint64_t id, const DataLife& life) {
   standing_.histories[id] = life.history;
 }
 
+void Roster::heard_time(std::uint64_t id, std::optional<std::int64_t> unix_ms, std::int64_t now_ms) {
+  const std::lock_guard lock(mutex_);
+  clock_offsets_[id] = unix_ms.has_value() ? std::optional(*unix_ms - now_ms) : std::nullopt;
+}
+
+std::optional<std::int64_t> Roster::time_of_others(std::int64_t now_ms) const {
+  const std::lock_guard lock(mutex_);
+  std::optional<std::int64_t> latest;
+  for (const auto& [id, offset] : clock_offsets_) {
+    if (!offset.has_value()) return std::nullopt;
+    latest = std::max(latest, std::optional(now_ms + *offset));
+  }
+  return latest;
+}
+
 void Roster::set_history(HistoryMark history) {
   const std::lock_guard lock(mutex_);
   history_ = history;

@@ -460,9 +460,10 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   // keeps it from voting, so the directory is checked before the clock.
   COX_RETURN_IF_ERROR(admit_caller(options_, hello));
   const Result<void> clocks = check_clock(hello, options_.clock->unix_ms());
-  if (clocks.ok() || !options_.has_taken_part() || !is_settled(hello.history)) return clocks;
   // Some old copies are exposed only by Raft messages, so members that both have data must connect.
-  options_.on_warning(clocks.error().message);
+  if (!clocks.ok() && !(options_.has_taken_part() && is_settled(hello.history))) return clocks;
+  if (!clocks.ok()) options_.on_warning(clocks.error().message);
+  options_.on_time(hello.from, clocks.ok() ? std::nullopt : std::optional(hello.unix_ms));
   return {};
 }
 

@@ -214,6 +214,25 @@ TEST_CASE("members that have forgotten a term do not use it again", "[open-group
   CHECK(cluster.get(3, "fresh") == "value");
 }
 
+TEST_CASE("a member whose clock is far ahead takes part, but does not move the term ahead", "[open-group]") {
+  constexpr std::int64_t kDayMs = 24 * 3'600'000;
+  struct Ahead : Clock {
+    std::int64_t now_ms() const override { return system_clock().now_ms(); }
+    std::int64_t unix_ms() const override { return system_clock().unix_ms() + kDayMs; }
+  } ahead;
+  Cluster cluster;
+  cluster.open_three();
+  REQUIRE(eventually([&] { return cluster.put(3, "key", "old").ok(); }));
+  cluster.close(3);
+  GroupStoreOptions flags = cluster.of_three(3);
+  flags.local.clock = &ahead;
+  cluster.open(3, flags);
+  REQUIRE(eventually([&] { return cluster.put(3, "key", "new").ok(); }));
+  std::this_thread::sleep_for(milliseconds(300));  // some ticks
+  REQUIRE(eventually([&] { return cluster.transfer(3, 3).ok(); }));
+  CHECK(cluster.admin(3).status().term < static_cast<std::uint64_t>(system_clock().unix_ms() + kDayMs / 2));
+}
+
 TEST_CASE("force-alone gives a member without its log no empty one", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
