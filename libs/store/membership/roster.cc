@@ -70,11 +70,18 @@ void Roster::heard_time(std::uint64_t id, std::optional<std::int64_t> unix_ms, s
 std::optional<std::int64_t> Roster::time_of_others(std::int64_t now_ms) const {
   const std::lock_guard lock(mutex_);
   std::optional<std::int64_t> latest;
-  for (const auto& [id, offset] : clock_offsets_) {
-    if (!offset.has_value()) return std::nullopt;
-    latest = std::max(latest, std::optional(now_ms + *offset));
+  std::size_t voters = 0, heard = 0;
+  for (const MemberRecord& record : records_) {
+    if (record.role != MemberRole::kVoter) continue;
+    ++voters;
+    const auto offset = clock_offsets_.find(record.id);
+    if (offset == clock_offsets_.end()) continue;
+    if (!offset->second.has_value()) return std::nullopt;
+    ++heard;
+    latest = std::max(latest, std::optional(now_ms + *offset->second));
   }
-  return latest;
+  // If only one member disagrees, its clock may be the wrong one.
+  return heard >= 2 && heard + 1 >= voters ? latest : std::nullopt;
 }
 
 void Roster::set_history(HistoryMark history) {

@@ -42,8 +42,8 @@ class Roster {
   MetLevels met_levels() const;
   // Records the time of a member that connects; nullopt: its clock agrees with that of this member.
   void heard_time(std::uint64_t id, std::optional<std::int64_t> unix_ms, std::int64_t now_ms);
-  // The latest time that another member has now; nullopt: one of them agrees with this member, or none is
-  // known.
+  // The latest time that another voter has now; nullopt unless all of them, and at least two, disagree with
+  // this member.
   std::optional<std::int64_t> time_of_others(std::int64_t now_ms) const;
   // Sets the history of this member's data.
   void set_history(HistoryMark history);

@@ -223,11 +223,14 @@ TEST_CASE("a member whose clock is far ahead takes part, but does not move the t
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(3, "key", "old").ok(); }));
+  REQUIRE(eventually([&] { return cluster.transfer(1, 1).ok(); }));
   cluster.close(3);
   GroupStoreOptions flags = cluster.of_three(3);
   flags.local.clock = &ahead;
   cluster.open(3, flags);
   REQUIRE(eventually([&] { return cluster.put(3, "key", "new").ok(); }));
+  REQUIRE(eventually([&] { return cluster.transfer(2, 2).ok(); }));  // so that member 2 has connected, too
+  REQUIRE(eventually([&] { return cluster.put(3, "key", "newer").ok(); }));
   std::this_thread::sleep_for(milliseconds(300));  // some ticks
   REQUIRE(eventually([&] { return cluster.transfer(3, 3).ok(); }));
   CHECK(cluster.admin(3).status().term < static_cast<std::uint64_t>(system_clock().unix_ms() + kDayMs / 2));
