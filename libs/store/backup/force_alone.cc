@@ -11,7 +11,6 @@
 #include "libs/common/files/owner.h"
 #include "libs/store/backup/stopped_store.h"
 #include "libs/store/backup/survivor.h"
-#include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
 #include "libs/store/log/raft_log.h"
 #include "libs/store/member/member.h"
@@ -71,14 +70,11 @@ Result<void> ForceAlone::read() {
   Env& env = posix_env();
   COX_ASSIGN_OR_RETURN(lock_, env.lock(dir_ + "/LOCK"));
   COX_ASSIGN_OR_RETURN(const std::int64_t format, check_format(env, dir_));
-  const auto ballast = std::make_shared<BallastEnv>(env, dir_ + "/reserve");
   OwnLife life;
   life.has_log = true;  // a member without a log has nothing to continue with
   COX_RETURN_IF_ERROR(check_log_is_there(env, dir_, life));
   COX_RETURN_IF_ERROR(check_log_is_own(env, dir_));
-  COX_ASSIGN_OR_RETURN(
-      std::shared_ptr<Engine> engine,
-      open_rocksdb_engine(dir_ + "/state", [ballast](std::uint64_t bytes) { return ballast->lend(bytes); }));
+  COX_ASSIGN_OR_RETURN(const std::shared_ptr<Engine> engine, open_stopped_engine(dir_));
   RaftLog::Options options{&env, log_dir(dir_)};
   options.spare_segments = MemberOptions().spare_log_segments;  // else they would be removed
   COX_RETURN_IF_ERROR(prepare_log(env, dir_, format, options.segment_bytes, engine));

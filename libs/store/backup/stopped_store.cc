@@ -7,6 +7,7 @@
 #include "libs/common/files/owner.h"
 #include "libs/common/files/whole_file.h"
 #include "libs/store/backup/snapshot_file.h"
+#include "libs/store/backup/survivor.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
 #include "libs/store/log/remains.h"
@@ -46,17 +47,13 @@ Result<void> read_remains(Env& env, const std::string& dir, LogRemains* remains)
   return {};
 }
 
-Result<Applied> load_stopped_state(Env& env, const std::string& dir, State* state,
-                                   std::vector<std::string>* doubts) {
-  const auto ballast = std::make_shared<BallastEnv>(env, dir + "/reserve");
-  COX_ASSIGN_OR_RETURN(
-      std::shared_ptr<Engine> engine,
-      open_rocksdb_engine(dir + "/state", [ballast](std::uint64_t bytes) { return ballast->lend(bytes); }));
+Result<Applied> load_stopped_state(const std::string& dir, State* state, std::vector<std::string>* doubts) {
+  COX_ASSIGN_OR_RETURN(std::shared_ptr<Engine> engine, open_stopped_engine(dir));
   const History history(std::move(engine));
-  COX_ASSIGN_OR_RETURN(const std::string refusal, history.refusal());
-  if (!refusal.empty() && refusal != kOldCopyRefusal) return make_error(ErrorCode::kCorruption, refusal);
-  if (!refusal.empty()) doubts->push_back(refusal);
-  return history.load(state);
+  COX_ASSIGN_OR_RETURN(Applied applied, load_unless_damaged(history, state));
+  COX_ASSIGN_OR_RETURN(std::string old_copy, history.refusal());
+  if (!old_copy.empty()) doubts->push_back(std::move(old_copy));
+  return applied;
 }
 
 void add_doubts_of_log(const LogRemains& remains, std::vector<std::string>* doubts) {
@@ -100,7 +97,7 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
   COX_RETURN_IF_ERROR(check_format(env, dir));
   std::vector<std::string> doubts;
   State stored, empty;
-  const Result<Applied> loaded = load_stopped_state(env, dir, &stored, &doubts);
+  const Result<Applied> loaded = load_stopped_state(dir, &stored, &doubts);
   // Also after a failure: RocksDB has made files, and the api-server may not run as root.
   COX_RETURN_IF_ERROR(give_to_owner_of(dir, dir));
   // A log that still begins with its first entry needs no state.
@@ -120,6 +117,14 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
   if (std::string why = why_old_copy(dir, applied.revision); !why.empty()) doubts.push_back(std::move(why));
   COX_RETURN_IF_ERROR(encode_state(identify(env, dir, applied, &doubts), applied, state, sink));
   return doubts;
+}
+
+Result<std::shared_ptr<Engine>> open_stopped_engine(const std::string& dir) {
+  const auto ballast = std::make_shared<BallastEnv>(posix_env(), dir + "/reserve");
+  COX_ASSIGN_OR_RETURN(
+      std::shared_ptr<Engine> engine,
+      open_rocksdb_engine(dir + "/state", [ballast](std::uint64_t bytes) { return ballast->lend(bytes); }));
+  return engine;
 }
 
 Result<void> encode_state(const Identity& of, const Applied& applied, const State& state,

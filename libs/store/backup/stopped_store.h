@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,9 @@ using SnapshotSink = std::function<Result<void>(std::string_view bytes)>;
 // out if the log has all entries. Returns the known reasons why the snapshot may lack acknowledged writes.
 // kUnavailable: the api-server is running.
 Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink);
+
+// Opens the state in `dir`. On a full disk, it uses the space that the store has reserved.
+Result<std::shared_ptr<Engine>> open_stopped_engine(const std::string& dir);
 
 // Gives `sink` a snapshot of `state`, piece by piece.
 Result<void> encode_state(const Identity& of, const Applied& applied, const State& state,

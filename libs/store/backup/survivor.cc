@@ -8,13 +8,17 @@
 
 namespace coxswain::store {
 
-Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftLog::Options& log,
-                              State* state) {
-  const History history(engine);
+Result<Applied> load_unless_damaged(const History& history, State* state) {
   COX_ASSIGN_OR_RETURN(const std::string refusal, history.refusal());
   // An old copy is not damaged, and may be all that is left.
   if (!refusal.empty() && refusal != kOldCopyRefusal) return make_error(ErrorCode::kCorruption, refusal);
-  COX_ASSIGN_OR_RETURN(Applied applied, history.load(state));
+  return history.load(state);
+}
+
+Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftLog::Options& log,
+                              State* state) {
+  const History history(engine);
+  COX_ASSIGN_OR_RETURN(Applied applied, load_unless_damaged(history, state));
   COX_ASSIGN_OR_RETURN(const bool copied, history.copied());
   COX_ASSIGN_OR_RETURN(const auto opened, RaftLog::open(log, {applied.index, applied.term, {}, copied}));
   const raft::Index last =

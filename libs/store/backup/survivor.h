@@ -13,6 +13,9 @@
 
 namespace coxswain::store {
 
+// Fills `state` from the engine. kCorruption: the member has marked its state as damaged.
+Result<Applied> load_unless_damaged(const History& history, State* state);
+
 // Fills `state` from the engine and from the whole log. Entries that this member does not know to be
 // committed are applied, too, because the lost members may have acknowledged them. Errors: those of a start.
 Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftLog::Options& log,
