@@ -101,6 +101,9 @@ void MemberCare::consider_voting() {
   member_.abstain(joins || !why.empty());
   // A member that is empty, or has not spoken with the others yet, has not begun to serve.
   why_not_to_read_ = beginner.empty || (!standing.silence.empty() && !standing.is_copy) ? "" : why;
+  // An old copy never catches up, so clients that accept old data must go to another member, too.
+  if (why_not_to_read_.empty() && raft.has_lost_entries())
+    why_not_to_read_ = "this member has stopped: " + std::string(kOldCopyRefusal);
   const DataElsewhere data = data_elsewhere(standing, beginner);
   member_.await_history(data.history);
   if (why.empty()) why = data.why_not_to_lead;

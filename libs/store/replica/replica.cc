@@ -407,17 +407,14 @@ void Replica::try_to_read() {
 
 void Replica::publish_standing() {
   if (care_ == nullptr) return;
-  std::string why = care_->why_not_to_read();
   {
     const std::lock_guard lock(mutex_);
     if (abstains_ != care_->why_not_to_lead()) abstains_ = care_->why_not_to_lead();
-    // An old copy never catches up, so clients that accept old data must go to another member, too.
-    if (why.empty() && member_.raft().has_lost_entries()) why = reason_;
-    if (why_withheld_ == why) return;
-    why_withheld_ = why;
-    withheld_.store(!why.empty(), std::memory_order_release);
+    if (why_withheld_ == care_->why_not_to_read()) return;
+    why_withheld_ = care_->why_not_to_read();
+    withheld_.store(!why_withheld_.empty(), std::memory_order_release);
   }
-  hub_->refuse(std::move(why));
+  hub_->refuse(care_->why_not_to_read());
 }
 
 void Replica::installed(const Applied& applied) {
