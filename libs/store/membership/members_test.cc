@@ -149,6 +149,8 @@ TEST_CASE("the time of other members counts only if all other voters disagree wi
   CHECK_FALSE(roster.time_of_others(20).has_value());
   roster.heard_time(3, 2000, 10);
   CHECK(roster.time_of_others(20) == 2010);
+  roster.heard_time(2, INT64_MAX, 10);
+  CHECK(roster.time_of_others(20) > 2010);
   roster.heard_time(2, std::nullopt, 20);
   CHECK_FALSE(roster.time_of_others(20).has_value());
 }

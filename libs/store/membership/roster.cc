@@ -63,8 +63,10 @@ void Roster::met(std::uint64_t id, const DataLife& life) {
 }
 
 void Roster::heard_time(std::uint64_t id, std::optional<std::int64_t> unix_ms, std::int64_t now_ms) {
+  constexpr std::int64_t kLatestMs = INT64_MAX / 2;  // so that time_of_others() cannot overflow
   const std::lock_guard lock(mutex_);
-  clock_offsets_[id] = unix_ms.has_value() ? std::optional(*unix_ms - now_ms) : std::nullopt;
+  clock_offsets_[id] =
+      unix_ms.has_value() ? std::optional(std::min(*unix_ms, kLatestMs) - now_ms) : std::nullopt;
 }
 
 std::optional<std::int64_t> Roster::time_of_others(std::int64_t now_ms) const {
