@@ -27,7 +27,7 @@ void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
       "  - Every acknowledged write that this member has not received is lost. There is no list of these "
       "writes.\n"
       "  - Writes that failed or got no answer may have been stored. Their resourceVersions may be those of\n"
-      "    lost writes, so restart the clients that have kept objects.\n");
+      "    lost writes, so restart all clients, including controllers and kubelets.\n");
   if (alone.others().empty()) return;
   sayf(
       "  - The other members must never start again: together they would continue the old cluster.\n"

@@ -2,7 +2,8 @@
 //
 // All pods send their requests, with their tokens, to where the endpoints of the Service `default/kubernetes`
 // lead. Others may change the rest of the metadata: the garbage collector takes finalizers off. They may also
-// delete the objects, which the api-servers make again.
+// delete the objects, which the api-servers make again. A change of the spec of the Service itself needs
+// cluster-wide rights.
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/request/identity.h"
 #include "libs/registry/system/server_endpoints_plan.h"

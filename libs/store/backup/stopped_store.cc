@@ -75,7 +75,7 @@ Identity identify(Env& env, const std::string& dir, const Applied& applied,
   Identity alone;
   alone.member = 1;
   const Identity identity = found.value_or(std::nullopt).value_or(alone);
-  // Even the only voter of a group may have been followed by others, if this is an old copy.
+  // This also holds for the only voter: the directory may be a copy from before its group grew.
   if (!found.ok() || found->has_value() || applied.configuration.members().size() > 1)
     doubts->emplace_back("this is one member of a group, and another one may have later writes");
   return identity;
