@@ -27,8 +27,8 @@ namespace {
 
 constexpr std::size_t kKeptBytes = 16u << 20;  // of entries in memory, for members that are a little behind
 constexpr int kElectionTicks = 20;
-constexpr std::int64_t kTermStepMs = 1000;
-constexpr std::int64_t kLogPauseMs = 10'000;  // the same refusal may come many times a second
+constexpr raft::Term kTermSpread = 1'000'000;  // one second (decision 0046)
+constexpr std::int64_t kLogPauseMs = 10'000;   // the same refusal may come many times a second
 // In election time-outs:
 constexpr int kMovedTimeouts = 15;     // the wait for an answer at this member's earlier address
 constexpr int kOwnTimeouts = 2;        // the wait of a member that cannot reach its own address
@@ -417,7 +417,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   member.raft.election_ticks = kElectionTicks;
   member.raft.election_spread_ticks = kElectionTicks / 3;
   member.raft.heartbeat_ticks = 2;
-  member.term_step_ms = kTermStepMs;
+  member.raft.term_spread = kTermSpread;
   for (const InitialMember& voter : identity.voters) member.initial.voters.push_back(voter.id);
   member.level = options.release.level;
   member.first_level = kFirstLevel;  // other members may not support a higher level yet

@@ -292,8 +292,6 @@ void World::pause_one() {
 
 // A member's clock jumps forward, like that of a machine that slept. It never jumps back.
 void World::jump_clock() {
-  if (story_ == Story::kCopyOfRunningMember)
-    return;  // this story's guarantee needs terms that are not ahead of the clocks
   const raft::MemberId id = any_member();
   note("jump the clock of " + std::to_string(id));
   member(id)->jump_clock(chance(0.5) ? between(1, 1000) : between(1, 3'600'000));

@@ -110,7 +110,8 @@ void World::elect_once_more(raft::MemberId one, raft::MemberId other) {
 }
 
 // The two others have elected a leader without the writes, which the store cannot prevent. The member that
-// has them must then stop, and keep them for force-alone.
+// has them must then stop, and keep them for force-alone. If the clocks are behind the terms, that member may
+// have the later term, and win an election. Then the others must stop instead.
 void World::return_to_forgetful_group(raft::MemberId keeper, const std::vector<raft::MemberId>& others) {
   const raft::Index known = member(keeper)->known_commit();
   const store::Revision needed =
@@ -122,16 +123,19 @@ void World::return_to_forgetful_group(raft::MemberId keeper, const std::vector<r
   hidden_ = strays_;
   // Their log may be shorter than that of the keeper, or longer, or so long that it needs their whole state.
   std::int64_t writes = chance(0.5) ? between(1, 20) : between(20, 200);
+  raft::Term term_of_others = 0;
   wait_for("the writes of the forgetful majority", [&] {
     for (const raft::MemberId id : others) {
       Member& m = *member(id);
       if (!m.up() || m.busy() || m.raft().role() != raft::Role::kLeader) continue;
+      term_of_others = m.raft().term();
       if (writes <= 0) return m.raft().committed() == m.raft().last_index();
       m.propose(
           {{}, {{store::Op::Type::kPut, "key-0", "stray-" + std::to_string(--writes), store::kNoSplice}}});
     }
     return false;
   });
+  const bool keeper_can_win = member(keeper)->last_term_on_disk() > term_of_others;
   remembers_ = keeper;
   switch_on(keeper);
   const auto objects = [&] {
@@ -139,7 +143,7 @@ void World::return_to_forgetful_group(raft::MemberId keeper, const std::vector<r
       if (counts_missing_entry(*member(id), keeper, *member(keeper)))
         fail("durability",
              "member " + std::to_string(keeper) + " is counted for an entry that it does not have");
-    return has_objected_;
+    return objectors_.contains(keeper) || (keeper_can_win && !objectors_.empty());
   };
   if (!comes_true(objects, 2 * kMs))
     fail("forgotten data",

@@ -8,6 +8,8 @@
 namespace coxswain::simulation {
 namespace {
 
+constexpr raft::Term kTermSpread = 100'000;  // one election time-out
+
 constexpr std::size_t kInbox = 4096;
 
 std::uint64_t hash_of(const store::Entry& entry) {
@@ -76,9 +78,9 @@ store::MemberOptions Member::draw_options(Time time) {
 #else
   // Terms that begin with the time, mixed with the consecutive ones of earlier releases. Planted bugs of
   // elections need equal terms.
-  options.term_step_ms = options.raft.seed % 2 == 0 ? 100 : 0;
+  options.raft.term_spread = options.raft.seed % 2 == 0 ? kTermSpread : 0;
 #endif
-  if (outside_.tells_story()) options.term_step_ms = 100;
+  if (outside_.tells_story()) options.raft.term_spread = kTermSpread;
   options.initial = flags_.initial;
   options.level = outside_.knowledge(id_).level;
   options.first_level = outside_.knowledge(id_).first_level;

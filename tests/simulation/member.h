@@ -120,7 +120,8 @@ class Member : private store::MemberHost {
   // The configuration before the last step. That step counted its quorums by this configuration or by the
   // current one.
   const raft::Configuration& configuration_before() const { return configuration_before_; }
-  bool holds(raft::Index index, raft::Term term) const;       // on disk
+  bool holds(raft::Index index, raft::Term term) const;  // on disk
+  raft::Term last_term_on_disk() const { return durable_.empty() ? 0 : durable_.rbegin()->second; }
   raft::Index known_commit() const { return known_commit_; }  // as its log says, also while it is off
   bool would_replace(const raft::Message& message) const;     // whether it conflicts with stored entries
 

@@ -27,7 +27,21 @@ void World::begin_without_group() {
   without_group_ = false;
 }
 
+// All clocks are ahead for one election, and are then set right. The time no longer orders the terms.
+void World::move_term_ahead() {
+  note("all clocks are ahead for one election");
+  for (const Member::Time time : {Member::Time::kAhead, Member::Time::kRight}) {
+    for (const auto& [id, m] : members_) {
+      if (!m->up()) continue;
+      m->crash();
+      m->start(time);
+    }
+    await_writes();
+  }
+}
+
 void World::tell_story() {
+  if (chance(0.3)) move_term_ahead();
   for (const auto& [id, m] : members_) disk_us_[id] = between(1, 8) * kMs;
   delay_us_ = between(1, 5) * kMs;
   witnesses_.clear();
@@ -70,6 +84,8 @@ void World::put_sole_voter_back() {
   note("the copy is put back");
   forget(id, copy);
   make_stray(id);
+  if (chance(0.5))  // then the others know no leader when the copy calls them
+    for (const raft::MemberId other : others) member(other)->crash();
   run_until(now_ + 2 * kMeetUs);
   if (others.size() > 1) return replace(id);
   // One of two voters has every acknowledged write, and no majority.

@@ -259,7 +259,7 @@ void World::committed(raft::MemberId id, raft::Index index) {
 }
 
 void World::found_forgetful_group(raft::MemberId id, const std::string& said) {
-  has_objected_ = has_objected_ || id == remembers_;
+  if (remembers_ != raft::kNoMember) objectors_.insert(id);
   if (id != remembers_ && !strays_.contains(id))
     fail("committed entries stay", "member " + std::to_string(id) + " stops: " + said);
 }

@@ -252,6 +252,7 @@ class World : private Outside {
 
   // stories.cc
   void begin_without_group();
+  void move_term_ahead();
   void tell_story();
   void put_sole_voter_back();
   void miss_changes_of_members();
@@ -342,8 +343,8 @@ class World : private Outside {
   std::set<raft::MemberId> hidden_;       // no client reaches these
   bool clients_rest_ = false;
   bool drops_records_ = false;
-  raft::MemberId remembers_ = raft::kNoMember;  // it has writes that the others have forgotten...
-  bool has_objected_ = false;                   // ...and has stopped because of that
+  raft::MemberId remembers_ = raft::kNoMember;  // it has writes that the others have forgotten
+  std::set<raft::MemberId> objectors_;          // have stopped because a leader lacks their writes
 };
 
 }  // namespace coxswain::simulation

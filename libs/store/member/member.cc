@@ -18,11 +18,8 @@ Error refusal_error(std::string refusal) {
   return make_error(ErrorCode::kCorruption, std::move(refusal));
 }
 
-raft::Term term_floor(const MemberOptions& options, std::optional<std::int64_t> time_of_others) {
-  if (options.term_step_ms == 0 || raft::planted(raft::Mutant::kForgottenTermUsedAgain)) return 0;
-  const std::int64_t own_ms = options.clock->unix_ms();
-  const std::int64_t now_ms = std::max<std::int64_t>(0, std::min(own_ms, time_of_others.value_or(own_ms)));
-  return static_cast<raft::Term>(now_ms - now_ms % options.term_step_ms);
+raft::Term term_floor(const MemberOptions& options) {
+  return options.raft.term_spread == 0 ? 0 : raft::term_at(options.clock->unix_ms());
 }
 
 // `has` and `noted` name a revision or an entry.
@@ -130,7 +127,7 @@ void Member::start_raft() {
   }
   raft_ = std::make_unique<raft::Raft>(options_.raft, static_cast<const raft::LogReader&>(*this),
                                        raft::Start{state, applied_.index, applied_.configuration});
-  raft_->set_term_floor(term_floor(options_, time_of_others_));
+  raft_->set_term_floor(term_floor(options_));
   raft_->abstain(abstains_);
   raft_->yield(awaited_history_ != kUntoldHistory);
 }
@@ -251,7 +248,7 @@ void Member::tick() {
   ++ticks_;
   leave_when_marked();
   if (health_ == Health::kStopped) return;
-  raft_->set_term_floor(term_floor(options_, time_of_others_));
+  raft_->set_term_floor(term_floor(options_));
   raft_->tick();
   expire_waiting();
   ask_again(static_cast<std::uint64_t>(options_.raft.election_ticks));

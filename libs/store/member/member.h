@@ -78,10 +78,6 @@ struct MemberOptions {
   // make_history_number() of a random number, if this member may begin the history of a group. 0: there are
   // no other members.
   std::uint64_t new_history = 0;
-  // Terms begin with the Unix time in milliseconds, rounded down to a multiple of this. So members that
-  // campaign at the same moment mostly choose the same term, and the loser does not depose the winner. 0:
-  // terms are consecutive.
-  std::int64_t term_step_ms = 0;
   Level level = this_release().level;        // the highest level that this release knows
   Level first_level = this_release().level;  // of a state that does not say its level
   int patience_ticks = 100;  // after this time without a quorum, writes and reads get an error
@@ -173,8 +169,6 @@ class Member : private raft::LogReader {
   void set_needs_room(bool needs_room) { needs_room_ = needs_room; }
   // Limits the size of old versions; 0 means no limit.
   void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }
-  // Terms begin with the time, and never go back. So a clock that is ahead of all others must not count.
-  void set_time_of_others(std::optional<std::int64_t> unix_ms) { time_of_others_ = unix_ms; }
   void set_met_levels(MetLevels met) { met_levels_ = std::move(met); }
   void flushed(Result<void> outcome);
   void process_ready();  // does everything that the Raft core has ready
@@ -325,9 +319,8 @@ class Member : private raft::LogReader {
   raft::Term began_history_term_ = 0;   // as leader of this term, it has logged the number of its history...
   std::vector<NumberedCommand> early_;  // ...and these writes wait until that number is applied
   Level level_ = kFirstLevel;           // of the state
-  std::optional<std::int64_t> time_of_others_;
-  MetLevels met_levels_;        // of the other members
-  Revision restored_ = 0;       // History::restored()
+  MetLevels met_levels_;                // of the other members
+  Revision restored_ = 0;               // History::restored()
   raft::Term raised_term_ = 0;  // the term in which this member, as leader, logged the command `raise`
 
   Confirmed logged_confirmed_;                            // what the records in the log say

@@ -8,7 +8,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr raft::Term kKeptTerms = 1021;  // a prime, because most terms are multiples of 1,000
+constexpr raft::Term kKeptTerms = 1021;  // a prime, because terms were once multiples of 1,000
 
 std::string encode_start(raft::Index first, raft::Term term, raft::Term before) {
   std::string row;

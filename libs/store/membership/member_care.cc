@@ -37,7 +37,6 @@ void MemberCare::start() {
 }
 
 void MemberCare::before_tick() {
-  member_.set_time_of_others(roster_.time_of_others(options_.clock->now_ms()));
   consider_voting();
   remind_members();  // before this member asks for votes
 }

@@ -143,18 +143,6 @@ TEST_CASE("the operator is not told to move the store of a member that still vot
   CHECK_THAT(plan_promote(list, now, 3).error().message, Catch::Contains("move the folder store"));
 }
 
-TEST_CASE("the time of other members counts only if all other voters disagree with this one") {
-  Roster roster({record(1, kVoter, "a"), record(2, kVoter, "b"), record(3, kVoter, "c")});
-  roster.heard_time(2, 1000, 10);
-  CHECK_FALSE(roster.time_of_others(20).has_value());
-  roster.heard_time(3, 2000, 10);
-  CHECK(roster.time_of_others(20) == 2010);
-  roster.heard_time(2, INT64_MAX, 10);
-  CHECK(roster.time_of_others(20) > 2010);
-  roster.heard_time(2, std::nullopt, 20);
-  CHECK_FALSE(roster.time_of_others(20).has_value());
-}
-
 TEST_CASE("an impossible replacement is refused") {
   struct Row {
     MemberList list;

@@ -62,30 +62,6 @@ void Roster::met(std::uint64_t id, const DataLife& life) {
   standing_.histories[id] = life.history;
 }
 
-void Roster::heard_time(std::uint64_t id, std::optional<std::int64_t> unix_ms, std::int64_t now_ms) {
-  constexpr std::int64_t kLatestMs = INT64_MAX / 2;  // so that time_of_others() cannot overflow
-  const std::lock_guard lock(mutex_);
-  clock_offsets_[id] =
-      unix_ms.has_value() ? std::optional(std::min(*unix_ms, kLatestMs) - now_ms) : std::nullopt;
-}
-
-std::optional<std::int64_t> Roster::time_of_others(std::int64_t now_ms) const {
-  const std::lock_guard lock(mutex_);
-  std::optional<std::int64_t> latest;
-  std::size_t voters = 0, heard = 0;
-  for (const MemberRecord& record : records_) {
-    if (record.role != MemberRole::kVoter) continue;
-    ++voters;
-    const auto offset = clock_offsets_.find(record.id);
-    if (offset == clock_offsets_.end()) continue;
-    if (!offset->second.has_value()) return std::nullopt;
-    ++heard;
-    latest = std::max(latest, std::optional(now_ms + *offset->second));
-  }
-  // If only one member disagrees, its clock may be the wrong one.
-  return heard >= 2 && heard + 1 >= voters ? latest : std::nullopt;
-}
-
 void Roster::set_history(HistoryMark history) {
   const std::lock_guard lock(mutex_);
   history_ = history;

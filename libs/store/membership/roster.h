@@ -40,11 +40,6 @@ class Roster {
   // Records what an admitted member reported about its release and its data.
   void met(std::uint64_t id, const DataLife& life);
   MetLevels met_levels() const;
-  // Records the time of a member that connects; nullopt: its clock agrees with that of this member.
-  void heard_time(std::uint64_t id, std::optional<std::int64_t> unix_ms, std::int64_t now_ms);
-  // The latest time that another voter has now; nullopt unless all of them, and at least two, disagree with
-  // this member.
-  std::optional<std::int64_t> time_of_others(std::int64_t now_ms) const;
   // Sets the history of this member's data.
   void set_history(HistoryMark history);
   HistoryMark history() const;
@@ -97,8 +92,6 @@ class Roster {
   std::int64_t called_ms_ = 0;               // guarded by mutex_; ...and when
   std::int64_t first_claim_ms_ = 0;          // guarded by mutex_; the first claim that is not forgotten
   std::int64_t claimed_ms_ = 0;              // guarded by mutex_; when Standing::claimed_by called last
-  // By member: its Unix time minus `now_ms`. Guarded by mutex_.
-  std::map<std::uint64_t, std::optional<std::int64_t>> clock_offsets_;
 };
 
 }  // namespace coxswain::store

@@ -37,9 +37,6 @@ Result<void> consult_membership(Env& env, const std::string& dir, const std::set
   peer->on_silence = [roster](const std::string& why, bool is_copy) { roster->set_silence(why, is_copy); };
   peer->history = [roster] { return roster->history(); };
   peer->has_taken_part = [roster] { return roster->has_taken_part(); };
-  peer->on_time = [roster, clock = peer->clock](raft::MemberId id, std::optional<std::int64_t> unix_ms) {
-    roster->heard_time(id, unix_ms, clock->now_ms());
-  };
   peer->has_left = [former](const std::string& cluster, HistoryMark history) {
     return is_settled(history) && std::ranges::count(former, former_cluster_text(cluster, history)) > 0 &&
            !raft::planted(raft::Mutant::kFormerClusterServes);

@@ -463,7 +463,6 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   // Some old copies are exposed only by Raft messages, so members that both have data must connect.
   if (!clocks.ok() && !(options_.has_taken_part() && is_settled(hello.history))) return clocks;
   if (!clocks.ok()) options_.on_warning(clocks.error().message);
-  options_.on_time(hello.from, clocks.ok() ? std::nullopt : std::optional(hello.unix_ms));
   return {};
 }
 

@@ -62,9 +62,6 @@ struct PeerOptions {
   std::function<HistoryMark()> history = [] { return kUntoldHistory; };
   // Whether this member has data that its group has committed. Any thread.
   std::function<bool()> has_taken_part = [] { return false; };
-  // Called with the time of a member that connects; nullopt: its clock agrees with this one. Any thread.
-  std::function<void(raft::MemberId, std::optional<std::int64_t> unix_ms)> on_time =
-      [](raft::MemberId, std::optional<std::int64_t>) {};
   // Whether a member, known by its certificate, may speak with this one; asked by both sides. Any thread.
   std::function<Result<void>(raft::MemberId, const DataLife&, Contact)> admit =
       [](raft::MemberId, const DataLife&, Contact) { return Result<void>(); };

@@ -33,14 +33,21 @@ void Raft::yield(bool on) {
 }
 
 // Raft needs terms that rise, not consecutive ones. A majority with an old copy of a disk may have forgotten
-// a term. If it used that term again, different entries would count as equal. The floor prevents that. A
-// pre-vote always asks for the next term, so a member that is cut off does not raise its term.
+// a term. If it used that term again, different entries would count as equal. The floor, which is the time,
+// puts the new term after the forgotten one. The random part keeps them apart when the clock is wrong.
+Term Raft::next_term() {
+  const Term least = std::max(term_ + 1, term_floor_);
+  if (options_.term_spread == 0 || planted(Mutant::kForgottenTermUsedAgain)) return least;
+  return least + random() % options_.term_spread;
+}
+
+// A pre-vote always asks for the next term, so a member that is cut off does not raise its term.
 void Raft::start_election(Role role, bool transfer) {
   // A member that has not applied a committed change yet could win with a majority from before it.
   if (log_.change_unapplied()) return;
   if (planted(Mutant::kStuckAtHigherTerm)) role = Role::kCandidate;
   const bool pre_vote = role == Role::kPreCandidate;
-  reset(pre_vote ? term_ : std::max(term_ + 1, term_floor_));
+  reset(pre_vote ? term_ : next_term());
   role_ = role;
   if (!pre_vote) vote_ = options_.id;
   votes_[options_.id] = true;
@@ -129,7 +136,7 @@ bool Raft::leads_alone() const {
 // only voter lacks, the voter has forgotten that entry.
 bool Raft::alone_lacks_commit(const Message& m) const {
   if (!leads_alone() || planted(Mutant::kOldSoleVoterLeads)) return false;
-  // Terms begin with the time, so voters that this member has forgotten may have chosen the same term.
+  // Voters that this member has forgotten may have chosen the same term, above all with an earlier release.
   if (is_from_leader(m.kind) && m.term == term_) return true;
   if (m.commit_term == 0 || pending_change_ > log_.applied()) return false;
   if (m.commit < term_start_) return log_.contradicts(m.commit, m.commit_term);

@@ -22,8 +22,7 @@ struct StoredLog : LogReader {
   const std::vector<Term> terms;
 };
 
-Raft follower_of_three(const StoredLog& log, Index committed) {
-  Options options;
+Raft follower_of_three(const StoredLog& log, Index committed, Options options = {}) {
   options.id = 2;
   Start start;
   start.hard_state = {2, kNoMember, committed};
@@ -213,6 +212,24 @@ TEST_CASE("an election has at least the term of the floor, and a pre-vote change
     CHECK(raft.role() == Role::kCandidate);
     CHECK(raft.term() == term);
   }
+}
+
+TEST_CASE("processes that start from the same disk choose different terms, whatever their clocks say") {
+  const StoredLog log({1, 1, 2});
+  const Term floor = GENERATE(0, 5000);
+  Options options;
+  options.term_spread = 1'000'000;
+  std::set<Term> terms;
+  for (options.seed = 1; options.seed <= 20; ++options.seed) {
+    Raft raft = follower_of_three(log, 0, options);
+    raft.set_term_floor(floor);
+    raft.campaign();
+    raft.step(from_leader(MessageKind::kPreVoteReply));
+    CHECK(raft.term() >= std::max<Term>(3, floor));
+    CHECK(raft.term() < std::max<Term>(3, floor) + options.term_spread);
+    terms.insert(raft.term());
+  }
+  CHECK(terms.size() == 20);
 }
 
 TEST_CASE("a follower tells the only voter of an old configuration what is committed, and goes on") {

@@ -88,7 +88,7 @@ enum class Mutant : std::uint8_t {
   kOldLogAccepted,       // the log is a copy from before the last start
   // Bugs that matter only when a disk is lost or set back, and its member is not refused for that.
   kHeardCommitIgnored,        // a member votes for a candidate that lacks an entry reported as committed
-  kForgottenTermUsedAgain,    // terms do not begin with the time
+  kForgottenTermUsedAgain,    // terms have no random part
   kForgetfulGroupFollowed,    // a member follows a leader whose log contradicts its committed entries
   kOldSoleVoterLeads,         // the only voter goes on although others know later commits
   kOldSoleVoterFollowed,      // members take an old copy of the only voter for their leader

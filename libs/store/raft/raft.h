@@ -28,7 +28,8 @@ struct Options {
   int election_ticks = 10;        // a time-out is drawn from [election_ticks,
   int election_spread_ticks = 0;  // election_ticks + this); 0: election_ticks
   int heartbeat_ticks = 1;
-  std::uint64_t seed = 0;  // of the election time-outs
+  std::uint64_t seed = 0;  // of the election time-outs and the terms
+  Term term_spread = 0;    // an election skips a random number of terms below this; see next_term()
   FlowLimits flow;
   std::size_t max_message_bytes = 1u << 20;
   std::size_t max_apply_bytes = 8u << 20;          // handed out with one Ready
@@ -88,7 +89,7 @@ class Raft {
   void campaign();        // without waiting for the time-out
   void abstain(bool on);  // the member follows, but neither votes nor leads
   void yield(bool on);    // the member votes, but does not lead
-  // Elections that this member starts have at least this term. See start_election().
+  // Elections that this member starts have at least this term. See next_term().
   void set_term_floor(Term floor) { term_floor_ = floor; }
 
   // Reports from the member. report_unreachable(): the connection with `id` broke or cannot be made. If `id`
@@ -140,6 +141,7 @@ class Raft {
   std::uint64_t random();
 
   // election.cc
+  Term next_term();
   void start_election(Role role, bool transfer);
   bool promotable() const;
   void handle_vote(const Message& message);

@@ -17,6 +17,9 @@ namespace coxswain::store::raft {
 using Term = std::uint64_t;
 using Index = std::uint64_t;  // of a log entry; the first one is 1
 
+// The terms of a group count microseconds (decision 0046). Returns the first term of a Unix time.
+constexpr Term term_at(std::int64_t unix_ms) { return unix_ms > 0 ? static_cast<Term>(unix_ms) * 1000 : 0; }
+
 // Bytes that the core never looks into, shared and never copied. Null means empty.
 using Payload = std::shared_ptr<const std::string>;
 

@@ -203,8 +203,7 @@ TEST_CASE("members that have forgotten a term do not use it again", "[open-group
   const std::uint64_t forgotten = cluster.admin(1).status().term;
   cluster.close(1);
   cluster.put_copy_back(2);
-  REQUIRE(
-      eventually([&] { return static_cast<std::uint64_t>(system_clock().unix_ms()) > forgotten + 1000; }));
+  REQUIRE(eventually([&] { return raft::term_at(system_clock().unix_ms()) > forgotten; }));
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
   REQUIRE(eventually([&] { return cluster.put(3, "fresh", "value").ok(); }));
   REQUIRE(cluster.admin(3).status().term > forgotten);
@@ -214,7 +213,7 @@ TEST_CASE("members that have forgotten a term do not use it again", "[open-group
   CHECK(cluster.get(3, "fresh") == "value");
 }
 
-TEST_CASE("a member whose clock is far ahead takes part, but does not move the term ahead", "[open-group]") {
+TEST_CASE("a member whose clock is far ahead takes part, and can lead", "[open-group]") {
   constexpr std::int64_t kDayMs = 24 * 3'600'000;
   struct Ahead : Clock {
     std::int64_t now_ms() const override { return system_clock().now_ms(); }
@@ -229,11 +228,10 @@ TEST_CASE("a member whose clock is far ahead takes part, but does not move the t
   flags.local.clock = &ahead;
   cluster.open(3, flags);
   REQUIRE(eventually([&] { return cluster.put(3, "key", "new").ok(); }));
-  REQUIRE(eventually([&] { return cluster.transfer(2, 2).ok(); }));  // so that member 2 has connected, too
-  REQUIRE(eventually([&] { return cluster.put(3, "key", "newer").ok(); }));
-  std::this_thread::sleep_for(milliseconds(300));  // some ticks
   REQUIRE(eventually([&] { return cluster.transfer(3, 3).ok(); }));
-  CHECK(cluster.admin(3).status().term < static_cast<std::uint64_t>(system_clock().unix_ms() + kDayMs / 2));
+  REQUIRE(eventually([&] { return cluster.put(1, "key", "newer").ok(); }));
+  REQUIRE(eventually([&] { return cluster.transfer(2, 2).ok(); }));  // although its clock is behind the term
+  CHECK(cluster.get(2, "key") == "newer");
 }
 
 TEST_CASE("force-alone gives a member without its log no empty one", "[open-group]") {
