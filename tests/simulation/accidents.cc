@@ -147,9 +147,13 @@ void World::forget_commit_of_changes(const raft::Message& message) {
                     [](const raft::Entry& entry) { return entry.kind == raft::EntryKind::kConfiguration; });
   if (changes < 2 || !member(message.to)->up() || later_random_->below(2) == 0) return;
   note("member " + std::to_string(message.to) + " falls while it writes two changes of members");
-  member(message.to)->crash_after(static_cast<std::int64_t>(later_random_->below(4)));
-  cut_.insert({message.from, message.to});
-  at(1000 * kMs, [this, from = message.from, to = message.to] { cut_.erase({from, to}); });
+  // Step 1 is between the write and its sync.
+  member(message.to)->crash_after(tells_story() ? 1 : static_cast<std::int64_t>(later_random_->below(4)));
+  for (const auto& [id, m] : members_) {
+    if (id != message.from && !tells_story()) continue;  // in a story, it would ask the others for the commit
+    cut_.insert({id, message.to});
+    at(1000 * kMs, [this, from = id, to = message.to] { cut_.erase({from, to}); });
+  }
 }
 
 void World::fill_disk() {

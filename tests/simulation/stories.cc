@@ -60,8 +60,9 @@ void World::tell_story() {
     case Story::kRestoreBesideOldData:
       return restore_beside_old_data();
     default:
-      if (chance(0.3)) return miss_changes_of_members();
-      return chance(0.5) ? watch_across_copy() : watch_during_copy();
+      if (!chance(0.3)) return chance(0.5) ? watch_across_copy() : watch_during_copy();
+      // Few crashes tear the write at the right place.
+      for (int round = 0; round < 4; ++round) miss_changes_of_members();
   }
 }
 
@@ -99,12 +100,13 @@ void World::miss_changes_of_members() {
   wait_until_everything_works("five members");
   wait_for("a leader", [this] { return list_is_settled(); });
   const raft::MemberId away = any_of(without(leader()->raft().configuration().voters, leader()->raft().id()));
+  clients_rest_ = true;  // so that the voter gets the changes in one message, and needs no copy of the state
   for (const auto& [id, m] : members_) cut_.insert({{id, away}, {away, id}});
   shape_group(4, 0, away);  // a removal has two steps
   torn_changes_ = true;
   heal();
   run_until(now_ + kMeetUs);
-  torn_changes_ = false;
+  torn_changes_ = clients_rest_ = false;
   wait_until_everything_works("the members after the changes");
 }
 
