@@ -1,6 +1,7 @@
 #include "libs/store/open.h"
 
 #include <malloc.h>
+#include <sys/random.h>
 
 #include <algorithm>
 #include <chrono>
@@ -33,6 +34,14 @@ constexpr std::int64_t kLogPauseMs = 10'000;   // the same refusal may come many
 constexpr int kMovedTimeouts = 15;     // the wait for an answer at this member's earlier address
 constexpr int kOwnTimeouts = 2;        // the wait of a member that cannot reach its own address
 constexpr int kListeningTimeouts = 2;  // see listen_for_others()
+
+// system_random() keeps numbers in memory, so it would repeat them after a snapshot of the machine. The time
+// helps if the kernel has not noticed the snapshot either.
+std::uint64_t fresh_random() {
+  std::uint64_t number = 0;
+  COX_CHECK(getrandom(&number, sizeof number, 0) == sizeof number);
+  return number ^ static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count());
+}
 
 Clock* clock_of(Clock* clock) { return clock != nullptr ? clock : &system_clock(); }
 
@@ -418,6 +427,7 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   member.raft.election_spread_ticks = kElectionTicks / 3;
   member.raft.heartbeat_ticks = 2;
   member.raft.term_spread = kTermSpread;
+  member.fresh_random = fresh_random;
   for (const InitialMember& voter : identity.voters) member.initial.voters.push_back(voter.id);
   member.level = options.release.level;
   member.first_level = kFirstLevel;  // other members may not support a higher level yet

@@ -18,8 +18,10 @@ Error refusal_error(std::string refusal) {
   return make_error(ErrorCode::kCorruption, std::move(refusal));
 }
 
-raft::Term term_floor(const MemberOptions& options) {
-  return options.raft.term_spread == 0 ? 0 : raft::term_at(options.clock->unix_ms());
+void prepare_next_term(const MemberOptions& options, raft::Raft& core) {
+  if (options.raft.term_spread == 0) return;
+  core.set_term_floor(raft::term_at(options.clock->unix_ms()),
+                      options.fresh_random ? options.fresh_random() : 0);
 }
 
 // `has` and `noted` name a revision or an entry.
@@ -127,7 +129,7 @@ void Member::start_raft() {
   }
   raft_ = std::make_unique<raft::Raft>(options_.raft, static_cast<const raft::LogReader&>(*this),
                                        raft::Start{state, applied_.index, applied_.configuration});
-  raft_->set_term_floor(term_floor(options_));
+  prepare_next_term(options_, *raft_);
   raft_->abstain(abstains_);
   raft_->yield(awaited_history_ != kUntoldHistory);
 }
@@ -248,7 +250,7 @@ void Member::tick() {
   ++ticks_;
   leave_when_marked();
   if (health_ == Health::kStopped) return;
-  raft_->set_term_floor(term_floor(options_));
+  prepare_next_term(options_, *raft_);
   raft_->tick();
   expire_waiting();
   ask_again(static_cast<std::uint64_t>(options_.raft.election_ticks));

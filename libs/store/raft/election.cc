@@ -38,7 +38,7 @@ void Raft::yield(bool on) {
 Term Raft::next_term() {
   const Term least = std::max(term_ + 1, term_floor_);
   if (options_.term_spread == 0 || planted(Mutant::kForgottenTermUsedAgain)) return least;
-  return least + random() % options_.term_spread;
+  return least + (random() ^ term_chance_) % options_.term_spread;
 }
 
 // A pre-vote always asks for the next term, so a member that is cut off does not raise its term.
@@ -148,10 +148,10 @@ bool Raft::alone_lacks_commit(const Message& m) const {
 // true if the message is dropped.
 bool Raft::refuse_old_sole_voter(const Message& m) {
   if (!is_from_leader(m.kind) || m.hint == 0 || planted(Mutant::kOldSoleVoterFollowed)) return false;
-  // The log cannot show that two leaders chose the same term if the entries in question are deleted.
-  const bool term_is_taken = m.term == term_ && leader_ != kNoMember && leader_ != m.from;
-  if (!term_is_taken && !log_.contradicts(m.hint, m.term) && !(m.term >= term_ && contradicts_committed(m)))
-    return false;
+  // The log cannot show the difference if the entries in question are deleted. A leader with a past term
+  // would then elect itself again, above the term of the group.
+  const bool term_is_over = m.term < term_ || (m.term == term_ && leader_ != kNoMember && leader_ != m.from);
+  if (!term_is_over && !log_.contradicts(m.hint, m.term) && !contradicts_committed(m)) return false;
   Message reply;
   reply.kind = MessageKind::kHeartbeatReply;
   reply.to = m.from;

@@ -220,9 +220,11 @@ TEST_CASE("processes that start from the same disk choose different terms, whate
   Options options;
   options.term_spread = 1'000'000;
   std::set<Term> terms;
-  for (options.seed = 1; options.seed <= 20; ++options.seed) {
+  const bool same_memory = GENERATE(false, true);
+  for (std::uint64_t process = 1; process <= 20; ++process) {
+    options.seed = same_memory ? 1 : process;
     Raft raft = follower_of_three(log, 0, options);
-    raft.set_term_floor(floor);
+    raft.set_term_floor(floor, same_memory ? process : 0);
     raft.campaign();
     raft.step(from_leader(MessageKind::kPreVoteReply));
     CHECK(raft.term() >= std::max<Term>(3, floor));
@@ -264,6 +266,20 @@ TEST_CASE("the only voter of an old configuration cannot take over the term of a
   heartbeat.hint = 4;  // where its term begins
   member.step(heartbeat);
   CHECK(member.leader() == (leads ? 2 : 1));
+}
+
+TEST_CASE("the only voter of an old configuration hears of the commit, also if its term is over") {
+  const StoredLog log({1, 1, 2});
+  Raft member = follower_of_three(log, 3);
+  Message heartbeat = from_leader(MessageKind::kHeartbeat);
+  heartbeat.term = 1;
+  heartbeat.hint = 1;  // where its term begins
+  member.step(heartbeat);
+  const std::vector<Message> answers = member.ready().after_persist;
+  REQUIRE(answers.size() == 1);
+  CHECK(answers[0].commit == 3);
+  CHECK(answers[0].commit_term == 2);
+  CHECK(answers[0].term == 2);
 }
 
 TEST_CASE("the only voter stops when another member knows a committed entry that it lacks") {

@@ -89,8 +89,12 @@ class Raft {
   void campaign();        // without waiting for the time-out
   void abstain(bool on);  // the member follows, but neither votes nor leads
   void yield(bool on);    // the member votes, but does not lead
-  // Elections that this member starts have at least this term. See next_term().
-  void set_term_floor(Term floor) { term_floor_ = floor; }
+  // Elections that this member starts have at least this term. See next_term(). `chance` is mixed into the
+  // random part of the term.
+  void set_term_floor(Term floor, std::uint64_t chance = 0) {
+    term_floor_ = floor;
+    term_chance_ = chance;
+  }
 
   // Reports from the member. report_unreachable(): the connection with `id` broke or cannot be made. If `id`
   // is the leader, a follower need not wait for a whole election time-out (on_lost_leader()).
@@ -193,6 +197,7 @@ class Raft {
 
   Term term_ = 0;
   Term term_floor_ = 0;
+  std::uint64_t term_chance_ = 0;
   MemberId vote_ = kNoMember;
   MemberId leader_ = kNoMember;
   Role role_ = Role::kFollower;
