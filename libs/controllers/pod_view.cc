@@ -63,9 +63,10 @@ void from_json(const json::Value& value, PodView& pod) {
     if (pod.node.empty()) pod.wanted_node = node_of_affinity(*spec);
     pod.hostname = spec->get_string("hostname");
     pod.subdomain = spec->get_string("subdomain");
-    for (const auto& toleration : list_at(*spec, "tolerations")) {
-      from_json(toleration, pod.tolerations.emplace_back());
-    }
+    std::vector<api::core::v1::Toleration> tolerations;
+    for (const auto& toleration : list_at(*spec, "tolerations"))
+      from_json(toleration, tolerations.emplace_back());
+    pod.tolerations = api::Tolerations(std::move(tolerations));
     for (const auto& volume : list_at(*spec, "volumes")) {
       std::string claim = volume.get_string_path({"persistentVolumeClaim", "claimName"});
       if (!claim.empty()) pod.claims.push_back(std::move(claim));

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "api/types/core_v1.h"
+#include "libs/api/rules/taints.h"
 #include "libs/client/core_kinds.h"
 #include "libs/controllers/meta_view.h"
 
@@ -39,7 +40,7 @@ struct PodView : client::PodKind {
   std::string subdomain;
   std::vector<PodPort> named_ports;  // ports with a name: all that Services look up
   std::vector<std::string> claims;   // the PersistentVolumeClaims of its volumes
-  std::vector<api::core::v1::Toleration> tolerations;
+  api::Tolerations tolerations;
   std::string phase;
   std::vector<std::string> ips;
   bool ready = false;

@@ -63,7 +63,7 @@ PodInfo pod_info(const api::core::v1::Pod& pod) {
     info.images.push_back(api::tagged_image_name(container.image));
   }
   info.host_ports = HostPorts(api::host_ports(pod.spec));
-  info.tolerations = pod.spec.tolerations;
+  info.tolerations = api::Tolerations(pod.spec.tolerations);
   info.node_selector = pod.spec.nodeSelector;
   if (pod.spec.affinity) info.node_affinity = pod.spec.affinity->nodeAffinity;
   info.never_preempts = pod.spec.preemptionPolicy.value_or("") == "Never";

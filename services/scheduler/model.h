@@ -16,6 +16,7 @@
 #include "libs/api/rules/host_ports.h"
 #include "libs/api/rules/resources.h"
 #include "libs/api/rules/selector.h"
+#include "libs/api/rules/taints.h"
 
 namespace coxswain::scheduler {
 
@@ -82,7 +83,7 @@ struct PodInfo {
   std::int64_t scoring_cpu_milli = 0;  // with upstream's defaults for containers that ask for nothing
   std::int64_t scoring_memory_bytes = 0;
   HostPorts host_ports;
-  std::vector<api::core::v1::Toleration> tolerations;
+  api::Tolerations tolerations;
   std::map<std::string, std::string> node_selector;
   api::Box<api::core::v1::NodeAffinity> node_affinity;
   std::vector<std::string> images;

@@ -1,6 +1,8 @@
 // Taints of nodes, and which pods tolerate them. Pure.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "api/types/core_v1.h"
@@ -8,9 +10,25 @@
 namespace coxswain::api {
 
 bool tolerates(const core::v1::Toleration& toleration, const core::v1::Taint& taint);
-bool tolerates(const std::vector<core::v1::Toleration>& tolerations, const core::v1::Taint& taint);  // any
+
+// The tolerations of a pod, sorted for searching. A pod and a node may each have thousands of entries, so
+// comparing all pairs would take seconds.
+class Tolerations {
+ public:
+  Tolerations() = default;
+  explicit Tolerations(std::vector<core::v1::Toleration> tolerations);
+
+  // Of the tolerations that match `taint`, the one with the shortest tolerationSeconds; null if none matches.
+  const core::v1::Toleration* shortest_for(const core::v1::Taint& taint) const;
+  bool tolerate(const core::v1::Taint& taint) const { return shortest_for(taint) != nullptr; }
+  std::size_t size() const { return sorted_.size(); }
+
+ private:
+  std::vector<core::v1::Toleration> sorted_;
+};
+
 // The first taint that keeps a Pod with these tolerations from being scheduled to the Node, or null.
 const core::v1::Taint* untolerated_taint(const std::vector<core::v1::Taint>& taints,
-                                         const std::vector<core::v1::Toleration>& tolerations);
+                                         const Tolerations& tolerations);
 
 }  // namespace coxswain::api

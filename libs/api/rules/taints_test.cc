@@ -2,6 +2,9 @@
 
 #include <catch2/catch.hpp>
 
+#include <ctime>
+#include <random>
+
 using namespace coxswain::api;
 using core::v1::Taint;
 using core::v1::Toleration;
@@ -50,8 +53,45 @@ TEST_CASE("the first taint that keeps a pod away") {
                                   taint("c", "", "NoExecute")};
   CHECK(untolerated_taint(taints, {}) == &taints[1]);
   const Toleration b = toleration("b", "Exists", "", ""), c = toleration("c", "Exists", "", "");
-  CHECK(untolerated_taint(taints, {b}) == &taints[2]);
-  CHECK(untolerated_taint(taints, {c, b}) == nullptr);
-  CHECK(tolerates({c, b}, taints[1]));
-  CHECK_FALSE(tolerates({c}, taints[1]));
+  CHECK(untolerated_taint(taints, Tolerations({b})) == &taints[2]);
+  CHECK(untolerated_taint(taints, Tolerations({c, b})) == nullptr);
+}
+
+TEST_CASE("a search in many tolerations finds what a comparison with each of them finds") {
+  std::vector<Toleration> all;
+  for (const char* key : {"", "a", "b"})
+    for (const char* op : {"", "Equal", "Exists", "Near"})
+      for (const char* value : {"", "1", "2"})
+        for (const char* effect : {"", "NoSchedule", "NoExecute"})
+          all.push_back(toleration(key, op, value, effect));
+  std::mt19937 random(1);
+  const auto seconds_of = [](const Toleration* t) {
+    return t == nullptr ? -1 : t->tolerationSeconds.value_or(1000);
+  };
+  for (std::size_t round = 0; round < 2000; ++round) {
+    std::vector<Toleration> some;
+    while (some.size() < round % 20) {
+      some.push_back(all[random() % all.size()]);
+      if (random() % 2 == 0) some.back().tolerationSeconds = random() % 100;
+    }
+    const Taint one = taint(round % 3 == 0 ? "a" : "c", round % 7 < 3 ? "" : "1", "NoExecute");
+    const Toleration* wanted = nullptr;
+    for (const Toleration& t : some)
+      if (tolerates(t, one) && (wanted == nullptr || seconds_of(&t) < seconds_of(wanted))) wanted = &t;
+    const Tolerations sorted(some);
+    REQUIRE(seconds_of(sorted.shortest_for(one)) == seconds_of(wanted));
+  }
+}
+
+// A comparison of all pairs would take about a minute.
+TEST_CASE("a node with many taints and a pod with many tolerations are compared quickly") {
+  std::vector<Taint> taints;
+  std::vector<Toleration> tolerations;
+  for (int i = 0; i < 100'000; ++i) {
+    taints.push_back(taint(std::to_string(i), "", "NoExecute"));
+    tolerations.push_back(toleration(std::to_string(i), "Exists", "", ""));
+  }
+  const std::clock_t began = std::clock();
+  CHECK(untolerated_taint(taints, Tolerations(tolerations)) == nullptr);
+  CHECK(std::clock() - began < 15 * CLOCKS_PER_SEC);
 }

@@ -311,6 +311,7 @@ std::vector<api::core::v1::Toleration> daemon_tolerations(const api::core::v1::P
 DaemonPlacement::DaemonPlacement(const DaemonSet& set)
     : spec_(set.spec.template_.spec),
       tolerations_(daemon_tolerations(spec_)),
+      sorted_tolerations_(tolerations_),
       is_too_large_(spec_.affinity && api::is_too_large(spec_.affinity->nodeAffinity)) {}
 
 DaemonNode DaemonPlacement::on(const api::core::v1::Node& node) const {
@@ -323,7 +324,7 @@ DaemonNode DaemonPlacement::on(const api::core::v1::Node& node) const {
   out.fits = out.keeps = true;
   for (const auto& taint : node.spec.taints) {
     const bool evicts = taint.effect == "NoExecute";
-    if ((!evicts && taint.effect != "NoSchedule") || api::tolerates(tolerations_, taint)) continue;
+    if ((!evicts && taint.effect != "NoSchedule") || sorted_tolerations_.tolerate(taint)) continue;
     out.fits = false;
     if (evicts) out.keeps = false;
   }

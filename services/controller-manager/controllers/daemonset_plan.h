@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "api/types/apps_v1.h"
+#include "libs/api/rules/taints.h"
 #include "libs/controllers/pod_view.h"
 #include "libs/controllers/revision_history.h"
 #include "services/controller-manager/controllers/failed_rounds.h"
@@ -37,6 +38,7 @@ class DaemonPlacement {
  private:
   const api::core::v1::PodSpec& spec_;
   std::vector<api::core::v1::Toleration> tolerations_;
+  api::Tolerations sorted_tolerations_;
   const bool is_too_large_;
 };
 

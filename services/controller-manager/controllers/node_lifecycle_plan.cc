@@ -152,27 +152,20 @@ std::optional<std::vector<Taint>> without_eviction(const std::vector<Taint>& now
 }
 
 std::optional<std::int64_t> eviction_unix_ms(const std::vector<Taint>& taints,
-                                             const std::vector<api::core::v1::Toleration>& tolerations,
-                                             std::int64_t bound_unix_ms, std::int64_t now_unix_ms) {
+                                             const api::Tolerations& tolerations, std::int64_t bound_unix_ms,
+                                             std::int64_t now_unix_ms) {
+  constexpr std::int64_t kMostSeconds = INT32_MAX;  // 68 years; the milliseconds must not overflow
   std::optional<std::int64_t> when;
   for (const auto& taint : taints) {
     if (taint.effect != "NoExecute") continue;
-    bool tolerated = false;
-    std::optional<std::int64_t> seconds;  // the shortest of those that match; none: for ever
-    for (const auto& toleration : tolerations) {
-      if (!api::tolerates(toleration, taint)) continue;
-      tolerated = true;
-      if (toleration.tolerationSeconds) {
-        const std::int64_t limit = std::max<std::int64_t>(0, *toleration.tolerationSeconds);
-        seconds = seconds ? std::min(*seconds, limit) : limit;
-      }
-    }
-    if (!tolerated) return now_unix_ms;
-    if (!seconds) continue;
+    const api::core::v1::Toleration* shortest = tolerations.shortest_for(taint);
+    if (shortest == nullptr) return now_unix_ms;
+    if (!shortest->tolerationSeconds) continue;
+    const std::int64_t seconds = std::clamp<std::int64_t>(*shortest->tolerationSeconds, 0, kMostSeconds);
     const std::int64_t added = taint.timeAdded ? taint.timeAdded->unix_ms : now_unix_ms;
     // The bind time may come from a kubelet whose clock is ahead.
     const std::int64_t since = std::max(added, std::min(bound_unix_ms, now_unix_ms));
-    const std::int64_t due = since + *seconds * 1000;
+    const std::int64_t due = since + seconds * 1000;
     when = when ? std::min(*when, due) : due;
   }
   return when;

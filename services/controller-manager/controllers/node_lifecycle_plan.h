@@ -38,7 +38,7 @@ std::optional<std::vector<Taint>> without_eviction(const std::vector<Taint>& now
 // Returns when NoExecute taints evict the pod: nullopt means never, and a past time means now. A toleration's
 // time starts when both the taint and the pod are on the node. `bound_unix_ms`: when the pod was bound.
 std::optional<std::int64_t> eviction_unix_ms(const std::vector<Taint>& taints,
-                                             const std::vector<api::core::v1::Toleration>& tolerations,
-                                             std::int64_t bound_unix_ms, std::int64_t now_unix_ms);
+                                             const api::Tolerations& tolerations, std::int64_t bound_unix_ms,
+                                             std::int64_t now_unix_ms);
 
 }  // namespace coxswain::controllers

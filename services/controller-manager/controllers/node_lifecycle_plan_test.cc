@@ -108,6 +108,7 @@ TEST_CASE("evictions follow tolerations") {
       {{unreachable}, {seconds300}, kNow + 295'000, kNow - 5'000},
       {{unreachable}, {seconds300}, kNow + 300'000, kNow + 3'600'000},  // says the clock of its node
       {{unreachable}, {forever}, std::nullopt},
+      {{unreachable}, {{"", "Exists", "", "NoExecute", INT64_MAX}}, kNow - 10'000 + INT32_MAX * 1000LL},
       {{unreachable}, {forever, seconds300}, kNow + 290'000},
       {{unreachable, {"other", "v", "NoExecute", std::nullopt}}, {seconds300}, kNow},
       {{{"other", "v", "NoExecute", std::nullopt}},
@@ -116,7 +117,7 @@ TEST_CASE("evictions follow tolerations") {
       {{{"other", "v", "NoExecute", std::nullopt}}, {{"other", "Equal", "w", "", std::nullopt}}, kNow},
   };
   for (const auto& row : rows)
-    CHECK(eviction_unix_ms(row.taints, row.tolerations, row.bound, kNow) == row.due);
+    CHECK(eviction_unix_ms(row.taints, api::Tolerations(row.tolerations), row.bound, kNow) == row.due);
 }
 
 }  // namespace

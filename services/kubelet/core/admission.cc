@@ -42,7 +42,7 @@ std::optional<Rejection> under_pressure(const v1::Pod& pod, const v1::Node& node
     taint.key = "node.kubernetes.io/memory-pressure";
     taint.effect = "NoSchedule";
     if (api::qos_class(pod.spec) != std::string_view("BestEffort") ||
-        api::tolerates(pod.spec.tolerations, taint))
+        api::Tolerations(pod.spec.tolerations).tolerate(taint))
       return std::nullopt;
   }
   return Rejection{"Evicted", "The node had condition: [" + join(conditions, " ") + "]. "};
@@ -225,8 +225,9 @@ std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
   if (port_taken(room, others))
     return predicate_failed("NodePorts", "node(s) didn't have free ports for the requested pod ports");
   const auto& taints = node.spec.taints;
+  const api::Tolerations tolerations(pod.spec.tolerations);
   if (!std::all_of(taints.begin(), taints.end(), [&](const v1::Taint& taint) {
-        return taint.effect != "NoExecute" || api::tolerates(pod.spec.tolerations, taint);
+        return taint.effect != "NoExecute" || tolerations.tolerate(taint);
       }))
     return predicate_failed("TaintToleration", "node(s) had taints that the pod didn't tolerate");
   return std::nullopt;

@@ -8,7 +8,7 @@ bool accepts(const NodeInfo& node, const PodInfo& pod) {
   if (!node.unschedulable) return true;
   const api::core::v1::Taint taint{
       .key = "node.kubernetes.io/unschedulable", .value = "", .effect = "NoSchedule", .timeAdded = {}};
-  return api::tolerates(pod.tolerations, taint);
+  return pod.tolerations.tolerate(taint);
 }
 
 }  // namespace

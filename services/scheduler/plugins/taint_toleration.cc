@@ -20,7 +20,7 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
 
 std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
   return std::count_if(node.taints.begin(), node.taints.end(), [&](const Taint& taint) {
-    return taint.effect == "PreferNoSchedule" && !api::tolerates(attempt.pod.tolerations, taint);
+    return taint.effect == "PreferNoSchedule" && !attempt.pod.tolerations.tolerate(taint);
   });
 }
 
