@@ -78,7 +78,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
     report(proxy, events);
     healthy.store(synced.ok());
     health_ports.set(proxy.plans(), synced.ok());
-    if (synced.ok()) return Requeue::after(kVerifyMs);
+    if (synced.ok()) return Requeue::after(proxy.has_waiting_changes() ? 1 : kVerifyMs);
     log_error("cannot apply the rules",
               {{"error", synced.error().message}, {"retry_ms", std::to_string(kRetryMs)}});
     return Requeue::after(kRetryMs);

@@ -17,7 +17,8 @@ constexpr std::size_t kMaxCommands = 500'000;  // in one transaction: some 100 M
 constexpr std::size_t kHuge = 10'000;          // ports and endpoints of one Service
 // The kernel holds a processor for a whole transaction, and the rules of Services with many choices are slow.
 constexpr std::size_t kManyChoices = 100, kMostSlowChoices = 4'000;
-constexpr std::size_t kMostClients = 200'000;  // with session affinity, that a new table remembers
+constexpr std::size_t kShareOfNamespace = 4'000;  // ports and endpoints in one call of sync()
+constexpr std::size_t kMostClients = 200'000;     // with session affinity, that a new table remembers
 constexpr int kMaxAttempts = 10;
 
 using UdpDestination = std::pair<Address, std::uint16_t>;
@@ -94,7 +95,9 @@ Result<void> Proxy::sync(const Surroundings& surroundings, const std::vector<Ser
   else
     verified_ms_ = now_ms;
   COX_RETURN_IF_ERROR(apply());
-  std::erase_if(services_, [](const auto& entry) { return !entry.second.input.service; });
+  std::erase_if(services_, [this](const auto& entry) {
+    return !entry.second.input.service && !before_.contains(entry.first);
+  });
   collect(now_ms);
   forget_udp();
   forget_clients();
@@ -108,36 +111,57 @@ void Proxy::replan(Known& known) {
   if (known.plan && *known.plan == plan) return;
   const bool news = !plan.left_out.empty() && (!known.plan || known.plan->left_out != plan.left_out);
   if (news) complaints_.push_back({known.input.service, "left out: " + join(plan.left_out, "; ")});
-  before_.try_emplace(known.input.name, known.plan);
+  if (before_.try_emplace(known.input.name, known.plan).second) known.turn = ++last_turn_;
   known.plan = std::make_shared<const ServicePlan>(std::move(plan));
   known.refused = false;
 }
 
+// The oldest changes of each namespace, until they exceed its share.
+std::vector<std::string> Proxy::next_changes() const {
+  std::map<std::uint64_t, std::string_view> by_turn;
+  for (const auto& [name, old_plan] : before_) by_turn.emplace(services_.at(name).turn, name);
+  std::map<std::string_view, std::size_t> taken;  // by namespace
+  std::vector<std::string> out;
+  for (const auto& [turn, view] : by_turn) {
+    std::size_t& sum = taken[view.substr(0, view.find('/'))];
+    if (sum >= kShareOfNamespace) continue;
+    const std::string& name = out.emplace_back(view);
+    const PlanPtr& old_plan = before_.at(name);
+    sum += std::max(size_of(*services_.at(name).plan), old_plan ? size_of(*old_plan) : 0);
+  }
+  return out;
+}
+
 Result<void> Proxy::apply() {
   if (standing_) {
+    const std::vector<std::string> names = next_changes();
     std::vector<PlanPtr> plans;
-    for (const auto& [name, old_plan] : before_) plans.push_back(services_.at(name).plan);
+    for (const std::string& name : names) plans.push_back(services_.at(name).plan);
     Changes changes;
     ruleset_.set_nodes(surroundings_.nodes, changes);
     ruleset_.set_containers(surroundings_.containers, changes);
     const auto done = set_all(std::move(plans), changes);
-    if (!done.ok()) {
-      log_warning("nftables rejected a change: replacing the whole table", {{"error", done.error().message}});
-      leave_out_refused(changes, done.error());
-      standing_ = false;
+    if (done.ok()) {
+      for (const std::string& name : names) note_applied(name);
+      return {};
     }
+    log_warning("nftables rejected a change: replacing the whole table", {{"error", done.error().message}});
+    leave_out_refused(changes, done.error());
+    standing_ = false;
   }
-  if (!standing_) COX_RETURN_IF_ERROR(rebuild());
-  for (const auto& [name, old_plan] : before_) {
-    const ServicePlan& plan = *services_.at(name).plan;
-    if (has_udp(plan) || (old_plan && has_udp(*old_plan))) udp_to_forget_ = true;
-    if (!old_plan) continue;
-    each_udp_destination(*old_plan,
-                         [&](const UdpDestination& where, const PortPlan&) { old_udp_.insert(where); });
-    for (const auto& [map, choices] : client_maps(*old_plan)) clients_to_forget_[map] = name;
-  }
-  before_.clear();
+  COX_RETURN_IF_ERROR(rebuild());
+  while (!before_.empty()) note_applied(std::string(before_.begin()->first));
   return {};
+}
+
+// Notes the flows and clients that the old plan of this Service may have left behind.
+void Proxy::note_applied(const std::string& name) {
+  const PlanPtr old_plan = before_.extract(name).mapped();
+  if (has_udp(*services_.at(name).plan) || (old_plan && has_udp(*old_plan))) udp_to_forget_ = true;
+  if (!old_plan) return;
+  each_udp_destination(*old_plan,
+                       [&](const UdpDestination& where, const PortPlan&) { old_udp_.insert(where); });
+  for (const auto& [map, choices] : client_maps(*old_plan)) clients_to_forget_[map] = name;
 }
 
 Result<void, netfilter::Failure> Proxy::commit(const Changes& changes) {

@@ -35,6 +35,9 @@ class Proxy {
   // applied. After an error, call it again soon; the same Services need not be passed again.
   Result<void> sync(const Surroundings& surroundings, const std::vector<ServiceInput>& changed,
                     std::int64_t now_ms);
+  // A call takes only a limited amount of changes from each namespace, so that one namespace cannot keep the
+  // others waiting. If changes are left, call sync() again at once.
+  bool has_waiting_changes() const { return !before_.empty(); }
 
   // The plans that the kernel has, by Service.
   const std::map<std::string, Ruleset::PlanPtr>& plans() const { return ruleset_.plans(); }
@@ -45,11 +48,14 @@ class Proxy {
   struct Known {
     ServiceInput input;
     PlanPtr plan;
-    bool refused = false;  // by the kernel
+    bool refused = false;    // by the kernel
+    std::uint64_t turn = 0;  // of the changes that wait, those with lower numbers came first
   };
 
   void replan(Known& known);
+  std::vector<std::string> next_changes() const;
   Result<void> apply();
+  void note_applied(const std::string& name);
   Result<void> rebuild();
   Ruleset::Clients remembered_clients();
   Result<void, netfilter::Failure> set_all(std::vector<PlanPtr> plans, Changes& changes);
@@ -70,6 +76,7 @@ class Proxy {
   bool udp_to_forget_ = false;
   std::set<std::pair<Address, std::uint16_t>>
       old_udp_;  // UDP destinations that may have gone; address 0: a node port
+  std::uint64_t last_turn_ = 0;
   std::int64_t verified_ms_ = 0, collected_ms_ = 0;
   std::vector<Complaint> complaints_;
 };

@@ -114,6 +114,39 @@ TEST_CASE("one endpoint among 1,000 Services: the change is as small as its caus
   CHECK(endpoints_of(kernel, 501) == 2);
 }
 
+TEST_CASE("large changes in one namespace do not keep another namespace waiting") {
+  FakeKernel kernel;
+  Proxy proxy(kernel);
+  REQUIRE(proxy.sync(kAround, {}, 0).ok());
+  std::string many = R"({"addresses":["10.244.0.2"]})";
+  for (int i = 1; i < 1000; ++i)
+    many += R"(,{"addresses":["10.244.)" + std::to_string(1 + i / 250) + "." + std::to_string(1 + i % 250) +
+            R"("]})";
+  std::vector<ServiceInput> large, deleted;
+  for (int i = 0; i < 20; ++i) {
+    large.push_back(numbered(i, many));
+    deleted.push_back({large.back().name, nullptr, {}});
+  }
+  REQUIRE(proxy.sync(kAround, large, 0).ok());
+  ServiceInput other = numbered(100, kTwo);
+  other.name = "other/s";
+  REQUIRE(proxy.sync(kAround, {other, numbered(0, kTwo)}, 0).ok());
+  CHECK(endpoints_of(kernel, 100) == 2);
+  CHECK(endpoints_of(kernel, 19) == 0);
+  CHECK(endpoints_of(kernel, 0) == 1000);  // its second change waits behind the first ones of the others
+  const auto finish = [&] {
+    for (int i = 0; i < 10 && proxy.has_waiting_changes(); ++i) REQUIRE(proxy.sync(kAround, {}, 0).ok());
+    REQUIRE_FALSE(proxy.has_waiting_changes());
+  };
+  finish();
+  CHECK(endpoints_of(kernel, 0) == 2);
+  CHECK(endpoints_of(kernel, 19) == 1000);
+  REQUIRE(proxy.sync(kAround, deleted, 0).ok());
+  CHECK(proxy.has_waiting_changes());
+  finish();
+  CHECK(proxy.plans().size() == 1);
+}
+
 TEST_CASE("nothing stays behind") {
   FakeKernel kernel;
   Proxy proxy(kernel);
