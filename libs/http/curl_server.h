@@ -35,6 +35,9 @@ class CurlServer {
 // Makes the handle abort its transfer soon after `stop` is requested. `stop` must outlive the transfer.
 void end_when_stopped(CURL* handle, std::stop_token& stop);
 
+// Whether `text` has a character that HTTP does not allow in the value of a header.
+bool has_control_character(std::string_view text);
+
 // kInvalidArgument: a part of the request has characters that could inject another request.
 Result<void> check_text(const ClientRequest& request, const std::string& token);
 

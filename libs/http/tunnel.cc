@@ -17,6 +17,7 @@ namespace {
 constexpr std::size_t kReadBytes = 64 * 1024;
 constexpr std::size_t kWriteBytes = 64 * 1024;
 constexpr std::size_t kMostAnswerBytes = 64 * 1024;  // of the head, and of the text of an error
+constexpr std::size_t kMostHeaderBytes = 16 * 1024;  // of one value
 constexpr int kStopCheckMs = 200;
 
 class CurlTunnel final : public Tunnel {
@@ -165,6 +166,11 @@ Result<TunnelAnswer> open_tunnel(const ClientOptions& server, const ClientReques
   if (end != std::string::npos) out.response = parse_head(std::string_view(bytes).substr(0, end));
   if (out.response.status == 0)
     return make_error(ErrorCode::kIo, "the server ended the connection without an answer");
+  // Callers pass these headers on to their own clients.
+  for (const auto& [name, value] : out.response.headers) {
+    if (has_control_character(name) || has_control_character(value) || value.size() > kMostHeaderBytes)
+      return make_error(ErrorCode::kIo, "a header of the answer is too long, or has a control character");
+  }
   std::string rest = bytes.substr(end + 4);
   if (out.response.status == 101) {
     tunnel->put_back(std::move(rest));

@@ -81,6 +81,24 @@ TEST_CASE("a connection can leave HTTP, and carries bytes in both directions the
   CHECK(refused->response.body == "not you");
 }
 
+TEST_CASE("an answer with a hostile header opens no tunnel") {
+  const std::string value = GENERATE(std::string("echo\rSet-Cookie: a=b"), std::string(20'000, 'x'));
+  ServerOptions options;
+  options.tls_enabled = false;
+  const auto handle = [&](const std::shared_ptr<Exchange>& exchange) {
+    upgrade(*exchange, {{"Upgrade", value}}, [exchange](std::string_view) { return true; });
+  };
+  const auto server = serve(options, handle).value();
+  ClientOptions client;
+  client.base_url = "http://127.0.0.1:" + std::to_string(server->port());
+  ClientRequest request;
+  request.target = "/";
+  request.headers = {{"Connection", "Upgrade"}, {"Upgrade", "echo"}};
+  const auto opened = open_tunnel(client, request);
+  REQUIRE_FALSE(opened.ok());
+  CHECK_THAT(opened.error().message, Catch::Contains("a header of the answer"));
+}
+
 // A program that does not read its input would keep the connection for ever.
 TEST_CASE("the end of a client is noticed while there is no room for its bytes") {
   std::atomic<bool> closed = false;
