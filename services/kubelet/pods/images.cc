@@ -214,6 +214,12 @@ Result<std::vector<std::string>> PodImages::ids_in_repository(const std::string&
 
 Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std::vector<Login>& logins,
                                              const std::stop_token& stop) {
+  // The pods of the example run whatever has this name, and the name at Docker Hub is not ours.
+  if (api::image_repository(image) == "docker.io/coxswain/guestbook") {
+    return make_error(ErrorCode::kInvalidArgument,
+                      "this image is not in a registry: ./dev up builds it on the node. Use the tag that "
+                      "\"docker images\" shows there, with imagePullPolicy IfNotPresent");
+  }
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> before, ids_in_repository(image));
   COX_ASSIGN_OR_RETURN(const PullRecords::Ticket ticket, records_.begin(image, before));
   Result<void> pulled;

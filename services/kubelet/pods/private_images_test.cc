@@ -135,6 +135,15 @@ struct NodeWithRegistry : Node {
 
 }  // namespace
 
+TEST_CASE("a pod cannot replace the image of the example with one from Docker Hub") {
+  NodeWithRegistry node;
+  node.docker.put("sha256:cc", {"coxswain/guestbook:3"});
+  for (const char* name : {"coxswain/guestbook:3", "index.docker.io/coxswain/guestbook:3"})
+    CHECK(node.outcome(name, "", "Always") == "ErrImagePull");
+  CHECK(node.docker.pulls == 0);
+  CHECK(node.outcome("coxswain/guestbook:3") == "Running");
+}
+
 TEST_CASE("private images: a pod needs the credentials with which an image was pulled") {
   NodeWithRegistry node;
   REQUIRE(node.outcome(kPrivateImage, "right") == "Running");
