@@ -128,7 +128,11 @@ bool advances_deletion(const json::Value& before, const json::Value& now) {
   // disk.
   constexpr std::size_t kLastFinalizers = 8;
   if (!is_marked(now)) return false;
-  return !is_marked(before) || finalizers(now) < std::min(finalizers(before), kLastFinalizers);
+  const auto grace = [](const json::Value& object) {
+    return object.find("metadata")->get_int("deletionGracePeriodSeconds");
+  };
+  if (!is_marked(before) || (grace(before) > 0 && grace(now) == 0)) return true;
+  return finalizers(now) < std::min(finalizers(before), kLastFinalizers);
 }
 
 api::ApiResult<void> put_successor(Attempt& attempt) {

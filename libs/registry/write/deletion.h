@@ -10,8 +10,8 @@ namespace coxswain::registry {
 // A deletion of the object that the request names. It is answered as Write::done says.
 Write deletion_of(const CallPtr& call, const DeleteOptions& options);
 
-// Whether a change marks the object for deletion, or removes one of the last finalizers of a marked object.
-// This happens only a few times for each object.
+// Whether a change marks the object for deletion, ends its grace period, or removes one of its last
+// finalizers. This happens only a few times for each object.
 bool advances_deletion(const json::Value& before, const json::Value& now);
 
 // If this write removes the object, and its kind has a successor for it, stores the successor instead.
