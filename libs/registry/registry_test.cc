@@ -209,15 +209,29 @@ TEST_CASE("finalizers and grace hold deletion") {
   CHECK(cluster.send("GET", kPods + "/p")->status() == 404);
 }
 
-// Some objects that the server accepts cannot be changed any more. Without this, they could not be deleted
-// either, nor could their namespace.
+TEST_CASE("a node that has registered with one address twice can be cordoned") {
+  Cluster cluster;
+  const std::string merge = "application/merge-patch+json";
+  const auto twice = [](const std::string& ip) {
+    const std::string address = R"({"type":"InternalIP","address":")" + ip + "\"}";
+    return R"({"metadata":{"name":"n"},"status":{"addresses":[)" + address + "," + address + "]}}";
+  };
+  cluster.json("POST", "/api/v1/nodes", 201, twice("1.1.1.1"));
+  cluster.json("PATCH", "/api/v1/nodes/n", 200, R"({"spec":{"unschedulable":true}})", merge);
+  cluster.json("PATCH", "/api/v1/nodes/n/status", 422, twice("2.2.2.2"), merge);
+}
+
+// Some objects that an earlier release has accepted cannot be changed any more. Without this, they could not
+// be deleted either, nor could their namespace.
 TEST_CASE("an object that is being deleted can lose its finalizers, whatever else is wrong with it") {
   Cluster cluster;
   const std::string merge = "application/merge-patch+json";
-  cluster.json("POST", "/api/v1/nodes", 201,
-               R"({"metadata":{"name":"n","finalizers":["x.io/a","x.io/b"]},)"
-               R"("status":{"addresses":[{"type":"InternalIP","address":"1.1.1.1"},)"
-               R"({"type":"InternalIP","address":"1.1.1.1"}]}})");
+  json::Value stored = cluster.json("POST", "/api/v1/nodes", 201,
+                                    R"({"metadata":{"name":"n","finalizers":["x.io/a","x.io/b"]}})");
+  stored["spec"] = json::parse(R"({"taints":[{"key":"k","effect":"Unknown"}]})").value();
+  stored["metadata"]["resourceVersion"] = std::to_string(cluster.store->revision() + 1);
+  const store::Op put{store::Op::Type::kPut, "/registry/core/nodes/n", json::write(stored), store::kNoSplice};
+  REQUIRE(cluster.store->txn_wait({{}, {put}}).ok());
   const std::string node = "/api/v1/nodes/n";
   cluster.json("PATCH", node, 422, R"({"metadata":{"labels":{"a":"b"}}})", merge);
   cluster.json("PATCH", node, 422, R"({"metadata":{"finalizers":["x.io/a"]}})", merge);

@@ -133,6 +133,10 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   // owner, the garbage collector would delete the Node, which could then register again without taints.
   if (operation.old != nullptr && changes_list(operation, {"spec", "taints"}))
     return self + "is not allowed to modify taints";
+  // Of two Nodes with the same range, the older one gets the packets. So a node that has no range yet could
+  // take that of a younger one.
+  if (operation.old != nullptr && changes_list(operation, {"spec", "podCIDRs"}))
+    return self + "is not allowed to modify podCIDRs";
   if (changes_list(operation, {"metadata", "ownerReferences"}))
     return self + "is not allowed to modify ownerReferences";
   // A Node that is as large as the store allows could not be tainted or cordoned.

@@ -272,6 +272,10 @@ TEST_CASE("kubelets write the objects of their own node") {
   const json::Value taint = json::Value::object({{"key", "a"}, {"effect", "NoSchedule"}});
   node.set("spec", json::Value::object({{"taints", json::Value::array({taint})}}));
   CHECK(as_node("PUT", "/api/v1/nodes/n1", json::write(node)) == "403");
+  for (const char* spec : {R"({"podCIDR":"10.244.7.0/24"})", R"({"podCIDRs":["10.244.7.0/24"]})"}) {
+    node.set("spec", json::parse(spec).value());
+    CHECK(as_node("PUT", "/api/v1/nodes/n1", json::write(node)) == "403");
+  }
   // It leaves room for the taints of others.
   const auto with_status = [](std::size_t bytes) {
     return R"({"metadata":{"name":"n1"},"status":{"volumesInUse":[")" + std::string(bytes, 'v') + R"("]}})";

@@ -136,6 +136,17 @@ void validate_addresses(const json::Value* old, const json::Value& node, FieldEr
   if (port != 0) errors.port("status.daemonEndpoints.kubeletEndpoint.port", port);
 }
 
+// As in Kubernetes, a new Node may have an address twice. An update that keeps the addresses is accepted,
+// too. Otherwise such a node could be neither tainted nor cordoned.
+void validate_unique_addresses(const json::Value& node, FieldErrors& errors) {
+  const json::Array& addresses = addresses_of(node);
+  std::set<std::string> seen;
+  for (std::size_t i = 0; i < addresses.size(); ++i) {
+    if (!seen.insert(addresses[i].get_string("type") + "/" + addresses[i].get_string("address")).second)
+      errors.duplicate(indexed("status.addresses", i), addresses[i]);
+  }
+}
+
 const json::Array& pod_cidrs(const json::Value& node) { return list_at_path(node, {"spec", "podCIDRs"}); }
 
 void validate_pod_cidrs(const json::Value& object, FieldErrors& errors) {
@@ -166,12 +177,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   FieldErrors errors(out);
   validate_amounts(object, errors);
   validate_addresses(&old, object, errors);
-  const json::Array& addresses = addresses_of(object);
-  std::set<std::string> seen;
-  for (std::size_t i = 0; i < addresses.size(); ++i) {
-    if (!seen.insert(addresses[i].get_string("type") + "/" + addresses[i].get_string("address")).second)
-      errors.duplicate(indexed("status.addresses", i), addresses[i]);
-  }
+  if (!(addresses_of(old) == addresses_of(object))) validate_unique_addresses(object, errors);
   const json::Array& before = pod_cidrs(old);
   if (before.empty())
     validate_pod_cidrs(object, errors);
