@@ -234,6 +234,18 @@ TEST_CASE("processes that start from the same disk choose different terms, whate
   CHECK(terms.size() == 20);
 }
 
+TEST_CASE("a heartbeat commits no entry that an old copy has in the place of the leader's") {
+  const StoredLog log({1, 1, 2, 2});
+  Raft follower = follower_of_three(log, 2);
+  Message heartbeat = from_leader(MessageKind::kHeartbeat);
+  heartbeat.commit = heartbeat.index = 3;
+  heartbeat.log_term = GENERATE(2, 3);
+  follower.step(heartbeat);
+  CHECK(follower.committed() == (heartbeat.log_term == 2 ? 3 : 2));
+  CHECK(follower.has_lost_entries() == (heartbeat.log_term == 3));
+  CHECK_FALSE(follower.group_forgot());
+}
+
 TEST_CASE("a follower tells the only voter of an old configuration what is committed, and goes on") {
   const StoredLog log({1, 1, 2, 2});
   Raft follower = follower_of_three(log, 4);

@@ -100,6 +100,10 @@ void Raft::send_heartbeat(MemberId to, std::uint64_t context) {
   m.to = to;
   m.context = context;
   m.commit = std::min(progress_.at(to).match(), log_.committed());
+  if (const std::optional<Term> term = log_.term(m.commit)) {
+    m.index = m.commit;
+    m.log_term = *term;
+  }
   if (planted(Mutant::kHeartbeatCommitsUnmatched)) m.commit = log_.committed();
   send(std::move(m));
 }
@@ -236,8 +240,10 @@ void Raft::handle_append(const Message& m) {
 }
 
 void Raft::handle_heartbeat(const Message& m) {
-  // A commit index beyond this log means that this member has lost entries that it had acknowledged.
-  if (m.commit > log_.last() && !planted(Mutant::kHeartbeatCommitsUnmatched)) {
+  // This member has acknowledged the entry at the commit index. If it has none there, or another one, it has
+  // lost entries.
+  const bool differs = m.index > log_.committed() && !log_.matches(m.index, m.log_term);
+  if ((m.commit > log_.last() || differs) && !planted(Mutant::kHeartbeatCommitsUnmatched)) {
     has_lost_entries_ = true;
     return;
   }

@@ -59,6 +59,7 @@ enum class MessageKind : std::uint8_t {
   kPreVote,         // §9.6: like kVote, but changes no state; term: the term of the planned election
   kPreVoteReply,    // like kVoteReply
   kHeartbeat,       // commit: at most the follower's match index; context: a read that waits for a quorum
+                    // index, log_term: the entry at `commit`, if the leader still has it
   kHeartbeatReply,  // hint, from a former leader: a committed entry that the receiver has confirmed to it
   kSnapshot,        // §5: sent when the entries that the follower needs are gone
   kTimeoutNow,      // §3.10: campaign at once
