@@ -49,7 +49,7 @@ Result<void> Member::apply_entries(const std::vector<raft::Entry>& entries, Prop
     COX_RETURN_IF_ERROR(follow_own_rows(plan));
     if (!planned.origin.has_value()) continue;
     logged_.applied(*planned.origin);
-    if (!planned.repeated) proposals_.applied(*planned.origin, &plan.result, answers);
+    if (!planned.repeated) proposals_.applied({*planned.origin, entry.data}, &plan.result, answers);
   }
   return {};
 }

@@ -123,6 +123,37 @@ TEST_CASE("a write that may be in a copied state is never reported as not applie
   CHECK(follower.answers["b"] == "done");
 }
 
+// The machine is set back to a snapshot with its memory, so the process uses its numbers a second time.
+TEST_CASE("a write is not answered with the result of a forgotten write that had its number") {
+  Follower follower;
+  follower.install({});
+  const bool waits = GENERATE(true, false);
+  if (waits) follower.write("a");
+  follower.host.sent.clear();
+  SECTION("the forgotten write is in the log") {
+    const Txn other{{}, {{Op::Type::kPut, "other", "v", kNoSplice}}};
+    raft::Message forgotten = Follower::from_leader(raft::MessageKind::kForward);
+    forgotten.entries.push_back(
+        {2, 1, raft::EntryKind::kData,
+         std::make_shared<const std::string>(encode_with_origin({3, kOwn, 1, 1}, encode_txn(other)))});
+    follower.host.sent.push_back(std::move(forgotten));
+    follower.commit_forwarded();
+  }
+  SECTION("forgotten writes are in a copied state") {
+    Applied applied = follower.member.applied();
+    applied.index = follower.last = 20;
+    applied.term = 2;
+    applied.sessions.admit({3, kOwn, 5, 5});
+    EngineBatch rows;
+    History::record_applied(applied, &rows);
+    follower.install_rows(applied, rows);
+  }
+  if (waits) CHECK(follower.answers["a"] == to_string(ErrorCode::kDeadlineExceeded));
+  follower.write("b");
+  follower.commit_forwarded();
+  CHECK(follower.answers["b"] == "done");
+}
+
 TEST_CASE("a member does not replace its state by a copy that lacks writes which it has applied") {
   Follower follower;
   follower.install({});

@@ -35,7 +35,8 @@ std::vector<NumberedCommand> Proposals::to_resend(std::uint64_t tick, std::uint6
   return commands;
 }
 
-void Proposals::applied(const Origin& origin, TxnResult* result, Answers* answers) {
+void Proposals::applied(const NumberedCommand& command, TxnResult* result, Answers* answers) {
+  const Origin& origin = command.origin;
   if (origin.member != member_) return;
   if (origin.incarnation > incarnation_) {
     // An earlier process of this member wrote this. The group applies none of the writes that wait here.
@@ -47,6 +48,18 @@ void Proposals::applied(const Origin& origin, TxnResult* result, Answers* answer
   }
   if (origin.incarnation != incarnation_) return;
   const auto it = waiting_.find(origin.sequence);
+  const auto is_own = [&](const raft::Payload& sent) {
+    return sent == command.bytes || *sent == *command.bytes;
+  };
+  if (origin.sequence >= next_ || (it != waiting_.end() && !is_own(it->second.command.bytes))) {
+    // This process was set back to a snapshot of its memory, and has forgotten that it used these numbers.
+    raise_incarnation(incarnation_);
+    const Error error = make_error(ErrorCode::kDeadlineExceeded,
+                                   "the result of the write is unknown, because this machine was set back to "
+                                   "a snapshot; read the object before you write again");
+    for (Answer& answer : refuse(error)) answers->push_back(std::move(answer));
+    return;
+  }
   if (it == waiting_.end()) return;
   answers->emplace_back(std::move(it->second.done), std::move(*result));
   waiting_.erase(it);
@@ -54,8 +67,10 @@ void Proposals::applied(const Origin& origin, TxnResult* result, Answers* answer
 
 Proposals::Answers Proposals::copied(const Sessions& sessions) {
   const std::uint64_t known = sessions.incarnation(member_);
-  // If `overtaken` is true, none of the writes that wait here will be applied any more.
-  const bool overtaken = known > incarnation_ && !raft::planted(raft::Mutant::kIncarnationOfCopyIgnored);
+  // If `overtaken` is true, the numbers of the writes that wait here say nothing about them any more.
+  const bool set_back = sessions.applied(member_, incarnation_, next_);  // see applied()
+  const bool overtaken =
+      set_back || (known > incarnation_ && !raft::planted(raft::Mutant::kIncarnationOfCopyIgnored));
   const bool denies = overtaken && raft::planted(raft::Mutant::kCopiedWriteDenied);
   const ErrorCode code = denies ? ErrorCode::kUnavailable : ErrorCode::kDeadlineExceeded;
   Answers answers;
@@ -68,7 +83,7 @@ Proposals::Answers Proposals::copied(const Sessions& sessions) {
         overtaken ? "the result of the write is unknown, because this member has just copied all data from "
                     "another one; "
                     "read the object before you write again"
-                  : "the write was applied, but its result is not known here; read the object again";
+                  : "the write was probably applied, but its result is not known here; read the object again";
     answers.emplace_back(std::move(it->second.done), make_error(code, why));
     it = waiting_.erase(it);
   }

@@ -45,8 +45,8 @@ class Proposals {
   // The commands that were sent at least `age` ticks ago. They count as sent again.
   std::vector<NumberedCommand> to_resend(std::uint64_t tick, std::uint64_t age);
 
-  // An entry of the log with this origin was applied.
-  void applied(const Origin& origin, TxnResult* result, Answers* answers);
+  // A command of the log was applied.
+  void applied(const NumberedCommand& command, TxnResult* result, Answers* answers);
   // This member has copied a state: the results of the writes in it are not known here.
   Answers copied(const Sessions& sessions);
   // Fails the writes that have waited for more than `patience` ticks.

@@ -29,7 +29,8 @@ struct Writer {
   void apply(const Origin& origin, Revision revision) {
     TxnResult result{true, revision, {}, 0, nullptr};
     Proposals::Answers answers;
-    proposals.applied(origin, &result, &answers);
+    const auto bytes = std::make_shared<const std::string>(encode_with_origin(origin, encode_compact(1)));
+    proposals.applied({origin, bytes}, &result, &answers);
     answer(std::move(answers));
   }
   void answer(Proposals::Answers answers) {
@@ -97,7 +98,7 @@ TEST_CASE("a copied state answers the writes that it has, without their results"
   REQUIRE(sessions.admit(commands[0].origin));
   writer.answer(writer.proposals.copied(sessions));
   REQUIRE(writer.results.size() == 1);
-  CHECK(writer.results[0].starts_with("the write was applied"));
+  CHECK(writer.results[0].starts_with("the write was probably applied"));
   CHECK(writer.proposals.size() == 1);
 }
 
