@@ -12,8 +12,9 @@ set_target_properties(api-server-older PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PRO
 
 add_test(NAME chaos COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py
   --api-server $<TARGET_FILE:api-server> --older $<TARGET_FILE:api-server-older> --older-level 1 --schedules 48 --from 1)
-# CI has time for `chaos` only in some runs. These few schedules, with a whole rolling upgrade, are in every run.
+# CI has time for `chaos` only in some runs. These few schedules, with a whole rolling upgrade and one copy of a
+# large state, are in every run.
 add_test(NAME chaos_short COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py
-  --api-server $<TARGET_FILE:api-server> --older $<TARGET_FILE:api-server-older> --older-level 1 --schedules 4 --from 1)
+  --api-server $<TARGET_FILE:api-server> --older $<TARGET_FILE:api-server-older> --older-level 1 --schedules 4 --large 1 --from 1)
 add_test(NAME chaos_planted COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/planted.py $<TARGET_FILE:api-server>)
 set_tests_properties(chaos chaos_short chaos_planted PROPERTIES LABELS chaos TIMEOUT 900 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)

@@ -294,6 +294,7 @@ bool World::may_forget(raft::MemberId id) {
   // A removal that is under way may make the group so small that it needs this member.
   for (const store::MemberRecord& record : store::read_members(chief->store().state().snapshot()).records)
     if (record.role == store::MemberRole::kRemoved && now.contains(record.id)) return false;
+  if (now.contains(slowly_removed_)) return false;  // that removal may not be in the state yet
   return !now.joint() && now.voters.size() >= 3 && now.contains(id);
 }
 
@@ -404,6 +405,7 @@ void World::remove_beside_slow_voter() {
   if (!change.ok() || change->txn.ops.empty()) return;
   ++summary_.changes;
   note("remove " + std::to_string(leaves) + " while " + std::to_string(slow) + " is slow");
+  slowly_removed_ = leaves;
   disk_us_[slow] = 80 * kMs;
   at(600 * kMs, [this, slow] { disk_us_.erase(slow); });
   chief->propose(std::move(change->txn));

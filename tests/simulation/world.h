@@ -341,6 +341,7 @@ class World : private Outside {
   std::optional<DiskCopy> before_group_;  // ...and this was its disk at the end of that time
   std::set<raft::MemberId> strays_;       // their data may have another history than the cluster's
   std::set<raft::MemberId> hidden_;       // no client reaches these
+  raft::MemberId slowly_removed_ = raft::kNoMember;
   bool clients_rest_ = false;
   bool drops_records_ = false;
   raft::MemberId remembers_ = raft::kNoMember;  // it has writes that the others have forgotten
