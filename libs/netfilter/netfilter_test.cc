@@ -183,6 +183,28 @@ TEST_CASE("what another program deletes is noticed") {
   }
 }
 
+TEST_CASE("a large table is checked in parts, and a loss in any part is noticed") {
+  if (!own_network()) return;
+  Table table = open_table();
+  Transaction many = udp_service();
+  for (int i = 0; i < 25'000; ++i) {
+    many.push_back(AddChain{"c" + std::to_string(i), {}});
+    many.push_back(AddRule{"c" + std::to_string(i), {Verdict{Verdict::kDrop, ""}}});
+  }
+  commit(table, many);
+  const auto stays_intact = [&] {
+    return table.intact().value() && table.intact().value() && table.intact().value() &&
+           table.intact().value();
+  };
+  CHECK(stays_intact());
+  CHECK(table.intact().value());
+  const std::string command = GENERATE("flush chain ip coxswain_test c0", "flush chain ip coxswain_test web",
+                                       "delete element ip coxswain_test services { 10.96.0.5 . udp . 53 }");
+  REQUIRE(std::system(("nft '" + command + "'").c_str()) == 0);
+  CHECK_FALSE(stays_intact());
+  CHECK(table.remove().ok());
+}
+
 TEST_CASE("conntrack forgets the flows that are asked for, and the client's next packet follows the rules") {
   if (!own_network()) return;
   UdpSocket client(kNode, 7000), first(kNode, 7001), second(kNode, 7002);

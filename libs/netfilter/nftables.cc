@@ -11,6 +11,10 @@
 namespace coxswain::netfilter {
 namespace {
 
+// The time that the kernel needs to list all rules grows with the square of their number: 14 s for 160,000.
+// So the chains of a large table are read one by one, and only some of them in each call.
+constexpr std::size_t kMostChainsAtOnce = 20'000, kChainsInTurn = 10'000;
+
 constexpr std::uint16_t message_type(int message) { return (NFNL_SUBSYS_NFTABLES << 8) | message; }
 
 Failure describe(const std::string& table, const Transaction& commands,
@@ -79,14 +83,39 @@ Result<std::uint32_t> Table::generation() {
 
 Result<bool> Table::intact() {
   COX_ASSIGN_OR_RETURN(const std::uint32_t now, generation());
-  if (checked_ && now == checked_generation_) return true;
-  COX_ASSIGN_OR_RETURN(const bool whole, holds_everything());
-  checked_ = whole;
+  const bool changed = !checked_ || now != checked_generation_;
+  if (changed) unchecked_chains_ = rules_.size();
+  if (!changed && unchecked_chains_ == 0) return true;
+  checked_ = false;
+  COX_ASSIGN_OR_RETURN(checked_,
+                       rules_.size() > kMostChainsAtOnce ? holds_next_chains() : holds_everything());
   checked_generation_ = now;
-  return whole;
+  return checked_;
+}
+
+// Goes on where the last call has ended. The sets come after the last chain.
+Result<bool> Table::holds_next_chains() {
+  auto chain = rules_.upper_bound(last_checked_chain_);
+  for (std::size_t i = 0; i < kChainsInTurn && chain != rules_.end(); ++i, ++chain) {
+    std::size_t found = 0;
+    const auto of_chain = [&](MessageWriter& out) {
+      out.text(NFTA_RULE_TABLE, name_);
+      out.text(NFTA_RULE_CHAIN, chain->first);
+    };
+    const auto listed =
+        socket_.dump(dump_request(family_, NFT_MSG_GETRULE, of_chain), [&](std::string_view) { ++found; });
+    if (!listed.ok() && listed.error().code != ErrorCode::kNotFound) return listed.error();
+    if (found != chain->second) return false;
+    last_checked_chain_ = chain->first;
+    if (unchecked_chains_ > 0) --unchecked_chains_;
+  }
+  if (chain != rules_.end()) return true;
+  last_checked_chain_.clear();
+  return holds_elements();
 }
 
 Result<bool> Table::holds_everything() {
+  unchecked_chains_ = 0;
   std::map<std::string, std::size_t> rules;
   const auto listed = socket_.dump(
       dump_request(family_, NFT_MSG_GETRULE, [&](MessageWriter& out) { out.text(NFTA_RULE_TABLE, name_); }),
@@ -100,6 +129,10 @@ Result<bool> Table::holds_everything() {
     const auto found = rules.find(chain);
     if ((found == rules.end() ? 0 : found->second) != count) return false;
   }
+  return holds_elements();
+}
+
+Result<bool> Table::holds_elements() {
   for (const auto& [set, count] : elements_) {
     std::size_t found = 0;
     const auto counted = elements(set, [&](const Element&) { ++found; });

@@ -35,6 +35,7 @@ class Table {
 
   // False when the table does not hold what commit() has put there: another program has deleted something.
   // Costs next to nothing while no other program changes nftables. Elements of dynamic sets do not count.
+  // A table with more than 20,000 chains is checked in parts, so it may take several calls to find a loss.
   Result<bool> intact();
 
   struct Element {
@@ -48,6 +49,8 @@ class Table {
       : name_(std::move(name)), family_(family), socket_(std::move(socket)) {}
   Result<std::uint32_t> generation();
   Result<bool> holds_everything();
+  Result<bool> holds_next_chains();
+  Result<bool> holds_elements();
   void count(const Transaction& commands);
 
   const std::string name_;
@@ -56,6 +59,8 @@ class Table {
   std::map<std::string, std::size_t> rules_;     // by chain, as committed
   std::map<std::string, std::size_t> elements_;  // by set, without dynamic ones
   std::uint32_t checked_generation_ = 0;         // of the kernel's nftables, when everything was there
+  std::size_t unchecked_chains_ = 0;             // since another program has changed nftables
+  std::string last_checked_chain_;
   bool checked_ = false;
 };
 
