@@ -21,20 +21,27 @@ constexpr std::size_t kShareOfNamespace = 4'000;  // ports and endpoints in one 
 constexpr std::size_t kMostClients = 200'000;     // with session affinity, that a new table remembers
 constexpr int kMaxAttempts = 10;
 
-using UdpDestination = std::pair<Address, std::uint16_t>;
+using Destination = std::pair<Address, std::uint16_t>;
 
-// Calls visit(destination, port plan) for each way to a UDP port of a Service; address 0 stands for a node
-// port.
+// Calls visit(destination, port plan) for each way to a port of a Service; address 0 stands for a node port.
 template <typename Visit>
-void each_udp_destination(const ServicePlan& plan, Visit&& visit) {
+void each_destination(const ServicePlan& plan, Visit&& visit) {
   for (const PortPlan& port : plan.ports) {
-    if (port.protocol != IPPROTO_UDP) continue;
-    visit(UdpDestination{plan.cluster_ip, port.port}, port);
-    for (const Address address : plan.external_ips) visit(UdpDestination{address, port.port}, port);
-    for (const Address address : port.balancer_ips) visit(UdpDestination{address, port.port}, port);
-    if (port.node_port != 0) visit(UdpDestination{0, port.node_port}, port);
+    visit(Destination{plan.cluster_ip, port.port}, port);
+    for (const Address address : plan.external_ips) visit(Destination{address, port.port}, port);
+    for (const Address address : port.balancer_ips) visit(Destination{address, port.port}, port);
+    if (port.node_port != 0) visit(Destination{0, port.node_port}, port);
   }
 }
+
+template <typename Visit>
+void each_udp_destination(const ServicePlan& plan, Visit&& visit) {
+  each_destination(plan, [&](const Destination& where, const PortPlan& port) {
+    if (port.protocol == IPPROTO_UDP) visit(where, port);
+  });
+}
+
+std::string_view namespace_of(std::string_view service) { return service.substr(0, service.find('/')); }
 
 bool has_udp(const ServicePlan& plan) {
   return std::any_of(plan.ports.begin(), plan.ports.end(),
@@ -116,18 +123,37 @@ void Proxy::replan(Known& known) {
   known.refused = false;
 }
 
-// The oldest changes of each namespace, until they exceed its share.
+// The oldest changes of each namespace, until they exceed its share. A Service that has a destination which
+// another namespace gets now does not wait either: its pods would get the clients of that namespace.
 std::vector<std::string> Proxy::next_changes() const {
-  std::map<std::uint64_t, std::string_view> by_turn;
-  for (const auto& [name, old_plan] : before_) by_turn.emplace(services_.at(name).turn, name);
+  std::map<std::uint64_t, const std::string*> by_turn;
+  for (const auto& [name, old_plan] : before_) by_turn.emplace(services_.at(name).turn, &name);
   std::map<std::string_view, std::size_t> taken;  // by namespace
-  std::vector<std::string> out;
-  for (const auto& [turn, view] : by_turn) {
-    std::size_t& sum = taken[view.substr(0, view.find('/'))];
-    if (sum >= kShareOfNamespace) continue;
-    const std::string& name = out.emplace_back(view);
+  std::vector<std::string> out, waiting;
+  for (const auto& [turn, name] : by_turn) {
+    std::size_t& sum = taken[namespace_of(*name)];
+    (sum < kShareOfNamespace ? out : waiting).push_back(*name);
+    const PlanPtr& old_plan = before_.at(*name);
+    sum += std::max(size_of(*services_.at(*name).plan), old_plan ? size_of(*old_plan) : 0);
+  }
+  if (waiting.empty()) return out;
+  std::map<Destination, std::set<std::string_view>> wanted;  // by which namespaces
+  for (const std::string& name : out) {
+    const ServicePlan& plan = *services_.at(name).plan;
+    each_destination(plan, [&](const Destination& where, const PortPlan&) {
+      wanted[where].insert(namespace_of(plan.name));
+    });
+  }
+  for (const std::string& name : waiting) {
     const PlanPtr& old_plan = before_.at(name);
-    sum += std::max(size_of(*services_.at(name).plan), old_plan ? size_of(*old_plan) : 0);
+    if (!old_plan) continue;
+    bool is_in_the_way = false;
+    each_destination(*old_plan, [&](const Destination& where, const PortPlan&) {
+      const auto by = wanted.find(where);
+      is_in_the_way =
+          is_in_the_way || (by != wanted.end() && by->second.size() > by->second.count(namespace_of(name)));
+    });
+    if (is_in_the_way) out.push_back(name);
   }
   return out;
 }
@@ -159,8 +185,7 @@ void Proxy::note_applied(const std::string& name) {
   const PlanPtr old_plan = before_.extract(name).mapped();
   if (has_udp(*services_.at(name).plan) || (old_plan && has_udp(*old_plan))) udp_to_forget_ = true;
   if (!old_plan) return;
-  each_udp_destination(*old_plan,
-                       [&](const UdpDestination& where, const PortPlan&) { old_udp_.insert(where); });
+  each_udp_destination(*old_plan, [&](const Destination& where, const PortPlan&) { old_udp_.insert(where); });
   for (const auto& [map, choices] : client_maps(*old_plan)) clients_to_forget_[map] = name;
 }
 
@@ -260,19 +285,19 @@ void Proxy::collect(std::int64_t now_ms) {
 // flow began.
 void Proxy::forget_udp() {
   if (!udp_to_forget_) return;
-  std::map<UdpDestination, std::pair<const ServicePlan*, const PortPlan*>> known;
+  std::map<Destination, std::pair<const ServicePlan*, const PortPlan*>> known;
   for (const auto& [name, plan] : ruleset_.plans()) {
-    each_udp_destination(*plan, [&](const UdpDestination& where, const PortPlan& port) {
+    each_udp_destination(*plan, [&](const Destination& where, const PortPlan& port) {
       known.try_emplace(where, plan.get(), &port);
     });
   }
-  const auto is_stale = [&](const UdpDestination& where, Address answers) {
+  const auto is_stale = [&](const Destination& where, Address answers) {
     const auto found = known.find(where);
     if (found == known.end()) return old_udp_.contains(where);
     return !leads_to(*found->second.first, *found->second.second, answers);
   };
   const auto done = dataplane_.forget_udp([&](const netfilter::Flow& flow) {
-    const UdpDestination service{flow.destination, flow.port}, node_port{0, flow.port};
+    const Destination service{flow.destination, flow.port}, node_port{0, flow.port};
     const bool is_node_port = surroundings_.nodes.contains(flow.destination) && known.contains(node_port);
     if (!is_node_port && (known.contains(service) || old_udp_.contains(service)))
       return is_stale(service, flow.answers);

@@ -142,9 +142,14 @@ TEST_CASE("large changes in one namespace do not keep another namespace waiting"
   CHECK(endpoints_of(kernel, 0) == 2);
   CHECK(endpoints_of(kernel, 19) == 1000);
   REQUIRE(proxy.sync(kAround, deleted, 0).ok());
+  CHECK(endpoints_of(kernel, 19) == 1000);
+  ServiceInput heir = numbered(19, kTwo);  // gets the address of a Service whose deletion still waits
+  heir.name = "other/heir";
+  REQUIRE(proxy.sync(kAround, {heir}, 0).ok());
+  CHECK(endpoints_of(kernel, 19) == 2);
   CHECK(proxy.has_waiting_changes());
   finish();
-  CHECK(proxy.plans().size() == 1);
+  CHECK(proxy.plans().size() == 2);
 }
 
 TEST_CASE("nothing stays behind") {
