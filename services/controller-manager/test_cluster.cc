@@ -100,7 +100,7 @@ class TestCluster::Parts {
   client::ApiClient client{transport, {}};
   client::InformerSet informers{client};
   client::EventRecorder events{client, "test"};
-  const Settings settings;
+  Settings settings;
   Context context{{client, informers, events, system_clock()}, settings};
   std::vector<std::unique_ptr<Loop>> loops;
 };
@@ -114,6 +114,8 @@ void TestCluster::stop() {
   parts_->informers.stop();
   for (auto& loop : parts_->loops) loop->stop();
 }
+
+void TestCluster::set_node_grace_ms(std::int64_t ms) { parts_->settings.node_monitor_grace_ms = ms; }
 
 void TestCluster::hold(std::string text) { parts_->gate.hold(std::move(text)); }
 void TestCluster::release() { parts_->gate.hold(""); }

@@ -29,6 +29,7 @@ class TestCluster {
   TestCluster();
   ~TestCluster();
 
+  void set_node_grace_ms(std::int64_t ms);  // before run()
   void run(std::string_view controller);
   void stop();                         // waits until the controllers have finished what they are doing
   std::size_t answered_bytes() const;  // to controllers, without watches

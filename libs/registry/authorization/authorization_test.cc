@@ -264,6 +264,9 @@ TEST_CASE("kubelets write the objects of their own node") {
                            const std::string& body = {}) {
     return cluster.as("system:node:n1", method, target, body, {"system:nodes"}).substr(0, 3);
   };
+  std::string tainted = R"({"metadata":{"name":"n1"},"spec":{"taints":[{"key":"k","effect":"NoExecute"})";
+  for (int i = 0; i < 100; ++i) tainted += R"(,{"key":"k)" + std::to_string(i) + R"(","effect":"NoExecute"})";
+  CHECK(as_node("POST", "/api/v1/nodes", tainted + "]}}") == "403");
   CHECK(as_node("POST", "/api/v1/nodes", R"({"metadata":{"name":"n1"}})") == "201");
   CHECK(as_node("POST", "/api/v1/nodes", R"({"metadata":{"name":"n3"}})") == "403");
   json::Value node = cluster.json("GET", "/api/v1/nodes/n1", 200);

@@ -111,6 +111,7 @@ void NodeLifecycle::limit_eviction(const Node& node, NodePlan& plan) {
 }
 
 ReconcileResult NodeLifecycle::write(const Node& node, const NodePlan& plan) {
+  std::string version = node.metadata.resourceVersion;
   if (!plan.conditions.empty()) {
     auto conditions = json::Value::array();
     for (const auto& condition : plan.conditions) {
@@ -126,13 +127,16 @@ ReconcileResult NodeLifecycle::write(const Node& node, const NodePlan& plan) {
     auto done =
         context_.client.patch<Node>("", node.metadata.name, PatchType::kStrategicMerge, body, "status");
     if (!done.ok()) return std::move(done).error();
+    // The planned taints replace all others. If someone has changed these meanwhile, the old version makes
+    // that fail.
+    if (same_taints(done->spec.taints, node.spec.taints)) version = done->metadata.resourceVersion;
     log_warning("node stopped reporting", {{"node", node.metadata.name}});
   }
   if (!plan.taints) return Requeue::none();
   auto taints = json::Value::array();
   for (const auto& taint : *plan.taints) taints.push_back(to_json(taint));
   auto body = json::Value::object({{"spec", json::Value::object({{"taints", std::move(taints)}})}});
-  if (plan.conditions.empty()) body["metadata"].set("resourceVersion", node.metadata.resourceVersion);
+  body["metadata"].set("resourceVersion", version);
   if (plan.taints->empty()) body["spec"].set("taints", nullptr);
   auto done = context_.client.patch<Node>("", node.metadata.name, PatchType::kMerge, body);
   if (!done.ok()) return std::move(done).error();

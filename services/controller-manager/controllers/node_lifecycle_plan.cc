@@ -134,6 +134,13 @@ bool evicts(const Taint& taint) {
 
 }  // namespace
 
+bool same_taints(const std::vector<Taint>& some, const std::vector<Taint>& others) {
+  return std::ranges::equal(some, others, [](const Taint& a, const Taint& b) {
+    return a.key == b.key && a.value == b.value && a.effect == b.effect &&
+           a.timeAdded.has_value() == b.timeAdded.has_value();
+  });
+}
+
 bool wants_eviction_turn(const std::vector<Taint>& now, const std::vector<Taint>& wanted) {
   return std::any_of(wanted.begin(), wanted.end(), evicts) && std::none_of(now.begin(), now.end(), evicts);
 }
@@ -142,12 +149,7 @@ std::optional<std::vector<Taint>> without_eviction(const std::vector<Taint>& now
                                                    const std::optional<std::vector<Taint>>& wanted) {
   std::vector<Taint> out = wanted.value_or(now);
   std::erase_if(out, evicts);
-  const bool same =
-      std::equal(out.begin(), out.end(), now.begin(), now.end(), [](const Taint& a, const Taint& b) {
-        return a.key == b.key && a.value == b.value && a.effect == b.effect &&
-               a.timeAdded.has_value() == b.timeAdded.has_value();
-      });
-  if (same) return std::nullopt;
+  if (same_taints(out, now)) return std::nullopt;
   return out;
 }
 

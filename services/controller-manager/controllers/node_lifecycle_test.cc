@@ -31,5 +31,24 @@ TEST_CASE("the running pods of a tainted node are evicted before the finished on
   for (const char* finished : {"a", "b", "y", "z"}) CHECK(running < deleted_at(finished));
 }
 
+TEST_CASE("a taint that is added while a silent node is marked stays") {
+  const std::string node = "/api/v1/nodes/n";
+  TestCluster cluster;
+  cluster.api.json("POST", "/api/v1/nodes", 201,
+                   R"({"metadata":{"name":"n"},"status":{"conditions":[{"type":"Ready","status":"True"}]}})");
+  cluster.set_node_grace_ms(200);
+  cluster.hold(node + "/status");
+  cluster.run("node_lifecycle");
+  const auto has = [&](const std::string& target, const char* text) {
+    return cluster.api.send("GET", target)->body().find(text) != std::string::npos;
+  };
+  REQUIRE(eventually([&] { return has("/api/v1/events", "NodeNotReady"); }));  // its taints are planned
+  cluster.api.json("PATCH", node, 200, R"({"spec":{"taints":[{"key":"untrusted","effect":"NoSchedule"}]}})",
+                   "application/merge-patch+json");
+  cluster.release();
+  REQUIRE(eventually([&] { return has(node, "node.kubernetes.io/unreachable"); }));
+  CHECK(has(node, "untrusted"));
+}
+
 }  // namespace
 }  // namespace coxswain::controllers
