@@ -1,4 +1,6 @@
 // What a follower confirms to a leader, message by message.
+#include <algorithm>
+
 #include <catch2/catch.hpp>
 
 #include "libs/store/raft/raft.h"
@@ -10,7 +12,7 @@ namespace {
 // Entries of these terms.
 struct StoredLog : LogReader {
   explicit StoredLog(std::vector<Term> of) : terms(std::move(of)) {}
-  Index first_index() const override { return 1; }
+  Index first_index() const override { return first; }
   Index last_index() const override { return terms.size(); }
   std::optional<Term> term(Index index) const override {
     if (index == 0) return 0;
@@ -20,6 +22,7 @@ struct StoredLog : LogReader {
   std::vector<Index> changes() const override { return {}; }
   std::optional<Snapshot> snapshot() const override { return std::nullopt; }
   const std::vector<Term> terms;
+  Index first = 1;
 };
 
 Raft follower_of_three(const StoredLog& log, Index committed, Options options = {}) {
@@ -244,6 +247,29 @@ TEST_CASE("a heartbeat commits no entry that an old copy has in the place of the
   CHECK(follower.committed() == (heartbeat.log_term == 2 ? 3 : 2));
   CHECK(follower.has_lost_entries() == (heartbeat.log_term == 3));
   CHECK_FALSE(follower.group_forgot());
+}
+
+TEST_CASE("a heartbeat commits only an entry whose term it can name") {
+  StoredLog log({1, 1, 2});
+  Options options;
+  options.id = 2;
+  Raft leader(options, log, {{2, kNoMember, 3}, 3, {{1, 2, 3}}});
+  leader.campaign();
+  leader.step(from_leader(MessageKind::kPreVoteReply));
+  leader.step(from_leader(MessageKind::kVoteReply));
+  Message confirmed = from_leader(MessageKind::kAppendReply);
+  confirmed.index = 2;
+  leader.step(confirmed);
+  const bool deleted = GENERATE(false, true);
+  if (deleted) log.first = 4;
+  leader.tick();
+  const std::vector<Message> sent = leader.ready().after_persist;
+  const auto heartbeat = std::ranges::find_if(
+      sent, [](const Message& m) { return m.kind == MessageKind::kHeartbeat && m.to == 1; });
+  REQUIRE(heartbeat != sent.end());
+  CHECK(heartbeat->commit == (deleted ? 0 : 2));
+  CHECK(heartbeat->index == heartbeat->commit);
+  CHECK(heartbeat->log_term == (deleted ? 0 : 1));
 }
 
 TEST_CASE("a follower tells the only voter of an old configuration what is committed, and goes on") {

@@ -99,9 +99,11 @@ void Raft::send_heartbeat(MemberId to, std::uint64_t context) {
   m.kind = MessageKind::kHeartbeat;
   m.to = to;
   m.context = context;
-  m.commit = std::min(progress_.at(to).match(), log_.committed());
-  if (const std::optional<Term> term = log_.term(m.commit)) {
-    m.index = m.commit;
+  // The follower compares the term, because it may run on an old copy of its disk. So an entry that this log
+  // no longer has cannot be committed in this way. That follower gets a snapshot anyway.
+  const Index commit = std::min(progress_.at(to).match(), log_.committed());
+  if (const std::optional<Term> term = log_.term(commit)) {
+    m.commit = m.index = commit;
     m.log_term = *term;
   }
   if (planted(Mutant::kHeartbeatCommitsUnmatched)) m.commit = log_.committed();
