@@ -249,6 +249,17 @@ TEST_CASE("a heartbeat commits no entry that an old copy has in the place of the
   CHECK_FALSE(follower.group_forgot());
 }
 
+TEST_CASE("a heartbeat of an earlier release commits only entries of its own term") {
+  const StoredLog log({1, 1, 2});
+  Raft follower = follower_of_three(log, 2);
+  Message heartbeat = from_leader(MessageKind::kHeartbeat);
+  heartbeat.term = GENERATE(2, 3);
+  heartbeat.commit = 3;
+  follower.step(heartbeat);
+  CHECK(follower.committed() == (heartbeat.term == 2 ? 3 : 2));
+  CHECK_FALSE(follower.has_lost_entries());
+}
+
 TEST_CASE("a heartbeat commits only an entry whose term it can name") {
   StoredLog log({1, 1, 2});
   Options options;

@@ -249,7 +249,10 @@ void Raft::handle_heartbeat(const Message& m) {
     has_lost_entries_ = true;
     return;
   }
-  log_.commit_to(planted(Mutant::kHeartbeatCommitsUnmatched) ? std::min(m.commit, log_.last()) : m.commit);
+  // An earlier release names no entry. Then only an entry of the leader's own term is known to be the
+  // leader's.
+  if (log_.matches(m.commit, m.index == m.commit ? m.log_term : m.term)) log_.commit_to(m.commit);
+  if (planted(Mutant::kHeartbeatCommitsUnmatched)) log_.commit_to(std::min(m.commit, log_.last()));
   Message reply;
   reply.kind = MessageKind::kHeartbeatReply;
   reply.to = m.from;
