@@ -63,7 +63,8 @@ int run_member_force_alone(const StoreOptions& options) {
   if (!alone.ok()) return fail(alone.error());
   say_price(**alone, options);
   if (!options.yes) {
-    complain("nothing was changed; to continue with this member alone, run the same command with --yes\n");
+    complain(
+        "this was only a preview; to continue with this member alone, run the same command with --yes\n");
     return 1;
   }
   const auto done = (*alone)->finish();

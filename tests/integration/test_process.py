@@ -7,6 +7,7 @@ from server import *
 
 def one_line(code, lines, *words):
     equal(code, 1, "the exit code")
+    lines = [line for line in lines if " I Secrets have a new data key" not in line]  # another thread logs this at any time
     equal(len(lines), 1, f"one line: {lines}")
     for word in words:
         check(word in lines[0], f"{word!r} is said: {lines[0]}")

@@ -238,7 +238,7 @@ def test_the_way_out_of_a_lost_majority(s, group):
     check("The consequences" in said.stdout and "is lost" in said.stdout and two.peer in said.stdout, f"what it costs: {said.stdout}")
     term, index = map(int, re.search(r"ends with term (\d+), index (\d+)", said.stdout).groups())
     check(term > 1_000_000 > index >= int(status["appliedIndex"]), f"how to choose among members: {status} {said.stdout}")
-    check("nothing was changed" in said.stderr, f"what it did: {said.stderr}")
+    check("only a preview" in said.stderr, f"what it did: {said.stderr}")
     check(set(before) <= set(tree(one.data / "store")), "everything is still there")
     check("It is alone now" in coxctl(one, "store", "member", "force-alone", "--yes", *data), "done")
     check((one.data / "store.before-force-alone/MEMBER").exists(), "the old data is kept")

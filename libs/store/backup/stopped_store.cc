@@ -106,6 +106,11 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
   LogRemains remains(applied.index, applied.term);
   COX_RETURN_IF_ERROR(read_remains(env, dir, &remains));
   COX_RETURN_IF_ERROR(Member::replay(remains.entries(), &state, &applied));
+  if (applied.revision == 0 && !loaded.ok() && loaded.error().code == ErrorCode::kResourceExhausted) {
+    return make_error(loaded.error().code, "the state cannot be opened (" + loaded.error().message +
+                                               "): free some space, or copy the data directory to another "
+                                               "disk and rescue the copy");
+  }
   if (applied.revision == 0) {
     const std::string why = loaded.ok() ? "its state is empty" : loaded.error().message;
     return make_error(ErrorCode::kCorruption,

@@ -65,6 +65,18 @@ Result<void> Wal::find_segments() {
     const auto first = parse_uint64(name.substr(0, name.size() - kSuffix.size()));
     if (first.has_value()) segments_.push_back({*first, options_.dir + "/" + name});
   }
+  // On a full disk, roll() may fail to fill a new file and to remove it, and the log goes on past that file.
+  // If an empty file once had records, the gap shows that. The last file has rules of its own.
+  for (std::size_t i = 0; i + 1 < segments_.size();) {
+    COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env_.open(segments_[i].path, false));
+    COX_ASSIGN_OR_RETURN(const std::uint64_t size, file->size());
+    if (size > 0) {
+      ++i;
+      continue;
+    }
+    COX_RETURN_IF_ERROR(env_.remove(segments_[i].path));
+    segments_.erase(segments_.begin() + static_cast<std::ptrdiff_t>(i));
+  }
   return {};
 }
 

@@ -156,6 +156,21 @@ TEST_CASE("a missing segment is reported") {
   CHECK(Opened(env).wal.error().code == ErrorCode::kCorruption);
 }
 
+TEST_CASE("an empty file that a full disk has left is skipped, but an emptied segment is reported") {
+  FaultEnv env(1);
+  {
+    Opened log(env);
+    for (std::uint64_t n = 1; n <= 50; ++n) write_one(log.operator->(), n);
+  }
+  const auto names = env.list("/log").value();
+  std::string leftover = names[0];
+  leftover[leftover.size() - std::string(".wal").size() - 1] = '3';
+  REQUIRE(env.open("/log/" + leftover, true).ok());
+  CHECK(Opened(env).entries.size() == 50);
+  REQUIRE(env.open("/log/" + names[1], false).value()->truncate(0).ok());
+  CHECK(Opened(env).wal.error().code == ErrorCode::kCorruption);
+}
+
 TEST_CASE("a newest segment that is missing or empty is reported") {
   FaultEnv env(1);
   Wal::Options options{"/log", 4096};
