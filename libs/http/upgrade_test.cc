@@ -32,6 +32,15 @@ struct Echo {
   }
 };
 
+Result<TunnelAnswer> open_echo(const Server& server) {
+  ClientOptions client;
+  client.base_url = "http://127.0.0.1:" + std::to_string(server.port());
+  ClientRequest request;
+  request.target = "/";
+  request.headers = {{"Connection", "Upgrade"}, {"Upgrade", "echo"}};
+  return open_tunnel(client, request);
+}
+
 std::string read_all(Tunnel& tunnel) {
   std::string all;
   while (true) {
@@ -89,12 +98,7 @@ TEST_CASE("an answer with a hostile header opens no tunnel") {
     upgrade(*exchange, {{"Upgrade", value}}, [exchange](std::string_view) { return true; });
   };
   const auto server = serve(options, handle).value();
-  ClientOptions client;
-  client.base_url = "http://127.0.0.1:" + std::to_string(server->port());
-  ClientRequest request;
-  request.target = "/";
-  request.headers = {{"Connection", "Upgrade"}, {"Upgrade", "echo"}};
-  const auto opened = open_tunnel(client, request);
+  const auto opened = open_echo(*server);
   REQUIRE_FALSE(opened.ok());
   CHECK_THAT(opened.error().message, Catch::Contains("a header of the answer"));
 }
@@ -109,13 +113,8 @@ TEST_CASE("the end of a client is noticed while there is no room for its bytes")
     upgrade(*exchange, {{"Upgrade", "echo"}}, [exchange](std::string_view) { return false; });
   };
   const auto server = serve(options, handle).value();
-  ClientOptions client;
-  client.base_url = "http://127.0.0.1:" + std::to_string(server->port());
-  ClientRequest request;
-  request.target = "/";
-  request.headers = {{"Connection", "Upgrade"}, {"Upgrade", "echo"}};
   {
-    const auto opened = open_tunnel(client, request);
+    const auto opened = open_echo(*server);
     REQUIRE(opened.ok());
     REQUIRE(opened->tunnel != nullptr);
     REQUIRE(opened->tunnel->write("hello").value() == 5);
