@@ -1,8 +1,7 @@
 // Taints of nodes, and which pods tolerate them. Pure.
 #pragma once
 
-#include <cstdint>
-#include <optional>
+#include <cstddef>
 #include <vector>
 
 #include "api/types/core_v1.h"

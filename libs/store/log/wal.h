@@ -37,8 +37,8 @@ class Wal {
   using Replay = std::function<Result<void>(std::uint64_t number, std::string_view payload)>;
 
   // Calls `replay` for every record, in order; all are durable by then. An incomplete group at the end (a
-  // crash before its sync) is cut off. kCorruption: a record that was synced is damaged or missing; nothing
-  // is changed on disk.
+  // crash before its sync) is cut off. kCorruption: a record that was synced is damaged or missing. In that
+  // case nothing is changed on disk, except that empty files may have been removed.
   static Result<std::unique_ptr<Wal>> open(Env& env, Options options, const Replay& replay);
 
   // Reserves space for a group of records (the sum of their record_bytes()). If the open segment is too

@@ -136,7 +136,7 @@ bool Raft::leads_alone() const {
 // only voter lacks, the voter has forgotten that entry.
 bool Raft::alone_lacks_commit(const Message& m) const {
   if (!leads_alone() || planted(Mutant::kOldSoleVoterLeads)) return false;
-  // Voters that this member has forgotten may have chosen the same term, above all with an earlier release.
+  // Voters that this member has forgotten may have chosen the same term. Earlier releases often do.
   if (is_from_leader(m.kind) && m.term == term_) return true;
   if (m.commit_term == 0 || pending_change_ > log_.applied()) return false;
   if (m.commit < term_start_) return log_.contradicts(m.commit, m.commit_term);
