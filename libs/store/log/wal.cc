@@ -35,6 +35,17 @@ bool proves_damage(std::string_view bytes, std::size_t from, std::uint64_t missi
   return false;
 }
 
+// Whether a file has only zeros after the place of its header.
+Result<bool> is_blank(File& file) {
+  constexpr std::size_t kBlockBytes = 4096;
+  COX_ASSIGN_OR_RETURN(const std::uint64_t size, file.size());
+  for (std::uint64_t at = kSegmentHeaderBytes; at < size; at += kBlockBytes) {
+    COX_ASSIGN_OR_RETURN(const std::string bytes, file.read_at(at, kBlockBytes));
+    if (bytes.find_first_not_of('\0') != std::string::npos) return false;
+  }
+  return true;
+}
+
 // A closing record has no number, so readers pass over it. It says that record `next` was durable, so that
 // earlier releases refuse a log that ends with it, too.
 std::string closing_record(std::uint64_t next) {
@@ -65,19 +76,20 @@ Result<void> Wal::find_segments() {
     const auto first = parse_uint64(name.substr(0, name.size() - kSuffix.size()));
     if (first.has_value()) segments_.push_back({*first, options_.dir + "/" + name});
   }
-  // On a full disk, roll() may fail to fill a new file and to remove it, and the log goes on past that file.
-  // If an empty file once had records, the gap shows that. The last file has rules of its own.
-  for (std::size_t i = 0; i + 1 < segments_.size();) {
-    COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env_.open(segments_[i].path, false));
-    COX_ASSIGN_OR_RETURN(const std::uint64_t size, file->size());
-    if (size > 0) {
-      ++i;
-      continue;
-    }
-    COX_RETURN_IF_ERROR(env_.remove(segments_[i].path));
-    segments_.erase(segments_.begin() + static_cast<std::ptrdiff_t>(i));
-  }
   return {};
+}
+
+// On a full disk, roll() may fail to prepare a new file and to remove it, and the log goes on past that file.
+// If a blank file once had records, the gap shows that. Returns the paths of such files before the last one.
+Result<std::vector<std::string>> Wal::skip_blank_segments() {
+  std::vector<std::string> paths;
+  for (auto segment = segments_.begin(); segments_.end() - segment > 1;) {
+    COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env_.open(segment->path, false));
+    COX_ASSIGN_OR_RETURN(const bool blank, is_blank(*file));
+    if (blank) paths.push_back(segment->path);
+    segment = blank ? segments_.erase(segment) : segment + 1;
+  }
+  return paths;
 }
 
 // A crash while a segment was being made leaves a last file without a valid header. No entry was ever
@@ -102,7 +114,9 @@ Result<std::string> Wal::skip_unfinished_segment() {
 
 Result<void> Wal::recover(const Replay& replay) {
   COX_RETURN_IF_ERROR(find_segments());
+  COX_ASSIGN_OR_RETURN(std::vector<std::string> skipped, skip_blank_segments());
   COX_ASSIGN_OR_RETURN(const std::string unfinished, skip_unfinished_segment());
+  if (!unfinished.empty()) skipped.push_back(unfinished);
   if (segments_.empty() && !options_.may_be_new) return damaged(options_.dir, "the log is missing");
   if (!segments_.empty()) last_ = segments_.front().first - 1;
   std::unique_ptr<File> previous;  // the segment before the last one
@@ -113,8 +127,8 @@ Result<void> Wal::recover(const Replay& replay) {
     COX_RETURN_IF_ERROR(recover_segment(i, replay));
   }
   durable_ = last_;
-  if (!unfinished.empty()) {
-    COX_RETURN_IF_ERROR(env_.remove(unfinished));
+  for (const std::string& path : skipped) {
+    COX_RETURN_IF_ERROR(env_.remove(path));
     COX_RETURN_IF_ERROR(dir_->sync());
   }
   if (segments_.empty()) return roll(0);

@@ -38,7 +38,7 @@ class Wal {
 
   // Calls `replay` for every record, in order; all are durable by then. An incomplete group at the end (a
   // crash before its sync) is cut off. kCorruption: a record that was synced is damaged or missing. In that
-  // case nothing is changed on disk, except that empty files may have been removed.
+  // case nothing is changed on disk.
   static Result<std::unique_ptr<Wal>> open(Env& env, Options options, const Replay& replay);
 
   // Reserves space for a group of records (the sum of their record_bytes()). If the open segment is too
@@ -87,6 +87,7 @@ class Wal {
   Result<void> recover(const Replay& replay);
   Result<void> recover_segment(std::size_t i, const Replay& replay);
   Result<void> find_segments();
+  Result<std::vector<std::string>> skip_blank_segments();
   Result<std::string> skip_unfinished_segment();
   Result<void> close_segment(File& file, std::uint64_t end, std::uint64_t next);
   Result<void> write_again(const std::string& path, std::string_view bytes);

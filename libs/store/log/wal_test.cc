@@ -156,7 +156,8 @@ TEST_CASE("a missing segment is reported") {
   CHECK(Opened(env).wal.error().code == ErrorCode::kCorruption);
 }
 
-TEST_CASE("an empty file that a full disk has left is skipped, but an emptied segment is reported") {
+TEST_CASE("a blank file that a full disk has left is skipped, but a blanked segment is reported") {
+  const std::uint64_t allocated = GENERATE(0, 1024, 4096);
   FaultEnv env(1);
   {
     Opened log(env);
@@ -165,10 +166,12 @@ TEST_CASE("an empty file that a full disk has left is skipped, but an emptied se
   const auto names = env.list("/log").value();
   std::string leftover = names[0];
   leftover[leftover.size() - std::string(".wal").size() - 1] = '3';
-  REQUIRE(env.open("/log/" + leftover, true).ok());
+  REQUIRE(env.open("/log/" + leftover, true).value()->allocate(allocated).ok());
   CHECK(Opened(env).entries.size() == 50);
   REQUIRE(env.open("/log/" + names[1], false).value()->truncate(0).ok());
+  REQUIRE(env.open("/log/" + names[1], false).value()->allocate(allocated).ok());
   CHECK(Opened(env).wal.error().code == ErrorCode::kCorruption);
+  CHECK(env.list("/log").value() == names);
 }
 
 TEST_CASE("a newest segment that is missing or empty is reported") {
