@@ -233,7 +233,12 @@ def test_the_way_out_of_a_lost_majority(s, group):
     for member in (one, two, three):
         member.stop(signal.SIGKILL)
     before = tree(one.data / "store")
+    segment = max((one.data / "store").glob("*/*.wal"))
+    with_torn_end = segment.read_bytes()[:-4] + b"torn"
+    segment.write_bytes(with_torn_end)
     said = run_coxctl(one, "store", "member", "force-alone", *data)
+    check(segment.read_bytes() == with_torn_end, "the log is unchanged")
+    check("WARNING: the end of the log is damaged" in said.stdout, f"it warns of the unreadable end: {said.stdout}")
     equal(said.returncode, 1, "without --yes")
     check("The consequences" in said.stdout and "is lost" in said.stdout and two.peer in said.stdout, f"what it costs: {said.stdout}")
     term, index = map(int, re.search(r"ends with term (\d+), index (\d+)", said.stdout).groups())

@@ -116,19 +116,19 @@ void Member::restore(const Snapshot& snapshot, std::vector<store::MemberRecord> 
 // As libs/store/backup/force_alone.cc does it.
 Snapshot Member::force_alone() {
   store::State state;
-  const Result<store::Applied> applied =
+  const Result<store::Survivor> survivor =
       store::read_survivor(store::open_memory_engine(disk_), {&env_, kLogDir, kLogSegmentBytes}, &state);
-  if (!applied.ok()) fail("way out", "force-alone fails: " + applied.error().message);
+  if (!survivor.ok()) fail("way out", "force-alone fails: " + survivor.error().message);
   const store::State::Snapshot now = state.snapshot();
   store::RangeResult all;
   store::read_range(now.index, {}, {}, &all);
-  const Snapshot snapshot{applied->revision, all.entries};
+  const Snapshot snapshot{survivor->applied.revision, all.entries};
   store::OwnHistory history;
   history.applied(now.index);
   const std::string former = store::former_cluster_text(cluster_, history.mark());
   flags_ = {{{id_}}, "after-" + cluster_};
   restore(snapshot, store::removed_beside_survivor(id_, address_of(id_), {}, store::read_members(now).records,
-                                                   applied->configuration));
+                                                   survivor->applied.configuration));
   COX_CHECK(store::note_former_clusters(env_, kDir, {former}).ok());
   return snapshot;
 }

@@ -75,12 +75,14 @@ Result<void> ForceAlone::read() {
   COX_RETURN_IF_ERROR(check_log_is_there(env, dir_, life));
   COX_RETURN_IF_ERROR(check_log_is_own(env, dir_));
   COX_ASSIGN_OR_RETURN(const std::shared_ptr<Engine> engine, open_stopped_engine(dir_));
-  RaftLog::Options options{&env, log_dir(dir_)};
-  options.spare_segments = MemberOptions().spare_log_segments;  // else they would be removed
+  const RaftLog::Options options{&env, log_dir(dir_)};
   COX_RETURN_IF_ERROR(prepare_log(env, dir_, format, options.segment_bytes, engine));
-  COX_ASSIGN_OR_RETURN(applied_, read_survivor(engine, options, &state_));
+  COX_ASSIGN_OR_RETURN(const Survivor survivor, read_survivor(engine, options, &state_));
+  applied_ = survivor.applied;
   COX_ASSIGN_OR_RETURN(warning_, History(engine).refusal());
   if (warning_.empty()) warning_ = why_old_copy(dir_, applied_.revision);
+  if (warning_.empty() && survivor.has_unreadable_end)
+    warning_ = "the end of the log is damaged, or a crash has interrupted its last write";
   const State::Snapshot now = state_.snapshot();
   const Level level = group_level(now.index, kFirstLevel);
   if (level > this_release().level) return newer_level_error(level, this_release().level);

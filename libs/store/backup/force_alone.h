@@ -27,8 +27,8 @@ struct ForcedAlone {
 
 class ForceAlone {
  public:
-  // Reads the state and the whole log, including uncommitted entries. It changes only what every start of a
-  // member changes. `dir` is DATA_DIR/store. Errors: kUnavailable (its api-server is running),
+  // Reads the state and the whole log, including uncommitted entries. It leaves the records of the log as
+  // they are. `dir` is DATA_DIR/store. Errors: kUnavailable (its api-server is running),
   // kInvalidArgument (not the directory of a member), and the errors of a start.
   static Result<std::unique_ptr<ForceAlone>> open(std::string dir);
 
@@ -42,8 +42,8 @@ class ForceAlone {
   std::uint64_t last_term() const { return applied_.term; }
   std::uint64_t last_index() const { return applied_.index; }
   std::vector<MemberRecord> others() const;  // the other members, without removed ones
-  // Returns a warning if this directory is known to be an old copy, and otherwise an empty text. force-alone
-  // accepts an old copy, because it may be the only data that is left.
+  // Says why this directory may lack acknowledged writes; empty if no reason is known. force-alone accepts
+  // such a directory, because it may be the only data that is left.
   const std::string& warning() const { return warning_; }
 
   Result<ForcedAlone> finish();  // Call it once.

@@ -15,16 +15,16 @@ Result<Applied> load_unless_damaged(const History& history, State* state) {
   return history.load(state);
 }
 
-Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftLog::Options& log,
-                              State* state) {
+Result<Survivor> read_survivor(const std::shared_ptr<Engine>& engine, RaftLog::Options log, State* state) {
   const History history(engine);
   COX_ASSIGN_OR_RETURN(Applied applied, load_unless_damaged(history, state));
   COX_ASSIGN_OR_RETURN(const bool copied, history.copied());
+  log.read_only = true;
   COX_ASSIGN_OR_RETURN(const auto opened, RaftLog::open(log, {applied.index, applied.term, {}, copied}));
   const raft::Index last =
       raft::planted(raft::Mutant::kForceAloneDropsTail) ? opened->hard_state().commit : opened->last_index();
   COX_RETURN_IF_ERROR(Member::replay(*opened, last, state, &applied));
-  return applied;
+  return Survivor{std::move(applied), opened->had_unreadable_end()};
 }
 
 // The highest id is kept so that no id is given twice. The members that the survivor has replaced are kept

@@ -16,10 +16,15 @@ namespace coxswain::store {
 // Fills `state` from the engine. kCorruption: the member has marked its state as damaged.
 Result<Applied> load_unless_damaged(const History& history, State* state);
 
-// Fills `state` from the engine and from the whole log. Entries that this member does not know to be
-// committed are applied, too, because the lost members may have acknowledged them. Errors: those of a start.
-Result<Applied> read_survivor(const std::shared_ptr<Engine>& engine, const RaftLog::Options& log,
-                              State* state);
+struct Survivor {
+  Applied applied;
+  bool has_unreadable_end = false;  // of its log
+};
+
+// Fills `state` from the engine and from the whole log, which stays unchanged. Entries that this member does
+// not know to be committed are applied, too, because the lost members may have acknowledged them. Errors:
+// those of a start.
+Result<Survivor> read_survivor(const std::shared_ptr<Engine>& engine, RaftLog::Options log, State* state);
 
 // The records of removed members with which the new group begins (RestoreOptions::removed). `instead_of`
 // comes from the survivor's Identity; `records` and `group` come from its state.

@@ -64,10 +64,11 @@ Result<std::unique_ptr<RaftLog>> RaftLog::open(Options options, const Origin& or
 Result<void> RaftLog::recover(const Origin& origin) {
   // An existing log begins with a mark. A new log begins at the position of the state.
   const bool may_be_new = origin.index == 0 || origin.hard_state.term > 0;
-  auto opened = Wal::open(
-      *options_.env,
-      {options_.dir, options_.segment_bytes, may_be_new, options_.spare_segments, options_.close_segments},
-      [this](std::uint64_t number, std::string_view payload) { return replay(number, payload); });
+  auto opened =
+      Wal::open(*options_.env,
+                {options_.dir, options_.segment_bytes, may_be_new, options_.spare_segments,
+                 options_.close_segments, options_.read_only},
+                [this](std::uint64_t number, std::string_view payload) { return replay(number, payload); });
   if (!opened.ok()) return std::move(opened).error();
   wal_ = std::move(opened).value();
   if (!has_mark_) {
@@ -75,6 +76,7 @@ Result<void> RaftLog::recover(const Origin& origin) {
     hard_state_ = origin.hard_state;
     base_ = last_ = origin.index;
     base_term_ = origin.term;
+    if (options_.read_only) return {};
     COX_RETURN_IF_ERROR(reserve(0));
     COX_RETURN_IF_ERROR(append(std::nullopt, {}));
     return sync();
@@ -85,6 +87,7 @@ Result<void> RaftLog::recover(const Origin& origin) {
   const bool before_copy =
       origin.copied && (base_ < origin.index || raft::planted(raft::Mutant::kLogGivenUpForOldCopy));
   if (before_copy && term(origin.index) != origin.term) {
+    if (options_.read_only) wal_.reset();  // none of its entries is needed, so the log goes on in memory
     COX_RETURN_IF_ERROR(reserve(bytes_for(1, 0)));
     return restart(origin.index, origin.term);
   }

@@ -32,6 +32,7 @@ class RaftLog : public raft::LogReader {
     std::size_t cache_bytes = 4u << 20;  // of entries that need not be read from disk again
     std::size_t spare_segments = 0;      // see Wal::Options
     bool close_segments = true;          // see Wal::Options
+    bool read_only = false;              // see Wal::Options
   };
   // The position of the durable state. The log may begin there.
   struct Origin {
@@ -71,6 +72,7 @@ class RaftLog : public raft::LogReader {
   void forget(raft::Index index);
 
   bool in_place() const { return wal_ == nullptr || wal_->in_place(); }  // as in Wal
+  bool had_unreadable_end() const { return wal_ != nullptr && wal_->had_unreadable_end(); }
   bool has_old_segments() const { return wal_ != nullptr && wal_->has_old_segments(); }
   std::uint64_t appended_bytes() const { return wal_ == nullptr ? 0 : wal_->appended_bytes(); }
   std::uint64_t disk_bytes() const { return wal_ == nullptr ? 0 : wal_->disk_bytes(); }

@@ -63,9 +63,10 @@ Error Wal::damaged(const std::string& where, const std::string& what) const {
 Result<std::unique_ptr<Wal>> Wal::open(Env& env, Options options, const Replay& replay) {
   std::unique_ptr<Wal> wal(new Wal(env, std::move(options)));
   COX_ASSIGN_OR_RETURN(wal->dir_, env.open_dir(wal->options_.dir));
-  COX_RETURN_IF_ERROR(wal->find_spares());
+  const bool writes = !wal->options_.read_only;
+  if (writes) COX_RETURN_IF_ERROR(wal->find_spares());
   COX_RETURN_IF_ERROR(wal->recover(replay));
-  wal->keep_spares();
+  if (writes) wal->keep_spares();
   return wal;
 }
 
@@ -127,6 +128,7 @@ Result<void> Wal::recover(const Replay& replay) {
     COX_RETURN_IF_ERROR(recover_segment(i, replay));
   }
   durable_ = last_;
+  if (options_.read_only) return {};
   for (const std::string& path : skipped) {
     COX_RETURN_IF_ERROR(env_.remove(path));
     COX_RETURN_IF_ERROR(dir_->sync());
@@ -181,8 +183,10 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
                    "this file of the log has lost its end, which may have had acknowledged writes. If it was "
                    "copied, copy it again. An api-server alone can go on without these writes after "
                    "`truncate -s +16M` of this file; a member of a group must not");
+  had_unreadable_end_ = bytes.find_first_not_of('\0', at) != std::string::npos;
+  if (options_.read_only) return {};
   if (!file_->on_disk(view.substr(0, at))) COX_RETURN_IF_ERROR(write_again(segment.path, view.substr(0, at)));
-  return cut_tail(bytes, at);
+  return had_unreadable_end_ ? cut_tail(at) : Result<void>();
 }
 
 // The previous process stopped because an fsync failed, and the page cache has data that is not on the disk.
@@ -204,8 +208,7 @@ Result<void> Wal::write_again(const std::string& path, std::string_view bytes) {
 }
 
 // Zeroes the segment after the last entry, so that leftovers are never taken for new entries.
-Result<void> Wal::cut_tail(const std::string& bytes, std::size_t at) {
-  if (bytes.find_first_not_of('\0', at) == std::string::npos) return {};
+Result<void> Wal::cut_tail(std::size_t at) {
   COX_RETURN_IF_ERROR(file_->truncate(at));
   const Result<void> room = file_->allocate(capacity_);
   if (!room.ok()) {
@@ -328,6 +331,7 @@ Result<void> Wal::undo_append() {
 bool Wal::segment_is_empty() const { return offset_ == kSegmentHeaderBytes; }
 
 Result<void> Wal::reserve(std::size_t bytes) {
+  COX_CHECK(!options_.read_only);
   return offset_ + bytes > capacity_ ? roll(bytes) : Result<void>();
 }
 

@@ -28,6 +28,8 @@ class Wal {
     // A segment gets a closing record when the next one exists, so that the loss of the newest segment is
     // noticed. Tests set this to false to write the log as earlier releases did.
     bool close_segments = true;
+    // open() changes no file, and the log can only be read.
+    bool read_only = false;
   };
   // A record in two parts, written one behind the other.
   struct Piece {
@@ -68,6 +70,8 @@ class Wal {
   bool in_place() const { return dir_->in_place() && file_->is_at(segments_.back().path); }
   std::uint64_t first_number() const { return segments_.front().first; }
   std::uint64_t last_number() const { return last_; }
+  // Whether open() found something after the last record: damage, or a write that a crash has interrupted.
+  bool had_unreadable_end() const { return had_unreadable_end_; }
   bool has_old_segments() const { return segments_.size() > 1; }
   bool segment_is_empty() const;                                    // the open one
   std::uint64_t appended_bytes() const { return appended_bytes_; }  // since it was opened
@@ -91,7 +95,7 @@ class Wal {
   Result<std::string> skip_unfinished_segment();
   Result<void> close_segment(File& file, std::uint64_t end, std::uint64_t next);
   Result<void> write_again(const std::string& path, std::string_view bytes);
-  Result<void> cut_tail(const std::string& bytes, std::size_t at);
+  Result<void> cut_tail(std::size_t at);
   Result<void> read_segment(std::size_t i, std::uint64_t* number,
                             const std::function<bool(std::uint64_t, std::string_view)>& more, bool* stopped);
   Result<void> roll(std::size_t need);
@@ -113,6 +117,7 @@ class Wal {
   std::uint64_t last_ = 0;      // the last record
   std::uint64_t durable_ = 0;   // the last record that is synced
   std::uint64_t appended_bytes_ = 0;
+  bool had_unreadable_end_ = false;
   std::string group_;  // the write buffer; reused, because fresh memory for each group costs page faults
 };
 
