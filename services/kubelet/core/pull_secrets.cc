@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/api/rules/image_name.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 
@@ -15,14 +16,14 @@ bool is_default(std::string_view host) {
   return host == "docker.io" || host == kDefaultRegistry || host == "registry-1.docker.io";
 }
 
-struct Place {
+struct RegistryLocation {
   std::string host;  // without the port
   std::string port;
   std::string path;  // "" or "/a/b"
 };
 
-Place split_place(std::string_view text) {
-  Place out;
+RegistryLocation split_location(std::string_view text) {
+  RegistryLocation out;
   const std::size_t slash = text.find('/');
   std::string_view host = text.substr(0, slash);
   if (slash != std::string_view::npos) out.path = std::string(text.substr(slash));
@@ -36,25 +37,16 @@ Place split_place(std::string_view text) {
   return out;
 }
 
-Place place_of_key(std::string_view key) {
+RegistryLocation location_of_key(std::string_view key) {
   for (const std::string_view scheme : {"https://", "http://"}) {
     if (key.starts_with(scheme)) key.remove_prefix(scheme.size());
   }
-  Place out = split_place(key);
+  RegistryLocation out = split_location(key);
   // The versions of the registry protocol that Docker writes into its keys say nothing about the path.
   for (const std::string_view version : {"/v1", "/v2"}) {
     if (out.path == version) out.path.clear();
   }
   return out;
-}
-
-Place place_of_image(std::string_view image) {
-  const std::size_t slash = image.find('/');
-  const std::string_view first = image.substr(0, slash);
-  const bool has_registry = slash != std::string_view::npos &&
-                            (first.find_first_of(".:") != std::string_view::npos || first == "localhost");
-  return split_place(has_registry ? std::string(image)
-                                  : std::string(kDefaultRegistry) + "/" + std::string(image));
 }
 
 // `*` matches any sequence of characters and `?` any one character, within one label.
@@ -83,10 +75,7 @@ bool host_matches(const std::string& pattern, const std::string& host) {
 }
 
 bool path_matches(const std::string& prefix, const std::string& path) {
-  if (prefix.empty()) return true;
-  if (!path.starts_with(prefix)) return false;
-  const char next = path.size() == prefix.size() ? '/' : path[prefix.size()];
-  return next == '/' || next == ':' || next == '@';
+  return path == prefix || path.starts_with(prefix + "/");
 }
 
 Credentials read_credential(const std::string& server, const json::Value& auth) {
@@ -103,7 +92,7 @@ Credentials read_credential(const std::string& server, const json::Value& auth) 
 
 std::vector<Credentials> credentials_for(std::string_view image,
                                          const std::vector<std::string_view>& configs) {
-  const Place wanted = place_of_image(image);
+  const RegistryLocation wanted = split_location(api::image_repository(image));
   std::vector<Credentials> found;
   for (const std::string_view text : configs) {
     const Result<json::Value> config = json::parse(text);
@@ -112,7 +101,7 @@ std::vector<Credentials> credentials_for(std::string_view image,
     if (auths == nullptr) auths = &*config;  // the old format has the servers at the top level
     if (!auths->is_object()) continue;
     for (const json::Member& entry : auths->as_object()) {
-      const Place key = place_of_key(entry.first);
+      const RegistryLocation key = location_of_key(entry.first);
       if (key.port != wanted.port || !host_matches(key.host, wanted.host) ||
           !path_matches(key.path, wanted.path))
         continue;

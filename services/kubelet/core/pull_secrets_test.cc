@@ -36,6 +36,9 @@ TEST_CASE("a credential goes to its registry and to no other") {
       {"https://index.docker.io/v1/", "busybox", true},
       {"docker.io", "library/busybox:1", true},
       {"index.docker.io", "docker.io/me/app", true},
+      {"docker.io", "Myhost/app", false},
+      {"Myhost", "Myhost/app", true},
+      {"docker.io/library", "busybox", true},
       {"mydocker.io", "busybox", false},
       {"localhost:5000", "localhost:5000/a", true},
   };
