@@ -1,12 +1,12 @@
 // kube-proxy: Service routing on one node. Flags are parsed here and nowhere else.
 #include <atomic>
 #include <cstdio>
-#include <fstream>
 #include <string>
 
 #include "libs/client/api_client.h"
 #include "libs/client/daemon_flags.h"
 #include "libs/client/event_recorder.h"
+#include "libs/common/files/whole_file.h"
 #include "libs/common/flags/command_line.h"
 #include "libs/common/log/log.h"
 #include "libs/controllers/controller.h"
@@ -32,10 +32,8 @@ struct Options {
 
 // Packets between pods and Services are forwarded by this machine.
 void enable_forwarding() {
-  std::ofstream file("/proc/sys/net/ipv4/ip_forward");
-  file << "1\n";
-  file.flush();
-  if (!file) log_warning("cannot set net.ipv4.ip_forward=1: traffic from pods may not be forwarded");
+  if (!write_setting("/proc/sys/net/ipv4/ip_forward", "1").ok())
+    log_warning("cannot set net.ipv4.ip_forward=1: traffic from pods may not be forwarded");
 }
 
 int cleanup() {

@@ -9,7 +9,7 @@ coxswain_folder(kubelet_policies policies TEST kubelet_policies_test TEST_DEPS c
   DEPS cox_api_rules cox_client cox_json cox_kubelet_network PRIVATE_DEPS cox_controllers cox_files cox_log)
 coxswain_folder(kubelet_volumes volumes TEST kubelet_volumes_test TEST_DEPS cox_files DEPS cox_kubelet_core cox_files)
 coxswain_folder(kubelet_pods pods
-  DEPS cox_kubelet_volumes cox_client cox_controllers PRIVATE_DEPS cox_grpc cox_http_client cox_log OpenSSL::Crypto)
+  DEPS cox_kubelet_host cox_kubelet_volumes cox_client cox_controllers PRIVATE_DEPS cox_grpc cox_http_client cox_log OpenSSL::Crypto)
 coxswain_folder(kubelet_node node server
   DEPS cox_kubelet_network cox_kubelet_pods cox_client PRIVATE_DEPS cox_http_server cox_log cox_threads)
 coxswain_folder(kubelet_host runtime/host DEPS cox_base cox_pause_binary PRIVATE_DEPS cox_files cox_json cox_log OpenSSL::Crypto)

@@ -1,10 +1,10 @@
 // coxswain-supervisor: keeps the daemons of a cluster running that ./dev has made. See supervisor.h.
 #include <cstdio>
-#include <fstream>
 #include <string_view>
 
 #include "libs/common/base/crash.h"
 #include "libs/common/base/version.h"
+#include "libs/common/files/whole_file.h"
 #include "libs/common/flags/command_line.h"
 #include "services/supervisor/ask.h"
 #include "services/supervisor/supervisor.h"
@@ -39,7 +39,7 @@ int main(int argc, char** argv) {
   line.add_option("DIR", dir, "The folder, COXSWAIN_HOME/run").required();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
   // When memory is short, the kernel ends this process last, like the daemons (process.cc).
-  std::ofstream("/proc/self/oom_score_adj") << -999;
+  (void)coxswain::write_setting("/proc/self/oom_score_adj", "-999");
   auto supervisor = coxswain::supervisor::Supervisor::open(dir);
   if (!supervisor.ok()) {
     std::fprintf(stderr, "coxswain-supervisor: %s\n", supervisor.error().message.c_str());

@@ -11,7 +11,6 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
-#include <fstream>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/whole_file.h"
@@ -72,7 +71,7 @@ void announce_sockets(std::size_t count) {
   if (read(gate, &byte, 1) != 1) _exit(126);
   close(gate);
   announce_sockets(passed);
-  std::ofstream("/proc/self/oom_score_adj") << kDaemonOomScore;
+  (void)write_setting("/proc/self/oom_score_adj", std::to_string(kDaemonOomScore));
   std::vector<char*> arguments;
   for (const std::string& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
   arguments.push_back(nullptr);

@@ -23,21 +23,46 @@ std::string read_mounts_of_groups() {
   return out;
 }
 
-}  // namespace
+// A line of /proc/PID/cgroup: "3:cpu,cpuacct:/PATH" in cgroup v1, "0::/PATH" in v2.
+struct ControlGroup {
+  std::string hierarchy;
+  std::string controllers;  // separated by commas; empty in v2
+  std::string path;
+};
 
-std::string groups_below_mounts(std::string_view groups, std::string_view mountinfo) {
-  std::vector<std::string> lines = split(groups, '\n');
-  for (std::string& line : lines) {
-    // "3:cpu,cpuacct:/PATH" in cgroup v1, "0::/PATH" in v2.
+std::vector<ControlGroup> parse_control_groups(std::string_view groups) {
+  std::vector<ControlGroup> out;
+  for (const std::string& line : split(groups, '\n')) {
     const std::size_t first = line.find(':'), second = line.find(':', first + 1);
     if (second == std::string::npos) continue;
-    const std::string controllers = line.substr(first + 1, second - first - 1);
+    out.push_back(
+        {line.substr(0, first), line.substr(first + 1, second - first - 1), line.substr(second + 1)});
+  }
+  return out;
+}
+
+}  // namespace
+
+GroupFolder find_control_group(std::string_view groups, const std::string& controller,
+                               const std::string& mount) {
+  GroupFolder unified;
+  for (const ControlGroup& group : parse_control_groups(groups)) {
+    if (("," + group.controllers + ",").find("," + controller + ",") != std::string::npos)
+      return {mount + "/" + controller, group.path};
+    if (group.controllers.empty()) unified = {mount, group.path, true};
+  }
+  return unified;
+}
+
+std::string groups_below_mounts(std::string_view groups, std::string_view mountinfo) {
+  std::string out;
+  for (auto& [hierarchy, controllers, path] : parse_control_groups(groups)) {
     const std::string root =
         group_mounted_at(controllers.empty() ? "/sys/fs/cgroup" : "/sys/fs/cgroup/" + controllers, mountinfo);
-    if (std::string_view(line).substr(second + 1).starts_with(root + "/"))
-      line.erase(second + 1, root.size());
+    if (path.starts_with(root + "/")) path.erase(0, root.size());
+    out += hierarchy + ":" + controllers + ":" + path + "\n";
   }
-  return join(lines, "\n");
+  return out;
 }
 
 std::string read_control_groups(pid_t process) {

@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <limits>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/files/descriptor.h"
 
 namespace coxswain {
@@ -77,6 +78,15 @@ Result<void> write_file_atomic(const std::string& path, const std::string& bytes
   }
   if (synced) sync_folder_of(path);
   return {};
+}
+
+Result<void> write_setting(const std::string& path, const std::string& value) {
+  if (trim(read_file(path).value_or("")) == value) return {};
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC));
+  const std::string line = value + "\n";
+  if (file.get() >= 0 && ::write(file.get(), line.data(), line.size()) == static_cast<ssize_t>(line.size()))
+    return {};
+  return make_error(ErrorCode::kIo, "cannot write " + path + ": " + std::strerror(errno));
 }
 
 Result<void> sync_file(const std::string& path) {

@@ -22,6 +22,9 @@ enum class Durability { kSynced, kRemade };
 Result<void> write_file_atomic(const std::string& path, const std::string& bytes, int mode,
                                Durability durability = Durability::kSynced);
 
+// Changes a setting of the kernel, in /proc or /sys, unless it has this value already.
+Result<void> write_setting(const std::string& path, const std::string& value);
+
 // For a file that another program has written, such as `cp`, which leaves it in memory for up to 30 s: the
 // file and its name survive a power loss from now on.
 Result<void> sync_file(const std::string& path);

@@ -14,6 +14,8 @@
 #include <fstream>
 #include <memory>
 
+#include "libs/common/files/control_groups.h"
+#include "libs/common/files/whole_file.h"
 #include "libs/store/env/env.h"
 
 namespace coxswain::store {
@@ -265,20 +267,9 @@ std::uint64_t limit_of_groups(const std::string& root, std::string group, const 
 }
 
 std::uint64_t control_group_limit() {
-  std::uint64_t least = UINT64_MAX;
-  std::ifstream groups("/proc/self/cgroup");  // lines like 0::/a/b and 9:memory:/a/b
-  for (std::string line; std::getline(groups, line);) {
-    const std::size_t colon = line.find(':');
-    const std::size_t path = colon == std::string::npos ? colon : line.find(':', colon + 1);
-    if (path == std::string::npos) continue;
-    const std::string controllers = line.substr(colon + 1, path - colon - 1);
-    const std::string group = line.substr(path + 1);
-    if (controllers.empty())
-      least = std::min(least, limit_of_groups("/sys/fs/cgroup", group, "memory.max"));
-    else if (controllers == "memory")
-      least = std::min(least, limit_of_groups("/sys/fs/cgroup/memory", group, "memory.limit_in_bytes"));
-  }
-  return least;
+  const GroupFolder found = find_control_group(read_file("/proc/self/cgroup").value_or(""), "memory");
+  if (found.path.empty()) return UINT64_MAX;
+  return limit_of_groups(found.root, found.path, found.is_unified ? "memory.max" : "memory.limit_in_bytes");
 }
 
 }  // namespace

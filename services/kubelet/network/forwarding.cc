@@ -11,6 +11,7 @@
 
 #include "libs/common/base/run_program.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "libs/netfilter/conntrack.h"
 
@@ -29,7 +30,8 @@ std::optional<std::uint64_t> read_number(const std::string& path) {
 
 // How many connections the kernel remembers. Only the network namespace of the machine can raise this.
 std::uint32_t most_connections() {
-  if (conntrack_size() < kFewestConnections) std::ofstream(kMostConnections) << kFewestConnections << "\n";
+  if (conntrack_size() < kFewestConnections)
+    (void)write_setting(kMostConnections, std::to_string(kFewestConnections));
   return conntrack_size();
 }
 
@@ -218,7 +220,7 @@ Result<Forwarding> Forwarding::set_up(const std::string& pod_cidr, const std::st
   if (pods.length == 0 || cluster.length == 0)
     return make_error(ErrorCode::kInvalidArgument,
                       "not IPv4 ranges: \"" + pod_cidr + "\", \"" + cluster_cidr + "\"");
-  std::ofstream("/proc/sys/net/ipv4/ip_forward") << "1\n";
+  (void)write_setting("/proc/sys/net/ipv4/ip_forward", "1");
   COX_ASSIGN_OR_RETURN(netfilter::Table table, netfilter::Table::open("coxswain-kubelet"));
   // The kernel remembers a connection for two minutes after its end. At this rate, those of one pod take half
   // of its table, and the open ones another sixteenth. Other machines that are slowed down need three seconds
@@ -294,12 +296,8 @@ Result<void> Forwarding::set_host_ports(const HostPorts& ports) {
 
 void allow_hairpin(const std::string& bridge) {
   std::error_code error;
-  for (const auto& port : std::filesystem::directory_iterator("/sys/class/net/" + bridge + "/brif", error)) {
-    const std::string path = port.path().string() + "/hairpin_mode";
-    std::ifstream current(path);
-    if (current.get() == '1') continue;
-    std::ofstream(path) << "1\n";
-  }
+  for (const auto& port : std::filesystem::directory_iterator("/sys/class/net/" + bridge + "/brif", error))
+    (void)write_setting(port.path().string() + "/hairpin_mode", "1");
 }
 
 namespace {
@@ -316,17 +314,16 @@ void load_bridge_filter() {
     return;
   }
   for (const char* packets : {"arp", "ip6", "ip"})
-    std::ofstream(settings + "/bridge-nf-call-" + packets + "tables") << "0\n";
+    (void)write_setting(settings + "/bridge-nf-call-" + packets + "tables", "0");
 }
 
 }  // namespace
 
 void filter_bridge(const std::string& bridge) {
   const std::string path = "/sys/class/net/" + bridge + "/bridge/nf_call_iptables";
-  std::ifstream current(path);
-  if (!current || current.get() == '1') return;
+  if (read_file(path).value_or("1").starts_with("1")) return;
   load_bridge_filter();
-  std::ofstream(path) << "1\n";
+  (void)write_setting(path, "1");
 }
 
 }  // namespace coxswain::kubelet

@@ -10,9 +10,9 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <fstream>
 #include <set>
 
+#include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "libs/netfilter/conntrack.h"
 #include "services/kubelet/network/inside.h"
@@ -211,8 +211,7 @@ Result<void> PodPorts::pin(std::uint32_t bridge, std::uint32_t port, const Neigh
 void PodPorts::prepare_bridge(std::uint32_t bridge) {
   if (bridge == 0 || bridge == prepared_) return;
   constexpr const char* kAllThatCanBeForwarded = "0xfff8";
-  std::ofstream mask("/sys/class/net/" + bridge_ + "/bridge/group_fwd_mask");
-  if (!(mask << kAllThatCanBeForwarded << std::flush))
+  if (!write_setting("/sys/class/net/" + bridge_ + "/bridge/group_fwd_mask", kAllThatCanBeForwarded).ok())
     log_warning("cannot set up the bridge: pods can fill its table of addresses", {{"bridge", bridge_}});
   for (const auto& [port, pod] : pods_) {
     if (!exists(port)) continue;

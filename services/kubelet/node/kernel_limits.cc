@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <fstream>
 
+#include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 
 namespace coxswain::kubelet {
@@ -33,10 +34,7 @@ constexpr Limit kLimits[] = {
 bool raise(const std::string& path, const Limit& limit) {
   std::int64_t now = 0;
   if (!(std::ifstream(path) >> now)) return limit.of_machine;
-  if (now >= limit.least) return true;
-  std::ofstream out(path);
-  out << limit.least << "\n";
-  return out.flush().good();
+  return now >= limit.least || write_setting(path, std::to_string(limit.least)).ok();
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "libs/common/base/strings.h"
+#include "libs/common/files/whole_file.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -39,10 +40,8 @@ std::int64_t meminfo_bytes(const std::string& key) {
 int lowest_oom_score_adj() {
   const char* path = "/proc/self/oom_score_adj";
   const int own = static_cast<int>(parse_int64(read_line(path)).value_or(0));
-  std::ofstream low(path);
-  low << -998 << std::flush;
-  if (!low) return own;
-  std::ofstream(path) << own << std::flush;
+  if (!write_setting(path, "-998").ok()) return own;
+  (void)write_setting(path, std::to_string(own));
   return -1000;
 }
 

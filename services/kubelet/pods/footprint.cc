@@ -24,6 +24,7 @@
 #include "libs/common/files/whole_file.h"
 #include "libs/common/log/log.h"
 #include "services/kubelet/pods/ipc_memory.h"
+#include "services/kubelet/runtime/host/container_group.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -46,17 +47,9 @@ struct Group {
 };
 
 Group memory_group(const std::string& groups, const std::string& mount) {
-  Group out;
-  for (const std::string& line : split(groups, '\n')) {
-    // "4:memory:/coxswain/ID" in cgroup v1, "0::/coxswain/ID" in v2. The container may have made groups below
-    // its own.
-    const std::vector<std::string> path = split(line, '/');
-    if (path.size() < 3 || (path[1] != kPodsGroup && path[1] != std::string(kPodsGroup) + ".slice")) continue;
-    const std::string group = "/" + path[1] + "/" + path[2];
-    if (path[0].ends_with(":memory:")) return {mount + "/memory" + group};
-    if (path[0] == "0::") out = {mount + group};
-  }
-  return out;
+  const GroupFolder found = find_control_group(groups, "memory", mount);
+  const std::string container = container_group(found.path);
+  return {container.empty() ? "" : found.root + container};
 }
 
 std::optional<std::int64_t> group_bytes(const std::string& folder, const char* usage_file,

@@ -7,9 +7,11 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
+#include "libs/common/files/control_groups.h"
 #include "libs/common/files/whole_file.h"
 #include "services/kubelet/pods/footprint.h"
 #include "services/kubelet/pods/pod_manager.h"
+#include "services/kubelet/runtime/host/container_group.h"
 
 namespace coxswain::kubelet {
 namespace {
@@ -38,24 +40,11 @@ std::optional<std::int64_t> cpu_ns_in(const std::string& folder) {
 // The folder of the container's group for one controller; "": there is none.
 std::string container_folder(const std::string& groups, const std::string& id, const std::string& mount,
                              const std::string& controller) {
-  std::string root, path;
-  for (const std::string& line : split(groups, '\n')) {
-    // "3:cpu,cpuacct:/coxswain/ID" in cgroup v1, "0::/coxswain.slice/docker-ID.scope" in v2.
-    const std::size_t first = line.find(':'), second = line.find(':', first + 1);
-    if (second == std::string::npos) continue;
-    const std::string controllers = "," + line.substr(first + 1, second - first - 1) + ",";
-    const bool has_controller = controllers.find("," + controller + ",") != std::string::npos;
-    if (!has_controller && controllers != ",,") continue;
-    root = has_controller ? mount + "/" + controller : mount;
-    path = line.substr(second + 1);
-    if (has_controller) break;
-  }
-  const std::size_t at = path.find(id);
-  if (id.empty() || at == std::string::npos) return "";
-  path = path.substr(0, path.find('/', at));  // the container may have made groups below its own
+  const GroupFolder found = find_control_group(groups, controller, mount);
+  const std::string path = container_group(found.path, id);
   // A node that is a container itself may see only the lower part of the hierarchy.
-  for (std::size_t from = 0; from < at; from = path.find('/', from + 1)) {
-    if (::access((root + path.substr(from)).c_str(), F_OK) == 0) return root + path.substr(from);
+  for (std::size_t from = 0; from < path.size(); from = path.find('/', from + 1)) {
+    if (::access((found.root + path.substr(from)).c_str(), F_OK) == 0) return found.root + path.substr(from);
   }
   return "";
 }

@@ -7,13 +7,13 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/control_groups.h"
 #include "libs/common/files/whole_file.h"
 #include "services/kubelet/runtime/containers.h"
+#include "services/kubelet/runtime/host/container_group.h"
 
 namespace coxswain::kubelet::cri {
 namespace {
@@ -34,14 +34,10 @@ std::optional<std::int64_t> number_behind(const std::string& text, std::string_v
   return parse_int64(word);
 }
 
-Result<void> write_setting(const std::string& folder, const std::string& name, const std::string& value) {
+Result<void> set_in_group(const std::string& folder, const std::string& name, const std::string& value) {
   if (folder.empty())
     return make_error(ErrorCode::kIo, "there is no control group with " + name + ": enable it in the kernel");
-  const std::string path = folder + "/" + name;
-  if (trim(read_file(path).value_or("")) == value) return {};
-  std::ofstream out(path);
-  if (out << value << std::flush) return {};
-  return make_error(ErrorCode::kIo, "cannot write " + path + ": " + std::strerror(errno));
+  return write_setting(folder + "/" + name, value);
 }
 
 // These limits apply per uid, not per container: other processes with the same uid count, too.
@@ -68,26 +64,16 @@ std::string prepared_group(const std::string& id) {
 bool has_unified_groups() { return ::access("/sys/fs/cgroup/cgroup.controllers", F_OK) == 0; }
 
 std::string group_folder(const std::string& groups, const std::string& id, const std::string& controller) {
-  std::string unified;
-  for (const std::string& line : split(groups, '\n')) {
-    // "3:cpu,cpuacct:/coxswain/ID" or "0::/coxswain.slice/cri-containerd-ID.scope", and perhaps a group
-    // below.
-    const std::size_t first = line.find(':'), path = line.find(":/"), name = line.find(id);
-    if (path == std::string::npos || name == std::string::npos || path <= first || name < path) continue;
-    const std::string group = line.substr(0, line.find('/', name)).substr(path + 1);
-    const std::vector<std::string> controllers = split(line.substr(first + 1, path - first - 1), ',');
-    if (std::find(controllers.begin(), controllers.end(), controller) != controllers.end())
-      return "/sys/fs/cgroup/" + controller + group;
-    if (line.starts_with("0::")) unified = "/sys/fs/cgroup" + group;
-  }
-  return unified;
+  const GroupFolder found = find_control_group(groups, controller);
+  const std::string container = container_group(found.path, id);
+  return container.empty() ? "" : found.root + container;
 }
 
 Result<void> prepare_process_limit(const std::string& id, std::int64_t most) {
   if (most <= 0 || has_unified_groups()) return {};
   std::error_code told_below;
   std::filesystem::create_directories(prepared_group(id), told_below);
-  return write_setting(prepared_group(id), "pids.max", std::to_string(most));
+  return set_in_group(prepared_group(id), "pids.max", std::to_string(most));
 }
 
 void remove_prepared_limit(const std::string& id) { ::rmdir(prepared_group(id).c_str()); }
@@ -103,7 +89,7 @@ Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pi
                            std::int64_t user_limit) {
   if (pids_limit > 0) {
     const std::string group = group_folder(read_control_groups(process), id, "pids");
-    COX_RETURN_IF_ERROR(write_setting(group, "pids.max", std::to_string(pids_limit)));
+    COX_RETURN_IF_ERROR(set_in_group(group, "pids.max", std::to_string(pids_limit)));
   }
   const auto hard = number_behind(proc_file(process, "limits"), "Max processes", 1);
   if (user_limit <= 0 || (hard && *hard <= user_limit)) return {};
@@ -114,7 +100,7 @@ Result<void> ensure_limits(pid_t process, const std::string& id, std::int64_t pi
 Result<void> limit_sandbox(pid_t process, const std::string& id) {
   const std::string groups = read_control_groups(process), bytes = std::to_string(32 << 20);
   const auto set = [&](const char* controller, const char* name, const std::string& value) {
-    return write_setting(group_folder(groups, id, controller), name, value);
+    return set_in_group(group_folder(groups, id, controller), name, value);
   };
   COX_RETURN_IF_ERROR(set("pids", "pids.max", "64"));
   if (has_unified_groups()) {
