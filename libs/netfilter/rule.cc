@@ -18,21 +18,21 @@ namespace {
 std::uint32_t reg(int number) { return NFT_REG32_00 + static_cast<std::uint32_t>(number); }
 std::string r(int number) { return " r" + std::to_string(number); }
 
-struct Place {
+struct PayloadField {
   nft_payload_bases base;
   std::uint32_t offset, length;
   const char* text;
 };
 
-const Place& place_of(PacketField field) {
-  static constexpr Place kPlaces[] = {{NFT_PAYLOAD_NETWORK_HEADER, 12, 4, "ip saddr"},
-                                      {NFT_PAYLOAD_NETWORK_HEADER, 16, 4, "ip daddr"},
-                                      {NFT_PAYLOAD_TRANSPORT_HEADER, 0, 2, "th sport"},
-                                      {NFT_PAYLOAD_TRANSPORT_HEADER, 2, 2, "th dport"},
-                                      {NFT_PAYLOAD_LL_HEADER, 6, 6, "ether saddr"},
-                                      {NFT_PAYLOAD_LL_HEADER, 0, 5, "group of ether daddr"},
-                                      {NFT_PAYLOAD_NETWORK_HEADER, 8, 6, "arp saddr ether"},
-                                      {NFT_PAYLOAD_NETWORK_HEADER, 14, 4, "arp saddr ip"}};
+const PayloadField& place_of(PacketField field) {
+  static constexpr PayloadField kPlaces[] = {{NFT_PAYLOAD_NETWORK_HEADER, 12, 4, "ip saddr"},
+                                             {NFT_PAYLOAD_NETWORK_HEADER, 16, 4, "ip daddr"},
+                                             {NFT_PAYLOAD_TRANSPORT_HEADER, 0, 2, "th sport"},
+                                             {NFT_PAYLOAD_TRANSPORT_HEADER, 2, 2, "th dport"},
+                                             {NFT_PAYLOAD_LL_HEADER, 6, 6, "ether saddr"},
+                                             {NFT_PAYLOAD_LL_HEADER, 0, 5, "group of ether daddr"},
+                                             {NFT_PAYLOAD_NETWORK_HEADER, 8, 6, "arp saddr ether"},
+                                             {NFT_PAYLOAD_NETWORK_HEADER, 14, 4, "arp saddr ip"}};
   return kPlaces[static_cast<int>(field)];
 }
 
@@ -62,7 +62,7 @@ struct Writer {
       out.u32(NFTA_META_SREG, reg(from));
     });
   }
-  void payload(const Place& place, int to) {
+  void payload(const PayloadField& place, int to) {
     expression("payload", [&] {
       out.u32(NFTA_PAYLOAD_DREG, reg(to));
       out.u32(NFTA_PAYLOAD_BASE, place.base);

@@ -23,7 +23,7 @@ using namespace coxswain;
 
 struct Options {
   client::DaemonFlags server;
-  dns::Place place;
+  dns::OwnEndpoint own;
   std::string resolv_conf = "/etc/resolv.conf";
   std::string domain = "cluster.local";
   std::vector<std::string> client_cidrs;
@@ -31,11 +31,11 @@ struct Options {
 };
 
 // Pods reach the name server through its Service. This makes the Service again when a user has deleted it.
-void keep_service(client::ApiClient& api, const dns::Place& place, const std::stop_token& stop) {
+void keep_service(client::ApiClient& api, const dns::OwnEndpoint& own, const std::stop_token& stop) {
   constexpr std::int64_t kLookEveryMs = 30'000, kRetryMs = 1'000;
   LogThrottle throttle(kLookEveryMs, system_clock());
   while (!stop.stop_requested()) {
-    const api::ApiResult<void> kept = dns::keep_service(api, place);
+    const api::ApiResult<void> kept = dns::keep_service(api, own);
     if (!kept.ok() && throttle.due())
       log_warning("cannot write the Service kube-dns or its EndpointSlice; trying again",
                   {{"error", kept.error().message}});
@@ -51,7 +51,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
   for (const std::string& network : options.client_cidrs) clients.push_back(Ipv4Range::parse(network));
   COX_ASSIGN_OR_RETURN(
       const auto server,
-      dns::Server::listen(options.place.node_ip, options.place.port, names,
+      dns::Server::listen(options.own.node_ip, options.own.port, names,
                           dns::name_servers(read_file(options.resolv_conf).value_or("")), clients));
   client::InformerSet informers(*api);
   informers.get<api::RoutedService>().add_handler([&names](const client::Change<api::RoutedService>& change) {
@@ -63,9 +63,9 @@ Result<void> run(const Options& options, Daemon& daemon) {
   informers.start();
   // Before all Services are known, the answer would be that some of their names do not exist.
   if (!informers.wait_for_sync(daemon.stop_token())) return {};
-  log_info("running", {{"address", options.place.node_ip + ":" + std::to_string(options.place.port)}});
+  log_info("running", {{"address", options.own.node_ip + ":" + std::to_string(options.own.port)}});
   {
-    const std::jthread service([&](const std::stop_token& stop) { keep_service(*api, options.place, stop); });
+    const std::jthread service([&](const std::stop_token& stop) { keep_service(*api, options.own, stop); });
     server->run(daemon.stop_token());
   }
   informers.stop();
@@ -80,10 +80,10 @@ int main(int argc, char** argv) {
       "coxswain-dns answers the DNS queries of pods: it resolves the names of Services and forwards all "
       "other queries");
   client::add_daemon_flags(line, options.server, options.daemon);
-  line.add_option("--node-name", options.place.node_name, "This node's name");
-  line.add_option("--node-ip", options.place.node_ip, "Address of this node to listen on");
-  line.add_option("--port", options.place.port, "Port for DNS queries").capture_default_str();
-  line.add_option("--cluster-dns", options.place.cluster_ip,
+  line.add_option("--node-name", options.own.node_name, "This node's name");
+  line.add_option("--node-ip", options.own.node_ip, "Address of this node to listen on");
+  line.add_option("--port", options.own.port, "Port for DNS queries").capture_default_str();
+  line.add_option("--cluster-dns", options.own.cluster_ip,
                   "ClusterIP of the Service kube-dns, which kubelets write into pods")
       .capture_default_str();
   line.add_option("--cluster-domain", options.domain, "DNS domain of the cluster").capture_default_str();
@@ -99,7 +99,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "coxswain-dns: --client-cidrs takes IPv4 networks like 10.244.0.0/16\n");
     return 1;
   }
-  if (options.server.kubeconfig.empty() || options.place.node_name.empty() || options.place.node_ip.empty()) {
+  if (options.server.kubeconfig.empty() || options.own.node_name.empty() || options.own.node_ip.empty()) {
     std::fprintf(stderr, "coxswain-dns: --kubeconfig, --node-name and --node-ip are needed; see --help\n");
     return 1;
   }

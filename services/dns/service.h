@@ -8,7 +8,7 @@
 
 namespace coxswain::dns {
 
-struct Place {
+struct OwnEndpoint {
   std::string node_name;
   std::string node_ip;
   std::uint16_t port = 10053;
@@ -16,6 +16,6 @@ struct Place {
 };
 
 // Creates the Service if it is missing, and reconciles this node's EndpointSlice.
-api::ApiResult<void> keep_service(client::ApiClient& api, const Place& place);
+api::ApiResult<void> keep_service(client::ApiClient& api, const OwnEndpoint& own);
 
 }  // namespace coxswain::dns

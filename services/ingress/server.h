@@ -9,8 +9,8 @@
 #include <stop_token>
 
 #include "libs/http/connection_table.h"
-#include "services/ingress/address_turns.h"
 #include "services/ingress/connection.h"
+#include "services/ingress/time_slices.h"
 
 namespace coxswain::ingress {
 
@@ -53,7 +53,7 @@ class Server {
   Doors doors_;
   std::map<std::uint64_t, std::unique_ptr<Connection>> connections_;
   http::ConnectionGroups by_address_;
-  AddressTurns due_;
+  TimeSlices due_;
   std::uint64_t last_id_ = 0;
   std::int64_t now_ms_ = 0, looked_ms_ = 0;
 };

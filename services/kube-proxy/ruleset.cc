@@ -462,7 +462,7 @@ void Ruleset::set(PlanPtr plan, Changes& out) {
   static const auto kNothing = std::make_shared<const ServicePlan>();
   const auto found = plans_.find(plan->name);
   const PlanPtr old_plan = found == plans_.end() ? kNothing : found->second;
-  const Place place = add_endpoints(*plan, out.commands);
+  const EndpointRange place = add_endpoints(*plan, out.commands);
   change_chains(*old_plan, *plan, place, out.commands);
   change_rows(*old_plan, *plan, out.commands);
   out.ends.emplace_back(out.commands.size(), plan->name);
@@ -478,7 +478,7 @@ void Ruleset::set(PlanPtr plan, Changes& out) {
     plans_[plan->name] = std::move(plan);
 }
 
-Ruleset::Place Ruleset::add_endpoints(const ServicePlan& plan, Transaction& out) {
+Ruleset::EndpointRange Ruleset::add_endpoints(const ServicePlan& plan, Transaction& out) {
   const std::size_t count = endpoints_in(plan);
   if (count == 0) return {};
   const std::size_t choices = choices_in(plan);
@@ -489,7 +489,7 @@ Ruleset::Place Ruleset::add_endpoints(const ServicePlan& plan, Transaction& out)
     last_map_choices_ = 0;
     out.push_back(AddSet{endpoints_name(last_map_), {Part::kNumber}, {Part::kAddress}});
   }
-  const Place place{last_map_, next_key_, count};
+  const EndpointRange place{last_map_, next_key_, count};
   endpoint_maps_[last_map_] += count;
   last_map_choices_ += choices;
   for (const auto& list : plan.lists) {
@@ -506,7 +506,7 @@ bool Ruleset::exists(std::set<std::string> Unused::*kind, const std::string& nam
   return unused || in_use.contains(name);
 }
 
-void Ruleset::change_chains(const ServicePlan& old_plan, const ServicePlan& plan, const Place& place,
+void Ruleset::change_chains(const ServicePlan& old_plan, const ServicePlan& plan, const EndpointRange& place,
                             Transaction& out) {
   std::set<std::string> old_maps, old_chains = chain_names(old_plan);
   for (const auto& [map, choices] : client_maps(old_plan)) old_maps.insert(map);
@@ -561,7 +561,7 @@ void Ruleset::change_rows(const ServicePlan& old_plan, const ServicePlan& plan, 
 void Ruleset::collect(Changes& out) {
   for (const std::string& chain : old_.chains) out.commands.push_back(DeleteChain{chain});
   for (const std::string& set : old_.sets) out.commands.push_back(DeleteSet{set});
-  for (const Place& place : old_.places) {
+  for (const EndpointRange& place : old_.places) {
     const std::string map = endpoints_name(place.map);
     for (std::uint32_t i = 0; i < place.count; ++i)
       out.commands.push_back(DeleteElement{map, host_order_32(place.first + i)});

@@ -66,17 +66,17 @@ class Ruleset {
   // The position of a Service's endpoints: one of the maps `endpoints/N`, and the first key in it. When the
   // kernel adds a rule that uses a map, it checks all elements, and when it adds an element, it checks all
   // such rules. So a single map for all endpoints would take quadratic time.
-  struct Place {
+  struct EndpointRange {
     std::uint32_t map = 0, first = 0;
     std::size_t count = 0;
   };
   struct Unused {
     std::set<std::string> chains, sets;
-    std::vector<Place> places;
+    std::vector<EndpointRange> places;
   };
 
-  Place add_endpoints(const ServicePlan& plan, netfilter::Transaction& out);
-  void change_chains(const ServicePlan& old_plan, const ServicePlan& plan, const Place& place,
+  EndpointRange add_endpoints(const ServicePlan& plan, netfilter::Transaction& out);
+  void change_chains(const ServicePlan& old_plan, const ServicePlan& plan, const EndpointRange& place,
                      netfilter::Transaction& out);
   void change_rows(const ServicePlan& old_plan, const ServicePlan& plan, netfilter::Transaction& out);
   bool exists(std::set<std::string> Unused::*kind, const std::string& name,
@@ -86,7 +86,7 @@ class Ruleset {
   Surroundings surroundings_;
   std::set<Address> nodes_;
   Clients clients_;                                     // of maps that do not exist yet
-  TextMap<Place> places_;                               // by Service
+  TextMap<EndpointRange> places_;                       // by Service
   TextMap<Claimants> claims_;                           // by set and key
   std::map<std::uint32_t, std::size_t> endpoint_maps_;  // the element count of each existing map
   std::uint32_t last_map_ = 0, next_key_ = 0;

@@ -44,22 +44,22 @@ bool update_helps(const Queue::Entry& entry, const PodInfo& now) {
 void Queue::unlink(const Slot& slot) {
   const std::string key = slot.entry.pod->key();
   timed_.erase({slot.due_ms, key});
-  if (slot.place == Place::kUnschedulable)
+  if (slot.subqueue == Subqueue::kUnschedulable)
     unschedulable_.erase(awaited_events(slot.entry), slot.entry.pod->ns, key);
 }
 
-void Queue::place(Slot slot, Place where, std::int64_t due_ms) {
+void Queue::place(Slot slot, Subqueue where, std::int64_t due_ms) {
   const std::string key = slot.entry.pod->key();
   if (const auto old = entries_.find(key); old != entries_.end()) unlink(old->second);
-  slot.place = where;
+  slot.subqueue = where;
   slot.due_ms = due_ms;
   const PodInfo& pod = *slot.entry.pod;
-  if (where == Place::kActive)
+  if (where == Subqueue::kActive)
     active_.set({pod.ns, key, pod.priority, slot.entry.queued_ms, slot.entry.failed_ms});
   else
     active_.erase(key);
-  if (where == Place::kBackoff || where == Place::kUnschedulable) timed_.insert({due_ms, key});
-  if (where == Place::kUnschedulable) unschedulable_.insert(awaited_events(slot.entry), pod.ns, key);
+  if (where == Subqueue::kBackoff || where == Subqueue::kUnschedulable) timed_.insert({due_ms, key});
+  if (where == Subqueue::kUnschedulable) unschedulable_.insert(awaited_events(slot.entry), pod.ns, key);
   entries_.insert_or_assign(key, std::move(slot));
 }
 
@@ -75,14 +75,14 @@ void Queue::set(PodPointer pod, std::int64_t now_ms) {
   slot.entry.pod = std::move(pod);
   if (slot.entry.queued_ms == 0) slot.entry.queued_ms = now_ms;
   const std::int64_t due_ms = slot.due_ms;
-  Place where = slot.place;
+  Subqueue where = slot.subqueue;
   if (held_back(*slot.entry.pod, plugins_))
-    where = Place::kGated;
-  else if (where == Place::kGated)
-    where = Place::kActive;
+    where = Subqueue::kGated;
+  else if (where == Subqueue::kGated)
+    where = Subqueue::kActive;
   place(std::move(slot), where, due_ms);
   // Other updates, such as the condition that the scheduler itself writes, are no reason to try again.
-  if (helped && where == Place::kUnschedulable) retry(key, now_ms);
+  if (helped && where == Subqueue::kUnschedulable) retry(key, now_ms);
 }
 
 void Queue::remove(const std::string& key) {
@@ -96,7 +96,7 @@ void Queue::remove(const std::string& key) {
 void Queue::move_due(std::int64_t now_ms) {
   while (!timed_.empty() && timed_.begin()->first <= now_ms) {
     Slot slot = entries_.at(timed_.begin()->second);
-    place(std::move(slot), Place::kActive, 0);
+    place(std::move(slot), Subqueue::kActive, 0);
   }
   for (const std::string& key : unschedulable_.take_due(now_ms)) retry(key, now_ms);
 }
@@ -115,14 +115,14 @@ void Queue::add_unschedulable(Entry entry, std::vector<const Plugin*> refused_by
   if (entries_.contains(entry.pod->key())) return;  // a newer version came meanwhile
   entry.failed_ms = now_ms;
   entry.refused_by = std::move(refused_by);
-  place({std::move(entry), Place::kActive, 0}, Place::kUnschedulable, now_ms + kUnschedulableMaxMs);
+  place({std::move(entry), Subqueue::kActive, 0}, Subqueue::kUnschedulable, now_ms + kUnschedulableMaxMs);
 }
 
 void Queue::add_backoff(Entry entry, std::int64_t now_ms) {
   if (entries_.contains(entry.pod->key())) return;
   entry.failed_ms = now_ms;
   const std::int64_t due_ms = now_ms + backoff_ms(entry.attempts);
-  place({std::move(entry), Place::kActive, 0}, Place::kBackoff, due_ms);
+  place({std::move(entry), Subqueue::kActive, 0}, Subqueue::kBackoff, due_ms);
 }
 
 // Retries the pod at once if its back-off is over, and otherwise when it ends.
@@ -130,14 +130,14 @@ void Queue::retry(const std::string& key, std::int64_t now_ms) {
   Slot slot = entries_.at(key);
   const std::int64_t due_ms = slot.entry.failed_ms + backoff_ms(slot.entry.attempts);
   if (due_ms <= now_ms)
-    place(std::move(slot), Place::kActive, 0);
+    place(std::move(slot), Subqueue::kActive, 0);
   else
-    place(std::move(slot), Place::kBackoff, due_ms);
+    place(std::move(slot), Subqueue::kBackoff, due_ms);
 }
 
 void Queue::try_again(const std::string& key, std::int64_t now_ms) {
   const auto at = entries_.find(key);
-  if (at != entries_.end() && at->second.place == Place::kUnschedulable) retry(key, now_ms);
+  if (at != entries_.end() && at->second.subqueue == Subqueue::kUnschedulable) retry(key, now_ms);
 }
 
 void Queue::on_change(const Change& change, std::int64_t now_ms) {

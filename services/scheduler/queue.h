@@ -48,19 +48,19 @@ class Queue {
   // Whether a plugin does not let the pod be scheduled yet (Plugin::pre_enqueue).
   bool holds_back(const std::string& key) const {
     const auto at = entries_.find(key);
-    return at != entries_.end() && at->second.place == Place::kGated;
+    return at != entries_.end() && at->second.subqueue == Subqueue::kGated;
   }
   std::size_t size() const { return entries_.size(); }
   bool contains(const std::string& key) const { return entries_.contains(key); }
 
  private:
-  enum class Place { kActive, kBackoff, kUnschedulable, kGated };
+  enum class Subqueue { kActive, kBackoff, kUnschedulable, kGated };
   struct Slot {
     Entry entry;
-    Place place = Place::kActive;
+    Subqueue subqueue = Subqueue::kActive;
     std::int64_t due_ms = 0;  // kBackoff, kUnschedulable
   };
-  void place(Slot slot, Place where, std::int64_t due_ms);
+  void place(Slot slot, Subqueue where, std::int64_t due_ms);
   void unlink(const Slot& slot);
   void move_due(std::int64_t now_ms);
   void retry(const std::string& key, std::int64_t now_ms);

@@ -17,13 +17,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const custom::Node root = custom::compile(*schema);
   api::StatusCauses of_schema, causes;
   custom::DefinitionCost checked, served;
-  custom::check_root_schema(*schema, root, false, Place(), checked, of_schema);
+  custom::check_root_schema(*schema, root, false, DocumentPath(), checked, of_schema);
 
   json::Value object = *old;
   custom::prune(root, object);
   COX_CHECK(custom::prune(root, object).unknown.empty());
   custom::set_defaults(root, object, 1 << 20);
-  custom::check_value(root, object, &*old, Place(), causes);
+  custom::check_value(root, object, &*old, DocumentPath(), causes);
   std::vector<std::string> warnings;
   if (of_schema.empty()) custom::CelRules(*schema, root, served).check(object, &*old, causes, warnings);
   return 0;

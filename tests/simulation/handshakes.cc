@@ -347,8 +347,8 @@ void World::start_copy_beside() {
   const store::DataLife original{member(id)->data_id(), {0, process + 2}};
   store::DataLife copy{original.data_id, {0, process}};
   store::CopyCheck check(copy, {{"copy:1", 2000}, {address_of(id), kMovedMs}});
-  while (const store::CopyCheck::Place* place = check.next())
-    check.heard(place->address == address_of(id) ? &original : &copy, now_ / kMs);
+  while (const store::CopyCheck::Target* target = check.next())
+    check.heard(target->address == address_of(id) ? &original : &copy, now_ / kMs);
   if (!check.takes_part()) return;
   for (const auto& [to, m] : members_) {
     const Result<store::Start> start = (*starts)->introduce(to);

@@ -18,8 +18,8 @@ constexpr std::size_t kShownBytes = 256;  // of a value, or of a step of a path
 // --- checks ----------------------------------------------------------------------------------------
 
 // The current position of a walk. It is formatted only when there is something to report.
-struct Place {
-  const Place* parent = nullptr;
+struct MergePath {
+  const MergePath* parent = nullptr;
   char kind = 0;
   std::string_view name;
   std::size_t index = 0;  // of an element of an atomic list, whose kind is 'i'
@@ -89,7 +89,7 @@ std::string why_unnamed(const Shape& list, char kind, const Parts::Part& element
 
 class Checker {
  public:
-  void check(const Shape& shape, const json::Value& value, const Place& place) {
+  void check(const Shape& shape, const json::Value& value, const MergePath& place) {
     if (value.is_null() || errors_.size() >= kMaxFindings) return;
     if (const std::string why = mismatch(shape.takes(), value); !why.empty()) return add(place, why);
     if (shape.takes() == Takes::kAnything && shape.form(value) == Form::kAtomic) return;
@@ -108,22 +108,22 @@ class Checker {
   }
 
  private:
-  void add(const Place& place, const std::string& why) {
+  void add(const MergePath& place, const std::string& why) {
     if (errors_.size() < kMaxFindings)
       errors_.push_back(place.parent == nullptr ? why : place.text() + ": " + why);
   }
 
-  void check_members(const Shape& shape, const json::Object& members, const Place& place) {
+  void check_members(const Shape& shape, const json::Object& members, const MergePath& place) {
     for (const auto& [name, value] : members) {
       const Shape inner = shape.member(name);
       const std::string written = needs_escapes(name) ? escaped(name) : "";
-      const Place here{&place, 'f', written.empty() ? name : written};
+      const MergePath here{&place, 'f', written.empty() ? name : written};
       if (inner.is_refused()) return add(here, "field not declared in schema");
       check(inner, value, here);
     }
   }
 
-  void check_named_elements(const Shape& shape, const json::Value& list, const Place& place) {
+  void check_named_elements(const Shape& shape, const json::Value& list, const MergePath& place) {
     const Parts parts(shape, &list);
     TextViewSet seen;
     for (std::size_t i = 0; i < parts.size() && errors_.size() < kMaxFindings; ++i) {
@@ -140,7 +140,7 @@ class Checker {
   std::vector<std::string> errors_;
 };
 
-void add_atomic_parts(const Shape& shape, const json::Value& value, const Place& place,
+void add_atomic_parts(const Shape& shape, const json::Value& value, const MergePath& place,
                       std::vector<std::string>& paths) {
   if ((!value.is_array() && !value.is_object()) || paths.size() >= kMaxFindings) return;
   if (shape.form(value) == Form::kAtomic) return paths.push_back(place.text());

@@ -64,8 +64,8 @@ std::string too_costly(const std::string& what, std::uint64_t cost, std::uint64_
 struct Scope {
   bool is_root = false;
   std::optional<std::uint64_t> most_values =
-      1;                                // in one object; nullopt: only the size of a request limits them
-  const Place* uncorrelated = nullptr;  // the enclosing list whose items have no old value
+      1;  // in one object; nullopt: only the size of a request limits them
+  const DocumentPath* uncorrelated = nullptr;  // the enclosing list whose items have no old value
 
   Scope repeated(std::optional<std::int64_t> most) const {
     Scope inner{false, std::nullopt, uncorrelated};
@@ -80,7 +80,7 @@ class Compiler {
   Compiler(DefinitionCost& cost, api::StatusCauses& out)
       : bytes_(cost.program_bytes), copies_(cost.copies), errors_(out) {}
 
-  CelRules::Compiled compile(const json::Value& schema, const Node& root, const Place& place) {
+  CelRules::Compiled compile(const json::Value& schema, const Node& root, const DocumentPath& place) {
     walk(schema, root, {.is_root = true}, place);
     if (total_cost_ > kMostSchemaCost) {
       errors_.forbidden(
@@ -92,7 +92,7 @@ class Compiler {
   }
 
  private:
-  void walk(const json::Value& schema, const Node& node, const Scope& scope, const Place& place) {
+  void walk(const json::Value& schema, const Node& node, const Scope& scope, const DocumentPath& place) {
     if (!node.has_rules) return;
     std::size_t index = 0;
     for (const json::Value& settings : json::list_at(schema, "x-kubernetes-validations")) {
@@ -115,7 +115,7 @@ class Compiler {
     walk(*schema.find("items"), *node.items, inner, place.member("items"));
   }
 
-  void check_texts(const json::Value& settings, const Rule& rule, const Place& place) {
+  void check_texts(const json::Value& settings, const Rule& rule, const DocumentPath& place) {
     const std::string message = settings.get_string("message"), at = place.member("message").text();
     if (rule.text.empty())
       errors_.required(place.member("rule").text(), "rule is not specified");
@@ -135,7 +135,7 @@ class Compiler {
   // `key`: "rule" or "messageExpression". `values`: how often it can run for one object.
   Result<cel::Program> compile_expression(const json::Value& settings, const std::string& key,
                                           const cel::Environment& environment, std::uint64_t values,
-                                          const Place& place) {
+                                          const DocumentPath& place) {
     const auto error = [](std::string why) {
       return make_error(ErrorCode::kInvalidArgument, std::move(why));
     };
@@ -163,7 +163,7 @@ class Compiler {
   }
 
   Rule compile_rule(const json::Value& settings, const json::Value& schema, const Node& node,
-                    const Scope& scope, const Place& place) {
+                    const Scope& scope, const DocumentPath& place) {
     Rule rule{.text = std::string(trim(settings.get_string("rule"))),
               .message = std::string(trim(settings.get_string("message"))),
               .reason = settings.get_string("reason"),
@@ -239,7 +239,7 @@ class Runner {
   std::uint64_t spent() const { return cel::kObjectBudget - budget_; }
 
   void walk(const Node& node, const json::Value& value, const json::Value* old, Change& above,
-            const Place& place) {
+            const DocumentPath& place) {
     if (!node.has_rules || value.is_null() || stopped_) return;
     if (old != nullptr && old->is_null()) old = nullptr;
     Change own{&value, old};
@@ -264,7 +264,7 @@ class Runner {
     }
   }
 
-  void walk_defaults(const Node& node, const Place& place) {
+  void walk_defaults(const Node& node, const DocumentPath& place) {
     if (!node.has_rules) return;
     Change none;
     if (const json::Value* value = node.default_value())
@@ -275,14 +275,14 @@ class Runner {
   }
 
  private:
-  static std::string path_of(const Place& place, const std::string& field = {}) {
+  static std::string path_of(const DocumentPath& place, const std::string& field = {}) {
     std::string path = place.text();
     if (!field.empty()) path.append(path.empty() || field.front() == '[' ? "" : ".").append(field);
     return path.empty() ? "<nil>" : path;
   }
 
   void run(const Rule& rule, const json::Value& value, const json::Value* old, Change& change,
-           const Place& place) {
+           const DocumentPath& place) {
     const auto error = [&](const std::string& why) {
       FieldErrors(out_).invalid(path_of(place), json::to_string(value.type()), why);
     };
@@ -335,7 +335,7 @@ class Runner {
   }
 
   void report(const Rule& rule, const std::string& message, const json::Value& value, bool only_warns,
-              const Place& place) {
+              const DocumentPath& place) {
     api::StatusCauses warning;
     FieldErrors errors(only_warns ? warning : out_);
     const std::string path = path_of(place, rule.field);
@@ -373,7 +373,7 @@ CelRules::CelRules(const json::Value& schema, const Node& root, DefinitionCost& 
   if (!root.has_rules) return;
   api::StatusCauses told_when_it_was_written;
   compiled_ = std::make_shared<const Compiled>(
-      Compiler(cost, told_when_it_was_written).compile(schema, root, Place()));
+      Compiler(cost, told_when_it_was_written).compile(schema, root, DocumentPath()));
 }
 
 void CelRules::check(const json::Value& object, const json::Value* old, api::StatusCauses& out,
@@ -386,11 +386,11 @@ void CelRules::check(const json::Value& object, const json::Value* old, api::Sta
         "existing errors to complete validation");
   }
   Change none;
-  Runner(*compiled_, out, warnings).walk(root_, object, old, none, Place());
+  Runner(*compiled_, out, warnings).walk(root_, object, old, none, DocumentPath());
 }
 
-void check_cel_rules(const json::Value& schema, const Node& root, const Place& place, DefinitionCost& cost,
-                     api::StatusCauses& out) {
+void check_cel_rules(const json::Value& schema, const Node& root, const DocumentPath& place,
+                     DefinitionCost& cost, api::StatusCauses& out) {
   const CelRules::Compiled compiled = Compiler(cost, out).compile(schema, root, place);
   if (!out.empty()) return;
   std::vector<std::string> warnings;

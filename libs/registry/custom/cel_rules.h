@@ -9,7 +9,7 @@
 #include "libs/api/meta/status.h"
 #include "libs/common/json/json.h"
 #include "libs/registry/custom/schema.h"
-#include "libs/registry/documents/place.h"
+#include "libs/registry/documents/document_path.h"
 
 namespace coxswain::registry::custom {
 
@@ -35,7 +35,7 @@ class CelRules {
 
 // Validates the rules of a definition that is being written: they must compile, stay within the cost limits,
 // and accept the defaults. `schema` is structural, and `place` is its path.
-void check_cel_rules(const json::Value& schema, const Node& root, const Place& place, DefinitionCost& cost,
-                     api::StatusCauses& out);
+void check_cel_rules(const json::Value& schema, const Node& root, const DocumentPath& place,
+                     DefinitionCost& cost, api::StatusCauses& out);
 
 }  // namespace coxswain::registry::custom

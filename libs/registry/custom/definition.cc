@@ -208,7 +208,7 @@ json::Value CustomKind::stored_form(json::Value object) const {
 
 void CustomKind::check(const json::Value* old, const json::Value& object, bool only_status,
                        api::StatusCauses& out, std::vector<std::string>& warnings) const {
-  const Place root;
+  const DocumentPath root;
   if (!only_status) {
     custom::check_value(schema, object, old, root, out);
   } else if (const custom::Node* node = schema.property("status"); node != nullptr && object.find("status")) {

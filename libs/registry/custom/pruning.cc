@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "libs/registry/documents/place.h"
+#include "libs/registry/documents/document_path.h"
 #include "libs/registry/documents/schema_walk.h"
 
 namespace coxswain::registry::custom {
 namespace {
 
-void prune_metadata(json::Value& metadata, const Place& place, Pruned& out) {
+void prune_metadata(json::Value& metadata, const DocumentPath& place, Pruned& out) {
   std::vector<std::string> unknown;
   prune_unknown(metadata_type(), metadata, unknown);
   for (const std::string& path : unknown) {
@@ -22,7 +22,7 @@ void prune_metadata(json::Value& metadata, const Place& place, Pruned& out) {
 }
 
 // `keeps`: the list that this value is in keeps unknown fields, and so do its items.
-void prune_at(const Node& node, json::Value& value, bool is_object, bool keeps, const Place& place,
+void prune_at(const Node& node, json::Value& value, bool is_object, bool keeps, const DocumentPath& place,
               Pruned& out) {
   static const Node nothing;
   keeps = keeps || node.keeps_unknown;
@@ -34,7 +34,7 @@ void prune_at(const Node& node, json::Value& value, bool is_object, bool keeps, 
   }
   if (!value.is_object()) return;
   value.as_object().erase_if([&](json::Member& member) {
-    const Place here = place.member(member.first);
+    const DocumentPath here = place.member(member.first);
     if (is_object && is_object_member(member.first)) {
       if (member.second.is_null()) return true;
       if (member.first == "metadata") prune_metadata(member.second, here, out);
@@ -119,7 +119,7 @@ void defaults_at(const Node& node, json::Value& value, Room& room) {
 
 Pruned prune(const Node& schema, json::Value& value, bool is_object) {
   Pruned out;
-  prune_at(schema, value, is_object, false, Place{}, out);
+  prune_at(schema, value, is_object, false, DocumentPath{}, out);
   std::sort(out.unknown.begin(), out.unknown.end());
   return out;
 }

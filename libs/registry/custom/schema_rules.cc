@@ -56,7 +56,7 @@ bool is_int_or_string(const json::Value& schema) {
 }
 
 template <typename Visit>
-void for_each_alternative(const json::Value& schema, const Place& place, const Visit& visit) {
+void for_each_alternative(const json::Value& schema, const DocumentPath& place, const Visit& visit) {
   for (const std::string_view key : {"anyOf", "allOf", "oneOf"}) {
     std::size_t index = 0;
     for (const json::Value& each : json::list_at(schema, key))
@@ -78,7 +78,7 @@ class Rules {
   Rules(DefinitionCost& cost, api::StatusCauses& out) : cost_(cost), out_(out), errors_(out) {}
 
   // A schema that says what a field is.
-  void check_field(const json::Value& schema, const Scope& scope, const Place& place) {
+  void check_field(const json::Value& schema, const Scope& scope, const DocumentPath& place) {
     check_keywords(schema, place);
     check_type(schema, scope.level, place);
     check_map_type(schema, place);
@@ -110,10 +110,10 @@ class Rules {
 
   // A property that an alternative at the root names must also be a field of the schema. As in Kubernetes,
   // deeper ones are not checked.
-  void check_complete(const json::Value& alternative, const Node* node, const Place& field,
-                      const Place& place) {
+  void check_complete(const json::Value& alternative, const Node* node, const DocumentPath& field,
+                      const DocumentPath& place) {
     if (node == nullptr) return errors_.required(field.text(), "because it is defined in " + place.text());
-    for_each_alternative(alternative, place, [&](const json::Value& each, const Place& at) {
+    for_each_alternative(alternative, place, [&](const json::Value& each, const DocumentPath& at) {
       check_complete(each, node, field, at);
     });
     if (const json::Value* items = json::object_at(alternative, "items"))
@@ -125,9 +125,9 @@ class Rules {
     }
   }
 
-  void check_defaults(const Node& node, bool in_metadata, const Place& place) {
+  void check_defaults(const Node& node, bool in_metadata, const DocumentPath& place) {
     if (const json::Value* value = node.default_value()) {
-      const Place at = place.member("default");
+      const DocumentPath at = place.member("default");
       json::Value copy = *value;
       const Pruned pruned = prune(node, copy, node.embedded);
       if (!in_metadata && !pruned.unknown.empty())
@@ -147,7 +147,7 @@ class Rules {
 
  private:
   // For all schemas, alternatives included.
-  void check_keywords(const json::Value& schema, const Place& place) {
+  void check_keywords(const json::Value& schema, const DocumentPath& place) {
     for (const char* key :
          {"id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"}) {
       if (is_set(schema, key))
@@ -168,7 +168,7 @@ class Rules {
 
   // A short pattern can take milliseconds to compile, and a megabyte to keep. Each occurrence is compiled
   // separately when it is used, so each occurrence counts. Even the smallest pattern may take 16 KiB then.
-  void check_pattern(const std::string& pattern, const Place& place) {
+  void check_pattern(const std::string& pattern, const DocumentPath& place) {
     constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 400;
     constexpr std::size_t kSizeOfWrongOne = 50'000;  // it may have failed because it is too large
     if (cost_.size_of_patterns > kMostSize) return;  // an error has been reported
@@ -193,8 +193,8 @@ class Rules {
   }
 
   // `key` of `schema` must be `wanted`.
-  void expect(const json::Value& schema, std::string_view key, std::string_view wanted, const Place& place,
-              const char* message) {
+  void expect(const json::Value& schema, std::string_view key, std::string_view wanted,
+              const DocumentPath& place, const char* message) {
     const std::string found = schema.get_string(key);
     if (found.empty())
       errors_.required(place.member(key).text(), message);
@@ -202,9 +202,9 @@ class Rules {
       errors_.invalid(place.member(key).text(), found, message);
   }
 
-  void check_type(const json::Value& schema, Level level, const Place& place) {
+  void check_type(const json::Value& schema, Level level, const DocumentPath& place) {
     const std::string type = schema.get_string("type");
-    const Place at = place.member("type");
+    const DocumentPath at = place.member("type");
     if (!is_among(type, {"", "array", "boolean", "integer", "number", "object", "string"}))
       errors_.not_supported(at.text(), type, {"array", "boolean", "integer", "number", "object", "string"});
     if (type == "null")
@@ -232,7 +232,7 @@ class Rules {
     }
     const json::Value* others = schema.find("additionalProperties");
     if (others == nullptr) return;
-    const Place of_others = place.member("additionalProperties");
+    const DocumentPath of_others = place.member("additionalProperties");
     if (level == Level::kRoot) errors_.forbidden(of_others.text(), "must not be used at the root");
     if (schema.get_bool(kEmbedded))
       errors_.forbidden(of_others.text(), "must not be used if x-kubernetes-embedded-resource is set");
@@ -240,8 +240,8 @@ class Rules {
       errors_.forbidden(of_others.text(), "additionalProperties and properties are mutual exclusive");
   }
 
-  void check_object_members(const json::Value& schema, Level level, const Place& place) {
-    const Place properties = place.member("properties");
+  void check_object_members(const json::Value& schema, Level level, const DocumentPath& place) {
+    const DocumentPath properties = place.member("properties");
     for (const std::string_view key : {"apiVersion", "kind", "metadata"}) {
       const json::Value* member = properties_of(schema).find(key);
       const std::string wanted = key == "metadata" ? "object" : "string";
@@ -263,14 +263,14 @@ class Rules {
         "specified");
   }
 
-  void check_map_type(const json::Value& schema, const Place& place) {
+  void check_map_type(const json::Value& schema, const DocumentPath& place) {
     if (schema.find(kMapType) == nullptr) return;
     expect(schema, "type", "object", place, "must be object if x-kubernetes-map-type is specified");
     if (const std::string type = schema.get_string(kMapType); !is_among(type, {"atomic", "granular"}))
       errors_.not_supported(place.member(kMapType).text(), type, {"atomic", "granular"});
   }
 
-  void check_list_type(const json::Value& schema, const Place& place) {
+  void check_list_type(const json::Value& schema, const DocumentPath& place) {
     if (is_set(schema, kMapKeys))
       expect(schema, kListType, "map", place, "must be map if x-kubernetes-list-map-keys is non-empty");
     if (schema.find(kListType) == nullptr) return;
@@ -282,7 +282,7 @@ class Rules {
       errors_.required(place.member(kMapKeys).text(), "must not be empty if x-kubernetes-list-type is map");
     const json::Value* items = json::object_at(schema, "items");
     if (type == "atomic" || items == nullptr) return;
-    const Place at = place.member("items");
+    const DocumentPath at = place.member("items");
     if (items->get_bool("nullable"))
       errors_.forbidden(at.member("nullable").text(),
                         "cannot be nullable when x-kubernetes-list-type is " + type);
@@ -296,8 +296,8 @@ class Rules {
                     "must be atomic as item of a list with x-kubernetes-list-type=set");
   }
 
-  void check_map_keys(const json::Value& schema, const json::Value& items, const Place& place) {
-    const Place of_items = place.member("items");
+  void check_map_keys(const json::Value& schema, const json::Value& items, const DocumentPath& place) {
+    const DocumentPath of_items = place.member("items");
     if (items.get_string("type") != "object") {
       return errors_.invalid(of_items.member("type").text(), items.get_string("type"),
                              "must be object if parent array's x-kubernetes-list-type is map");
@@ -306,7 +306,7 @@ class Rules {
     for (const json::Value& name : json::list_at(items, "required")) {
       if (name.is_string()) required.insert(name.as_string());
     }
-    const Place properties = of_items.member("properties");
+    const DocumentPath properties = of_items.member("properties");
     // Server-side apply names each item by its keys and their defaults, even if the item is `{}`.
     constexpr std::size_t kMostKeyBytes = 256;
     std::size_t key_bytes = 0;
@@ -322,7 +322,7 @@ class Rules {
       }
       key_bytes += json::write(key).size();
       if (const json::Value* fallback = property->find("default")) key_bytes += json::write(*fallback).size();
-      const Place at = properties.entry(key.as_string());
+      const DocumentPath at = properties.entry(key.as_string());
       if (is_among(property->get_string("type"), {"array", "object"})) {
         errors_.invalid(at.member("type").text(), "object",
                         "must be a scalar type if parent array's x-kubernetes-list-type is map");
@@ -344,16 +344,17 @@ class Rules {
   }
 
   // `is_field`: the first of allOf may say that the value is an integer or a string.
-  void check_alternatives(const json::Value& schema, bool skip_any_of, bool is_field, const Place& place) {
-    for_each_alternative(schema, place, [&](const json::Value& each, const Place& at) {
-      const std::string_view list = at.step == Place::Step::kIndex ? at.parent->name : "";
+  void check_alternatives(const json::Value& schema, bool skip_any_of, bool is_field,
+                          const DocumentPath& place) {
+    for_each_alternative(schema, place, [&](const json::Value& each, const DocumentPath& at) {
+      const std::string_view list = at.step == DocumentPath::Step::kIndex ? at.parent->name : "";
       if (list == "anyOf" && skip_any_of) return;
       check_alternative(each, is_field && list == "allOf" && at.index == 0 && is_int_or_string(each), at);
     });
   }
 
   // A schema below anyOf, allOf, oneOf or not. It only restricts values.
-  void check_alternative(const json::Value& schema, bool skip_any_of, const Place& place) {
+  void check_alternative(const json::Value& schema, bool skip_any_of, const DocumentPath& place) {
     check_keywords(schema, place);
     const auto forbid = [&](std::initializer_list<const char*> keys, const char* message) {
       for (const char* key : keys) {
@@ -367,7 +368,7 @@ class Rules {
     check_alternatives(schema, skip_any_of, false, place);
     if (const json::Value* items = json::object_at(schema, "items"))
       check_alternative(*items, false, place.member("items"));
-    const Place properties = place.member("properties");
+    const DocumentPath properties = place.member("properties");
     for (const json::Member& property : properties_of(schema)) {
       check_alternative(property.second, false, properties.entry(property.first));
       if (property.first == "metadata")
@@ -382,8 +383,8 @@ class Rules {
 
 }  // namespace
 
-void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status, const Place& place,
-                       DefinitionCost& cost, api::StatusCauses& out) {
+void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status,
+                       const DocumentPath& place, DefinitionCost& cost, api::StatusCauses& out) {
   FieldErrors errors(out);
   // The status is checked alone, so no rule at the root may relate it to the rest.
   if (has_status && !sets_only(schema, {"description",  "type",
@@ -408,7 +409,7 @@ void check_root_schema(const json::Value& schema, const Node& compiled, bool has
     errors.forbidden(place.member("nullable").text(), "nullable cannot be true at the root");
   Rules rules(cost, out);
   rules.check_field(schema, {}, place);
-  for_each_alternative(schema, place, [&](const json::Value& each, const Place& at) {
+  for_each_alternative(schema, place, [&](const json::Value& each, const DocumentPath& at) {
     rules.check_complete(each, &compiled, place, at);
   });
   if (out.empty()) rules.check_defaults(compiled, false, place);

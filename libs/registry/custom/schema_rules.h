@@ -6,13 +6,13 @@
 #include "libs/common/json/json.h"
 #include "libs/registry/custom/definition_cost.h"
 #include "libs/registry/custom/schema.h"
-#include "libs/registry/documents/place.h"
+#include "libs/registry/documents/document_path.h"
 
 namespace coxswain::registry::custom {
 
 // `schema` is the openAPIV3Schema at `place`, and `compiled` what compile() has made of it. `has_status`: its
 // version has the status subresource.
-void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status, const Place& place,
-                       DefinitionCost& cost, api::StatusCauses& out);
+void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status,
+                       const DocumentPath& place, DefinitionCost& cost, api::StatusCauses& out);
 
 }  // namespace coxswain::registry::custom

@@ -91,7 +91,7 @@ TEST_CASE("schemas must be structural") {
     const json::Value schema = with_field(field);
     api::StatusCauses causes;
     DefinitionCost cost;
-    check_root_schema(schema, compile(schema), false, Place(), cost, causes);
+    check_root_schema(schema, compile(schema), false, DocumentPath(), cost, causes);
     expect(causes, wanted);
   }
 }
@@ -115,7 +115,7 @@ TEST_CASE("the root of a schema has rules of its own") {
     const json::Value schema = parsed(text);
     api::StatusCauses causes;
     DefinitionCost cost;
-    check_root_schema(schema, compile(schema), true, Place(), cost, causes);
+    check_root_schema(schema, compile(schema), true, DocumentPath(), cost, causes);
     expect(causes, wanted);
   }
 }
@@ -167,7 +167,7 @@ TEST_CASE("values are checked against their schema, but not where they are uncha
     const json::Value old = each.old.empty() ? json::Value() : parsed("{'a':" + each.old + "}");
     api::StatusCauses causes;
     check_value(compile(with_field(each.schema)), parsed("{'a':" + each.value + "}"),
-                each.old.empty() ? nullptr : &old, Place(), causes);
+                each.old.empty() ? nullptr : &old, DocumentPath(), causes);
     expect(causes, each.wanted);
   }
 }
@@ -200,7 +200,7 @@ TEST_CASE("rules in CEL") {
     const json::Value old = each.old.empty() ? json::Value() : parsed("{'a':" + each.old + "}");
     api::StatusCauses causes;
     std::vector<std::string> warnings;
-    check_value(root, object, nullptr, Place(), causes);
+    check_value(root, object, nullptr, DocumentPath(), causes);
     DefinitionCost of_rules;
     CelRules(schema, root, of_rules).check(object, each.old.empty() ? nullptr : &old, causes, warnings);
     expect(causes, each.wanted);
@@ -260,7 +260,7 @@ TEST_CASE("a schema cannot make a small object cost much") {
   for (int i = 0; i < 4'000; ++i) schema["items"]["required"].push_back("");
   api::StatusCauses causes;
   check_value(compile(json::Value::object({{"not", schema}})), json::Array(4'000, json::Value::object()),
-              nullptr, Place(), causes);
+              nullptr, DocumentPath(), causes);
   expect(causes, "takes too long");
 }
 
@@ -271,7 +271,7 @@ TEST_CASE("a pattern counts at each place that has it") {
     const json::Value schema = with_field("{'type':'string','allOf':[" + all + "]}");
     api::StatusCauses causes;
     DefinitionCost cost;
-    check_root_schema(schema, compile(schema), false, Place(), cost, causes);
+    check_root_schema(schema, compile(schema), false, DocumentPath(), cost, causes);
     expect(causes,
            places == 100 ? "" : "the patterns of all versions of this definition need too much memory");
   }
@@ -289,7 +289,7 @@ TEST_CASE("the defaults of all versions share the limits of one object") {
     DefinitionCost cost;
     api::StatusCauses causes;
     for (int version = 1; version <= 20; ++version) {
-      check_root_schema(schema, compile(schema), false, Place(), cost, causes);
+      check_root_schema(schema, compile(schema), false, DocumentPath(), cost, causes);
       if (version == 10) expect(causes, "");
     }
     expect(causes, refusal);
@@ -314,7 +314,7 @@ TEST_CASE("the keys of a list and their defaults are short") {
       std::string(300, 'x') + "'}}}}");
   api::StatusCauses causes;
   DefinitionCost cost;
-  check_root_schema(schema, compile(schema), false, Place(), cost, causes);
+  check_root_schema(schema, compile(schema), false, DocumentPath(), cost, causes);
   expect(causes, "at most 256 bytes together");
 }
 

@@ -79,7 +79,7 @@ std::int64_t characters_of(std::string_view text) {
                        [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; });
 }
 
-void check_embedded(const json::Value& object, const Place& place, StatusCauses& out) {
+void check_embedded(const json::Value& object, const DocumentPath& place, StatusCauses& out) {
   FieldErrors errors(out);
   for (const std::string_view key : {"apiVersion", "kind"}) {
     const json::Value* value = object.find(key);
@@ -115,7 +115,7 @@ class Checker {
   // `out` is null when only the verdict is needed, as for the alternatives of oneOf.
   Checker(StatusCauses* out, std::size_t& steps) : out_(out), steps_(steps) {}
 
-  void check(const Node& node, const json::Value& value, const json::Value* old, const Place& place) {
+  void check(const Node& node, const json::Value& value, const json::Value* old, const DocumentPath& place) {
     if (!spend(1) || (old != nullptr && *old == value)) return;
     if (!has_type(node, value)) wrong_type(place, to_string(node.type), json::to_string(value.type()));
     if (node.details != nullptr) check_details(node, value, place);
@@ -138,7 +138,7 @@ class Checker {
     return false;
   }
 
-  void wrong_type(const Place& place, std::string_view wanted, std::string_view found) {
+  void wrong_type(const DocumentPath& place, std::string_view wanted, std::string_view found) {
     if (!fail()) return;
     const std::string path = place.text();
     const std::string shown = json::write_start(found.substr(0, kShownBytes), kShownBytes);
@@ -149,7 +149,7 @@ class Checker {
   }
 
   // "PATH in body should TEXT"
-  void should(const Place& place, const json::Value& value, std::string_view text,
+  void should(const DocumentPath& place, const json::Value& value, std::string_view text,
               std::string_view limit = {}, std::string_view end = {}) {
     if (!fail()) return;
     const std::string path = place.text();
@@ -158,11 +158,11 @@ class Checker {
         (path + " in body should ").append(text).append(limit.substr(0, kShownBytes)).append(end));
   }
 
-  void must(const Place& place, const std::string& text) {
+  void must(const DocumentPath& place, const std::string& text) {
     if (fail()) FieldErrors(*out_).invalid(kNoField, "", json::write(place.text()) + " must " + text);
   }
 
-  void check_details(const Node& node, const json::Value& value, const Place& place) {
+  void check_details(const Node& node, const json::Value& value, const DocumentPath& place) {
     const Details& details = *node.details;
     if (!value.is_null()) check_alternatives(details, value, place);
     if (value.is_string()) check_string(details, value, place);
@@ -179,7 +179,7 @@ class Checker {
     }
   }
 
-  void check_choices(const json::Array& choices, const json::Value& value, const Place& place) {
+  void check_choices(const json::Array& choices, const json::Value& value, const DocumentPath& place) {
     if (!spend(choices.size()) || std::find(choices.begin(), choices.end(), value) != choices.end() ||
         !fail())
       return;
@@ -194,7 +194,7 @@ class Checker {
   }
 
   void check_size(std::size_t size, std::optional<std::int64_t> least, std::optional<std::int64_t> most,
-                  std::string_view of, const Place& place) {
+                  std::string_view of, const DocumentPath& place) {
     if (least && std::cmp_less(size, *least))
       should(place, size, "have at least ", std::to_string(*least), of);
     if (!most || std::cmp_less_equal(size, *most) || !fail()) return;
@@ -204,7 +204,7 @@ class Checker {
                      place.text()});
   }
 
-  void check_string(const Details& details, const json::Value& value, const Place& place) {
+  void check_string(const Details& details, const json::Value& value, const DocumentPath& place) {
     const std::string& text = value.as_string();
     if (!spend(text.size() / 16)) return;
     if (details.max_length && characters_of(text) > *details.max_length) {
@@ -224,7 +224,7 @@ class Checker {
     if (has_format != nullptr && !has_format(text)) wrong_type(place, details.format, text);
   }
 
-  void check_number(const Details& details, const json::Value& value, const Place& place) {
+  void check_number(const Details& details, const json::Value& value, const DocumentPath& place) {
     // A long double holds every 64-bit integer exactly.
     const long double number = value.type() == json::Type::kInt ? static_cast<long double>(value.as_int())
                                                                 : static_cast<long double>(value.as_double());
@@ -247,7 +247,7 @@ class Checker {
              number_text(*most));
   }
 
-  std::size_t failures_of(const Node& node, const json::Value& value, const Place& place) {
+  std::size_t failures_of(const Node& node, const json::Value& value, const DocumentPath& place) {
     Checker trial(nullptr, steps_);
     trial.check(node, value, nullptr, place);
     return trial.failures_;
@@ -257,7 +257,7 @@ class Checker {
     std::size_t valid = 0;
     const Node* nearest = nullptr;  // the alternative with the fewest errors
   };
-  Tried try_each(const std::vector<Node>& nodes, const json::Value& value, const Place& place) {
+  Tried try_each(const std::vector<Node>& nodes, const json::Value& value, const DocumentPath& place) {
     Tried tried;
     std::size_t fewest = SIZE_MAX;
     for (const Node& node : nodes) {
@@ -270,7 +270,7 @@ class Checker {
     return tried;
   }
 
-  void check_alternatives(const Details& details, const json::Value& value, const Place& place) {
+  void check_alternatives(const Details& details, const json::Value& value, const DocumentPath& place) {
     const auto explain = [&](const Tried& tried) {
       if (out_ != nullptr && tried.nearest != nullptr) check(*tried.nearest, value, nullptr, place);
     };
@@ -300,7 +300,8 @@ class Checker {
       must(place, "not validate the schema (not)");
   }
 
-  void check_items(const Node& node, const json::Value& list, const json::Value* old, const Place& place) {
+  void check_items(const Node& node, const json::Value& list, const json::Value* old,
+                   const DocumentPath& place) {
     if (node.items == nullptr) return;
     const std::size_t keys = node.list_type == ListType::kMap ? node.details->map_keys.size() : 1;
     const std::size_t old_items = old != nullptr && old->is_array() ? old->as_array().size() : 0;
@@ -309,7 +310,7 @@ class Checker {
     TextMap<int> seen;
     std::size_t index = 0;
     for (const json::Value& item : list.as_array()) {
-      const Place here = place.element(index++);
+      const DocumentPath here = place.element(index++);
       check(*node.items, item, before.find(item), here);
       if (node.list_type == ListType::kAtomic || ++seen[identity_of(node, item)] != 2 || !fail()) continue;
       FieldErrors(*out_).duplicate(here.text(),
@@ -318,11 +319,11 @@ class Checker {
   }
 
   void check_members(const Node& node, const json::Value& object, const json::Value* old,
-                     const Place& place) {
+                     const DocumentPath& place) {
     if (!spend(object.as_object().size())) return;
     if (node.embedded && out_ != nullptr) check_embedded(object, place, *out_);
     for (const json::Member& member : object.as_object()) {
-      const Place here = place.member(member.first);
+      const DocumentPath here = place.member(member.first);
       const Node* child = node.member(member.first);
       if (child == nullptr) continue;
       if (child != node.others.get() || !node.forbids_others)
@@ -340,14 +341,14 @@ class Checker {
 
 }  // namespace
 
-void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
-                 StatusCauses& out) {
+void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+                 const DocumentPath& place, StatusCauses& out) {
   std::size_t steps = 0;
   check_value(schema, value, old, place, steps, out);
 }
 
-void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
-                 std::size_t& steps, StatusCauses& out) {
+void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+                 const DocumentPath& place, std::size_t& steps, StatusCauses& out) {
   Checker(&out, steps).check(schema, value, old, place);
   if (steps > kMostSteps)
     FieldErrors(out).forbidden(kNoField,

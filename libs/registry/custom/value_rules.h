@@ -8,17 +8,17 @@
 #include "libs/common/base/text_map.h"
 #include "libs/common/json/json.h"
 #include "libs/registry/custom/schema.h"
-#include "libs/registry/documents/place.h"
+#include "libs/registry/documents/document_path.h"
 
 namespace coxswain::registry::custom {
 
 // `old`: what is stored at this place; null: nothing. A part that has not changed is accepted, so that a
 // schema can become stricter while objects exist that break it ("ratcheting").
-void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
-                 api::StatusCauses& out);
+void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+                 const DocumentPath& place, api::StatusCauses& out);
 // The same for several values that share one limit: it adds to `steps`.
-void check_value(const Node& schema, const json::Value& value, const json::Value* old, const Place& place,
-                 std::size_t& steps, api::StatusCauses& out);
+void check_value(const Node& schema, const json::Value& value, const json::Value* old,
+                 const DocumentPath& place, std::size_t& steps, api::StatusCauses& out);
 
 // Finds the old value of each item of a list. Only items of a list of the type "map" have an old value.
 class OldItems {

@@ -6,7 +6,7 @@
 #include "libs/api/meta/quantity.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
-#include "libs/registry/documents/place.h"
+#include "libs/registry/documents/document_path.h"
 #include "libs/registry/kinds/kinds.h"
 
 namespace coxswain::registry {
@@ -21,7 +21,7 @@ bool holds_schema(const schema::Field& field, const json::Value& value) {
 
 // Calls `visit(element, place)` for each value of a field.
 template <typename Value, typename Visit>
-void for_each_value(const schema::Field& field, Value& value, const Place& place, const Visit& visit) {
+void for_each_value(const schema::Field& field, Value& value, const DocumentPath& place, const Visit& visit) {
   if (field.container == schema::Container::kOne) return visit(value, place);
   if (field.container == schema::Container::kList && value.is_array()) {
     std::size_t index = 0;
@@ -63,17 +63,17 @@ struct Pruned {
 
 // Go's decoder reads null in a map as an empty string, and skips line breaks in base64.
 void decode_text_as_go(const schema::Field& field, json::Value& value) {
-  for_each_value(field, value, Place{}, [&](json::Value& text, const Place&) {
+  for_each_value(field, value, DocumentPath{}, [&](json::Value& text, const DocumentPath&) {
     if (text.is_null() && field.container == schema::Container::kMap) text = "";
     if (text.is_string() && field.kind == schema::Kind::kBytes)
       std::erase_if(text.as_string(), [](char c) { return c == '\n' || c == '\r'; });
   });
 }
 
-void prune_at(const schema::Type& type, json::Value& object, const Place& place, Pruned& seen) {
+void prune_at(const schema::Type& type, json::Value& object, const DocumentPath& place, Pruned& seen) {
   if (!object.is_object()) return;
   seen.default_bytes += known_default_bytes(type);
-  const bool root = place.step == Place::Step::kRoot;
+  const bool root = place.step == DocumentPath::Step::kRoot;
   object.as_object().erase_if([&](json::Member& member) {
     const schema::Field* field = type.find(member.first);
     if (field == nullptr) {
@@ -86,8 +86,9 @@ void prune_at(const schema::Type& type, json::Value& object, const Place& place,
       decode_text_as_go(*field, member.second);
     if ((field->kind == schema::Kind::kStruct && field->type != nullptr) ||
         holds_schema(*field, member.second)) {
-      for_each_value(*field, member.second, place.member(member.first),
-                     [&](json::Value& item, const Place& at) { prune_at(*field->type, item, at, seen); });
+      for_each_value(
+          *field, member.second, place.member(member.first),
+          [&](json::Value& item, const DocumentPath& at) { prune_at(*field->type, item, at, seen); });
     }
     return false;
   });
@@ -150,8 +151,8 @@ void defaults_at(const schema::Type& type, json::Value& object) {
     }
     if (value != nullptr && has_spellings(field.kind)) canonicalize_all(field, *value);
     if (value == nullptr || field.kind != schema::Kind::kStruct || field.type == nullptr) continue;
-    for_each_value(field, *value, Place{},
-                   [&](json::Value& item, const Place&) { defaults_at(*field.type, item); });
+    for_each_value(field, *value, DocumentPath{},
+                   [&](json::Value& item, const DocumentPath&) { defaults_at(*field.type, item); });
   }
 }
 
@@ -210,7 +211,7 @@ const char* go_kind(const json::Value& value) {
 struct Checked {
   const schema::Type& type;
   const schema::Field& field;
-  const Place& place;
+  const DocumentPath& place;
   bool element = false;  // of a list or map
 };
 
@@ -282,7 +283,7 @@ void check_text(const Checked& at, const json::Value& value, Causes& out) {
   }
 }
 
-void check_at(const schema::Type& type, const json::Value& object, const Place& place, Causes& out);
+void check_at(const schema::Type& type, const json::Value& object, const DocumentPath& place, Causes& out);
 
 void check_one(const Checked& at, const json::Value& value, Causes& out) {
   const bool is_other = (at.field.any == schema::AnyKind::kJsonSchemaPropsOrBool && !value.is_bool()) ||
@@ -298,7 +299,7 @@ void check_list(const Checked& at, const json::Value& value, Causes& out) {
   if (!value.is_array()) return mismatch(at, value, out);
   std::size_t index = 0;
   for (const json::Value& item : value.as_array()) {
-    const Place element = at.place.element(index++);
+    const DocumentPath element = at.place.element(index++);
     check_one({at.type, at.field, element, true}, item, out);
   }
 }
@@ -306,7 +307,7 @@ void check_list(const Checked& at, const json::Value& value, Causes& out) {
 void check_map(const Checked& at, const json::Value& value, Causes& out) {
   if (!value.is_object()) return mismatch(at, value, out);
   for (const json::Member& item : value.as_object()) {
-    const Place entry = at.place.entry(item.first);
+    const DocumentPath entry = at.place.entry(item.first);
     if (at.field.container == schema::Container::kMap) {
       if (!item.second.is_null()) check_one({at.type, at.field, entry, true}, item.second, out);
     } else {
@@ -315,11 +316,11 @@ void check_map(const Checked& at, const json::Value& value, Causes& out) {
   }
 }
 
-void check_at(const schema::Type& type, const json::Value& object, const Place& place, Causes& out) {
+void check_at(const schema::Type& type, const json::Value& object, const DocumentPath& place, Causes& out) {
   for (const json::Member& member : object.as_object()) {
     const schema::Field* field = type.find(member.first);
     if (field == nullptr || member.second.is_null()) continue;
-    const Place here = place.member(member.first);
+    const DocumentPath here = place.member(member.first);
     const Checked at{type, *field, here};
     if (field->container == schema::Container::kOne)
       check_one(at, member.second, out);
@@ -334,14 +335,14 @@ void check_at(const schema::Type& type, const json::Value& object, const Place& 
 
 std::size_t prune_unknown(const schema::Type& type, json::Value& object, std::vector<std::string>& unknown) {
   Pruned seen{unknown};
-  prune_at(type, object, Place{}, seen);
+  prune_at(type, object, DocumentPath{}, seen);
   return seen.default_bytes;
 }
 
 void set_schema_defaults(const schema::Type& type, json::Value& object) { defaults_at(type, object); }
 
 void check_schema(const schema::Type& type, const json::Value& object, Causes& out) {
-  if (object.is_object()) check_at(type, object, Place{}, out);
+  if (object.is_object()) check_at(type, object, DocumentPath{}, out);
 }
 
 }  // namespace coxswain::registry

@@ -11,11 +11,11 @@ constexpr std::int64_t kLongestStepMs = 1500;
 
 }  // namespace
 
-CopyCheck::CopyCheck(DataLife self, std::vector<Place> places) : self_(std::move(self)) {
-  for (Place& place : places) questions_.push_back({std::move(place)});
+CopyCheck::CopyCheck(DataLife self, std::vector<Target> targets) : self_(std::move(self)) {
+  for (Target& target : targets) questions_.push_back({std::move(target)});
 }
 
-const CopyCheck::Place* CopyCheck::next() const {
+const CopyCheck::Target* CopyCheck::next() const {
   return takes_part() || !original_.empty() ? nullptr : &questions_[next_];
 }
 

@@ -26,15 +26,15 @@ namespace coxswain::store {
 
 class CopyCheck {
  public:
-  struct Place {
+  struct Target {
     std::string address;           // HOST:PORT
     std::int64_t patience_ms = 0;  // how long to wait for an answer there
   };
   // `self`: the data directory and the process of this member.
-  CopyCheck(DataLife self, std::vector<Place> places);
+  CopyCheck(DataLife self, std::vector<Target> targets);
 
   // The next address to connect to; null: the answer is known.
-  const Place* next() const;
+  const Target* next() const;
   // Takes the answer from that address; null: there was no answer.
   void heard(const DataLife* who, std::int64_t now_ms);
 
@@ -45,7 +45,7 @@ class CopyCheck {
   std::string why_not() const;
 
  private:
-  struct Question : Place {
+  struct Question : Target {
     bool decided = false;
     std::int64_t asked_ms = -1;  // when it was asked last; -1: never
     std::int64_t silent_ms = 0;  // time without an answer, not counting pauses of this process

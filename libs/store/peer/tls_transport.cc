@@ -300,9 +300,9 @@ void TlsTransportImpl::speak() {
 bool TlsTransportImpl::ask_next(CopyCheck& check, const std::map<std::string, PeerAddress>& places,
                                 Held& held) {
   constexpr std::int64_t kStepMs = 50, kPauseMs = 1000;
-  const CopyCheck::Place* place = check.next();
-  if (place == nullptr) return false;
-  const auto who = ask_itself(*tls_, options_, places.at(place->address), held, options_.version);
+  const CopyCheck::Target* target = check.next();
+  if (target == nullptr) return false;
+  const auto who = ask_itself(*tls_, options_, places.at(target->address), held, options_.version);
   check.heard(who.has_value() ? &*who : nullptr, options_.clock->now_ms());
   const bool same_data = who.has_value() && who->data_id == options_.life.data_id;
   const std::int64_t pause_ms =
@@ -314,7 +314,7 @@ bool TlsTransportImpl::ask_next(CopyCheck& check, const std::map<std::string, Pe
 
 void TlsTransportImpl::check_copy(Held& held) {
   std::map<std::string, PeerAddress> places = {{text_of(options_.address), options_.address}};
-  std::vector<CopyCheck::Place> questions = {{text_of(options_.address), options_.own_patience_ms}};
+  std::vector<CopyCheck::Target> questions = {{text_of(options_.address), options_.own_patience_ms}};
   {
     const std::lock_guard lock(mutex_);
     const auto ask_also_at = [&](const PeerAddress& earlier) {
@@ -342,7 +342,7 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
   if (!original_.empty()) return make_error(ErrorCode::kUnavailable, original_);
   const std::map<std::string, PeerAddress> places = earlier_;
   lock.unlock();
-  std::vector<CopyCheck::Place> questions;
+  std::vector<CopyCheck::Target> questions;
   for (const auto& [text, at] : places) questions.push_back({text, options_.own_patience_ms / 4});
   CopyCheck check(options_.life, std::move(questions));
   Held held;

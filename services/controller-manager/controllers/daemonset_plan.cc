@@ -27,12 +27,12 @@ class Round {
   DaemonSetPlan run();
 
  private:
-  struct Place {
+  struct NodePods {
     DaemonNode node;
     bool exists = true;
     std::vector<PodPointer> pods;
   };
-  // The pods of a place that are not being deleted, when there is at most one of each revision.
+  // The pods of a node that are not being deleted, when there is at most one of each revision.
   struct Pair {
     PodPointer old_pod;
     PodPointer new_pod;
@@ -42,21 +42,21 @@ class Round {
   std::int64_t scaled(const std::optional<api::IntOrString>& value) const;
   bool available(const PodView& pod);
   void look_again(std::int64_t wait_ms);
-  Pair pair_of(const Place& place) const;
+  Pair pair_of(const NodePods& on_node) const;
 
-  void manage(const Place& place);
-  std::vector<PodPointer> running(const Place& place);
+  void manage(const NodePods& on_node);
+  std::vector<PodPointer> running(const NodePods& on_node);
   void keep_pair(std::vector<PodPointer> pods);
   void replace(std::int64_t max_unavailable);
   void surge(std::int64_t max_surge);
   void roll();
-  void count(const Place& place);
+  void count(const NodePods& on_node);
 
   const DaemonSet& set_;
   const DaemonRevision& revision_;
   const FailedPlaces& failed_;
   const std::int64_t now_;
-  std::vector<Place> places_;
+  std::vector<NodePods> nodes_;
   std::int64_t wanted_ = 0;  // nodes that should have a pod
   bool surges_ = false;
   DaemonSetPlan plan_;
@@ -72,16 +72,16 @@ Round::Round(const DaemonSet& set, const std::vector<DaemonNode>& nodes, const s
     if (!node.empty() && !(pod->finished() && pod->metadata.deleting)) by_node[node].push_back(pod);
   }
   for (const DaemonNode& node : nodes) {
-    Place place{node, true, {}};
+    NodePods on_node{node, true, {}};
     if (const auto at = by_node.find(node.name); at != by_node.end()) {
-      place.pods = std::move(at->second);
+      on_node.pods = std::move(at->second);
       by_node.erase(at);
     }
     wanted_ += node.fits;
-    if (node.fits || !place.pods.empty()) places_.push_back(std::move(place));
+    if (node.fits || !on_node.pods.empty()) nodes_.push_back(std::move(on_node));
   }
-  for (auto& [name, rest] : by_node) places_.push_back({{name, false, false}, false, std::move(rest)});
-  for (Place& place : places_) std::sort(place.pods.begin(), place.pods.end(), comes_first);
+  for (auto& [name, rest] : by_node) nodes_.push_back({{name, false, false}, false, std::move(rest)});
+  for (NodePods& on_node : nodes_) std::sort(on_node.pods.begin(), on_node.pods.end(), comes_first);
   const auto& rolling = set.spec.updateStrategy.rollingUpdate;
   surges_ = set.spec.updateStrategy.type == "RollingUpdate" && rolling && scaled(rolling->maxSurge) > 0;
 }
@@ -103,9 +103,9 @@ bool Round::available(const PodView& pod) {
   return false;
 }
 
-Round::Pair Round::pair_of(const Place& place) const {
+Round::Pair Round::pair_of(const NodePods& on_node) const {
   Pair pair;
-  for (const auto& pod : place.pods) {
+  for (const auto& pod : on_node.pods) {
     if (pod->metadata.deleting) continue;
     PodPointer& one = revision_.has(*pod) ? pair.new_pod : pair.old_pod;
     if (one) return {nullptr, nullptr, false};
@@ -115,15 +115,15 @@ Round::Pair Round::pair_of(const Place& place) const {
 }
 
 // Returns the node's unfinished pods. Removes finished pods, but a failed pod only when it may be replaced.
-std::vector<PodPointer> Round::running(const Place& place) {
+std::vector<PodPointer> Round::running(const NodePods& on_node) {
   std::vector<PodPointer> out;
-  for (const auto& pod : place.pods) {
+  for (const auto& pod : on_node.pods) {
     if (pod->metadata.deleting) continue;
     if (!pod->finished()) {
       out.push_back(pod);
       continue;
     }
-    const auto rounds = failed_.find(place.node.name);
+    const auto rounds = failed_.find(on_node.node.name);
     const std::int64_t wait_ms =
         pod->phase == "Failed" && rounds != failed_.end() ? no_pods_before(rounds->second) - now_ : 0;
     if (wait_ms > 0) {
@@ -151,27 +151,27 @@ void Round::keep_pair(std::vector<PodPointer> pods) {
   if (old_pod && new_pod && (!old_pod->ready || available(*new_pod))) plan_.remove.push_back(old_pod);
 }
 
-void Round::manage(const Place& place) {
-  if (!place.exists) {
+void Round::manage(const NodePods& on_node) {
+  if (!on_node.exists) {
     // The pod garbage collector removes the pods that are bound to the missing node.
-    for (const auto& pod : place.pods)
+    for (const auto& pod : on_node.pods)
       if (pod->node.empty() && !pod->metadata.deleting) plan_.remove.push_back(pod);
-  } else if (place.node.fits && place.pods.empty()) {
-    plan_.create.push_back(place.node.name);
-  } else if (place.node.keeps) {
-    std::vector<PodPointer> pods = running(place);
-    if (surges_ && pods.empty() && place.node.fits) {
-      const bool waits = std::any_of(place.pods.begin(), place.pods.end(), [&](const PodPointer& pod) {
+  } else if (on_node.node.fits && on_node.pods.empty()) {
+    plan_.create.push_back(on_node.node.name);
+  } else if (on_node.node.keeps) {
+    std::vector<PodPointer> pods = running(on_node);
+    if (surges_ && pods.empty() && on_node.node.fits) {
+      const bool waits = std::any_of(on_node.pods.begin(), on_node.pods.end(), [&](const PodPointer& pod) {
         return !pod->metadata.deleting;  // a failed one is replaced first
       });
-      if (!waits) plan_.create.push_back(place.node.name);
+      if (!waits) plan_.create.push_back(on_node.node.name);
     } else if (surges_ && pods.size() > 1) {
       keep_pair(std::move(pods));
     } else {
       for (std::size_t i = 1; i < pods.size(); ++i) plan_.remove.push_back(pods[i]);
     }
   } else {
-    for (const auto& pod : place.pods)
+    for (const auto& pod : on_node.pods)
       if (!pod->metadata.deleting) plan_.remove.push_back(pod);
   }
 }
@@ -181,8 +181,8 @@ void Round::manage(const Place& place) {
 void Round::replace(std::int64_t max_unavailable) {
   std::int64_t unavailable = 0;
   std::vector<PodPointer> candidates;
-  for (const Place& place : places_) {
-    const Pair pair = pair_of(place);
+  for (const NodePods& on_node : nodes_) {
+    const Pair pair = pair_of(on_node);
     if (!pair.valid || (pair.old_pod == nullptr) == (pair.new_pod == nullptr)) {
       ++unavailable;  // manage() deals with it
     } else if (pair.new_pod) {
@@ -206,8 +206,8 @@ void Round::surge(std::int64_t max_surge) {
   std::int64_t available_nodes = 0;
   std::vector<std::string> candidates;
   std::vector<PodPointer> leaving;  // available pods on nodes that no longer fit
-  for (const Place& place : places_) {
-    const Pair pair = pair_of(place);
+  for (const NodePods& on_node : nodes_) {
+    const Pair pair = pair_of(on_node);
     if (!pair.valid) {
       ++surging;
       continue;
@@ -222,12 +222,12 @@ void Round::surge(std::int64_t max_surge) {
       } else {
         ++surging;
       }
-    } else if (!place.node.fits) {
+    } else if (!on_node.node.fits) {
       (is_available ? leaving : plan_.remove).push_back(pair.old_pod);
     } else if (is_available) {
-      candidates.push_back(place.node.name);
+      candidates.push_back(on_node.node.name);
     } else {
-      plan_.create.push_back(place.node.name);
+      plan_.create.push_back(on_node.node.name);
     }
   }
   for (std::size_t i = 0; i < leaving.size() && available_nodes > wanted_; ++i, --available_nodes)
@@ -245,17 +245,17 @@ void Round::roll() {
   replace(std::max<std::int64_t>(1, max_unavailable));
 }
 
-void Round::count(const Place& place) {
+void Round::count(const NodePods& on_node) {
   auto& status = plan_.status;
-  if (!place.exists) return;
-  if (!place.node.fits) {
-    status.numberMisscheduled += !place.pods.empty();
+  if (!on_node.exists) return;
+  if (!on_node.node.fits) {
+    status.numberMisscheduled += !on_node.pods.empty();
     return;
   }
   ++status.desiredNumberScheduled;
-  if (place.pods.empty()) return;
+  if (on_node.pods.empty()) return;
   ++status.currentNumberScheduled;
-  const PodView& pod = *place.pods.front();
+  const PodView& pod = *on_node.pods.front();
   status.numberReady += pod.ready;
   status.numberAvailable += available(pod);
   status.updatedNumberScheduled += revision_.has(pod);
@@ -264,9 +264,9 @@ void Round::count(const Place& place) {
 DaemonSetPlan Round::run() {
   plan_.status.observedGeneration = set_.metadata.generation;
   plan_.status.conditions = set_.status.conditions;
-  for (const Place& place : places_) {
-    manage(place);
-    count(place);
+  for (const NodePods& on_node : nodes_) {
+    manage(on_node);
+    count(on_node);
   }
   plan_.status.numberUnavailable = plan_.status.desiredNumberScheduled - plan_.status.numberAvailable;
   if (plan_.create.empty() && plan_.remove.empty()) roll();

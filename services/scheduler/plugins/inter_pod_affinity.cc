@@ -60,7 +60,7 @@ struct Affinity {
 };
 
 // A label of a node. The text belongs to terms and nodes.
-using Place = std::pair<std::string_view, std::string_view>;
+using TopologyPair = std::pair<std::string_view, std::string_view>;
 
 Term read_term(const PodAffinityTerm& from, const PodInfo& pod, std::int64_t weight) {
   Term term{
@@ -126,7 +126,7 @@ void for_each_pod(const Terms& terms, const Cluster& cluster, const Found& found
 // ---- What is required
 
 // Counts the matching terms of pods for each topology domain.
-using Reasons = std::map<Place, std::int64_t>;
+using Reasons = std::map<TopologyPair, std::int64_t>;
 
 struct Places {
   Reasons near;                 // domains with pods that this pod must be near

@@ -172,7 +172,7 @@ void check_schemas(const json::Array& versions, api::StatusCauses& out) {
       const std::string path = schemas.path(i) + ".openAPIV3Schema";
       const bool status = schemas.shared ? std::any_of(versions.begin(), versions.end(), has_status)
                                          : has_status(versions[i]);
-      custom::check_root_schema(*schema, compiled, status, Place().member(path), cost, out);
+      custom::check_root_schema(*schema, compiled, status, DocumentPath().member(path), cost, out);
     }
     if (fields.is_checked_in(i) || !schemas.shared)
       check_selectable_fields(list_at(versions[i], "selectableFields"), compiled, fields.path(i), errors);

@@ -11,17 +11,17 @@
 
 namespace coxswain::registry {
 
-struct Place {
+struct DocumentPath {
   enum class Step : std::uint8_t { kRoot, kName, kIndex, kKey };
 
-  const Place* parent = nullptr;
+  const DocumentPath* parent = nullptr;
   Step step = Step::kRoot;
   std::string_view name;  // kName, kKey
   std::size_t index = 0;  // kIndex
 
-  Place member(std::string_view key) const { return {this, Step::kName, key}; }
-  Place element(std::size_t at) const { return {this, Step::kIndex, {}, at}; }
-  Place entry(std::string_view key) const { return {this, Step::kKey, key}; }
+  DocumentPath member(std::string_view key) const { return {this, Step::kName, key}; }
+  DocumentPath element(std::size_t at) const { return {this, Step::kIndex, {}, at}; }
+  DocumentPath entry(std::string_view key) const { return {this, Step::kKey, key}; }
 
   std::string text() const {
     json::PathText out;

@@ -1,21 +1,21 @@
-#include "services/ingress/address_turns.h"
+#include "services/ingress/time_slices.h"
 
 #include <catch2/catch.hpp>
 
 #include <vector>
 
-using coxswain::ingress::AddressTurns;
+using coxswain::ingress::TimeSlices;
 
 TEST_CASE("an address with many busy connections does not make another one wait") {
   using Ids = std::vector<std::uint64_t>;
-  AddressTurns turns;
+  TimeSlices turns;
   const auto round = [&turns] {
     Ids served;
     turns.run_round([&](std::uint64_t id) -> std::int64_t {
       served.push_back(id);
       if (id > 3) return 1;
       turns.add(id, "flood");
-      return AddressTurns::kAddressUs;
+      return TimeSlices::kAddressUs;
     });
     return served;
   };

@@ -1,12 +1,12 @@
-#include "services/ingress/address_turns.h"
+#include "services/ingress/time_slices.h"
 
 namespace coxswain::ingress {
 
-void AddressTurns::add(std::uint64_t id, const std::string& address) {
+void TimeSlices::add(std::uint64_t id, const std::string& address) {
   if (waiting_.insert(id).second) lines_[address].push_back(id);
 }
 
-void AddressTurns::run_round(const std::function<std::int64_t(std::uint64_t id)>& work) {
+void TimeSlices::run_round(const std::function<std::int64_t(std::uint64_t id)>& work) {
   for (auto at = lines_.begin(); at != lines_.end();) {
     std::deque<std::uint64_t>& line = at->second;
     std::int64_t spent_us = 0;

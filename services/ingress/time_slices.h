@@ -12,7 +12,7 @@
 
 namespace coxswain::ingress {
 
-class AddressTurns {
+class TimeSlices {
  public:
   // An address goes on with its next connection until it has worked for this long in a round.
   static constexpr std::int64_t kAddressUs = 500;
