@@ -44,8 +44,8 @@ void say_price(const store::ForceAlone& alone, const StoreOptions& options) {
 
 void say_done(const store::ForcedAlone& done, const StoreOptions& options) {
   sayf(
-      "\nIt is alone now: cluster %s, at revision %lld. The old data is in %s; delete it once you no longer "
-      "need it.\n",
+      "\nThis member is now the only member of cluster %s, at revision %lld. The old data is in %s; delete "
+      "it once you no longer need it.\n",
       done.restored.cluster_id.c_str(), static_cast<long long>(done.restored.revision), done.kept.c_str());
   sayf(
       "Start its api-server with the same flags as before, but without --cluster-id and "

@@ -13,7 +13,7 @@
 namespace coxswain::cli {
 namespace {
 
-constexpr std::size_t kMostMembers = 16;  // asks no more than this
+constexpr std::size_t kMostMembers = 16;  // the most members that are asked
 
 std::string number_text(const json::Value& object, std::string_view key) {
   return object.find(key) == nullptr ? "-" : std::to_string(object.get_int(key));
@@ -35,8 +35,8 @@ void ask(MemberReport& report, const std::string& cluster, const ConnectTo& conn
     report.error = status.error().message;
   else if (report.other_cluster)
     report.error =
-        "an api-server with the data of another cluster answers there. If its machine was set back, stop it: "
-        "this cluster does not get the writes of its clients";
+        "an api-server with the data of another cluster answers at this address. If its machine was rolled "
+        "back, stop that api-server: writes sent to it do not reach this cluster";
   else if (status->get_string("member") != report.record.get_string("id"))
     report.error = "member " + status->get_string("member") + " answers there";
   else
@@ -153,7 +153,7 @@ client::ApiResult<StoreMembers> ask_members(client::ApiClient& api, const std::s
   for (MemberReport& report : group.members)
     if (!report.reachable())
       asking.emplace_back([&report, &cluster, &connect] { ask(report, cluster, connect); });
-  asking.clear();  // waits
+  asking.clear();  // waits for all answers
   return group;
 }
 

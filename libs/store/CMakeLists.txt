@@ -52,7 +52,7 @@ coxswain_library(store_backup
 coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc backup/stopped_store.cc log/remains.cc
   DEPS cox_store cox_store_backup PRIVATE_DEPS cox_files)
 
-# Shared by the tests: the plainest store, the disk that breaks, the list of stores.
+# Shared by the tests: the model store, the disk with fault injection, and the list of stores.
 coxswain_library(store_faults SRCS env/fault_env.cc DEPS cox_base)
 coxswain_library(store_testing
   SRCS model/model_store.cc conformance/etcd_server.cc conformance/group_store.cc conformance/stores.cc
@@ -91,6 +91,6 @@ coxswain_executable(store_bench
   SRCS bench/clients.cc bench/endurance.cc bench/etcd_clients.cc bench/group.cc bench/local_reads.cc bench/machine.cc
        bench/one_member.cc bench/store_bench.cc bench/table.cc bench/three_members.cc
   DEPS cox_store cox_store_testing cox_pki cox_flags cox_memory)
-# That it runs; how fast is for ./dev bench --store.
+# Checks only that the benchmark runs. ./dev bench --store measures the speed.
 add_test(NAME store_bench_quick COMMAND store_bench ${PROJECT_BINARY_DIR} --quick)
 set_tests_properties(store_bench_quick PROPERTIES TIMEOUT 120 LABELS integration)

@@ -1,5 +1,5 @@
-// The file STORE lies beside the folder of the built-in store, and records how far that folder had come. It
-// is outside of the folder, so it stays when the folder is lost or set back.
+// The file STORE is next to the folder of the built-in store, and records the revision and the log entry that
+// the store has reached. It is outside of the folder, so it survives when the folder is lost or rolled back.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ struct NotedEntry {
 };
 
 struct Note {
-  bool on_volume = false;  // The folder below a volume may have an old copy of the store.
+  bool on_volume = false;  // The mount point may hide an old copy of the store.
   Revision revision = 0;
   // One for each of the last folders, the latest one first. An operator may try an earlier folder in between.
   std::vector<NotedEntry> entries;
@@ -31,7 +31,7 @@ struct Note {
 
 // `dir` is DATA_DIR/store in all functions.
 std::string note_path(const std::string& dir);
-// Facts that the file does not have are 0. It may be missing, but a file that cannot be read is an error.
+// Missing values are returned as 0. A missing file is not an error, but an unreadable file is.
 Result<Note> read_note(const std::string& dir);
 Result<void> write_note(const std::string& dir, const Note& note);
 

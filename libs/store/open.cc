@@ -131,8 +131,9 @@ std::string text_of_file(Env& env, const std::string& path) {
   return file.ok() ? (*file)->read_at(0, kLongest).value_or("") : "";
 }
 
-// A directory without the file MEMBER is new, or is that of an api-server that was alone. If it were that of
-// a member, it could become a cluster of one beside its group. So other files must not know other members.
+// A directory without the file MEMBER must be new, or belong to a single api-server. A member that has lost
+// the file could start a second cluster beside its group. So this checks that the remaining files name no
+// other members.
 Result<void> check_is_no_member(Env& env, const std::string& dir) {
   const Result<OwnLife> life = decode_life(text_of_file(env, dir + "/LIFE"));
   const Result<StartCounts> counts = decode_starts(text_of_file(env, dir + "/STARTS"));
@@ -144,7 +145,7 @@ Result<void> check_is_no_member(Env& env, const std::string& dir) {
           "/MEMBER is missing, but this is the directory of a member of a group, which may have newer "
           "writes. "
           "Bring the file back, if you can. Otherwise move the whole folder away. Then, while a majority of "
-          "the other members runs: coxctl store member replace. Without one, restore a snapshot");
+          "the other members runs: coxctl store member replace. Without a majority, restore a snapshot");
 }
 
 // ---- a member ----
@@ -285,7 +286,7 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   COX_RETURN_IF_ERROR(consult_membership(env, options.local.dir, founders, roster, starts, &peer));
   const auto log = [tell = options.local.on_event,
                     throttle = std::make_shared<LogThrottle>(kLogPauseMs)](const std::string& why) {
-    constexpr std::size_t kHead = 60;  // numbers behind it may change
+    constexpr std::size_t kHead = 60;  // numbers later in the message may change
     if (tell && throttle->due(why.substr(0, kHead))) tell(why);
   };
   peer.on_stranger = log;
@@ -314,7 +315,7 @@ Error with_backup(Error error, const std::string& dir) {
   std::error_code ignored;
   const std::string uncut = uncut_state(dir + "/state");
   if (std::filesystem::exists(uncut, ignored))
-    error.message += "; the files of the state as they were found are in " + uncut;
+    error.message += "; the state files from before the repair are in " + uncut;
   if (error.message.find("backup") == std::string::npos)
     error.message += "; save what can be read with `coxctl store snapshot rescue FILE --data-dir " +
                      dir.substr(0, dir.rfind('/')) + "`, then move " + dir +

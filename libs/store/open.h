@@ -90,7 +90,7 @@ struct GroupStoreOptions {
   std::function<void(const std::string&)> on_removed;  // called with the reason after a removal; any thread
 };
 
-// Nothing survives the object. For tests and for measuring what durability costs.
+// Opens a store that keeps its data only in memory. For tests, and for measuring the cost of durability.
 Result<std::unique_ptr<Store>> open_memory_store(MemoryStoreOptions options = {});
 
 // The built-in store, one member: RocksDB for the state, our own log for durability.

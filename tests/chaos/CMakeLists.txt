@@ -3,7 +3,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME chaos_checker COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/test_checker.py)
 set_tests_properties(chaos_checker PROPERTIES LABELS unit TIMEOUT 60)
 
-# An earlier release: the same objects, but for the few bytes that say what a release knows.
+# Simulates an earlier release: the same object files, except for the one that defines this_release().
 get_target_property(API_SERVER_LIBRARIES api-server LINK_LIBRARIES)
 add_executable(api-server-older $<TARGET_OBJECTS:api-server> older_release.cc)
 target_include_directories(api-server-older PRIVATE ${PROJECT_SOURCE_DIR})

@@ -76,7 +76,7 @@ class Checker:
                                f"{stream.watcher}, {event.type} {event.key}={event.value}")
 
     def explain_changes(self):
-        """Each change was asked for, once, by a client that could, and its precondition held."""
+        """Checks that a client requested each change, that it was applied once, and that its precondition held."""
         written = {}
         for revision in sorted(self.changes):
             change = self.changes[revision]

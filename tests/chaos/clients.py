@@ -20,7 +20,7 @@ AVOID_S = 0.7      # a server that did not answer
 PAUSE_S = 0.02     # between two requests of a writer, at most
 LOST = (OSError, ssl.SSLError, http.client.HTTPException, ValueError, socket.timeout)
 JSON = {"Content-Type": "application/json"}
-# Of writes. What the server says happened to a request that it did not do: nothing.
+# A write that gets one of these answers was not executed.
 NOTHING_HAPPENED = (429, 503, 507)
 
 
@@ -32,7 +32,7 @@ class Settings:
         self.slots = [member.slot for member in cluster.members]
         self.maps = f"/api/v1/namespaces/{namespace}/configmaps"
         self.stop_writers, self.stop_watchers = threading.Event(), threading.Event()
-        self.stale_reads = False  # planted: reads that may be old are recorded as if they might not
+        self.stale_reads = False  # planted bug: stale reads are recorded as linearizable
 
 
 class Client(threading.Thread):
@@ -105,7 +105,7 @@ class Client(threading.Thread):
         elif status in NOTHING_HAPPENED:
             op.outcome, op.reason = "failed", f"{status} {answer.get('message', '')}"
             self.avoid[op.slot] = time.monotonic() + AVOID_S / 4
-        elif status >= 500:  # 504: outcome unknown, so it says; others say nothing, which is no better
+        elif status >= 500:  # the outcome is unknown after 504, and after any other server error
             op.outcome, op.reason = "unknown", f"{status} {answer.get('message', '')}"
         else:
             op.outcome, op.reason = "refused", answer.get("reason", str(status))
@@ -171,7 +171,7 @@ class Client(threading.Thread):
 
 
 def parse(body):
-    """The answer; of a server that is still starting it is a line of text."""
+    """Parses the answer. A server that is still starting answers with plain text."""
     try:
         return json.loads(body)
     except ValueError:
@@ -184,7 +184,7 @@ def items_of(answer):
 
 
 class Writer(Client):
-    """Keeps what it last saw of each key, to swap it; others do the same, so that conflicts are common."""
+    """Remembers each key's last revision for compare-and-swap. Writers share keys, so conflicts are common."""
 
     def __init__(self, settings, name):
         super().__init__(settings, name)

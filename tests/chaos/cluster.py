@@ -29,7 +29,7 @@ class Member:
         self.ip, self.data = ip_of(slot), self.home / "data"
         self.peer = f"{self.ip}:{PEER_PORT}"
         self.process, self.expected_exit, self.joins = None, False, []
-        self.binary = None  # that of the cluster; else an older release
+        self.binary = None  # None: the cluster's binary; otherwise that of an older release
         self.filler, self.room = None, None
 
     def running(self):
@@ -60,7 +60,7 @@ class Member:
         check(code == 0, f"member {self.slot} ended with {code} after SIGTERM")
 
     def fill_disk(self):
-        """Leaves no block free, and takes what the store gives back: as others on the same disk would."""
+        """Fills the disk, including space that the store frees, as other programs on the same disk would."""
         if self.filler is None:
             self.room = threading.Event()
             self.filler = threading.Thread(target=self.keep_full, daemon=True)
@@ -223,7 +223,7 @@ class Cluster:
                 for answer in answers if answer and "level" in answer]
 
     def check_level(self):
-        """It is not above that of the older release while a member has it, and rises afterwards. Returns it."""
+        """Checks that the group's level rises only after the last member is upgraded. Returns the level."""
         older = [member.id for member in self.members if member.binary is not None]
         if older:
             said = self.levels()
@@ -238,7 +238,7 @@ class Cluster:
 
     # --- members ---------------------------------------------------------------------------------
     def ask(self, method, path, body, slots, seconds=20):
-        """A change of the members through whichever of `slots` takes it."""
+        """Requests a membership change from the members in `slots` until one accepts it."""
         def attempt():
             for slot in slots:
                 try:

@@ -11,7 +11,7 @@ from checks import Failure, wait_until
 STATE_MIB = 64          # in ConfigMaps of a namespace of its own, which no client of the test lists
 DISK_MIB = 640          # of each member: two states, and what the engine has not removed yet
 INTERRUPTED = "copy of a state interrupted"
-SECONDS = 60            # for anything that one waits for here
+SECONDS = 60            # the timeout of each wait in this file
 
 
 def fill(cluster):
@@ -29,7 +29,7 @@ def write(cluster, path, body):
 
 
 def arriving(member):
-    """How many bytes of a copy are on the disk of the member. 0: there is none, or it counts already."""
+    """Returns the size of the incoming state on the member's disk; 0 if there is none, or it is already installed."""
     store = member.data / "store"
     if (store / "state.adopt").exists():
         return 0
@@ -69,10 +69,10 @@ def begin_copy(world):
 
 
 def interrupt(world, strike, undo):
-    """What `strike` gets are the sender and the receiver."""
+    """Calls `strike` with the sender and the receiver during a state transfer."""
     sender, receiver = begin_copy(world)
     strike(sender, receiver)
-    if arriving(world.cluster.member(receiver)) > 0:  # still: the strike was in time
+    if arriving(world.cluster.member(receiver)) > 0:  # the transfer is unfinished, so the fault came in time
         world.marks.append(nemesis.Mark(time.monotonic_ns(), INTERRUPTED))
     time.sleep(world.rng.uniform(0.2, 2.0))
     undo(sender, receiver)

@@ -46,7 +46,7 @@ class Stream:
     only: str = ""             # the one key that was asked for; empty: all
     events: list = field(default_factory=list)
     bookmarks: list = field(default_factory=list)  # (number of events before it, revision)
-    last: bool = True          # false: it was told that its place is gone (410), and began again
+    last: bool = True          # false: the watch got 410 Gone, and the watcher listed again
 
     def reached(self):
         newest = self.events[-1].revision if self.events else self.start

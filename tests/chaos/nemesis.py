@@ -93,7 +93,7 @@ def draw(seed, seconds, only=""):
 
 
 def inflict(cluster, strikes, seconds):
-    """Does and undoes them in their time, and then undoes what is left. Returns the marks."""
+    """Injects and reverts the faults on schedule, then reverts the remaining ones. Returns the marks."""
     began, marks = time.monotonic(), []
     todo = sorted([(s.at_s, n, s) for n, s in enumerate(strikes)] + [(s.at_s + s.for_s, n, s) for n, s in enumerate(strikes)],
                   key=lambda step: step[:2])
@@ -216,7 +216,7 @@ def isolate_follower(world):
 
 @fault(1.0, 2.8)
 def cut_leader_from_members(world):
-    """Clients still reach it: what it tells them must not be old."""
+    """Clients still reach the isolated member, which must not return stale data."""
     slot = world.leader()
     yield from rules(world, world.network.cut(slot, world.cluster.others(slot)))
 
@@ -241,14 +241,14 @@ def cut_all_from_all(world):
 
 @fault(0.5, 2.8)
 def leader_deaf(world):
-    """It speaks and does not hear."""
+    """The member can send, but not receive."""
     slot = world.leader()
     yield from rules(world, [world.network.deaf(slot, other) for other in world.cluster.others(slot)])
 
 
 @fault(0.5, 2.8)
 def leader_mute(world):
-    """It hears and is not heard."""
+    """The member can receive, but not send."""
     slot = world.leader()
     yield from rules(world, [world.network.deaf(other, slot) for other in world.cluster.others(slot)])
 
@@ -296,17 +296,17 @@ def fill_disks_of_two(world):
 
 @fault(0.1, 0.1)
 def transfer_leader(world):
-    """Twice: to another member, and back."""
+    """Transfers leadership twice."""
     for _ in range(2):
         slot = world.leader()
         world.mark("leader handed over")
-        world.cluster.try_call(slot, "POST", "/store/v1/leader", {})  # others may have cut it off: then it stays
+        world.cluster.try_call(slot, "POST", "/store/v1/leader", {})  # the leader stays if another fault has isolated it
     yield
 
 
 @fault(0.1, 0.1)
 def replace_member(world):
-    """With the members that the faults before it left: so it brings all members back first."""
+    """Brings all members back first, because earlier faults may have stopped some."""
     heal(world.cluster)
     world.cluster.wait_ready(20)
     world.cluster.replace(world.anyone())
@@ -327,7 +327,7 @@ def upgrade_one(world):
 # --- planted ----------------------------------------------------------------------------------------------
 @fault(3.5, 3.5, PLANTED)
 def old_disks(world):
-    """Every member gets back its disk of a moment ago."""
+    """Rolls back the disk of every member to a recent copy."""
     members = world.cluster.members
     for member in members:
         member.kill()

@@ -6,7 +6,7 @@ import sys
 
 RUN = pathlib.Path(__file__).resolve().parent / "run.py"
 SKIPPED = 77
-# What is broken: how to run it, and the rules of which at least one must be what the run complains of.
+# For each planted bug: how to run it, and the rules of which at least one must be reported as violated.
 PLANTED = {
     "stale-reads": (["--only", "cut-follower-from-members"], ["linearizability"]),
     "old-disks": (["--seconds", "6"], ["no lost write", "exactly once", "one history", "watch order", "linearizability"]),
@@ -17,7 +17,7 @@ ATTEMPTS = 6  # chance decides what one schedule meets
 
 
 def find(api_server, name):
-    """The seed and the complaint by which it was found; else what was said."""
+    """Returns the seed and the violation that exposed the bug, or the output if it was not found."""
     options, rules = PLANTED[name]
     said = ""
     for seed in range(1, ATTEMPTS + 1):

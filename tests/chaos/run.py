@@ -43,7 +43,7 @@ def parse():
 
 
 def why_not():
-    """Why it cannot run here; empty: it can."""
+    """Returns why the test cannot run on this machine, or an empty string."""
     if os.geteuid() != 0:
         return "needs root for network namespaces and mounts"
     for tool in ("unshare", "nsenter", "ip", "nft", "mount"):

@@ -50,7 +50,7 @@ class Load:
             writer.start()
 
     def recover(self):
-        """Until every server is ready and takes a write: how long, in s."""
+        """Waits until every server is ready and accepts a write. Returns the time in seconds."""
         began = time.monotonic()
         self.settings.cluster.wait_ready(RECOVERY_S)
         for slot in self.settings.slots:
@@ -96,7 +96,7 @@ class Load:
         return finals
 
     def wait_for_watchers(self):
-        """Not reaching it is the checker's to judge."""
+        """Waits for the watchers to catch up. The checker reports those that do not."""
         newest = {key: revision for key, (revision, _) in next(iter(self.history.finals.values()))[1].items()}
         goal = {w: newest[w.only] if w.only else max(newest.values()) for w in self.watchers}
         deadline = time.monotonic() + CATCH_UP_S
@@ -112,7 +112,7 @@ class Load:
 
 
 class Numbers:
-    """What is measured over all schedules; what a fault costs, where it was the only one."""
+    """Measurements over all schedules. The cost of a fault is measured only when no other fault is injected."""
 
     def __init__(self):
         self.after = {}  # what -> [ms]
@@ -124,7 +124,7 @@ class Numbers:
         return self.answered / max(self.load_s, 0.001)
 
     def read_logs(self, cluster):
-        """What members said of themselves; once, when the cluster is over."""
+        """Collects events from the members' logs. Called once, at the end of a cluster's life."""
         logs = [member.log.read_text(errors="replace") for member in cluster.members]
         self.states += sum(log.count("took over the state of another member") for log in logs)
         self.elections += len({term for log in logs for term in re.findall(r"member \d+ leads in term (\d+)", log)})
@@ -153,14 +153,14 @@ class Numbers:
 
 
 def longest_gap_ms(history, began, ended):
-    """Of acknowledged writes, while there was load."""
+    """Returns the longest gap between acknowledged writes under load."""
     acknowledged = [op.ended for op in history.ops if op.kind in WRITES and op.outcome == "ok" and op.ended < ended]
     at = [began, *sorted(acknowledged), ended]
     return max(b - a for a, b in zip(at, at[1:])) / 1e6
 
 
 def one_schedule(cluster, seed, strikes, options, numbers):
-    """What is told of it; raises Failure with what is wrong."""
+    """Runs one schedule and returns its summary. Raises Failure if a check fails."""
     load = Load(cluster, seed, options.plant)
     load.history.short_of_disk = any(strike.name.startswith("fill-disk") for strike in strikes)
     violations, story = [], ""
@@ -193,7 +193,7 @@ def one_schedule(cluster, seed, strikes, options, numbers):
 
 
 def keep(cluster, load, seed, strikes, violations, results):
-    """Everything that helps to understand it, in a folder."""
+    """Saves everything that helps to debug a failure in a folder."""
     folder = pathlib.Path(results) / f"seed-{seed}"
     folder.mkdir(parents=True, exist_ok=True)
     clients = [*load.writers, *load.watchers, load.last]
@@ -235,7 +235,7 @@ def remove(cluster, numbers):
 
 
 def passes(cluster, seed, strikes, options, numbers):
-    """Runs one schedule and tells of it. After a failure, the cluster is of no use any more."""
+    """Runs one schedule and prints the result. After a failure, the cluster cannot be reused."""
     story, violations, load = one_schedule(cluster, seed, strikes, options, numbers)
     print(f"seed {seed}: {' '.join(map(str, strikes))} | {story} | {'FAILED' if violations else 'ok'}", flush=True)
     if options.verbose:
@@ -308,7 +308,7 @@ def run_all(options):
 
 
 def was_hard_enough(numbers, options):
-    """Whether what was found, or not, means something."""
+    """Checks that the run did enough work for its result to be meaningful."""
     if numbers.rate() < LEAST_RATE:
         print(f"too little load to prove anything: {numbers.rate():.0f} requests/s, wanted {LEAST_RATE}")
         return False

@@ -270,7 +270,7 @@ class Rules(unittest.TestCase):
 
 
 class Store:
-    """A store that does everything at one moment, and clients that are told late, wrongly never."""
+    """A store that executes each operation atomically. Its answers may be late, but are never wrong."""
 
     def __init__(self, seed):
         self.rng, self.time, self.revision, self.keys = random.Random(seed), 0, 100, {}

@@ -245,7 +245,7 @@ def test_the_way_out_of_a_lost_majority(s, group):
     check(term > 1_000_000 > index >= int(status["appliedIndex"]), f"how to choose among members: {status} {said.stdout}")
     check("only a preview" in said.stderr, f"what it did: {said.stderr}")
     check(set(before) <= set(tree(one.data / "store")), "everything is still there")
-    check("It is alone now" in coxctl(one, "store", "member", "force-alone", "--yes", *data), "done")
+    check("now the only member" in coxctl(one, "store", "member", "force-alone", "--yes", *data), "done")
     check((one.data / "store.before-force-alone/MEMBER").exists(), "the old data is kept")
     one.launch()
     wait_until("it is ready, alone", 20, one.well)

@@ -161,7 +161,7 @@ def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
         copy.launch()
         time.sleep(1)
         one.process.send_signal(signal.SIGCONT)
-        says(copy, "a copy of that of a running member")
+        says(copy, "was copied from a running member")
         serves_nothing(copy)
         copy.stop(signal.SIGKILL)
     put_maps(one, "new", 5)
@@ -183,7 +183,7 @@ def test_the_earlier_machine_of_the_only_voter_comes_back(earlier, two, moved):
     two.flags[-1] = f"1={moved.peer},2={two.peer}"
     two.flags += ["--initial-cluster-state", "existing", "--cluster-id", moved.call("GET", "/store/v1/status").json()["clusterId"]]
     two.launch()
-    wait_until("it has found its earlier machine", 20, lambda: "a copy of that of a running member" in moved.log.read_text())
+    wait_until("it has found its earlier machine", 20, lambda: "was copied from a running member" in moved.log.read_text())
     put_maps(moved, "newer", 5)
     equal(count(moved, "new"), 10, "everything that was acknowledged")
 

@@ -457,8 +457,8 @@ void World::replace_forgetful() {
   if (!plan->change.txn.ops.empty()) chief->propose(std::move(plan->change.txn));
 }
 
-// The last act: most members lose their disks at once. They must not begin an empty cluster beside a member
-// that has the data and answers, or beside a first member that has the data and is late.
+// The last phase: most members lose their disks at once. They must not begin an empty cluster beside a member
+// that has the data and answers, or beside an initial member that has the data and is late.
 void World::lose_most_disks() {
   const std::vector<raft::MemberId> voters = leader()->raft().configuration().voters;
   for (const raft::MemberId id : voters)

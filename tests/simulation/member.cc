@@ -76,8 +76,8 @@ store::MemberOptions Member::draw_options(Time time) {
   // No planted bug concerns closing records. Their writes would change the runs that mutants.txt names.
   options.close_log_segments = outside_.tells_story();
 #else
-  // Terms that begin with the time, mixed with the consecutive ones of earlier releases. Planted bugs of
-  // elections need equal terms.
+  // Mixes time-based terms with the consecutive terms of earlier releases. Planted election bugs need equal
+  // terms.
   options.raft.term_spread = options.raft.seed % 2 == 0 ? kTermSpread : 0;
 #endif
   if (outside_.tells_story()) options.raft.term_spread = kTermSpread;
@@ -229,7 +229,7 @@ void Member::work(const std::function<void()>& what) {
   if (!member_->damage().empty()) checker_->on_distrust(id_, member_->damage());
   if (member_->raft().group_forgot()) outside_.found_forgetful_group(id_, "it has others than its leader");
   if (env_.crashed() || member_->health() == store::Health::kStopped) {
-    return fall();  // in the middle of something
+    return fall();  // crashed during this work
   }
   working_ = false;
   if (env_.steps() == before) return;

@@ -1,6 +1,5 @@
-// Groups with members of two releases: the older one does not know what is in the log from level 2 on. They
-// are upgraded one by one, in the middle of everything else that happens, and no member may ever meet what it
-// does not know.
+// Groups with members of two releases. The older release does not know the commands of level 2 and above.
+// Members are upgraded one by one during other faults, and none may ever get a command that it does not know.
 #include "tests/simulation/world.h"
 
 namespace coxswain::simulation {

@@ -1,5 +1,5 @@
-// Stories in which the thread of a watcher runs in the middle of what its member does, or the other way
-// round. The simulation has no threads, so the one is called from within the other.
+// Stories in which a watcher and its member run concurrently. The simulation has no threads, so it calls the
+// watcher from within the member's work, or the other way round.
 #include <exception>
 
 #include "tests/simulation/world.h"

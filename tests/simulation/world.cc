@@ -215,7 +215,7 @@ void World::transmit(Envelope envelope, std::int64_t later_us) {
   const raft::Message& m = envelope.message;
   if (chance(loss_) || !reachable(m.from, m.to) || members_.count(m.to) == 0) return;
   std::int64_t delay = chance(0.02) ? between(0, 40 * delay_us_) : between(100, delay_us_);
-  const bool late = chance(late_);  // and past every partition that comes meanwhile
+  const bool late = chance(late_);  // a late message bypasses later partitions
   if (late) delay = between(50 * kMs, late_most_us_);
   at(later_us + delay, [this, late, envelope = std::move(envelope)]() mutable {
     if (!late && !reachable(envelope.message.from, envelope.message.to)) return;

@@ -55,8 +55,8 @@ Result<std::unique_ptr<ForceAlone>> ForceAlone::open(std::string dir) {
   if (!identity.has_value()) {
     return make_error(ErrorCode::kInvalidArgument,
                       dir +
-                          " is not the directory of a member of a group: is --data-dir "
-                          "right? An api-server that is alone needs no others");
+                          " does not belong to a replicated store: check --data-dir. "
+                          "A single api-server does not need force-alone");
   }
   std::unique_ptr<ForceAlone> alone(new ForceAlone(std::move(dir), *std::move(identity)));
   const Result<void> read = alone->read();

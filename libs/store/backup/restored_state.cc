@@ -21,8 +21,8 @@ constexpr raft::Index kRestoredIndex = 1;
 constexpr raft::Term kRestoredTerm = 1;
 
 // Raft treats entries with the same index and term as equal. A snapshot may be restored a second time on most
-// machines of a group, and a member of the first restore may come back later. So the terms of a restored
-// group begin with the time: that member then sees that the leader's log differs, and stops.
+// machines of a group, and a member of the first restore may come back later. So the first term of a restored
+// group is derived from the time: that member then sees that the leader's log differs, and stops.
 raft::Term term_after_restore(const RestoredGroup& group) {
   if (group.voters.size() == 1) return kRestoredTerm;
   return std::max(kRestoredTerm, raft::term_at(group.unix_ms));

@@ -20,7 +20,7 @@
 namespace coxswain::store::testing {
 namespace {
 
-// Empty: not installed.
+// Returns an empty string if etcd is not installed.
 std::string find_etcd() {
   const char* path = std::getenv("PATH");
   for (const std::string& dir : split(path != nullptr ? path : "", ':'))

@@ -313,7 +313,7 @@ class RocksEngine : public Engine {
   CopySlot slot_;
   bool existed_ = false;  // guarded by `mutex_`
   std::atomic<bool> reclaims_no_more_{false};
-  mutable std::shared_mutex mutex_;  // exclusive to replace what follows
+  mutable std::shared_mutex mutex_;  // held exclusively to replace the fields below
   std::unique_ptr<rocksdb::DB> db_;  // null: the last reopen failed
   std::vector<rocksdb::ColumnFamilyHandle*> families_;
   const std::shared_ptr<Readers> readers_ = std::make_shared<Readers>();

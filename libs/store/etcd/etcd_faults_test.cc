@@ -86,7 +86,7 @@ class Writers {
   std::vector<std::thread> threads_;
 };
 
-// Until writes go through again.
+// Waits until writes succeed again.
 bool moves_on(const Writers& writers) {
   const int before = writers.acknowledged();
   return soon([&] { return writers.acknowledged() > before + 20; });
@@ -166,7 +166,7 @@ TEST_CASE("three members, each of them lost in turn: the store goes on through t
     REQUIRE(moves_on(writers));
     etcd.start(member);
     REQUIRE(moves_on(writers));
-    // One that hangs without closing its connections is left, too.
+    // The store also leaves an endpoint that hangs without closing its connections.
     etcd.pause(member, true);
     REQUIRE(moves_on(writers));
     etcd.pause(member, false);

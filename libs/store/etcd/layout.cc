@@ -137,7 +137,8 @@ std::optional<std::string> Layout::key_of(std::string_view etcd_key) const {
 }
 
 std::string foreign_key(const std::string& etcd_key) {
-  return "key " + etcd_key + " was not written by Coxswain: remove it, and keep others out of there";
+  return "key " + etcd_key +
+         " was not written by Coxswain: remove it, and let no other program write below --etcd-prefix";
 }
 
 Result<EntryPtr> entry_of(const Layout& layout, const KeyValue& kv, Revision base) {

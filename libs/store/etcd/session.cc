@@ -68,7 +68,7 @@ void EtcdStore::set_trouble(const std::string& trouble, bool started) {
   }
   started_changed_.notify_all();
   if (changed && options_.on_change)
-    options_.on_change(trouble.empty() ? "it serves" : "it does not serve: " + trouble);
+    options_.on_change(trouble.empty() ? "serving again" : "not serving: " + trouble);
 }
 
 void EtcdStore::check_version() {

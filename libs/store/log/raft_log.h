@@ -29,7 +29,7 @@ class RaftLog : public raft::LogReader {
     Env* env = nullptr;  // null: in memory only
     std::string dir;     // exists
     std::size_t segment_bytes = 16u << 20;
-    std::size_t cache_bytes = 4u << 20;  // of entries that need not be read from disk again
+    std::size_t cache_bytes = 4u << 20;  // the size of the cache of recent entries
     std::size_t spare_segments = 0;      // see Wal::Options
     bool close_segments = true;          // see Wal::Options
     bool read_only = false;              // see Wal::Options

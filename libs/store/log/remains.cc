@@ -49,7 +49,8 @@ void LogRemains::take_entry(raft::Entry entry) {
   entries_.resize(entry.index - index_ - 1);
   const raft::Term before = entries_.empty() ? term_ : entries_.back().term;
   if (entry.term < before) return;
-  // A missing record may have replaced earlier entries. That is ruled out if one leader has made both.
+  // A missing record may have replaced earlier entries, unless the entries on both sides of the gap have the
+  // same term.
   if (after_gap_ && !entries_.empty() && entry.term != before) return;
   after_gap_ = false;
   entries_.push_back(std::move(entry));

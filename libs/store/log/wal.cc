@@ -80,8 +80,9 @@ Result<void> Wal::find_segments() {
   return {};
 }
 
-// On a full disk, roll() may fail to prepare a new file and to remove it, and the log goes on past that file.
-// If a blank file once had records, the gap shows that. Returns the paths of such files before the last one.
+// Returns the paths of blank segments before the last one. On a full disk, roll() may fail both to prepare
+// and to remove a new file, and the log continues past it. If a blank file once had records, the gap in the
+// record numbers reveals the loss.
 Result<std::vector<std::string>> Wal::skip_blank_segments() {
   std::vector<std::string> paths;
   for (auto segment = segments_.begin(); segments_.end() - segment > 1;) {

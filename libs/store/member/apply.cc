@@ -54,7 +54,7 @@ Result<void> Member::apply_entries(const std::vector<raft::Entry>& entries, Prop
   return {};
 }
 
-// Some rows of the store are about the store itself.
+// Reacts to changes of the store's internal keys.
 Result<void> Member::follow_own_rows(const State::Plan& plan) {
   for (const EventPtr& event : plan.events) {
     if (event->entry->key == kHistoryKey) own_history_.applied(state_.snapshot().index);
@@ -133,8 +133,8 @@ Result<Applied> Member::read_incoming(const raft::Snapshot& snapshot, State* sta
   return applied;
 }
 
-// First the state is replaced, then the log begins after it. After a crash in between, the mark in the state
-// says that the log may not fit. Nothing is replaced before the whole copy has been read and verified.
+// Installs a snapshot: verifies it, replaces the state, then restarts the log after the snapshot's index.
+// After a crash between the last two steps, a marker in the state shows that the log may not match it.
 Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   COX_CHECK(incoming_ != nullptr);
   COX_RETURN_IF_ERROR(log_outcome(log_->reserve(RaftLog::bytes_for(1, 0))));

@@ -28,7 +28,7 @@ bool Member::confirm_changes(raft::Index index) {
   return confirmed_changes_ >= index;
 }
 
-// A refusal of a pre-vote carries the commit index, and asks for nothing.
+// Sends a pre-vote rejection, because that message carries the commit index and needs no reply.
 void Member::tell_commit(raft::MemberId to) {
   if (health_ == Health::kStopped) return;
   raft::Message message = message_to(to, raft::MessageKind::kPreVoteReply);

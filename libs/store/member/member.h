@@ -78,7 +78,7 @@ struct MemberOptions {
   // make_history_number() of a random number, if this member may begin the history of a group. 0: there are
   // no other members.
   std::uint64_t new_history = 0;
-  // For terms. A machine that is set back together with its memory would repeat the numbers of `raft.seed`.
+  // Random numbers for terms. A machine restored from a memory snapshot would repeat those of `raft.seed`.
   std::function<std::uint64_t()> fresh_random;
   Level level = this_release().level;        // the highest level that this release knows
   Level first_level = this_release().level;  // of a state that does not say its level

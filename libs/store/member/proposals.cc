@@ -67,7 +67,7 @@ void Proposals::applied(const NumberedCommand& command, TxnResult* result, Answe
 
 Proposals::Answers Proposals::copied(const Sessions& sessions) {
   const std::uint64_t known = sessions.incarnation(member_);
-  // If `overtaken` is true, the numbers of the writes that wait here say nothing about them any more.
+  // If `overtaken` is true, the sessions no longer show whether the waiting writes were applied.
   const bool set_back = sessions.applied(member_, incarnation_, next_);  // see applied()
   const bool overtaken =
       set_back || (known > incarnation_ && !raft::planted(raft::Mutant::kIncarnationOfCopyIgnored));

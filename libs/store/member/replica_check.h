@@ -66,7 +66,7 @@ class ReplicaCheck {
   std::int64_t scrub_at_ms_ = 0;
   Scrub scrub_;
   bool alarmed_ = false;         // the operator was told of an alarm...
-  std::size_t told_marked_ = 0;  // ...when so many members differed
+  std::size_t told_marked_ = 0;  // ...and this many members differed then
 };
 
 }  // namespace coxswain::store

@@ -23,7 +23,7 @@ Result<bool> StateWriter::write(const Applied& applied) {
     History::record_applied(applied, &batch);
   }
 #endif
-  if (copied_) History::record_copied(false, &batch);  // the log fits by now
+  if (copied_) History::record_copied(false, &batch);  // the log matches the state by now
   if (const Result<void> written = engine_->write(batch); !written.ok()) {
     behind_ = true;
     return written.error();

@@ -43,17 +43,17 @@ bool CopyCheck::takes_part() const {
 
 std::string CopyCheck::why_not() const {
   if (!original_.empty())
-    return "its data directory is a copy of that of a running member, which answers at " + original_ +
+    return "its data directory was copied from a running member, which answers at " + original_ +
            " and acknowledges writes that the copy does not have. If this machine is to replace the other "
-           "one: stop that one permanently, bring its newest data directory here, then restart this member. "
-           "To "
-           "use the copy as another cluster: coxctl store member force-alone. If this member has served "
-           "clients, keep its directory: only that has their writes";
+           "one: stop the original permanently, bring its newest data directory here, then restart this "
+           "member. To use the copy as another cluster: coxctl store member force-alone. If this member has "
+           "served "
+           "clients, keep its directory: no other directory has their writes";
   for (const Question& question : questions_) {
     if (question.decided || question.silent_ms == 0) continue;
-    return "it asks at " + question.address +
-           " whether another process runs with the same data. When none has answered there for " +
-           std::to_string((question.patience_ms + 999) / 1000) + " s, it goes on by itself";
+    return "it is checking at " + question.address +
+           " whether another process runs with the same data. If no process answers there for " +
+           std::to_string((question.patience_ms + 999) / 1000) + " s, this member continues automatically";
   }
   return "";
 }

@@ -37,8 +37,7 @@ TEST_CASE("a copy of a running member takes no part, even after the original has
   check.heard(&kOriginal, 20'000);
   CHECK(check.next() == nullptr);
   CHECK_FALSE(check.takes_part());
-  CHECK(check.why_not().find("a copy of that of a running member, which answers at b:1") !=
-        std::string::npos);
+  CHECK(check.why_not().find("was copied from a running member, which answers at b:1") != std::string::npos);
 }
 
 TEST_CASE("a machine that has moved waits until nothing uses its earlier address") {
@@ -49,7 +48,7 @@ TEST_CASE("a machine that has moved waits until nothing uses its earlier address
     check.heard(who, ms);
     CHECK_FALSE(check.takes_part());
   }
-  CHECK(check.why_not().find("it asks at b:1") == 0);
+  CHECK(check.why_not().find("it is checking at b:1") == 0);
   SECTION("it stood still meanwhile, and heard nothing") {
     check.heard(who, 15'000 - 1000 + 100);
     CHECK_FALSE(check.takes_part());

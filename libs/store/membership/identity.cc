@@ -78,7 +78,8 @@ Result<void> check_members(const GroupStoreOptions& options) {
   if (ids.size() > raft::kMaxMembers) return make_error(ErrorCode::kInvalidArgument, "too many members");
   if (self) return {};
   return make_error(ErrorCode::kInvalidArgument, "the list of members has no member " +
-                                                     std::to_string(options.member_id) + ", which this is");
+                                                     std::to_string(options.member_id) +
+                                                     ", which is the id of this member");
 }
 
 }  // namespace
@@ -148,7 +149,7 @@ Result<void> check_identity(const Identity& found, const GroupStoreOptions& opti
   };
   if (found.member != options.member_id) {
     return refuse("is the data directory of member " + std::to_string(found.member) + ", not of member " +
-                  std::to_string(options.member_id) + "; give every member its own. If member " +
+                  std::to_string(options.member_id) + "; give every member its own directory. If member " +
                   std::to_string(found.member) +
                   " has replaced it on this machine, change the id in --member-id and --initial-cluster");
   }

@@ -36,7 +36,7 @@ Result<Identity> plan_identity(const GroupStoreOptions& options, std::uint64_t d
 // Whether a directory with the identity `found` may be used with `options`. kInvalidArgument: no, and why.
 Result<void> check_identity(const Identity& found, const GroupStoreOptions& options);
 
-// Empty: there is no such file.
+// Returns nullopt if the file MEMBER does not exist.
 Result<std::optional<Identity>> load_identity(Env& env, const std::string& dir);
 Result<void> save_identity(Env& env, const std::string& dir, const Identity& identity);
 

@@ -90,7 +90,8 @@ void MemberCare::consider_voting() {
   beginner.has_had_others = std::any_of(list_->records.begin(), list_->records.end(),
                                         [this](const MemberRecord& r) { return r.id != options_.self.id; });
   roster_.set_yields(began_alone(beginner));
-  // The only voter still leads while it asks for an original, so why_not_to_vote() does not report that.
+  // The only voter still leads while it checks whether it is a copy, so why_not_to_vote() does not report
+  // that check.
   if (std::exchange(silence_, standing.silence) != standing.silence && beginner.alone && !silence_.empty())
     notice("this member refuses connections with other members: " + silence_);
   std::string why = why_not_to_vote(standing, beginner);
@@ -111,7 +112,7 @@ void MemberCare::consider_voting() {
   if (!why_not_to_lead_.empty()) notice(why_not_to_lead_);
 }
 
-// The roster and the connections follow the state.
+// Updates the roster and the connections from the state.
 void MemberCare::tell_members() {
   const State::Snapshot now = member_.state().snapshot();
   const raft::Configuration& configuration = member_.raft().configuration();
@@ -153,7 +154,8 @@ void MemberCare::notice_removal() {
   }
   removal_is_known_ =
       remaining_voters_know_removal(standing, options_.self.id, raft.configuration(), list_->records);
-  // An idle connection brings no refusal, so the others are told also when one of them has reported it.
+  // Members confirm the removal by refusing a message. So this member keeps sending to them, even after one
+  // has confirmed it.
   if (!removal_is_known_ && now_ms < *leave_at_ms_) {
     for (const raft::MemberId id : raft.configuration().voters)
       if (id != options_.self.id) member_.tell_commit(id);

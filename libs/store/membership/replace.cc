@@ -59,7 +59,7 @@ Result<void> check_replaced(const std::optional<Identity>& found, const Replaced
   const std::string whose = std::to_string(found->member);
   if (found->member == member.old || is_before(member, found->member)) return {};
   if (!found->instead_of.empty()) {
-    return refuse("is of member " + whose + ", in the place of member " +
+    return refuse("already belongs to member " + whose + ", in the place of member " +
                   std::to_string(found->instead_of.front()) + "; start its api-server, or replace member " +
                   whose);
   }
@@ -109,7 +109,7 @@ Result<void> check_can_be_moved(const std::string& dir) {
       "a volume is mounted at " + dir +
           ", and this command puts another folder there. Nothing was changed. Unmount it and run the "
           "command again (force-alone needs the data: mount the volume elsewhere, and copy its files into "
-          "the folder first). Then move what it has made in " +
+          "the folder first). Then move the new files in " +
           dir + " into the volume, and mount that again");
 }
 

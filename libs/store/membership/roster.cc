@@ -126,7 +126,7 @@ Result<void> Roster::admit(std::uint64_t id, const DataLife& life) const {
             ? std::string(". To use its machine again, ") + kMoveStoreAway +
                   ", and add it as a new member (coxctl store member add)"
             : ", and member " + std::to_string(heir->id) +
-                  " has its address. If the data of that one is lost: " + replace_command(heir->id);
+                  " has its address. If the data of that member is lost: " + replace_command(heir->id);
     return make_error(kRemovedMember, name + " was removed from this cluster" + way_back);
   }
   if (life.level < level_) {

@@ -67,7 +67,8 @@ class Roster {
   // Returns a warning for the operator if this member was claimed in the last seconds, which means that two
   // clusters run on the same machines.
   std::string alarm(std::int64_t now_ms) const;
-  // Sets why this member refuses connections with other members (copy_check.h). Empty: it does not.
+  // Sets why this member refuses connections with other members (copy_check.h). An empty text means that it
+  // accepts them.
   void set_silence(const std::string& why, bool is_copy);
   Standing standing() const;
 

@@ -67,9 +67,8 @@ std::string why_other_history(const std::string& self, const std::string& by) {
          " have the data of two clusters that were created separately with the same members. They cannot be "
          "in one group. If the data of " +
          by + " is not needed: stop it, " + kMoveStoreAway +
-         ", and start it again. To go on with the data of " + self +
-         ": coxctl store member force-alone, on its machine; with the data of " + by +
-         ": the same command, on the machine of that member. Then add the other members to it (coxctl store "
+         ", and start it again. To keep the data of either member, run coxctl store member force-alone on "
+         "that member's machine. Then add the other members to it (coxctl store "
          "member add). Before you start each of them, " +
          kMoveStoreAway;
 }

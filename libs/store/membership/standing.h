@@ -49,12 +49,12 @@ struct Beginner {
   std::uint64_t objects = 0;        // in its data
   bool has_had_others = false;      // its group has a learner, or has removed a member
   bool runs_after_restore = false;  // see membership/group_history.h
-  bool began_with_own_data = false;  // see there, too
+  bool began_with_own_data = false;  // see membership/group_history.h
 };
 
-// Whether this member may have begun its cluster only because it had lost its disk, or had got back a copy
-// from before its group. That is not so for a member whose group has had others, and what is tried on their
-// machines must not stop it.
+// Whether this member may have started a new cluster by accident: after it lost its disk, or from a copy that
+// is older than its group. This is false once the group has had other members, so that a cluster started on
+// their machines cannot stop this member.
 inline bool began_alone(const Beginner& beginner) {
   return beginner.alone && !beginner.has_had_others &&
          (beginner.empty || beginner.began_empty || beginner.began_with_own_data);
@@ -77,7 +77,7 @@ std::set<raft::MemberId> heirs_of_founders(const Standing& standing,
 // Whether another member says that this one was removed, and that the removal has taken effect. Before that,
 // the vote of this member may be needed, even for the removal itself.
 bool was_removed(const Standing& standing);
-// Whether a majority of the voters of `group` says so.
+// Whether a majority of the voters of `group` reports that this member was removed.
 bool majority_knows_removal(const Standing& standing, const raft::Configuration& group);
 
 // Why this member must not vote now, and what the operator can do; empty: it may vote.

@@ -280,9 +280,10 @@ Result<void> Starts::meet(const DataLife& life) {
                    ? ", and start " + number + " has been seen already"
                    : ", but start " + number +
                          " (the last one that this member saw) is missing from its list of earlier starts") +
-              ". It lacks the writes that the member has acknowledged since then, unless that start was one "
-              "of a copy. While a majority "
-              "of the others runs, replace the member: coxctl store member replace ID --data-dir DIR");
+              ". Unless start " + number +
+              " ran on a copy of this directory, the directory lacks the writes that the member has "
+              "acknowledged since then. While a majority of the others runs, replace the member: coxctl "
+              "store member replace ID --data-dir DIR");
     }
   }
   if (counts_.others.size() >= kMostOthers && known == counts_.others.end()) return {};

@@ -59,7 +59,7 @@ struct DataLife {
   HistoryMark history = kUntoldHistory;  // of its data, now
 };
 
-// How far a connection with another member has come.
+// The stage of the handshake with another member.
 enum class Contact {
   kCaller,  // it has only sent its hello, and may refuse this member when it gets the answer
   kMutual,  // it has accepted this member: it has answered the hello of this one, or has sent a message
@@ -109,16 +109,16 @@ class Starts {
   const OwnLife& life_then() const { return life_then_; }
   // Records on disk that this directory has a log. Any thread.
   void note_log();
-  // The log may be on a volume of its own, which can be set back alone. This counts that the log in `folder`
-  // is opened, there and in LIFE. kCorruption: it is older than at the last start. Call it before the log is
-  // opened.
+  // Increments the log's start count, both in `folder` and in LIFE, because the log may be on a separate
+  // volume that is rolled back alone. kCorruption: the log is older than at the last start. Call it before
+  // the log is opened.
   Result<void> count_log(const std::string& folder);
   // Takes the answer of member `by` to the introduction of this one. Any thread.
   void answered(std::uint64_t by, const Result<void>& outcome);
-  // Notes which directory a member has, on the disk when this returns. kOtherDirectory: the member had
-  // another directory before, and may have lost acknowledged writes. This is not an error if the group has
-  // not `begun`, or if the state `confirms` the new directory. The directory of a mere caller is only
-  // compared. Any thread.
+  // Durably records the id of a member's data directory. kOtherDirectory: the member had another directory
+  // before, and may have lost acknowledged writes. This is not an error if the group has not `begun`, or if
+  // the state `confirms` the new directory. With Contact::kCaller, the id is compared but not recorded. Any
+  // thread may call this.
   Result<void> know(std::uint64_t member, std::uint64_t data_id, Contact contact, bool begun, bool confirms);
   // Compares what a member reports with what is known of its directory, and records it on disk. kOldCopy: a
   // later start of that directory is known. Any thread.

@@ -159,7 +159,7 @@ Result<void> check_clock(const Hello& hello, std::int64_t ours_unix_ms) {
                     "the clock of member " + std::to_string(hello.from) + " is " +
                         std::to_string(minutes / 60) + " h " + std::to_string(minutes % 60) + " min " +
                         (ahead ? "ahead of" : "behind") + " that of member " + std::to_string(hello.to) +
-                        ": set both right, for example with NTP");
+                        ": synchronize both clocks, for example with NTP");
 }
 
 std::string encode_welcome(const Result<DataLife>& outcome, std::uint8_t version, std::uint8_t newest) {

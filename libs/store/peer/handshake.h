@@ -53,7 +53,7 @@ inline constexpr std::uint8_t kSignPeerVersion = 10;    // the first version tha
 inline constexpr auto kSignEvery = std::chrono::milliseconds(200);
 inline constexpr std::size_t kFrameHead = 8;
 inline constexpr std::size_t kMaxFrameBytes = 32u << 20;
-inline constexpr std::size_t kMaxHelloBytes = 4u << 10;  // of every frame until both sides know each other
+inline constexpr std::size_t kMaxHelloBytes = 4u << 10;  // the frame limit during the handshake
 
 enum class Purpose : std::uint8_t { kMail = 1, kState = 2 };
 

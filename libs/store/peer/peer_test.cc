@@ -171,7 +171,7 @@ TEST_CASE("a connection whose messages do not arrive is made again, although oth
     });
   };
   REQUIRE(entries_arrive());
-  proxy.swallow_newest();                                      // that of entries
+  proxy.swallow_newest();                                      // the connection for entries
   std::this_thread::sleep_for(std::chrono::milliseconds(50));  // what it has passed on arrives
   CHECK(entries_arrive());
   CHECK(one.refused("are accepted and do not arrive"));
@@ -251,7 +251,7 @@ TEST_CASE("the transfer of a state resumes after its connection broke") {
     for (const int i : {0, 9'999, kRows - 1})
       CHECK(two->engine->get(Family::kVersions, rows[static_cast<std::size_t>(i)].key).value() ==
             rows[static_cast<std::size_t>(i)].value);
-    // What was in the buffers of two connections, and not all of it once more.
+    // Only the buffered data of two connections is sent again, not the whole state.
     CHECK(relay.bytes() < 2 * bytes);
   }
   SECTION("unless the other side has lost what it had") {
@@ -338,7 +338,7 @@ TEST_CASE("strangers are refused with a helpful message") {
   const std::vector<Row> rows = {
       {[&](PeerOptions& options) { options.clock = &ahead; }, 2,
        "the clock of member 2 is 3 h 2 min ahead of that of member 1",
-       "the clock of member 2 is 3 h 2 min ahead of that of member 1: set both right"},
+       "the clock of member 2 is 3 h 2 min ahead of that of member 1: synchronize both clocks"},
       {[&](PeerOptions& options) { options.clock = &behind; }, 2,
        "the clock of member 2 is 25 h 59 min behind",
        "the clock of member 2 is 25 h 59 min behind that of member 1"},
@@ -430,7 +430,7 @@ TEST_CASE("a process answers a check for a copy, even before it connects to othe
   });
   CHECK(eventually([&] {
     const std::lock_guard lock(mutex);
-    return said.find("a copy of that of a running member") != std::string::npos;
+    return said.find("was copied from a running member") != std::string::npos;
   }));
   Peer three(authority, 3);
   three.transport->set_peers({{1, first.address()}});
@@ -686,7 +686,7 @@ TEST_CASE("peers that are stuck delay no other peer, and a stop waits for none o
   Authority authority;
   auto one = std::make_unique<Peer>(authority, 1, [](PeerOptions& options) { options.io_timeout_ms = 1000; });
   Peer three(authority, 3);
-  // 2 accepts connections and never says a word.
+  // Member 2 accepts connections and never sends anything.
   const int silent = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -702,7 +702,7 @@ TEST_CASE("peers that are stuck delay no other peer, and a stop waits for none o
   }
   REQUIRE(eventually([&] { return three.mails() == 100; }));
   REQUIRE(eventually([&] { return one->unreached > 0; }));  // its time is over
-  // And some that connect and say nothing, before and after they have shown who they are.
+  // Other clients connect and stay silent, before or after they have authenticated.
   Rogue mute(authority, one->address());
   const int plain = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   address.sin_port = htons(one->address().port);

@@ -27,7 +27,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr std::int64_t kSilenceMs = 10'000;           // of a client that has connected
-constexpr auto kLookAgain = std::chrono::seconds(1);  // whether certificates were renewed
+constexpr auto kLookAgain = std::chrono::seconds(1);  // between checks for renewed certificates
 
 // A descriptor that is closed with the object.
 class Socket {

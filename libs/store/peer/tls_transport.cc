@@ -30,7 +30,7 @@ using SteadyClock = std::chrono::steady_clock;
 
 // Limits on the number of threads. Clients that have not shown a member's certificate yet have separate
 // slots, and can only displace each other.
-constexpr std::size_t kMostOwn = 64;  // states that are sent, senders that are stopped
+constexpr std::size_t kMostOwn = 64;  // threads that send a state or stop a sender
 constexpr std::size_t kMostStrangers = 32;
 constexpr std::size_t kMostStrangersOfAddress = 8;
 // The limit on connections of one member: two for mail, one for a state, and some broken ones.
@@ -350,7 +350,7 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
   while (ask_next(check, places, held)) continue;
   --copy_checks_;
   lock.lock();
-  if (stopping_) return make_error(ErrorCode::kUnavailable, "this member stops");
+  if (stopping_) return make_error(ErrorCode::kUnavailable, "this member is shutting down");
   if (original_.empty() && check.takes_part()) {
     contacts_.insert(text_of(contact));
     return {};
@@ -448,7 +448,7 @@ Result<void> TlsTransportImpl::check(const Hello& hello, const TlsStream& stream
   if (stream.common_name() != member_name(hello.from) || !is_of_members(stream))
     return make_error(ErrorCode::kPermissionDenied, "its certificate is not that of member " +
                                                         std::to_string(hello.from) +
-                                                        ": give every member its own");
+                                                        ": give every member its own certificate");
   // The caller looks for another member of this group, which may have replaced this one. If this member is an
   // old copy of the only voter, it knows no member to ask, so it connects back to the caller.
   if (hello.to != options_.id && hello.cluster == options_.cluster && is_settled(hello.history) &&
@@ -595,7 +595,7 @@ Result<void> TlsTransportImpl::give_state(StateToSend& state, const PeerAddress&
       given = state.give(*line->stream, [&held] { return held.stopped(); });
       held.release();
     }
-    if (held.stopped()) return make_error(ErrorCode::kUnavailable, "this member stops");
+    if (held.stopped()) return make_error(ErrorCode::kUnavailable, "this member is shutting down");
     if (given.ok() || !connection_failed(given.error()) || state.frames() == 0) return given;
     if (state.frames() > before) give_up_at = SteadyClock::now() + kResumeFor;
     if (SteadyClock::now() > give_up_at) return given;

@@ -103,7 +103,7 @@ class TlsTransport : public Transport {
   virtual std::uint16_t port() const = 0;
   // Whether a check for a copied directory is running (copy_check.h). Other members cannot connect meanwhile.
   virtual bool checks_for_copy() const = 0;
-  virtual bool speaks() = 0;  // the first check is over, and has found no original
+  virtual bool speaks() = 0;  // whether the first check has ended, and found that this is no copy
   // Sets the addresses of the other members; may be called at any time. Members that are not in `peers` get
   // no messages.
   virtual void set_peers(const std::map<raft::MemberId, PeerAddress>& peers) = 0;

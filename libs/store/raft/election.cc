@@ -32,9 +32,9 @@ void Raft::yield(bool on) {
   if (on && role_ != Role::kFollower) become_follower(term_, kNoMember);
 }
 
-// Raft needs terms that rise, not consecutive ones. A majority with an old copy of a disk may have forgotten
-// a term. If it used that term again, different entries would count as equal. The floor, which is the time,
-// puts the new term after the forgotten one. The random part keeps them apart when the clock is wrong.
+// Raft needs increasing terms, not consecutive ones. A majority with an old copy of a disk may have forgotten
+// a term. If it used that term again, different entries would count as equal. So the current time is a lower
+// bound for the new term. A random part keeps the terms apart when the clock is wrong.
 Term Raft::next_term() {
   const Term least = std::max(term_ + 1, term_floor_);
   if (options_.term_spread == 0 || planted(Mutant::kForgottenTermUsedAgain)) return least;

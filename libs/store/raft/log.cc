@@ -158,7 +158,7 @@ void Log::restore(const Snapshot& snapshot) {
 }
 
 std::vector<Entry> Log::next_committed(std::size_t max_bytes) const {
-  if (snapshot_.has_value()) return {};  // first the state, then what comes after it
+  if (snapshot_.has_value()) return {};  // the snapshot is applied before later entries
   return applied_ < committed_ ? entries(applied_ + 1, committed_ + 1, max_bytes) : std::vector<Entry>();
 }
 

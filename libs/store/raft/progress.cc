@@ -76,11 +76,11 @@ bool Progress::update(Index index) {
 
 bool Progress::retreat(Index refused, Index hint) {
   if (state_ == State::kReplicate) {
-    if (refused <= match_) return false;  // late
+    if (refused <= match_) return false;  // a stale rejection
     next_ = match_ + 1;
     return true;
   }
-  if (next_ - 1 != refused) return false;  // late
+  if (next_ - 1 != refused) return false;  // a stale rejection
   next_ = std::max(std::min(refused, hint + 1), match_ + 1);
   probe_sent_ = false;
   return true;

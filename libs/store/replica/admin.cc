@@ -179,7 +179,7 @@ std::string Replica::why_no_leader() const {
   std::string why = "no leader is known: a majority of the members must be up and reach each other";
   if (!abstains_.empty()) return abstains_;
   if (group_.members.voters.empty())
-    why = "this member is to join cluster " + cluster_id_ +
+    why = "this member is configured to join cluster " + cluster_id_ +
           " (--initial-cluster-state existing), and no leader has sent it data yet. If this cluster is new, "
           "stop its api-servers, delete the folder store and the file STORE in their data directories, and "
           "start them without --initial-cluster-state and --cluster-id";
@@ -189,7 +189,8 @@ std::string Replica::why_no_leader() const {
 
 // ---- the replica's thread ----
 
-// A change is answered when the group could go on without any minority of its new voters (member/changes.cc).
+// Answers a membership change once a majority of the new voters knows that it is committed
+// (member/changes.cc).
 void Replica::answer_members() {
   std::vector<MemberWait> waits, later;
   {

@@ -261,7 +261,7 @@ TEST_CASE("a follower whose disk is full soon refuses reads with the reason") {
   const auto group = open_group(dir.path(), options);
   const int full = (group->leader() + 1) % 3;
   disks[static_cast<std::size_t>(full)]->set_space(0);
-  // More than its log's open segment and its spare ones take.
+  // Writes more than fits into the open log segment and the spare segments.
   for (int i = 0; i < 400; ++i) must_put_without(*group, full, "k", std::string(1000, 'x'));
   const auto began = std::chrono::steady_clock::now();
   const Result<void> fresh = barrier(group->member(full));

@@ -142,7 +142,7 @@ TEST_CASE("a store without other members recreates a damaged file LIFE") {
   REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());
   std::ofstream(options.dir + "/LIFE") << "damaged";
   CHECK(open_local_store(options).value()->get("key").value()->value == "value");
-  // But a log that is gone is not forgotten.
+  // A missing log is still detected.
   std::ofstream(options.dir + "/LIFE") << "damaged";
   std::filesystem::remove_all(options.dir + "/raft");
   CHECK_FALSE(open_local_store(options).ok());

@@ -26,7 +26,7 @@ TEST_CASE("copies of the machines do not shut out members that are restarted", "
   }
   for (const auto& copy : copies) {
     CHECK(eventually([&] {
-      return copy->stats().not_serving_reason.find("a copy of that of a running member") != std::string::npos;
+      return copy->stats().not_serving_reason.find("was copied from a running member") != std::string::npos;
     }));
   }
   for (std::uint64_t id = 1; id <= 3; ++id) CHECK(cluster.get(id, "key") == "later");
@@ -47,7 +47,7 @@ TEST_CASE("a copy whose network comes late asks for its original again", "[open-
   REQUIRE(eventually([&] { return cluster.told("whether another process runs with the same data"); }));
   REQUIRE(says("no leader is known"));
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
-  REQUIRE(says("a copy of that of a running member"));
+  REQUIRE(says("was copied from a running member"));
   for (std::uint64_t id = 1; id <= 3; ++id) CHECK(cluster.get(id, "key") == "value");
   CHECK_FALSE(cluster.told("is an old copy"));
 }
@@ -62,7 +62,7 @@ TEST_CASE("disks of machines that hang are used in other machines", "[open-group
   for (std::uint64_t id = 1; id <= 3; ++id)
     CHECK(eventually([&] { return cluster.get(id, "key") == "value"; }));
   for (const int fd : hung) ::close(fd);
-  CHECK_FALSE(cluster.told("copy of that of a running member"));
+  CHECK_FALSE(cluster.told("was copied from a running member"));
 }
 
 struct Listener : Transport::Receiver {

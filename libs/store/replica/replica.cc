@@ -49,7 +49,7 @@ Store::TxnDone with_retry_for_room(Store::TxnDone done) {
       return done(std::move(result));
     done(make_error(
         ErrorCode::kResourceExhausted,
-        "too many writes for the room that is left; retry later, when earlier deletions have freed theirs: " +
+        "too many writes for the store's free space; retry after earlier deletions have freed space: " +
             result.error().message));
   };
 }

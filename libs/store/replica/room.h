@@ -33,8 +33,8 @@ struct RoomFigures {
   std::uint64_t reserve_files = 0;  // inodes in the reserve
 };
 struct RoomLimits {
-  std::uint64_t data_bytes = 0;   // 0: none
-  std::uint64_t store_bytes = 0;  // 0: none
+  std::uint64_t data_bytes = 0;   // 0: no limit
+  std::uint64_t store_bytes = 0;  // 0: no limit
   std::uint64_t work_bytes = 0;   // disk space for the log, which grows by this much between truncations
   bool with_reserve = false;      // a reserve can be held on this file system
 };
