@@ -26,7 +26,7 @@ std::string message_of(const std::shared_ptr<LocalExchange>& exchange) {
   return json::parse(exchange->body()).value().get_string("message");
 }
 
-// Without what the server makes up each time.
+// Returns the object without the fields that the server generates.
 json::Value comparable(const std::string& body) {
   json::Value value = json::parse(body).value();
   if (json::Value* metadata = value.find("metadata")) {
@@ -412,7 +412,7 @@ TEST_CASE("documents with parts missing are completed or refused, never fatal") 
       const json::Value object = json::parse(made->body()).value();
       const std::string target =
           std::string(kind.collection) + "/" + object.get_string_path({"metadata", "name"});
-      // As it was answered it is a good object.
+      // The returned object is valid.
       INFO(made->body());
       REQUIRE(cluster.send("PUT", target, made->body())->status() == 200);
       REQUIRE(

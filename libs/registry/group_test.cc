@@ -57,7 +57,7 @@ struct Group {
       options.advertise_address = "192.0.2." + std::to_string(i + 1);
       servers.push_back(std::make_unique<Registry>(store->member(i), options));
     }
-    // At once, while the members still look for a leader.
+    // The servers start at once, while the members still elect a leader.
     std::vector<std::jthread> starting;
     std::atomic<int> started{0};
     for (auto& server : servers) starting.emplace_back([&] { started += server->bootstrap().ok() ? 1 : 0; });
@@ -193,7 +193,7 @@ TEST_CASE("a server without a quorum serves nothing that may be old, and is itse
   late->advance_ms(5'000);
   CHECK(late->body().find(R"("code":503)") != std::string::npos);
   late->close();
-  // Any age: from what it has.
+  // A read with resourceVersion=0 is served from local data.
   CHECK(group.json(cut, "GET", kMaps + "/m?resourceVersion=0", 200).get_string_path({"data", "k"}) == "1");
   group.store->cut_off(cut, false);
   Registry::Answer healed;

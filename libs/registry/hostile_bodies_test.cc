@@ -1,5 +1,5 @@
-// Bodies that are made to cost much: deep ones, and those about which there is much to say. What parsers and
-// checks cost is measured in tests/cost.
+// Bodies that are designed to be expensive: deeply nested ones, and those with many errors. tests/cost
+// measures the cost of parsers and checks.
 #include <future>
 #include <catch2/catch.hpp>
 
@@ -112,7 +112,7 @@ TEST_CASE("the deepest object goes through lists, Tables and watches") {
   request.headers.emplace_back("Accept", table);
   auto watch = std::make_shared<TimedExchange>(std::move(request));
   cluster.registry->handle(watch);
-  // It leaves the selection: the event is made from what it was before.
+  // The object no longer matches the selector, so the event has its previous state.
   cluster.json("PATCH", kRevisions + "/deep", 200, R"({"metadata":{"labels":{"a":"c"}}})",
                "application/merge-patch+json");
   CHECK(watch->wait_body([](const std::string& text) { return text.find("DELETED") != text.npos; }));

@@ -126,7 +126,7 @@ TEST_CASE("dry runs of every verb and subresource answer and store nothing") {
     CHECK(json::parse(exchange->body())->get_string("kind") == row.kind);
     CHECK(cluster.store->revision() == before);
   }
-  // As a body's wish, too.
+  // The body can request a dry run, too.
   auto wished =
       cluster.send("DELETE", kMaps + "/m", R"({"kind":"DeleteOptions","apiVersion":"v1","dryRun":["All"]})");
   CHECK(wished->status() == 200);
@@ -333,7 +333,7 @@ TEST_CASE("node ports: kept, released, asked for, used up") {
   CHECK(service("b", "NodePort", 5, 422).get_string("message").find("range is full") != std::string::npos);
   service("b", "NodePort", 4, 201);
   CHECK(service("c", "NodePort", 1, 422).get_string("message").find("range is full") != std::string::npos);
-  // An update keeps what it has; a change of type gives it back.
+  // An update keeps the allocated values. A change of type releases them.
   const json::Value same =
       cluster.json("PATCH", kServices + "/a", 200, R"({"metadata":{"labels":{"x":"y"}}})", kMerge);
   CHECK(*same.find_path({"spec", "ports"}) == *first.find_path({"spec", "ports"}));
@@ -435,7 +435,8 @@ TEST_CASE("a Service of any type may become any other, and leaves behind what wa
   const auto fields_of = [](const json::Value& service) {
     std::set<std::string> fields;
     for (const auto& [key, value] : service.find("spec")->as_object()) fields.insert(key);
-    // Common to all; and upstream leaves the policy for inside with a Service that became a name, too.
+    // All types have these fields. Kubernetes keeps internalTrafficPolicy even after a change to
+    // ExternalName.
     for (const char* common : {"type", "ports", "sessionAffinity", "internalTrafficPolicy"})
       fields.erase(common);
     return fields;

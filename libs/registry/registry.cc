@@ -29,7 +29,7 @@ namespace {
 constexpr std::int64_t kCallTimeoutMs = 30'000;
 constexpr std::int64_t kCallLookMs = 100;
 
-// While the store does not serve yet.
+// The retry interval while the store is not serving yet.
 constexpr std::int64_t kRetryMs = 250;
 constexpr std::int64_t kLogPauseMs = 5'000;
 
@@ -136,8 +136,8 @@ Result<void> Registry::bootstrap(std::stop_token stop) {
       if (made.ok()) break;
       why = made.error().message;
       if (made.error().code != ErrorCode::kUnavailable) {
-        // A full store, for example: clients can only make room when this server serves them. `endpoints_`
-        // tries again.
+        // The store may be full, and clients can free space only if this server serves them. `endpoints_`
+        // retries.
         log_warning("cannot create all system objects yet", {{"error", why}});
         break;
       }

@@ -33,7 +33,7 @@ struct Options {
   http::ClientOptions kubelet_client;
   std::int64_t event_ttl_ms = 3'600'000;
   std::int64_t bookmark_interval_ms = 60'000;
-  int workers = 4;                           // threads for what takes long; one user gets half of them
+  int workers = 4;                           // threads for slow requests; one user gets at most half
   store::StoreAdmin* store_admin = nullptr;  // not owned, lives as long as the store; null: it has none
   Clock* clock = nullptr;                    // null: the system's
   Random* random = nullptr;                  // null: the system's
@@ -55,8 +55,8 @@ class Registry {
   Registry(store::Store& store, Options options);
   ~Registry();
 
-  // Decides about a request whose headers are here, before its body is read: who sends it, what it is about,
-  // and how large its body may be. The same request then comes to handle().
+  // Checks a request before its body is read: finds its user, its target and its body limit. An accepted
+  // request is then passed to handle().
   http::Verdict gate(http::Request& head);
   // Responds on the calling thread, on the store's thread or on a worker, and never blocks for long. If
   // gate() was not called for the request, this function makes the same checks.
@@ -78,7 +78,7 @@ class Registry {
     int code = 0;
     std::string body;
   };
-  // Gives up with 503 when `stop` is requested, with 504 after 30 s; a write may be done all the same.
+  // Gives up with 503 when `stop` is requested, with 504 after 30 s; a write may still take effect.
   Answer call(const std::string& method, const std::string& target, const std::string& body = {},
               std::stop_token stop = {});
 

@@ -18,7 +18,7 @@ namespace coxswain::apiserver {
 namespace {
 
 // Whether the kubeconfig already has this server and this user. Then it is left alone: its owner may have
-// chosen a namespace or added contexts, and readers never see it change for nothing.
+// chosen a namespace or added contexts, and readers never see it change needlessly.
 bool still_right(const std::string& path, const kubeconfig::Config& wanted) {
   const Result<kubeconfig::Config> found = kubeconfig::load(path, wanted.context);
   return found.ok() && found->server == wanted.server && found->ca_pem == wanted.ca_pem &&

@@ -41,7 +41,7 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
                       "--initial-cluster needs --member-id, the id of this api-server in that list");
   if (options.port == 0)
     return make_error(ErrorCode::kInvalidArgument,
-                      "a member needs a port that the others know: set --secure-port");
+                      "a member of a replicated store needs a fixed port: set --secure-port");
   store::GroupStoreOptions group;
   COX_ASSIGN_OR_RETURN(group.local, local_options(options));
   group.member_id = options.member_id;
@@ -59,7 +59,7 @@ Result<std::unique_ptr<store::Store>> open_group(const ServerOptions& options,
   group.election_timeout_ms = options.election_timeout_ms;
   group.on_removed = [](const std::string& why) {
     log_error(why);
-    kill(getpid(), SIGTERM);  // an orderly end: it has nothing to serve any more
+    kill(getpid(), SIGTERM);  // shuts down gracefully: this server cannot serve any more
   };
   COX_RETURN_IF_ERROR(check_store_is_there(options));
   group.founding_timeout_ms = options.initial_cluster_timeout_seconds * 1000;

@@ -245,7 +245,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   registry->begin_shutdown();
   server->shutdown(5'000);
   registry->end_shutdown();
-  notes = {};     // it notes the last revision
+  notes = {};     // stopping the thread records the last revision
   store.reset();  // calls back the requests that wait for it, which needs the registry and the server
   server.reset();
   registry.reset();

@@ -33,7 +33,8 @@ TEST_CASE("an old version stays readable for 5 minutes, or as long as the flag s
     INFO(row.kept_ms);
     TestClock clock;
     const auto store = store::open_memory_store({store_limits(row.options), &clock}).value();
-    // The store looks at the clock after each commit; the second one says that the first look is over.
+    // The store reads the clock after each commit. The second commit proves that the first check has
+    // finished.
     const auto look_at = [&](std::int64_t ms) {
       clock.set_ms(ms);
       for (int i = 0; i < 2; ++i) put(*store, "other");

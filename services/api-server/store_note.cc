@@ -42,7 +42,7 @@ Result<void> check_store_is_there(const ServerOptions& options) {
     return make_error(ErrorCode::kInvalidArgument,
                       "a volume was mounted at " + dir +
                           ", but now there is none, and the files in that folder may be old. Mount the "
-                          "volume. If the store is no longer on a volume, take that out of /etc/fstab, and "
+                          "volume. If the store is no longer on a volume, remove its /etc/fstab entry, and "
                           "delete " +
                           note);
   }

@@ -49,7 +49,7 @@ std::string check_addresses(Surroundings& surroundings, const char* field, const
   for (const std::string& ip : wanted) {
     access.name = ip;
     if (granted.contains(ip) || surroundings.user_may(access)) continue;
-    return std::string(field) + ": the Service would get what the whole cluster sends to its ports at " + ip +
+    return std::string(field) + ": the Service would receive all cluster traffic to its ports at " + ip +
            ": ask an administrator for a ClusterRoleBinding that lets you create \"services/externalips\"";
   }
   return {};
@@ -62,7 +62,7 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   const json::Value& old = operation.old == nullptr ? none : *operation.old;
   const json::Value& service = operation.object;
   if (operation.subresource == "status") {
-    // Providers of load balancers serve all namespaces.
+    // Load balancer controllers have this permission in all namespaces.
     for (const char* verb : {"patch", "update"})
       if (surroundings.user_may({.verb = verb, .resource = "services", .subresource = "status"})) return {};
     return check_addresses(surroundings, "status.loadBalancer.ingress", changed_balancer_ips(old, service),

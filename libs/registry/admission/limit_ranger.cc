@@ -123,7 +123,7 @@ class Check {
     }
   }
 
-  // "[a, b]"; a single one stands alone.
+  // Returns "[a, b]", or a single error without brackets.
   std::string text() const {
     std::string out;
     for (const std::string& error : errors_) out += (out.empty() ? "" : ", ") + error;

@@ -6,7 +6,7 @@ using namespace coxswain::registry;  // NOLINT
 
 namespace {
 
-// Everything else that the plugins look for exists and says nothing.
+// Other objects that the plugins look up exist and are empty, except for PriorityClasses.
 std::string admit(const std::string& limit_ranges, const WrittenObject& written, json::Value& object) {
   const FindObject find = [&](std::string_view, std::string_view resource, std::string_view,
                               const std::string&) -> std::optional<json::Value> {

@@ -32,7 +32,7 @@ bool lists_resource(const json::Value& rule, std::string_view resource, std::str
   return false;
 }
 
-// All of a rule but its group and version.
+// Whether the rule matches the request, ignoring the group and the version.
 bool fits(const json::Value& rule, const AdmissionRequest& request) {
   const Resource& resource = *request.entry->resource;
   if (!lists_resource(rule, resource.plural, request.subresource)) return false;

@@ -17,7 +17,7 @@ namespace {
 
 Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
 
-// A `test` that fails is how a patch says that it is not for this object.
+// A failed `test` operation means that the patch does not apply to this object.
 Result<json::Value> patched(const json::Value& patch, const json::Value& object) {
   api::ApiResult<json::Value> result = api::apply_json_patch(patch, object);
   if (result.ok()) return *std::move(result);

@@ -1,4 +1,4 @@
-// The name server of each node keeps the Service kube-dns, and an EndpointSlice that leads to itself. Its
+// The name server of each node maintains the Service kube-dns, and an EndpointSlice with its own address. Its
 // certificate must not be enough to redirect the traffic of other Services, or the queries on other nodes.
 #include <algorithm>
 

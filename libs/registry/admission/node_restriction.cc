@@ -76,7 +76,7 @@ bool is_controlled_by_node(Surroundings& surroundings, const json::Value& pod, c
          owner.get_string("uid") == node->get_string_path({"metadata", "uid"});
 }
 
-// A kubelet has deleted the folder of a volume, and says so by taking its finalizer away.
+// Whether a kubelet updates a deleted volume of its own node, as it does to remove the finalizer.
 bool ends_own_volume(const Operation& operation, std::string_view node) {
   if (operation.old == nullptr || operation.old->find_path({"metadata", "deletionTimestamp"}) == nullptr)
     return false;
@@ -138,8 +138,8 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   if (operation.old == nullptr &&
       json::list_at_path(operation.object, {"spec", "taints"}).size() > kMostTaints)
     return self + "is not allowed to register with more than " + std::to_string(kMostTaints) + " taints";
-  // Of two Nodes with the same range, the older one gets the packets. So a node that has no range yet could
-  // take that of a younger one.
+  // If two Nodes have the same pod CIDR, traffic goes to the older one. So a node without a CIDR could take
+  // over the CIDR of a newer node.
   if (operation.old != nullptr && changes_list(operation, {"spec", "podCIDRs"}))
     return self + "is not allowed to modify podCIDRs";
   if (changes_list(operation, {"metadata", "ownerReferences"}))
@@ -151,7 +151,7 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
   return {};
 }
 
-// An approver may trust the signer's name, and would give the identity of another node away.
+// An approver may check only the signer's name, and would then approve a certificate for another node.
 std::string refuse_for_signing_request(const Operation& operation, const std::string& node) {
   const std::string signer = operation.object.get_string_path({"spec", "signerName"});
   if (operation.old != nullptr ||

@@ -73,7 +73,7 @@ class Surroundings {
   virtual const json::Value* ask(Question question) = 0;
   // Like ask(), for a webhook call. `make` is not called if the answer has already arrived.
   struct WebhookAnswer {
-    const json::Value* review = nullptr;  // null, and no failure: it is not here yet
+    const json::Value* review = nullptr;  // null without a failure: the call is pending
     std::string failure;
   };
   virtual WebhookAnswer ask_webhook(const std::string& key, const std::function<WebhookCall()>& make) = 0;

@@ -21,7 +21,7 @@ Standards standards_around(Surroundings& surroundings, const Operation& operatio
   return ns == nullptr ? Standards() : pod_standards::standards_of(*ns);
 }
 
-// Empty: the pod meets the standard.
+// Describes how the pod violates the standard. Returns "" if the pod meets it.
 std::string breach_of(const Standard& standard, const json::Value& pod) {
   const std::vector<pod_standards::Violation> found = pod_standards::violations(standard, pod);
   if (found.empty()) return {};

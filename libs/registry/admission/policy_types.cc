@@ -36,7 +36,7 @@ std::vector<const Resource*> kinds_of(const json::Value& spec, const Catalogue& 
   return kinds;
 }
 
-// Null: it has no schema.
+// Returns null if the kind has no schema.
 api::cel::TypePtr type_of(Surroundings& surroundings, const Resource& kind) {
   api::cel::SchemaTypes types;
   if (api::schema::find_kind(kind.group, kind.version, kind.kind) == &kind) return types.of(*kind.type);

@@ -113,7 +113,7 @@ std::string set_scheduling(json::Value& spec, const json::Value& scheduling) {
   return {};
 }
 
-// Null: the pod names none, or one that does not exist.
+// Returns null if the pod names no RuntimeClass, or if the class does not exist.
 const json::Value* class_of(Surroundings& surroundings, const json::Value& pod) {
   const std::string name = pod.get_string_path({"spec", "runtimeClassName"});
   return name.empty() ? nullptr : surroundings.find("node.k8s.io", "runtimeclasses", "", name);

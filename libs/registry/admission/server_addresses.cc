@@ -40,9 +40,9 @@ std::vector<Clash> clashes_with(const json::Value& servers, const json::Value& s
   return out;
 }
 
-// Refuses the address and port of an api-server: a Service that takes them takes the API away from the whole
-// cluster. The Service is judged as it will be, whether its address or its port is new. Values that it had
-// before may stay, so that it can be repaired step by step.
+// Refuses a Service with the address and port of an api-server, which would cut the cluster off from the API.
+// This applies whether the address or the port is new. Existing conflicts may stay, so that the Service can
+// be repaired step by step.
 std::string validate(Surroundings& surroundings, const Operation& operation) {
   const json::Value* old = operation.old;
   const bool service = operation.resource == "services" && operation.group.empty();

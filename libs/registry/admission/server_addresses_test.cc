@@ -7,7 +7,7 @@ using namespace coxswain::registry;  // NOLINT
 
 namespace {
 
-// The user of these tests may not choose external addresses at all, which a later plugin says.
+// A later plugin refuses all external addresses for the user of these tests.
 bool leaves_servers_alone(const FindObject& find, const json::Value* old, json::Value& service) {
   return run_admission(Context{}, find, {"", "services", "", old}, service).find("api-server") ==
          std::string::npos;
@@ -54,7 +54,7 @@ TEST_CASE("a Service's address and port are checked together, whichever of them 
            Case{R"(["192.0.2.10"] [80])", R"(["192.0.2.10"] [80,6443])", false},
            Case{R"(["192.0.2.10"] [80])", R"(["192.0.2.10"] [81])", true},
            Case{R"(["192.0.2.10"] [80])", R"(["192.0.2.10"] [6444])", true},  // another server's port
-           // An old Service that has what it may not have is repaired step by step, and gets no more of it.
+           // An existing Service may drop its conflicts one by one, but may not add any.
            Case{R"(["192.0.2.10","192.0.2.11"] [6443])", R"(["192.0.2.11"] [6443])", true},
            Case{R"(["192.0.2.11"] [6443,80])", R"(["192.0.2.11"] [6443])", true},
            Case{R"(["192.0.2.11"] [6443])", R"(["192.0.2.11"] [6443,6444])", false},

@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t kMostWarnings = 100;
 constexpr std::size_t kMostWarningBytes = 4096;
 
-// The first of the versions of AdmissionReview that both sides know. The rules of the kind demand one.
+// The first of the versions of AdmissionReview that both sides know. Validation ensures that there is one.
 std::string review_version_of(const Webhook& webhook) {
   for (const json::Value& version : json::list_at(webhook.settings, "admissionReviewVersions")) {
     if (version == json::Value("v1") || version == json::Value("v1beta1")) return version.as_string();
@@ -78,7 +78,7 @@ Result<json::Array> read_patch(const std::string& encoded) {
   if (!text) return undecodable("it is not base64");
   Result<json::Value> patch = parse_json(*text);
   if (!patch.ok()) return undecodable(patch.error().message);
-  if (patch->is_null()) return json::Array();  // what Go makes of a list without elements
+  if (patch->is_null()) return json::Array();  // Go encodes a nil slice as null
   if (!patch->is_array()) return undecodable("it is not a list");
   return std::move(patch->as_array());
 }
@@ -123,8 +123,8 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
   document.set("object", object_as(request, version));
   document.set("oldObject", old_object_as(request, version));
   const std::string text = json::write(document);
-  // The uid follows from the question, so it also finds the answer when the plugin runs again. The hash has
-  // a secret key: a client cannot make two objects that share an answer.
+  // The uid is a hash of the question, so it identifies the answer when the plugin runs again. The hash has a
+  // secret key: a client cannot make two objects that share an answer.
   const std::string question = std::string(request.id) + " " + webhook.key() + " " +
                                (request.is_second_round ? "again " : "") + std::to_string(hash_text(text));
   const std::string uid = make_uuid(*seeded_random(hash_text(question)));

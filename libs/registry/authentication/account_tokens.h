@@ -26,7 +26,7 @@ struct TokenClaims {
   std::string ns, account, account_uid;
   std::string pod, pod_uid;    // the token is valid while this pod exists; "": it has no pod
   std::string node, node_uid;  // of the pod when the token was made; informational only
-  std::string id;              // of this token; "": an earlier release has made it
+  std::string id;              // the token's id; "" in tokens of earlier releases
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
 };

@@ -1,4 +1,4 @@
-// Tokens of ServiceAccounts, from the request that makes them to the end of what they belong to.
+// Tokens of ServiceAccounts, from their creation to the deletion of their pod or account.
 #include "libs/registry/authentication/account_tokens.h"
 
 #include "libs/common/base/strings.h"

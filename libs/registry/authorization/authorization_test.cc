@@ -52,7 +52,7 @@ TEST_CASE("users may do what roles allow, from the moment of their binding to it
   CHECK(refused.starts_with("403"));
   CHECK(refused.find(R"(pods is forbidden: User \"jane\" cannot list resource \"pods\" in API group \"\" )"
                      R"(in the namespace \"default\")") != std::string::npos);
-  CHECK(cluster.as("jane", "GET", "/apis").starts_with("200"));  // every user may look what there is
+  CHECK(cluster.as("jane", "GET", "/apis").starts_with("200"));  // every user may read discovery
   CHECK(cluster.as("jane", "GET", "/metrics").starts_with("403"));
 
   cluster.json("POST", kRbac + "/clusterroles", 201,

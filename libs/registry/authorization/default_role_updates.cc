@@ -14,7 +14,7 @@ bool is_protected(const json::Value& known) {
   return known.get_string_path({"metadata", "annotations", kAutoupdate}) == "false";
 }
 
-// Each of these functions adds what is missing, and returns whether there was anything.
+// Each of these functions adds what is missing, and returns whether it has changed the object.
 
 bool add_texts(json::Value& object, const json::Value& wanted, const char* part) {
   bool added = false;

@@ -11,7 +11,8 @@
 
 namespace coxswain::registry {
 
-// The new object; nullopt: nothing is missing. `known` is the stored object, `wanted` the default one.
+// Returns the updated object, or nullopt if nothing is missing. `known` is the stored object, `wanted` the
+// default one.
 std::optional<json::Value> update_default_role(const json::Value& known, const json::Value& wanted);
 // The roleRef of a binding is immutable. If it differs, the result is `wanted`, which must replace the stored
 // binding.

@@ -15,10 +15,11 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostRecentBytes = 16u << 20;
-constexpr std::size_t kBytesOfItem = 96;  // beside its texts
+constexpr std::size_t kBytesOfItem = 96;  // overhead, without the strings
 constexpr std::size_t kPodsAtOnce = 1'000;
 
-// With lengths, because the names in a pod or in a certificate can contain any separator.
+// The key includes the lengths of its parts, because names in a pod or a certificate can contain any
+// separator.
 std::string key_of(std::string_view node, std::string_view resource, std::string_view ns,
                    std::string_view name) {
   std::string out;
@@ -27,7 +28,7 @@ std::string key_of(std::string_view node, std::string_view resource, std::string
   return out.append(name);
 }
 
-// Null when it cannot be read, which allows nothing.
+// Returns null if the object cannot be read. Access is denied then.
 json::Value read(const store::Store& store, const std::string& key) {
   const Result<store::EntryPtr> entry = store.get(key);
   if (!entry.ok()) return {};

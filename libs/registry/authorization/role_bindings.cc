@@ -73,7 +73,7 @@ void RoleBindings::set(std::string_view resource, std::string_view ns, std::stri
 }
 
 // Calls `visit` with the rules of each role that the user has, until it returns true. Cluster-wide roles come
-// first, and are counted separately: a user who manages a namespace cannot take them from others.
+// first, and are counted separately: a user who manages a namespace cannot push them over the limit.
 template <typename Visit>
 bool RoleBindings::any_rules(const UserInfo& user, std::string_view ns, const Visit& visit) const {
   const std::shared_lock lock(mutex_);

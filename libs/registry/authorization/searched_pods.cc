@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t kLeastAddedBytes = 256 * 1024;  // before any pod is forgotten
 
 std::size_t bytes_of(std::string_view key, const ReferenceSet& references) {
-  constexpr std::size_t kBytesOfItem = 192;  // beside its texts
+  constexpr std::size_t kBytesOfItem = 192;  // overhead, without the strings
   return key.size() + references.bytes() + kBytesOfItem;
 }
 

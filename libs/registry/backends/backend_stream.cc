@@ -12,9 +12,9 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostUnsentBytes = 256 * 1024;  // towards the backend
-constexpr int kStopCheckMs = 1'000;                   // of a client whose backend takes nothing
+constexpr int kStopCheckMs = 1'000;                   // while the backend does not read
 
-// Until one of the two ends the connection.
+// Forwards bytes until the client or the backend closes the connection.
 void pass_bytes(http::Tunnel& backend, BackendStream& client) {
   std::string unsent;
   while (!client.token().stop_requested()) {

@@ -94,7 +94,7 @@ class PageRewriter {
   const LinkPlaces& places_;
   const std::size_t most_bytes_;
   std::size_t at_ = 0;
-  std::size_t copied_ = 0;  // all before it is in out_
+  std::size_t copied_ = 0;  // the page up to this offset is in out_
   std::string out_;
 };
 

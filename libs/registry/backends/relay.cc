@@ -16,7 +16,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::int64_t kUpgradeMs = 30'000;
-constexpr std::size_t kMostPageBytes = 1024 * 1024;  // a larger page keeps its links
+constexpr std::size_t kMostPageBytes = 1024 * 1024;  // links in larger pages are not rewritten
 
 std::string query_of(const http::Request& request) {
   std::string out;
@@ -130,7 +130,7 @@ void pass_request(BackendStream& stream, const Backend& backend) {
   request.headers.emplace_back("X-Forwarded-Uri", backend.prefix + path);
   request.headers.insert(request.headers.end(), backend.headers.begin(), backend.headers.end());
   request.body = std::move(call->exchange->mutable_request().body);
-  request.timeout_ms = 0;  // it ends with its client
+  request.timeout_ms = 0;  // the request ends when the client disconnects
   if (upgrades) return pass_upgrade(stream, backend, std::move(request));
   const Result<std::unique_ptr<http::Client>> client = http::make_client(backend.server);
   if (!client.ok()) return respond_status(call, unreachable(client.error().message));

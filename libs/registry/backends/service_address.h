@@ -31,7 +31,7 @@ std::vector<ReadyEndpoint> ready_endpoints(const json::Value& endpoints, std::st
 Result<std::string> address_of_service(const json::Value& service, const json::Value* endpoints,
                                        std::int64_t port, std::uint64_t choice);
 
-// An object of the core group. Null: it does not exist. `ns` is empty for cluster-wide kinds.
+// Returns an object of the core group, or null if it does not exist. `ns` is empty for cluster-scoped kinds.
 Result<ParsedObjects::Pointer> find_core_object(const store::Store& store, ParsedObjects& objects,
                                                 std::string_view resource, const std::string& ns,
                                                 const std::string& name);

@@ -129,7 +129,7 @@ class WebhookCaller::Impl {
   // With the failurePolicy Ignore, clients do not notice that a webhook fails.
   void log_failure(const Error& error) {
     if (error.code != ErrorCode::kCancelled && throttle_.due())
-      log_warning("the call of a webhook has failed", {{"error", error.message}});
+      log_warning("a webhook call failed", {{"error", error.message}});
   }
 
   void begin(http::CallLoop& loop, const std::shared_ptr<OpenCall>& open) {

@@ -11,8 +11,7 @@ namespace {
 
 namespace schema = api::schema;
 
-// A kind that is made while the server runs, as a CustomResourceDefinition would: all of it is memory of its
-// own.
+// A kind that is made while the server runs, as a CustomResourceDefinition would: it owns all of its memory.
 struct ShirtKind {
   const std::string group = "example.com";
   const std::array<schema::Field, 1> spec_fields{{{.name = "color"}}};

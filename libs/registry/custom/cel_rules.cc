@@ -293,7 +293,8 @@ class Runner {
     cel::Evaluation evaluation(inputs, budget_);
     const Result<json::Value> result = skipped ? json::Value(true) : evaluation.run(*rule.program);
     if (result.ok() && !(*result == json::Value(true))) {
-      // A message can be long, and a rule can fail a million times: only texts that are kept are made.
+      // A message can be long, and a rule can fail a million times: only the messages that are reported are
+      // built.
       const bool only_warns = !compares && change.is_none();
       if (only_warns ? warnings_.size() < api::StatusCauses::kMax : !out_.full())
         report(rule, message_of(rule, evaluation), value, only_warns, place);

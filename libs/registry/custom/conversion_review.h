@@ -13,8 +13,9 @@ namespace coxswain::registry {
 // The text of a ConversionReview that asks for `objects` in the version `to`.
 std::string conversion_review(const CustomKind& to, const std::string& uid, const json::Array& objects);
 
-// The objects in the answer, in the shape of their schema. Of their metadata, the webhook can change only
-// labels and annotations. `objects` is not empty. 500: the call has failed, or the answer is wrong.
+// Returns the objects of the webhook's response, adapted to their schema. In the metadata, the webhook can
+// change only labels and annotations. `objects` must not be empty. Returns 500 if the call failed or the
+// response is invalid.
 api::ApiResult<json::Array> converted_objects(const CustomKind& to, const std::string& uid,
                                               const json::Array& objects, Result<json::Value> answer);
 

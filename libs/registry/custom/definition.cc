@@ -30,7 +30,7 @@ const json::Value& value_at(const json::Value& object, std::initializer_list<std
   return found == nullptr ? none : *found;
 }
 
-// It lives as long as `object`.
+// The result is valid as long as `object` is.
 std::string_view text_at(const json::Value& object, std::string_view key) {
   const json::Value* value = object.find(key);
   return value != nullptr && value->is_string() ? std::string_view(value->as_string()) : std::string_view();
@@ -69,7 +69,7 @@ api::schema::Type object_type(std::string_view name) {
   return {.name = name, .fields = fields};
 }
 
-// It recommends the best version that is not deprecated, if that one is newer.
+// The warning recommends the best version that is not deprecated, if that one is newer.
 std::string deprecation_of(const CustomKind& kind) {
   if (kind.settings.find("deprecationWarning") != nullptr)
     return kind.settings.get_string("deprecationWarning");
@@ -289,7 +289,7 @@ void Definition::on_retired(const std::shared_ptr<std::function<void()>>& listen
   }
   if (listeners_.size() == listeners_.capacity()) {
     std::erase_if(listeners_, [](const auto& weak) { return weak.expired(); });
-    listeners_.reserve(2 * listeners_.size());  // so that not each new listener searches all others
+    listeners_.reserve(2 * listeners_.size());  // amortizes the scan of all listeners
   }
   listeners_.push_back(listener);
 }

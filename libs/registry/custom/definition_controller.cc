@@ -13,7 +13,7 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::int64_t kIdleMs = 600'000;  // changes wake the thread before
+constexpr std::int64_t kIdleMs = 600'000;  // a change wakes the thread earlier
 constexpr std::int64_t kRetryMs = 1'000;
 constexpr std::int64_t kLogPauseMs = 10'000;
 constexpr int kDeletionsInTurn = 100;  // then the other definitions have their turn
@@ -85,7 +85,7 @@ void DefinitionController::run(std::stop_token stop) {
         next = std::max(next, reconcile(*definitions[i], std::move(statuses[i]), stop));
     });
     if (ended && next == Next::kAtOnce) continue;
-    // Very many objects may wait for their finalizers, so the pause is longer when the last look took long.
+    // Very many objects may wait for their finalizers, so the pause is longer when the last pass took long.
     const std::int64_t retry_ms =
         std::clamp<std::int64_t>(10 * (system_clock().now_ms() - began_ms), kRetryMs, 30'000);
     wake_.wait_ms(ended && next == Next::kDone ? kIdleMs : retry_ms, stop);
@@ -121,7 +121,8 @@ DefinitionController::Next DefinitionController::reconcile(const KnownDefinition
   return std::max(next, patch(known, "/status", status_patch(std::move(status)), stop));
 }
 
-// The store has applied the deletion of the definition, so it has all its objects: none can be created later.
+// The local store has applied the deletion of the definition, so it has all objects of the kind: none can be
+// created later.
 DefinitionController::Next DefinitionController::delete_objects(const Definition& definition,
                                                                 std::string& failure, std::stop_token stop) {
   const CustomKind& kind = definition.storage_version();

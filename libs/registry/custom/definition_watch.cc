@@ -12,7 +12,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Users can write the status, too, so it is not enough that it says Established.
+// Users can write the status too, so the condition Established is not sufficient.
 bool can_be_served(const json::Value& object) {
   return is_established(object) && !is_built_in_group(object.get_string_path({"spec", "group"})) &&
          !object.get_string_path({"status", "acceptedNames", "kind"}).empty() &&
@@ -20,7 +20,8 @@ bool can_be_served(const json::Value& object) {
          !json::list_at_path(object, {"spec", "versions"}).empty();
 }
 
-// `before`: its earlier state; null: it is new. Its kinds stay, with their watches, unless they have changed.
+// `before` is the previous state of the definition, or null if it is new. Unchanged kinds are reused, so that
+// their watches continue.
 std::shared_ptr<const KnownDefinition> load(const store::EntryPtr& entry, const KnownDefinition* before) {
   auto known = std::make_shared<KnownDefinition>();
   known->name = entry->key.substr(kDefinitionPrefix.size());
@@ -67,7 +68,7 @@ Result<void> DefinitionWatch::read() {
   try {
     publish();
   } catch (const std::bad_alloc&) {
-    known_.swap(other);  // so that the next look tries again
+    known_.swap(other);  // so that the next read() retries
     return make_error(ErrorCode::kUnavailable, "out of memory");
   }
   for (const auto& [name, before] : other) {

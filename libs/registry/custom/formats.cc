@@ -86,7 +86,7 @@ bool is_card(std::string_view text) {
   std::string digits(text);
   std::erase_if(digits, [](char c) { return !is_digit(c); });
   if (!matches<kCard>(digits)) return false;
-  int sum = 0;  // Luhn's
+  int sum = 0;  // the Luhn checksum
   for (std::size_t i = 0; i < digits.size(); ++i) {
     const int digit = (digits[digits.size() - 1 - i] - '0') * (i % 2 == 0 ? 1 : 2);
     sum += digit / 10 + digit % 10;

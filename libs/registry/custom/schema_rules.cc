@@ -77,7 +77,7 @@ class Rules {
  public:
   Rules(DefinitionCost& cost, api::StatusCauses& out) : cost_(cost), out_(out), errors_(out) {}
 
-  // A schema that says what a field is.
+  // Checks a schema that defines a field, as opposed to an alternative.
   void check_field(const json::Value& schema, const Scope& scope, const DocumentPath& place) {
     check_keywords(schema, place);
     check_type(schema, scope.level, place);

@@ -12,8 +12,8 @@
 
 namespace coxswain::registry::custom {
 
-// `old`: what is stored at this place; null: nothing. A part that has not changed is accepted, so that a
-// schema can become stricter while objects exist that break it ("ratcheting").
+// `old` is the stored value at this path, or null. A part that has not changed is accepted, so that a schema
+// can become stricter while objects exist that break it ("ratcheting").
 void check_value(const Node& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, api::StatusCauses& out);
 // The same for several values that share one limit: it adds to `steps`.

@@ -18,8 +18,8 @@ enum class FieldValidation { kIgnore, kWarn, kStrict };
 // From the query value; empty means Warn. 422 for anything else.
 api::ApiResult<FieldValidation> parse_field_validation(std::string_view text);
 
-// How much memory the defaults of an object may take. A status may be written to an object that has no room
-// left.
+// How much memory the defaults of an object may take. The limit is higher with a status, so that an object at
+// the limit can still get one.
 inline constexpr std::size_t kMaxDefaultBytes = 8 * 1024 * 1024;
 inline constexpr std::size_t kMaxDefaultBytesWithStatus = 10 * 1024 * 1024;
 

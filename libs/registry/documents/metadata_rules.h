@@ -7,7 +7,8 @@
 
 namespace coxswain::registry {
 
-// Name, labels, annotations, owner references and finalizers; appends causes.
+// Validates the name, labels, annotations, owner references and finalizers, and appends a cause for each
+// error.
 void check_metadata(const api::schema::Resource& resource, const Strategy& strategy,
                     const json::Value& object, Causes& out);
 

@@ -207,7 +207,7 @@ const char* go_kind(const json::Value& value) {
   }
 }
 
-// A value that is checked: what it is in the schema, and where it stands.
+// The schema field and the path of the value that is being checked.
 struct Checked {
   const schema::Type& type;
   const schema::Field& field;
@@ -294,7 +294,7 @@ void check_one(const Checked& at, const json::Value& value, Causes& out) {
     check_at(*at.field.type, value, at.place, out);
 }
 
-// A null element is what its zero value would be: refused, as upstream's typed lists never hold one.
+// Null elements are refused, because the typed lists of Kubernetes never contain them.
 void check_list(const Checked& at, const json::Value& value, Causes& out) {
   if (!value.is_array()) return mismatch(at, value, out);
   std::size_t index = 0;

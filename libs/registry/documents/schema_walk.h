@@ -1,4 +1,4 @@
-// Walks over documents by the schema table: unknown fields, defaults, checks. Pure.
+// Walks a document along its schema to prune unknown fields, set defaults and check types. Pure.
 #pragma once
 
 #include <string>
@@ -19,7 +19,7 @@ std::size_t prune_unknown(const api::schema::Type& type, json::Value& object,
                           std::vector<std::string>& unknown);
 // Also brings times and quantities into their canonical spelling. Idempotent.
 void set_schema_defaults(const api::schema::Type& type, json::Value& object);
-// Types and required members; appends causes.
+// Checks field types and required fields, and appends a cause for each error.
 void check_schema(const api::schema::Type& type, const json::Value& object, Causes& out);
 
 }  // namespace coxswain::registry

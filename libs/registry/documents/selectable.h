@@ -33,7 +33,7 @@ class Selectable {
   };
   Label label_at(std::string_view text, std::size_t index) const;  // in the order of their keys
   std::size_t labels() const { return labels_.size(); }
-  // Empty: the object does not have it.
+  // Returns "" if the object does not have the field.
   std::string_view field(std::string_view name) const;
   std::size_t bytes() const { return labels_.capacity() * sizeof(labels_[0]) + fields_.capacity(); }
 

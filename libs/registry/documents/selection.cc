@@ -139,7 +139,7 @@ bool Selection::selects(const api::schema::Resource& resource, const Strategy& s
 }
 
 bool Selection::matches(const store::Entry& entry, const Selectable& selectable) const {
-  // The first requirement whose label is missing ends this, so it takes no more steps than there are labels.
+  // The check stops at the first missing label, so it takes no more steps than there are labels.
   const auto refusing = std::partition_point(labels_.begin(), labels_.end(), needs_label);
   for (auto at = labels_.begin(); at != refusing; ++at) {
     if (!accepts(*at, selectable.label(entry.value, at->key))) return false;

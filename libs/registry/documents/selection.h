@@ -18,13 +18,14 @@ class Selection {
   static api::ApiResult<Selection> parse(const api::schema::Resource& resource, std::string_view labels,
                                          std::string_view fields);
   bool everything() const { return labels_.empty() && fields_.empty(); }
-  // Whether it looks at the fields of a custom kind. That parses each object, in the version of the request.
+  // Whether the selector reads fields of a custom kind. If so, each object is parsed, in the version of the
+  // request.
   bool reads_custom_fields() const { return reads_custom_fields_; }
   bool selects(const api::schema::Resource& resource, const Strategy& strategy,
                const store::Entry& entry) const;
-  // `selectable`: of this entry.
+  // `selectable` must belong to `entry`.
   bool matches(const store::Entry& entry, const Selectable& selectable) const;
-  // metadata.name / metadata.namespace pinned by an equality: narrows the scan. Empty: not pinned.
+  // The name or namespace that the selector requires, or "" if there is none. They narrow the scan.
   const std::string& name() const { return name_; }
   const std::string& ns() const { return ns_; }
 

@@ -11,7 +11,7 @@
 
 namespace coxswain::registry {
 
-// The list, as a part of `stored`. Empty: the object has none.
+// Returns the list as a substring of `stored`, or "" if the object has no managedFields.
 std::string_view managed_fields_text(std::string_view stored);
 
 // Parses all but `list`, which managed_fields_text() has found in `stored`.

@@ -18,7 +18,8 @@ void begin_member(std::string& out, std::string_view key, bool& first) {
 }
 
 void write_metadata(const json::Value* metadata, Encoded& out) {
-  // The check of a token reads these, and must not search through labels for them (request/identity.cc).
+  // These fields come first, so that token checks find them without scanning the labels
+  // (request/identity.cc).
   static constexpr std::string_view kHead[] = {"name", "generateName", "namespace", "uid",
                                                "deletionTimestamp"};
   out.bytes += '{';

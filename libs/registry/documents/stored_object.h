@@ -45,7 +45,7 @@ api::ApiResult<json::Value> decode_stored(const store::Entry& entry);
 api::ApiResult<void> check_depth(const store::Txn& txn);
 // Converts a stored object to the form in which this group and version serve it.
 json::Value served_form(const api::schema::Resource& resource, const Strategy& strategy, json::Value stored);
-// Whether served_form() would not change it.
+// Whether served_form() would leave the object unchanged.
 bool is_served_as_stored(const api::schema::Resource& resource, const Strategy& strategy,
                          const store::Entry& entry);
 // Returns the object with `revision` as its resourceVersion, to send an old state at a later revision.
@@ -58,7 +58,7 @@ struct KeyParts {
 };
 KeyParts split_key(std::string_view key);
 
-// `text`: the bytes of `stored`. Null: there is nothing to select but metadata.name and metadata.namespace.
+// `text` is the encoded `stored`. Returns null if only metadata.name and metadata.namespace can be selected.
 std::shared_ptr<const Selectable> make_selectable(const api::schema::Resource& resource,
                                                   const Strategy& strategy, const json::Value& stored,
                                                   std::string_view text);

@@ -25,7 +25,7 @@ json::Value table_column_definitions(const api::schema::Resource& resource);
 json::Value table_row(const api::schema::Resource& resource, const Strategy& strategy,
                       const json::Value& object, std::string_view include_object, std::int64_t now_unix_ms);
 json::Value partial_metadata(const json::Value& object);
-// The same from the text of a stored object, and as text. Nothing is parsed.
+// Like partial_metadata(), but from stored text to text, without parsing.
 std::string partial_metadata_text(std::string_view stored);
 
 }  // namespace coxswain::registry

@@ -28,7 +28,7 @@ void add_zero_scalar(const schema::Field& field, json::Value& object) {
   }
 }
 
-// By-value structs cannot contain themselves, so this ends.
+// By-value structs cannot contain themselves, so the recursion ends.
 json::Value zero_struct(const schema::Type& type) {
   json::Value object = json::Value::object();
   for (const schema::Field& field : type.fields) {

@@ -35,7 +35,7 @@ TEST_CASE("structs that Kubernetes holds by value are always there") {
        R"({"metadata":{},"spec":{"strategy":{},"template":{"metadata":{},"spec":{"containers":[]}}},
            "status":{}})"},
       {"", "ConfigMap", R"({"metadata":{},"data":{"a":"b"}})", R"({"metadata":{},"data":{"a":"b"}})"},
-      // What is there stays, whatever it is.
+      // Existing values are kept.
       {"", "Service", R"({"metadata":{},"spec":{"ports":[{"port":1}]},"status":{"loadBalancer":7}})",
        R"({"metadata":{},"spec":{"ports":[{"port":1}]},"status":{"loadBalancer":7}})"},
   };

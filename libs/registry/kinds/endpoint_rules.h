@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// The first three of many texts, and how many there are besides.
+// Collects the first three strings, and counts the rest.
 class FirstFew {
  public:
   static constexpr std::size_t kShown = 3;

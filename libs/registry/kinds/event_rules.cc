@@ -174,7 +174,7 @@ json::Value event_cell(const json::Value& object, std::string_view column, std::
   return nullptr;
 }
 
-// From the stored (core) form; both groups' names.
+// Reads the selectable fields from the stored (core) form, under the names of both API groups.
 void event_fields(const json::Value& object, FieldValues& out) {
   for (const char* key : {"kind", "namespace", "name", "uid", "apiVersion", "resourceVersion", "fieldPath"}) {
     const std::string value = object.get_string_path({"involvedObject", key});

@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 
 json::Value core_event_of(json::Value event);  // from the form of events.k8s.io/v1
-json::Value new_event_of(json::Value event);   // to it
+json::Value new_event_of(json::Value event);   // to the form of events.k8s.io/v1
 
 // `event` is in its stored form, and `old` is null for a new event. `strict` selects the stricter rules of
 // events.k8s.io. The messages use the field names of the stored form, as in Kubernetes.

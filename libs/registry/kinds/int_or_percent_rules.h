@@ -5,7 +5,7 @@
 
 namespace coxswain::registry {
 
-// A number that is not negative, or a percentage. Null: it was left out.
+// Validates a non-negative number or a percentage. `value` is null if the field is omitted.
 void validate_int_or_percent(const json::Value* value, const std::string& path, FieldErrors& errors);
 void validate_at_most_all(const json::Value* value, const std::string& path, FieldErrors& errors);
 

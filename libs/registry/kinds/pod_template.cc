@@ -127,7 +127,7 @@ void warn_of_pod_spec(const Context& context, const json::Value* spec, const std
   if (context.warnings == nullptr || spec == nullptr) return;
   std::vector<std::string> found;
   pod_spec_warnings(*spec, path, found);
-  constexpr std::size_t kMaxWarnings = 20;  // they are headers
+  constexpr std::size_t kMaxWarnings = 20;  // each warning is an HTTP header
   for (std::string& warning : found) {
     std::vector<std::string>& all = *context.warnings;
     if (all.size() >= kMaxWarnings) return;

@@ -70,7 +70,7 @@ void assign(json::Value& object, const std::string& pointer, json::Value value) 
   }
 }
 
-// Null: there is nothing.
+// Returns null if there is no value at `pointer`.
 json::Value value_at(const json::Value& object, const std::string& pointer) {
   const json::Value* at = &object;
   for (const std::string& step : split(std::string_view(pointer).substr(1), '/')) {
@@ -115,7 +115,7 @@ std::vector<std::string> columns_of(const std::string& line) {
   }
 }
 
-// Whether `causes` are what a case wants of them.
+// Whether `causes` match the expectation of a case.
 bool as_wanted(const std::string& wanted, const Causes& causes) {
   const std::vector<std::string> cases = split_on(wanted, ";;");
   if (cases.size() != causes.size()) return false;
@@ -155,7 +155,7 @@ Subject read_subject(const std::string& text) {
   return subject;
 }
 
-// What admission adds is there when the rules are asked. All objects that it looks for exist.
+// Runs admission, whose changes precede validation. All objects that the plugins look up exist.
 void admit(const Subject& subject, const Context& context, const json::Value* old, json::Value& object) {
   const FindObject find = [](std::string_view, std::string_view, std::string_view, const std::string&) {
     return std::optional(json::Value::object());
@@ -171,7 +171,7 @@ json::Value changed(const Subject& subject, const std::string& changes) {
   return object;
 }
 
-// The same as it is stored when it is new.
+// Like changed(), in the form in which a new object is stored.
 json::Value created(const Subject& subject, const Context& context, json::Value object) {
   if (subject.strategy->prepare_create != nullptr) subject.strategy->prepare_create(context, object);
   admit(subject, context, nullptr, object);
@@ -251,7 +251,7 @@ std::string text_of(const Named& values) {
   return text;
 }
 
-// What came of a case, as text; nullopt: what it wants.
+// Returns the actual result of a case as text, or nullopt if it is the expected one.
 std::optional<std::string> difference(const Subject& subject, const std::vector<std::string>& columns) {
   if (columns[0] == "default" || columns[0] == "cells") {
     const Named wanted = read_named(columns.back());
@@ -264,7 +264,7 @@ std::optional<std::string> difference(const Subject& subject, const std::vector<
   return as_wanted(columns.back(), causes) ? std::nullopt : std::optional(text_of(causes));
 }
 
-// Returns the file's text with what came.
+// Returns the file's text with the actual results.
 std::string check_file(const std::filesystem::path& path) {
   std::ifstream in(path);
   Subject subject;

@@ -61,7 +61,7 @@ struct Subject {
            !(since(25) && spec.get_string_path({"os", "name"}) == "windows");
   }
 
-  // The names of the containers for which `is_bad` holds. It sees all containers.
+  // The names of the containers for which `is_bad` holds. `is_bad` is called for every container.
   Texts containers(const Test& is_bad) const {
     Texts names;
     for (const char* list : {"initContainers", "containers", "ephemeralContainers"}) {
@@ -104,7 +104,8 @@ Texts unconfined_setters(const Subject& pod, std::string_view member, Texts& typ
   return setters;
 }
 
-// Empty: no container adds others than these.
+// Returns a message that names the containers which add capabilities outside `allowed`, or "" if there are
+// none.
 std::string added_capabilities(const Subject& pod, std::initializer_list<std::string_view> allowed) {
   Texts added;
   const Texts names = pod.containers_by("capabilities", [&](const json::Value& capabilities) {

@@ -81,7 +81,7 @@ class Compiler {
     for_messages_.declare(name, type);
   }
 
-  // `wanted`: the types that the result may have; none: any.
+  // `wanted` lists the allowed result types. If it is empty, any type is allowed.
   PolicyExpression expression(std::string source, const cel::Environment& environment,
                               const std::vector<std::string>& wanted) {
     PolicyExpression made{.source = std::move(source)};

@@ -12,7 +12,7 @@
 
 namespace coxswain::registry {
 
-// The places of the variables that Kubernetes declares. The variables of the policy follow them.
+// The indexes of the variables that Kubernetes declares. The variables of the policy follow them.
 enum PolicyInput : std::size_t {
   kObjectInput,
   kOldObjectInput,

@@ -14,7 +14,8 @@ namespace {
 
 Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }
 
-// The version in which a MatchResources matches; null: it does not. Without rules it is for all resources.
+// Returns the version in which a MatchResources matches the request, or null. Without rules, all resources
+// match.
 Result<const CatalogueEntry*> match(Surroundings& surroundings, const json::Value* resources,
                                     const AdmissionRequest& request) {
   if (resources == nullptr) return request.entry;

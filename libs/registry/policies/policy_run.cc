@@ -81,7 +81,7 @@ PolicyRun::PolicyRun(PolicyWork& work, const AdmissionRequest& request, const Ca
   }
 }
 
-// Roles do not look at selectors, so they change no answer.
+// RBAC ignores selectors, so they do not affect the decision.
 cel::AccessAnswer PolicyRun::authorize(const cel::AccessQuestion& question) const {
   const Access access{.verb = question.verb,
                       .path = question.path,

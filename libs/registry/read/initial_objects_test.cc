@@ -1,4 +1,4 @@
-// Objects change while a slow client reads what was there at first: it must know them all in the end.
+// Objects change while a slow client reads the initial events. In the end, the client must know all objects.
 #include "libs/registry/read/initial_objects.h"
 
 #include <map>

@@ -1,4 +1,4 @@
-// LIST: a snapshot at one revision, in pages when asked, as the bytes that are stored.
+// LIST: sends the stored bytes of the objects at one revision, in pages if the client sets a limit.
 #include <algorithm>
 
 #include "libs/common/base/strings.h"
@@ -16,7 +16,7 @@ namespace coxswain::registry {
 namespace {
 
 // A page ends after about this many bytes, whatever its limit is: its client reads it as a whole, and the
-// trees that it makes of it may take 20 times as much.
+// parsed page may take 20 times as much memory.
 constexpr std::size_t kPageBytes = 4 * 1024 * 1024;
 
 struct Page {
@@ -24,12 +24,12 @@ struct Page {
   std::size_t bytes = 0;  // of the entries
   store::Revision revision = 0;
   std::string continue_token;
-  std::int64_t remaining = 0;  // 0: not told
+  std::int64_t remaining = 0;  // 0 if it is not reported
   std::size_t own_bytes = 0;   // of entries that the store read for this page and does not keep
 };
 
-// The snapshot is gone. A client that accepts a list from more than one moment can continue with the token
-// inside: from the same key, at whatever is there now.
+// The list's revision was compacted. The error contains a token with which the client can continue from the
+// same key at the latest revision, if it accepts an inconsistent list.
 api::Status continue_expired(const std::string& after) {
   api::Status status = api::expired(
       "The provided continue parameter is too old to display a consistent list result. You can start a new "

@@ -92,7 +92,7 @@ api::ApiResult<ListOptions> parse_list_options(const http::Request& request, boo
     if (!parsed || *parsed < 0) return api::bad_request("limit must be a non-negative integer");
     options.limit = static_cast<std::size_t>(*parsed);
   }
-  // A page at a given revision is a page of that very revision, unless asked for otherwise.
+  // With a limit and a resourceVersion, resourceVersionMatch defaults to Exact.
   if (!is_watch && options.limit != 0 && options.revision != 0 &&
       request.query_value("resourceVersionMatch").empty()) {
     options.exact = true;

@@ -80,7 +80,7 @@ http::Response ListWriter::finish() {
 
 api::Status no_room() {
   return api::too_many_requests(
-      "too many answers are being made or wait for their clients to read them; ask for a list in pages "
+      "too many answers are being built or have not been read yet; ask for a list in pages "
       "(limit=500), or try again later",
       5);
 }

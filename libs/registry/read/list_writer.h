@@ -35,7 +35,7 @@ class ListWriter {
   std::vector<http::Chunk> pieces_;
 };
 
-// 429: the answers of this user, or of all, take too much memory.
+// Returns the 429 for when the responses of this user, or of all users, take too much memory.
 api::Status no_room();
 
 }  // namespace coxswain::registry

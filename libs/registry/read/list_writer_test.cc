@@ -1,4 +1,4 @@
-// What lists take is known while they are made, and refused when there is no room for it.
+// The memory of a list is counted while it is built, and a list that exceeds the limit is refused.
 #include "libs/registry/read/list_writer.h"
 
 #include <algorithm>

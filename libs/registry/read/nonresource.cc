@@ -288,7 +288,7 @@ void handle_nonresource(const CallPtr& call) {
                      : respond_status(call, api::internal_error(keys.error().message));
   }
   if (path == "/metrics") return respond_text(call, 200, metrics_text(call->core), metrics::kContentType);
-  // Until then the custom kinds may be missing, and clients would conclude that they do not exist.
+  // During bootstrap the custom kinds may be missing, and clients would conclude that they do not exist.
   if (!call->core.bootstrapped && (path.starts_with("/apis") || path.starts_with("/openapi")))
     return respond_status(call, api::service_unavailable("the server is starting", 1));
   if (handle_health(call, path) || handle_openapi(call, path) || handle_discovery(call, path)) return;

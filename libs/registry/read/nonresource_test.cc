@@ -34,7 +34,7 @@ TEST_CASE("discovery is aggregated for those who ask for it, and legacy for the 
       {json, "/apis", "APIGroupList", json},
       {"", "/apis", "APIGroupList", json},
       {"*/*", "/api", "APIVersions", json},
-      // A version that is not spoken here.
+      // An unsupported version.
       {"application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList," + json, "/apis",
        "APIGroupList", json},
       {kAggregated + "," + json, "/apis/apps", "APIGroup", json},
@@ -114,7 +114,7 @@ TEST_CASE("a server whose store has no quorum is alive but not ready, and says w
   CHECK(ask("/livez/store", "").first == 404);
   store.set_not_serving("");
   CHECK(ask("/readyz/store", "") == std::pair(200, std::string("ok")));
-  // Only a new start of the process can mend this, so /livez must say it.
+  // Only a restart can fix this, so /livez must fail.
   store.set_needs_restart("the log failed");
   CHECK(ask("/livez", "").first == 500);
   CHECK(has(ask("/livez?verbose", "kubernetes-admin").second, "[-]restart failed: the log failed\n"));

@@ -5,7 +5,7 @@
 namespace coxswain::registry {
 namespace {
 
-// A third for the watches that parse.
+// Watches that parse objects get a third of the thread's time.
 constexpr std::int64_t kParts = 3;
 
 }  // namespace

@@ -28,7 +28,7 @@ TEST_CASE("parsing is followed by twice as long for others") {
   }
   ParseShares shares;
   shares.parsed("a", 0, 100);
-  shares.parsed("a", 100, 110);  // what another watch took holds on
+  shares.parsed("a", 100, 110);  // the delay from the other watch remains
   CHECK(shares.wait_ms("a", 110) == 190);
 }
 

@@ -23,8 +23,8 @@ namespace {
 constexpr std::size_t kMaxBatch = 256;
 constexpr std::size_t kLongSelector = 1024;  // bytes; to compare it with an object can take milliseconds
 constexpr std::size_t kMaxQueuedBytes = 512 * 1024;  // a slow client: stop pulling above this
-// With many watchers, one that was served just now rests, and then gets all that came meanwhile in one write
-// instead of one for each event. With few watchers, or a quiet object, there is no delay.
+// With many watchers, each one pauses after a write, and then sends the accumulated events in one write. With
+// few watchers or rare events, there is no delay.
 constexpr std::int64_t kManyWatchers = 256;
 constexpr std::int64_t kCoalesceMs = 20;
 constexpr std::int64_t kLongSearchMs = 2;
@@ -55,16 +55,16 @@ struct Watch : std::enable_shared_from_this<Watch> {
   store::Revision repeats = 0;           // the first event of this revision is still to come, and is not sent
   ParsedInTurn turn;                     // since pump() was called
   std::int64_t pumped_ms = 0;            // when events were last sent
-  std::int64_t framed = 0;               // events of the batch in hand
+  std::int64_t framed = 0;               // events in the current batch
   std::size_t looked_objects = 0;        // since pump() was called, whether or not they were sent
-  std::size_t looked_bytes = 0;          // of them
+  std::size_t looked_bytes = 0;          // the size of those objects
   std::size_t most_objects = kMaxBatch;  // objects that it looks at in a turn
   bool bookmarks = false;
-  bool initial_bookmark = false;  // sendInitialEvents: one bookmark ends them
+  bool initial_bookmark = false;  // a bookmark follows the initial events (sendInitialEvents)
   bool table = false;
   bool first_row = true;
   bool raw = false;    // it sends stored bytes
-  bool cuts = false;   // it sends the metadata in them
+  bool cuts = false;   // it sends only the metadata of the stored bytes
   bool parses = true;  // its next read probably needs much parsing
   bool yaml = false;   // a stream of YAML documents
   bool over = false;
@@ -73,7 +73,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   // Only for custom kinds.
   std::shared_ptr<std::function<void()>> on_retired;
-  bool retired = false;     // its definition has changed or is gone: it ends after the events up to then
+  bool retired = false;     // the definition changed or was deleted; the watch drains and ends
   bool converts = false;    // objects of other versions go to the conversion webhook first
   bool converting = false;  // it waits for the webhook
   std::optional<store::RangeResult> converted_page;  // what it has read, after the conversion
@@ -89,7 +89,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return selection.selects(*call->resource, *call->strategy, entry);
   }
 
-  // Whether the client knows of what was there before `event`.
+  // Whether the client has received the object's state from before `event`.
   bool passed_before(const store::Event& event) {
     if (event.previous == nullptr || !initial.has_shown(*event.previous, event.revision)) return false;
     return passes(selection.everything() ? *event.entry : *event.previous);  // the key is the same
@@ -99,7 +99,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     if (call->output.shape == Output::Shape::kPartial) return partial_metadata(object);
     if (!table) return object;
     json::Value result = table_head(*call->resource, object.get_string_path({"metadata", "resourceVersion"}));
-    if (!first_row) result.set("columnDefinitions", nullptr);  // told once
+    if (!first_row) result.set("columnDefinitions", nullptr);  // only in the first event
     first_row = false;
     result["rows"].push_back(table_row(*call->resource, *call->strategy, object,
                                        call->request().query_value("includeObject"),
@@ -149,8 +149,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
         http::Chunk::of(std::string(event_prefix(type)) + json::write(object) + std::string(kSuffix)));
   }
 
-  // An object that is gone, or that the selector does not choose any more: as it was, at the revision of the
-  // event.
+  // Sends DELETED for an object that was deleted or no longer matches the selector. The event has the
+  // previous state of the object, with the revision `at`.
   void frame_gone(const store::Entry& before, store::Revision at, std::vector<http::Chunk>& out) {
     ++framed;
     if (cuts) return frame_metadata("DELETED", with_revision(before, at), out);
@@ -233,7 +233,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     call->exchange->write(std::move(out));
   }
 
-  // False: none of the entries needs the webhook. Else `keep` gets them later, and the watch goes on then.
+  // Returns false if no entry needs the conversion webhook. Otherwise the watch pauses until `keep` has
+  // received the converted entries.
   bool convert(std::vector<store::EntryPtr> entries,
                std::function<void(Watch&, std::vector<store::EntryPtr>&)> keep) {
     const auto needs = [this](const store::EntryPtr& entry) {
@@ -264,7 +265,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 
   bool convert_batch(const store::WatchBatch& batch) {
-    std::vector<store::EntryPtr> both;  // of each event; the earlier state only if it is looked at
+    std::vector<store::EntryPtr> both;  // each event's new state and, if needed, its previous state
     for (const std::shared_ptr<const store::Event>& event : batch.events) {
       both.push_back(event->entry);
       both.push_back(selection.everything() && !event->entry->value.empty() ? nullptr : event->previous);
@@ -280,7 +281,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     });
   }
 
-  // Some of the objects that were there when the watch began.
+  // Reads the next page of the objects that existed when the watch began.
   Result<void> read_initial(std::vector<http::Chunk>& out) {
     store::RangeRequest range;
     range.prefix = prefix;
@@ -304,8 +305,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return {};
   }
 
-  // False: there are no more events. Events that arrive while these are sent wait for the next turn, so that
-  // they do not cost an extra write.
+  // Returns false if there are no more events. Events that arrive while these are sent wait for the next
+  // turn, so that they do not cost an extra write.
   Result<bool> read_events(std::vector<http::Chunk>& out) {
     store::WatchBatch batch;
     if (converted_batch) {
@@ -318,7 +319,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     out.reserve(batch.events.size() * 3);
     for (const std::shared_ptr<const store::Event>& event : batch.events) {
       if (turn.enough() && event->revision != last) {
-        // The rest is read again, instead of being kept while others have their turn.
+        // The remaining events are read again in the next turn, so that they take no memory meanwhile.
         revision = last;
         parses = true;
         COX_ASSIGN_OR_RETURN(watcher, call->core.store.watch(prefix, last));
@@ -349,7 +350,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     });
   }
 
-  // False: pump() is called again when this watch may go on.
+  // Returns false if the watch must wait for its share of parsing time. pump() is then scheduled.
   bool may_parse() {
     if (!parses) return true;
     const std::int64_t wait_ms = call->core.parse_shares->wait_ms(call->payer, call->core.clock.now_ms());
@@ -371,7 +372,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
         bookmark(true, out);
         call->exchange->write(std::move(out));
       }
-      // Others on this thread have their turn, also when nothing was sent.
+      // Yields to the other clients of this thread, even if nothing was sent.
       if (turn.enough() || looked_objects >= most_objects || looked_bytes > kMaxQueuedBytes)
         return pump_in(0);
       if (!may_parse()) return;
@@ -379,7 +380,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     }
   }
 
-  // Reads once from the store and sends what the client has to know. False: pump() is called for the rest.
+  // Reads once from the store and sends the events. Returns false if pump() must stop for now.
   bool read_more() {
     std::vector<http::Chunk> out;
     framed = 0;
@@ -426,7 +427,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
                         "); the store may have been restored from a backup");
   }
 
-  // A watch that rests is not woken by the events that it waits for, which would cost two more turns.
+  // New events do not wake a watch during its pause, because that would cost two more turns.
   void wait_for_events() {
     if (retired) return finish();
     if (call->core.metrics.watchers.load(std::memory_order_relaxed) > kManyWatchers) {
@@ -436,7 +437,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     std::weak_ptr<Watch> weak = shared_from_this();
     std::weak_ptr<http::Exchange> exchange = call->exchange;
     watcher->arm([weak, exchange] {
-      // Store's thread: only hop over to the connection's.
+      // This runs on the store's thread, so it only posts a task to the connection's thread.
       if (const std::shared_ptr<http::Exchange> alive = exchange.lock()) {
         alive->take_turn(0, [weak] {
           if (const std::shared_ptr<Watch> self = weak.lock()) self->pump();
@@ -461,7 +462,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     schedule_tick();
   }
 
-  // The other api-servers may go on, and the client would not notice what it misses.
+  // Ends the watch without a quorum: other api-servers may accept writes that the client would silently miss.
   void end_without_quorum() {
     call->exchange->post(kElectionMs, [weak = weak_from_this()] {
       const std::shared_ptr<Watch> self = weak.lock();
@@ -479,7 +480,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 };
 
-// Its client watches again, and gets the objects as the new definition says, or 404.
+// Ends the watch when its definition changes. The client's next watch uses the new definition, or gets 404.
 void end_with_definition(const std::shared_ptr<Watch>& watch, const Definition& definition) {
   const std::weak_ptr<Watch> weak = watch;
   const std::weak_ptr<http::Exchange> exchange = watch->call->exchange;
@@ -510,7 +511,7 @@ void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
   watch->pump();
 }
 
-// Whether the selectors choose this object whatever is in it, so that nothing has to be parsed for them.
+// Whether the selectors match the object by its key alone, so that it need not be parsed.
 bool selects_by_key(const http::Request& request, std::string_view ns, std::string_view name) {
   if (!request.query_value("labelSelector").empty()) return false;
   const Result<std::vector<api::FieldTerm>> terms =

@@ -90,7 +90,7 @@ std::shared_ptr<SteppedExchange> open_watch(Cluster& cluster, const std::string&
   auto exchange = std::make_shared<SteppedExchange>(std::move(request));
   exchange->reads = reads;
   cluster.registry->handle(exchange);
-  // A worker may have it first. Its thread has run all that it can when it waits for something.
+  // The request may run on a worker first, so wait until the watch has started.
   REQUIRE(exchange->wait_body(
       [&](const std::string&) { return exchange->turns() > 0 || exchange->writable || exchange->written; }));
   REQUIRE(exchange->status() == 200);

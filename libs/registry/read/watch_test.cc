@@ -1,4 +1,5 @@
-// Bookmarks: how a quiet watch keeps its place in history. Turns: what many watches of a busy object cost.
+// Tests bookmarks, which advance the revision of an idle watch, and the cost of many watches of a busy
+// object.
 #include <algorithm>
 #include <catch2/catch.hpp>
 
@@ -72,7 +73,7 @@ struct CountingExchange : TimedExchange {
   }
 };
 
-// So many watches of one object that they rest.
+// An object with so many watches that they pause between writes.
 struct BusyObject {
   TestClock clock;
   std::unique_ptr<Cluster> cluster;

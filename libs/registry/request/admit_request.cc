@@ -83,7 +83,7 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
       : call(std::move(c)), go_on(next), warnings(call->warnings.size()) {}
   const CallPtr call;
   const Call::Handler go_on;
-  const std::size_t warnings;  // from before: each attempt adds its own
+  const std::size_t warnings;  // their number before the first attempt
   Remembered remembered;
   int rounds_left = kQuestionRounds;
 

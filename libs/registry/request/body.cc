@@ -6,7 +6,7 @@ namespace coxswain::registry {
 
 std::size_t max_body_bytes(const Call& call) {
   constexpr std::size_t kOptions = 64 * 1024;  // the body limit of reads and deletions
-  if (call.user.name.empty()) return 1024;     // health and version have no use for any
+  if (call.user.name.empty()) return 1024;     // health and version requests need no body
   const std::string& verb = call.info.verb;
   const bool carries_object = verb == "create" || verb == "update" || verb == "patch";
   return carries_object ? static_cast<std::size_t>(-1) : kOptions;

@@ -12,11 +12,11 @@
 
 namespace coxswain::registry {
 
-// Passes the steps for which the headers are enough. Fills `call` but for its exchange. The error is the
-// answer.
+// Runs the steps that need only the headers, and sets the fields of `call` except `exchange`. An error is the
+// response to send.
 api::ApiResult<void> pass_head(Call& call, const http::Request& head);
 
-// The other steps, when the request is complete and call->exchange is set. Answers now or later, on any
+// Runs the remaining steps once the body has arrived and call->exchange is set. Responds now or later, on any
 // thread.
 void pass_body(const CallPtr& call);
 

@@ -84,7 +84,7 @@ const Asked kAsked[] = {
      403,
      0,
      {{"Origin", "https://evil.example"}, {"Content-Type", "Text/Plain; charset=utf-8"}}},
-    // These they do not send without a permission, which no answer gives. Programs that pass requests on may.
+    // Browsers send these only with a CORS permission, which the server never gives. Proxies may send them.
     {"node",
      "POST",
      "/api/v1/namespaces/default/pods",
@@ -99,7 +99,7 @@ const Asked kAsked[] = {
      kNoLimit,
      {{"Origin", "https://api.example:6443"}, {"Host", "api.example:6443"}}},
     {"", "GET", "/api/v1/pods", 401, 0, {{"Impersonate-User", "kubernetes-admin"}}},
-    {"system:apiserver", "GET", "/api/v1/pods", 403},  // what a server calls itself when it asks itself
+    {"system:apiserver", "GET", "/api/v1/pods", 403},  // the user name of internal requests
 };
 
 struct Cost {

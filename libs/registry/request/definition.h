@@ -7,7 +7,7 @@
 
 namespace coxswain::registry {
 
-// Whether a CustomResourceDefinition could make this request one for a kind that is served.
+// Whether a CustomResourceDefinition could define the resource of this request.
 bool could_be_custom(const RequestInfo& info);
 
 // The handler of such a request when its catalogue has no such kind: 404.

@@ -9,9 +9,9 @@
 
 namespace coxswain::registry {
 
-// A whole answer.
+// Sends a complete response.
 void respond_raw(const CallPtr& call, http::Response response);
-// The same for a request of which only the headers are here: the server sends what this returns.
+// Records the refusal of a request whose body was not read, and returns the response to send.
 http::Response refusal_of(const Call& call, http::Response response);
 // The HTTP server has answered with an error by itself, for example because a body was too large or too slow.
 void note_transport_error(Core& core, int status);

@@ -13,7 +13,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Parsed on an I/O thread: at most this much, which is a fraction of a millisecond for an ordinary object.
+// The most bytes that an I/O thread parses. For an ordinary object, this takes a fraction of a millisecond.
 constexpr std::size_t kInlineBytes = 16 * 1024;
 constexpr std::size_t kSystemBytes = 256 * 1024;  // more than any lease or node status has
 constexpr std::int64_t kFullMs = 20;              // between two tries to find room in the workers' queue
@@ -84,7 +84,7 @@ bool reads_past(const http::Request& request) {
 }
 
 Lane lane_of(const Call& call, const http::Request& head, std::size_t body_bytes) {
-  // A packed body may have a thousand times its size: it must not delay Leases and node status.
+  // A compressed body may expand to a thousand times its size: it must not delay Leases and node status.
   if (!http::find_header(head.headers, "Content-Encoding").empty()) return Lane::kOrdinary;
   const RequestInfo& info = call.info;
   const bool lives_on = (info.resource == "leases" && info.group == "coordination.k8s.io") ||
@@ -107,7 +107,7 @@ std::size_t bytes_to_parse(const Call& call) {
   // Objects of a custom kind may have been written with an earlier schema.
   const bool as_stored = answers_stored_bytes(call) && custom_kind(*call.resource) == nullptr;
   if (verb == "get") {
-    // These parse their pod to find its kubelet.
+    // These subresources parse the pod to find its kubelet.
     const bool streams =
         call.subresource != nullptr && (call.subresource->streams || call.subresource->leaves_http);
     return as_stored && !streams ? 0 : stored_bytes(call, call.key());

@@ -16,7 +16,7 @@ constexpr int kLooks = 3'000 / kLookEveryMs;
 constexpr Freshness kAny{Freshness::Need::kAny, 0};
 constexpr Freshness kLatest{Freshness::Need::kLatest, 0};
 
-// A page of a list is of the revision of its first page, which another server may have read.
+// All pages of a list have the revision of the first page, which another server may have served.
 Freshness of_continuation(const http::Request& request) {
   const api::ApiResult<ListOptions> options = parse_list_options(request, false);
   if (!options.ok()) return kAny;
@@ -74,7 +74,7 @@ void when_fresh(const CallPtr& call, void (*go_on)(const CallPtr&)) {
   if (call->subresource != nullptr && call->subresource->needs_no_data) return go_on(call);
   const bool is_proxy = call->subresource != nullptr && call->subresource->is_proxy;
   Freshness wanted = is_proxy ? kLatest : freshness_of(call->info, call->request());
-  // The node may have seen the pod that gives it the right at another api-server.
+  // The node's access depends on a pod that it may have seen at another api-server.
   if (call->needs_relation) wanted.need = Freshness::Need::kLatest;
   store::Store& store = call->core.store;
   if (wanted.need == Freshness::Need::kAny) return go_on(call);

@@ -9,7 +9,7 @@ namespace coxswain::registry {
 
 struct Freshness {
   enum class Need {
-    kAny,       // whatever is here
+    kAny,       // any local data
     kRevision,  // at least `revision`
     kLatest,    // everything that any server acknowledged before the request came
   };

@@ -1,4 +1,4 @@
-// Two api-servers on one store: what one acknowledged, the other one must not deny.
+// Two api-servers on one store: each must see the writes that the other has acknowledged.
 #include "libs/registry/request/freshness.h"
 
 #include <catch2/catch.hpp>

@@ -35,7 +35,8 @@ std::string_view bearer_token(const http::Request& head) {
 // A finalizer keeps a deleted pod or ServiceAccount, but must not keep its tokens valid.
 bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
   constexpr std::int64_t kLeewayMs = 60'000;  // as in Kubernetes
-  // encode() writes it just behind the uid, so the check costs the same however large the object is.
+  // encode() writes deletionTimestamp right after the uid, so the check costs the same however large the
+  // object is.
   constexpr std::string_view kMember = R"(","deletionTimestamp":")";
   const std::string_view uid = uid_text(stored);
   if (uid.empty()) return false;
@@ -48,7 +49,7 @@ bool is_long_deleted(std::string_view stored, std::int64_t now_unix_ms) {
 }
 
 std::optional<TokenUser> user_of_bootstrap_token(Core& core, std::string_view token) {
-  constexpr std::size_t kMostBytes = 16 * 1024;  // it is searched for clients that are not known yet
+  constexpr std::size_t kMostBytes = 16 * 1024;  // the Secret is scanned for unauthenticated clients
   const Result<store::EntryPtr> entry =
       core.store.get(std::string("/registry/core/secrets/kube-system/") + pki::kTokenSecretPrefix +
                      std::string(token.substr(0, pki::kTokenIdSize)));

@@ -9,7 +9,7 @@ namespace coxswain::registry {
 // decided before the first step.
 bool wants_pretty(const http::Request& head);
 
-// 406, 422.
+// Fails with 406 or 422.
 api::ApiResult<void> read_options(Call& call, const http::Request& head);
 
 }  // namespace coxswain::registry

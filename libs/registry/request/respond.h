@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 
 void respond_status(const CallPtr& call, const api::Status& status);
-http::Response response_of(const Call& call, const api::Status& status);  // the same, unsent
+http::Response response_of(const Call& call, const api::Status& status);  // builds it without sending
 void respond_json(const CallPtr& call, int code, const json::Value& value);
 // A stored object in the shape the client asked for; raw bytes when that is enough.
 void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry);

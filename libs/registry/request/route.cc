@@ -19,7 +19,7 @@ bool contains(std::span<const std::string_view> list, std::string_view item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
-// Which kind is meant: 404 when it is not served.
+// Finds the kind of the request. Returns 404 if it is not served.
 api::ApiResult<void> find_target(Call& call) {
   const RequestInfo& info = call.info;
   const CatalogueEntry* entry = call.catalogue->find(info.group, info.version, info.resource);

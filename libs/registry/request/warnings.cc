@@ -8,7 +8,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMaxAll = 4 * 1024;
-constexpr std::size_t kMaxOne = 256;     // once they have to be cut
+constexpr std::size_t kMaxOne = 256;     // the limit of each warning when they are truncated
 constexpr std::size_t kMaxHeaders = 50;  // Python's http.client refuses answers with more than 100 headers
 
 bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }  // of UTF-8

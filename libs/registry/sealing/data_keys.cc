@@ -50,7 +50,7 @@ Result<DataKeysPtr> CurrentKeys::get() const {
   auto keys = std::make_shared<DataKeys>();
   keys->row = *row;
   if (const Result<void> done = unwrap_ring(wrapper_, *keys); !done.ok()) {
-    // Never kNotFound: callers would take the Secret for missing.
+    // Never returns kNotFound, because callers would conclude that the Secret does not exist.
     const ErrorCode code =
         done.error().code == ErrorCode::kUnavailable ? ErrorCode::kUnavailable : ErrorCode::kCorruption;
     keys->problem = make_error(code, "Secrets cannot be read or written: " + done.error().message);

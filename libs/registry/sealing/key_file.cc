@@ -126,7 +126,7 @@ class KeyFile : public KeyWrapper {
   }
 
   const std::string path_, seed_path_;
-  mutable std::mutex mutex_;                     // never held while the disk works
+  mutable std::mutex mutex_;                     // never held during disk I/O
   std::map<std::string, pki::CipherKey> known_;  // by id; guarded by mutex_
   std::mutex writer_;
   std::string synced_;  // the id for which the file was synced last; guarded by writer_

@@ -45,7 +45,7 @@ Result<bool> commit_txn(store::Store& store, store::Txn txn, const std::stop_tok
 }
 
 // Each Secret needs a transaction of its own. If two had the same revision, a watch that is interrupted
-// between their events would continue behind both. All are sent at once, so that the store commits them
+// between their events would resume after both. All are sent at once, so that the store commits them
 // together.
 Result<std::vector<Result<bool>>> commit_each(store::Store& store, const std::vector<store::Txn>& txns,
                                               const std::stop_token& stop) {
@@ -319,7 +319,7 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
   COX_ASSIGN_OR_RETURN(const std::vector<Result<bool>> outcomes, commit_each(store_, txns, stop));
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
     const Result<bool>& written = outcomes[i];
-    if (written.ok() && !*written) return {};  // a client has changed it: they are read again
+    if (written.ok() && !*written) return {};  // a conflict: the values are read again
     if (written.ok()) continue;
     if (written.error().code != ErrorCode::kInvalidArgument) return written.error();
     log_error("a Secret is too large to be encrypted: make it smaller",

@@ -85,7 +85,7 @@ Result<void> check_all_can_read(const std::vector<LiveServer>& servers, const st
     if (server.masters) continue;
     return make_error(ErrorCode::kUnimplemented,
                       "the api-server " + server.address +
-                          " has just started, or runs an earlier release: install this one there");
+                          " has just started, or runs an earlier release: upgrade it to this release");
   }
   for (const LiveServer& server : servers) {
     if (server.has(master)) continue;

@@ -23,8 +23,8 @@ class KeyWrapper {
   virtual Result<void> keep(const std::string& id) = 0;
 
   virtual Result<std::string> wrap(const std::string& id, const pki::CipherKey& data_key) const = 0;
-  // The first request after a rotation calls this, so it must not wait for a disk or a network.
-  // kUnavailable: ask again after the next refresh().
+  // The first request after a rotation calls this, so it must not wait for a disk or a network. On
+  // kUnavailable, retry after the next refresh().
   virtual Result<pki::CipherKey> unwrap(const std::string& id, std::string_view wrapped) const = 0;
 };
 

@@ -95,7 +95,7 @@ SealedStore::SealedStore(std::unique_ptr<store::Store> below, std::unique_ptr<Ke
 SealedStore::~SealedStore() {
   keeper_.stop();
   decide(make_error(ErrorCode::kUnavailable, "the server stops"));
-  owned_.reset();  // it answers the writes that wait, while this object is still whole
+  owned_.reset();  // completes the pending writes while this object is still valid
 }
 
 bool SealedStore::seals(std::string_view key) const {
@@ -146,7 +146,7 @@ void SealedStore::txn(store::Txn txn, TxnDone done) {
       return;
     }
     if (!without_ring_)
-      keys = make_error(ErrorCode::kUnavailable, "the keys for Secrets are being made: try again");
+      keys = make_error(ErrorCode::kUnavailable, "the keys for Secrets are being created: try again");
     else if (!without_ring_->ok())
       keys = without_ring_->error();
   }

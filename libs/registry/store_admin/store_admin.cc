@@ -18,7 +18,7 @@ constexpr std::string_view kRoot = "/store/v1";
 constexpr std::int64_t kPatienceMs = 60'000;  // for a change that the store does not finish
 constexpr std::size_t kMaxBodyBytes = 64 * 1024;
 
-// ---- what is shown ----
+// ---- output ----
 
 const char* role_name(store::MemberRole role) {
   switch (role) {
@@ -97,7 +97,7 @@ json::Value status_json(const store::GroupStatus& status) {
                               {"members", members_json(status)}});
 }
 
-// ---- what is asked for ----
+// ---- request bodies ----
 
 api::ApiResult<json::Value> read_body(const Call& call, std::initializer_list<std::string_view> fields) {
   const std::string& body = call.request().body;
@@ -142,7 +142,7 @@ api::ApiResult<std::string> read_text(const json::Value& body, const std::string
   return value->as_string();
 }
 
-// ---- how it is answered ----
+// ---- responses ----
 
 // `id` names the member that the error is about, or is empty.
 api::Status status_of_change(const Error& error, const std::string& id) {

@@ -1,4 +1,4 @@
-// /store/v1 over a store administration that the test holds in its hands.
+// Tests /store/v1 with a fake StoreAdmin.
 #include <filesystem>
 #include <thread>
 
@@ -81,7 +81,7 @@ class FakeAdmin : public store::StoreAdmin {
 
   std::string asked;
   Error failure;                 // without a message: none
-  mutable int stale_images = 0;  // so many come first that have nothing yet
+  mutable int stale_images = 0;  // the number of empty images that are returned first
 
  private:
   void answer(MemberDone done, const MemberRecord& record) {

@@ -1,4 +1,4 @@
-// Open logs cost a thread each: no user gets all places for them.
+// Each open log takes a thread, and no user may take all of these threads.
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>

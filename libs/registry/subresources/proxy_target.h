@@ -29,15 +29,15 @@ struct OwnAddresses {
   std::string service_cluster_ip_range;
 };
 
-// A client without credentials for an IP address. `port`: a number; "": that of the scheme. As in Kubernetes,
-// the certificate of the server is not checked. 400: the api-server does not call this address. Pure.
+// Returns a client without credentials for an IP address, or 400 if the address is not allowed. `port` is a
+// number, or "" for the scheme's default. As in Kubernetes, the server's certificate is not checked. Pure.
 api::ApiResult<http::ClientOptions> client_of_address(const std::string& scheme, const std::string& ip,
                                                       const std::string& port, const OwnAddresses& own);
 // The same with the addresses that this machine has now.
 api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const std::string& scheme,
                                                       const std::string& ip, const std::string& port);
 
-// An object of the core group in the namespace of the request; 404.
+// Reads an object of the core group in the namespace of the request. Returns 404 if it is missing.
 api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const std::string& resource,
                                                         const std::string& name);
 

@@ -39,7 +39,7 @@ bool leads_to_the_api(const json::Value& spec, const json::Value& wanted, const 
   json::Value port = ports->as_array().front(), wanted_port = wanted.find("ports")->as_array().front();
   port.erase("targetPort");
   wanted_port.erase("targetPort");
-  // The address is also right when it is of a range that the cluster had before.
+  // An address from an earlier Service range of the cluster is also accepted.
   const std::string ip = spec.get_string("clusterIP");
   const std::optional<std::uint32_t> parsed = parse_ipv4(ip);
   return port == wanted_port && spec.get_string("type") == "ClusterIP" && spec.find("selector") == nullptr &&
@@ -98,7 +98,7 @@ Result<std::string> make_object(const OwnCall& call, const std::string& collecti
                                 std::stop_token stop) {
   const std::string target = target_of(collection, object);
   Registry::Answer refused;
-  // Whatever a refusal says: another server may have made the object meanwhile, so look again.
+  // Reads the object again after any refusal, because another server may have created it meanwhile.
   for (int i = 0; i < kAttempts; ++i) {
     const Registry::Answer current = call("GET", target, {}, stop);
     if (current.code == 200) return current.body;
@@ -234,7 +234,7 @@ Result<void> make_system_objects(const Options& options, const OwnCall& call, Kn
       make_service_cidr(call, ipv4_text(range.network) + "/" + std::to_string(range.length), known, stop);
   if (!told.ok() && told.error().code == ErrorCode::kUnavailable) return told;
   if (result.ok()) result = told;
-  // The last one: it is also repaired.
+  // The Service comes last. It is also repaired if it exists.
   const json::Value service = kubernetes_service(ipv4_text(range.network + 1), options.advertise_port);
   const Result<std::string> made = make_object(call, "/api/v1/namespaces/default/services", service, stop);
   if (!made.ok() && (result.ok() || made.error().code == ErrorCode::kUnavailable)) return made.error();

@@ -209,7 +209,7 @@ TEST_CASE("the Service kubernetes gets back what leads pods to the API") {
     INFO(json::write(restored));
     CHECK(*restored.find("spec") == *good.find("spec"));
   }
-  // What does no harm is the user's. Several servers may have different ports, so none of them is wrong.
+  // Harmless changes by users are kept. Several servers may have different ports, so none of them is wrong.
   cluster.json("PATCH", target, 200,
                R"({"metadata":{"labels":{"team":"a"}},"spec":{"sessionAffinity":"ClientIP",
                    "ports":[{"name":"https","port":443,"targetPort":7444}]}})",
@@ -303,7 +303,7 @@ TEST_CASE("a server starts with a full store, so that clients can make room") {
     return store->txn_wait({{}, {{store::Op::Type::kPut, key, std::string(bytes, 'x'), store::kNoSplice}}})
         .ok();
   };
-  // The store looks now and then how much room there is, and refuses new keys from then on.
+  // The store checks its free space periodically, and refuses new keys once it finds too little.
   const auto fill = [&](std::size_t bytes) {
     REQUIRE(put("/x", bytes));
     for (int i = 0; put("/y" + std::to_string(i), 1); ++i)

@@ -45,7 +45,7 @@ void PrefixFollower::run(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     Next next{kPauseAfterErrorMs, kRetryMs};
     contain(prefix_, [&] {
-      const bool armed = arm();  // before the look, so that no change is missed
+      const bool armed = arm();  // before reading, so that no change is missed
       if (const Result<Next> wanted = look_(stop); wanted.ok()) next = *wanted;
       if (!armed) next.latest_ms = std::min(next.latest_ms, kRetryMs);
     });

@@ -1,5 +1,5 @@
-// A thread that keeps something in this api-server equal to a part of the store, also when another api-server
-// changes that part.
+// A thread that keeps in-memory state in sync with a key prefix of the store, including the writes of other
+// api-servers.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ class PrefixFollower {
   // The store and the text of the prefix must outlive this object.
   PrefixFollower(store::Store& store, std::string_view prefix, Look look);
 
-  // From one thread at a time. It may be started again after stop(). Its destructor stops it, too.
+  // Call it from one thread at a time, also after stop(). The destructor stops the thread.
   void start();
   void stop();
 

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::int64_t kRetryMs = 1'000;
 constexpr std::int64_t kPauseMs = 10;
-// Users decide how large the objects are, so the pause is longer when the last look took long.
+// Users decide how large the objects are, so the pause is longer when the last reconciliation took long.
 constexpr std::int64_t kPauseTimes = 5, kMostPauseMs = 500;
 constexpr int kAttempts = 5;               // others may change the objects at the same time
 constexpr std::size_t kMaxServers = 1000;  // what a slice holds at most
@@ -41,7 +41,7 @@ ServerEndpoints::ServerEndpoints(store::Store& store, Clock& clock, OwnCall call
 ServerEndpoints::~ServerEndpoints() { stop(); }
 
 Result<void> ServerEndpoints::register_self(std::stop_token stop) {
-  watch_all();  // before the look: clients may change the objects while the thread starts
+  watch_all();  // before look(): clients may change the objects while the thread starts
   COX_RETURN_IF_ERROR(renew(stop));
   COX_RETURN_IF_ERROR(look(stop, false));
   registered_ = true;
@@ -82,7 +82,7 @@ void ServerEndpoints::run(std::stop_token stop) {
   if (!settings_.shared && registered_) wake_->wait_ms(settings_.look_every_ms, stop);
   while (!stop.stop_requested()) {
     const std::int64_t began_ms = clock_.now_ms();
-    watch_all();  // before the look: what comes after it wakes this thread again
+    watch_all();  // before look(), so that later changes wake this thread again
     Result<void> done;
     if (clock_.now_ms() >= next_renewal_ms_) done = renew(stop);
     if (done.ok()) {
@@ -190,7 +190,7 @@ void ServerEndpoints::remove_expired(const std::vector<ServerLease>& expired, st
     store::Txn txn;
     txn.compares.push_back({server_lease_key(lease.server), lease.renewed});
     txn.ops.push_back({store::Op::Type::kDelete, server_lease_key(lease.server), {}});
-    static_cast<void>(commit(std::move(txn), stop));  // it stays expired: removed at the next look
+    static_cast<void>(commit(std::move(txn), stop));  // on failure, the next look() retries
   }
 }
 

@@ -30,7 +30,7 @@ class ServerEndpoints {
     // Whether other api-servers may share the store. If not, there are no leases, and any other endpoint is
     // left over from an earlier start.
     bool shared = false;
-    // Makes the Service and the system namespaces, each unless it is there.
+    // Creates the Service and the system namespaces if they are missing.
     std::function<Result<void>(std::stop_token)> make_objects;
     std::int64_t look_every_ms = kServerLeaseRenewMs;
     std::int64_t removal_timeout_ms = 3'000;

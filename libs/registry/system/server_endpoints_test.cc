@@ -30,7 +30,7 @@ std::string text_of(const Servers& servers) {
   return out;
 }
 
-// What an Endpoints, or all slices, lead to.
+// The addresses in an Endpoints object, or in all slices.
 std::string targets(const json::Value& endpoints) {
   std::vector<ServerAddress> out;
   if (const json::Value* subsets = endpoints.find("subsets")) {
@@ -119,7 +119,7 @@ struct Shared {
     REQUIRE(server->bootstrap().ok());
     return server;
   }
-  // As a server that is not of this process renews.
+  // Renews a lease as an api-server in another process would.
   void put_lease(const ServerAddress& address) {
     store::Op put{store::Op::Type::kPut, server_lease_key(address), "{}", store::kNoSplice};
     REQUIRE(store->txn_wait({{}, {put}}).ok());
@@ -166,9 +166,9 @@ TEST_CASE("a server is dead when its lease has not moved for 15 s on the observe
   const std::string only = text(kA);
   const ServerLease mine{kA, 1};
   const std::vector<std::vector<Look>> stories = {
-      // Alone; its own lease counts for nothing.
+      // A single server ignores its own lease.
       {{0, {}, only, "", 0}, {60'000, {mine}, only, "", 0}},
-      // Seen first, however old; then it does not move.
+      // A lease gets its full duration when it is first seen. This one is never renewed.
       {{0, {mine, {kB, 7}}, both, "", 15'000},
        {10'000, {mine, {kB, 7}}, both, "", 15'000},
        {14'999, {mine, {kB, 7}}, both, "", 15'000},
@@ -181,12 +181,12 @@ TEST_CASE("a server is dead when its lease has not moved for 15 s on the observe
        {10'000, {{kB, 8}}, both, "", 25'000},
        {24'999, {{kB, 8}}, both, "", 25'000},
        {25'000, {{kB, 8}}, only, text(kB), 0}},
-      // It comes back before its lease was removed.
+      // The server returns before its lease is removed.
       {{0, {{kB, 7}}, both, "", 15'000},
        {10'000, {{kB, 7}}, both, "", 15'000},
        {16'000, {{kB, 7}}, only, text(kB), 0},
        {17'000, {{kB, 8}}, both, "", 32'000}},
-      // The observer itself was away (there was no quorum): no server is judged by that time.
+      // Time during which the observer had no quorum does not count against any lease.
       {{0, {{kB, 7}}, both, "", 15'000},
        {15'000, {{kB, 7}}, both, "", 30'000},
        {29'999, {{kB, 7}}, both, "", 30'000},
@@ -216,7 +216,7 @@ TEST_CASE("the objects are brought from any state to the servers that live, and 
        {{kB, kA}, {"replace endpoints/kubernetes", "replace endpointslices/kubernetes"}},
        {{kA, kB}, {}},
        {{kB}, {"replace endpoints/kubernetes", "replace endpointslices/kubernetes"}},
-       {{}, {}}},  // the last one leaves: the next one finds where it was
+       {{}, {}}},  // the last server leaves, and its address stays
       // Several on one machine: a slice for each port.
       {{{kA, kC},
         {"create endpoints/kubernetes", "create endpointslices/kubernetes",
@@ -285,7 +285,7 @@ TEST_CASE("servers that share a store are all led to; one that leaves is not") {
   CHECK(leads_to(*a, text(kA)));
   a->begin_shutdown();
   CHECK(shared.store->count(kServerLeasePrefix) == 0);
-  CHECK(leads_to(*a, text(kA)));  // the last one: no better place to lead to
+  CHECK(leads_to(*a, text(kA)));  // the address of the last server stays
 }
 
 TEST_CASE("a server that dies is taken out after 15 s, not before, and its lease is removed") {
@@ -420,7 +420,7 @@ TEST_CASE("only the api-servers write where the Service kubernetes leads") {
       {"POST", "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices",
        R"({"metadata":{"name":"kubernetes",)" + labelled + "}," + content, 201},
       {"POST", kEndpoints, R"({"metadata":{"name":"kubernetes-6444"},)" + subsets, 201},
-      // Those that are there.
+      // Existing objects.
       {"PATCH", slices + "free", R"({"metadata":{)" + labelled + "}}", 403},
       {"PATCH", slices + "free", R"({"kind":"Endpoints","metadata":{)" + labelled + "}}", 400},
       {"PATCH", slices + "kubernetes", R"({"endpoints":[{"addresses":["6.6.6.6"]}]})", 403},
@@ -429,7 +429,7 @@ TEST_CASE("only the api-servers write where the Service kubernetes leads") {
       {"PATCH", slices + "kubernetes", R"({"metadata":{"finalizers":["example.com/x"]}})", 200},
       {"PUT", kEndpoints + "/kubernetes", R"({"metadata":{"name":"kubernetes"},)" + subsets, 403},
       {"PATCH", kEndpoints + "/kubernetes", R"({"metadata":{"annotations":{"a":"b"}}})", 200},
-      // Marked as deleted, it is still believed.
+      // A slice that is marked for deletion is still in use.
       {"DELETE", slices + "kubernetes", "", 200},
       {"PATCH", slices + "kubernetes", R"({"endpoints":[{"addresses":["6.6.6.6"]}]})", 403},
       {"PATCH", slices + "kubernetes", R"({"metadata":{"finalizers":null}})", 200},

@@ -109,8 +109,8 @@ std::string wanted_ip(const json::Value* old, const json::Value& spec, Causes& o
   return single == old->get_string_path({"spec", "clusterIP"}) ? listed : single;
 }
 
-// Pods know the API by the first address of the range. No other Service may get it while the Service
-// `kubernetes` is deleted, until an api-server has made that again.
+// Pods reach the API at the first address of the range. It stays reserved even while the Service `kubernetes`
+// is missing.
 bool is_kept_for_api(const Context& context, const json::Value& service, const std::string& claim) {
   const std::optional<Ipv4Range> range = parse_service_range(context.settings->service_cluster_ip_range);
   return range && claim == cluster_ip_claim(ipv4_text(range->network + 1)) &&
@@ -196,8 +196,8 @@ std::string not_in_range(std::int64_t first, std::int64_t count) {
          "-" + std::to_string(first + count - 1);
 }
 
-// Hands out node ports to one Service. Each protocol's search goes on where it stopped: what was busy once
-// stays so for the rest of the request.
+// Hands out node ports to one Service. Each protocol's search resumes where it stopped: a port that was in
+// use counts as used for the rest of the request.
 class NodePorts {
  public:
   NodePorts(const Context& context, const json::Value* old, const json::Value& service,
@@ -209,7 +209,7 @@ class NodePorts {
         taken_(taken),
         owned_(claims_of(old)) {}
 
-  // Numbers that the Service has already stay when the range of the cluster changes.
+  // A Service keeps its node ports when the cluster's port range changes.
   bool may_have(const std::string& protocol, std::int64_t number) const {
     return (number >= first_ && number < first_ + count_) ||
            owned_.count(node_port_claim(protocol, number)) != 0;

@@ -122,7 +122,8 @@ TEST_CASE("no Service gets a port outside of the range for its health checks") {
   cluster.json("POST", kServices, 201, body("30000"));
 }
 
-// kube-proxy leads all packets to the address of a Service away: on all nodes, also those to an api-server.
+// On every node, kube-proxy redirects all packets for a Service's address, even if an api-server has that
+// address.
 TEST_CASE("no Service gets an address outside of the range on its way through another type") {
   const json::Value old = *json::parse(
       R"({"spec":{"type":"ExternalName","externalName":"a.b","clusterIP":"192.0.2.10","ports":[{"port":1}]}})");

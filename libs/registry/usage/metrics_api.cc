@@ -22,7 +22,7 @@ constexpr api::schema::PrinterColumn kMetricsColumns[] = {
     {.name = "memory", .type = "string", .format = "quantity"},
     {.name = "Window", .type = "string", .format = "duration", .json_path = ".window"}};
 
-// They have no fields for selectors: a user who may read only metrics must learn nothing else about pods.
+// These kinds have no selectable fields: a user who may read only metrics must learn nothing else about pods.
 const api::schema::Resource kNodeMetrics{.kind = "NodeMetrics",
                                          .list_kind = "NodeMetricsList",
                                          .plural = "nodes",

@@ -29,8 +29,8 @@ struct NodeReport {
   std::map<std::string, ReportedPod, std::less<>> pods;  // by uid
 };
 
-// `summary` is the answer to /stats/summary. A pod is left out when a number of one of its containers is
-// missing or impossible: a part of its use would look like a low use.
+// `summary` is the answer to /stats/summary. A pod is left out when a metric of one of its containers is
+// missing or invalid, because a partial sum would look like low usage.
 Result<NodeReport> read_node_report(std::string_view summary, std::int64_t now_unix_ms);
 
 // The members `timestamp`, `window`, and `usage` or `containers`. Null: the report does not have them.

@@ -77,7 +77,7 @@ void validate_node_affinity(const json::Value& affinity, const std::string& path
   for (std::size_t i = 0; i < preferred.size(); ++i) {
     const std::string at = indexed(path + "." + kPreferredKey, i);
     validate_weight(preferred[i], at, errors);
-    // Values that no label can have are let through here, as upstream does.
+    // Invalid label values are accepted here, as in Kubernetes.
     if (const json::Value* term = object_at(preferred[i], "preference"))
       validate_node_term(*term, false, at + ".preference", errors);
   }

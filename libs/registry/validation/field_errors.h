@@ -19,7 +19,7 @@ class FieldErrors {
 
   void required(const std::string& path, const std::string& detail = {});
   void invalid(const std::string& path, const json::Value& value, const std::string& detail);
-  // Without the value, as Kubernetes says it where the value would not help.
+  // Omits the value from the message, as Kubernetes does where the value would not help.
   void invalid(const std::string& path, const std::string& detail);
   void invalid_each(const std::string& path, const json::Value& value, const api::NameErrors& details);
   void not_supported(const std::string& path, const json::Value& value,

@@ -24,8 +24,8 @@ void validate_port(const json::Value* port, const std::string& path, FieldErrors
     errors.invalid_each(path, *port, api::check_port_name(port->as_string()));
 }
 
-// The kubelet connects there, and writes the path and the headers as they are: nothing in them may end a line
-// or the host.
+// The kubelet sends the host, the path and the headers unescaped, so they must not contain characters that
+// end a line or the host name.
 void validate_host(const json::Value& action, const std::string& path, FieldErrors& errors) {
   const std::string host = action.get_string("host");
   if (!host.empty()) errors.invalid_each(path + ".host", host, api::check_host(host));

@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-// In the order in which Kubernetes looks.
+// The volume sources, in the order in which Kubernetes checks them.
 struct Source {
   const char* name;               // the member
   const char* second = nullptr;   // the field path if it is a second source; null: `name`

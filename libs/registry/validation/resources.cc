@@ -8,7 +8,7 @@ namespace {
 bool starts_with(const std::string& text, std::string_view prefix) { return text.rfind(prefix, 0) == 0; }
 bool huge_pages(const std::string& name) { return starts_with(name, "hugepages-"); }
 bool qualified(const std::string& name) { return name.find('/') != std::string::npos; }
-// Kubernetes' own: no prefix, or one of kubernetes.io's.
+// Whether Kubernetes defines the resource: its name has no prefix, or a kubernetes.io prefix.
 bool native(const std::string& name) {
   return !qualified(name) || name.find("kubernetes.io/") != std::string::npos;
 }

@@ -11,7 +11,7 @@ namespace {
 constexpr const char* kFileMode = "must be a number between 0 and 0777 (octal), both inclusive";
 constexpr const char* kPartition = "must be between 0 and 255, inclusive";
 
-// Members that must not be empty, in order: the whole rule of many sources.
+// The required fields of a volume source, in the order of their checks. Many sources have no other rule.
 struct RequiredMembers {
   std::string_view kind;
   std::initializer_list<const char*> members;
@@ -143,7 +143,7 @@ void validate_empty_dir(const json::Value& source, const std::string& path, Fiel
     errors.forbidden(path + ".sizeLimit", "SizeLimit field must be a valid resource quantity");
 }
 
-// A path that two sources of a projected volume would both write.
+// Rejects a path that two sources of a projected volume would both write.
 void claim_path(const std::string& target, const std::string& value, std::set<std::string>& taken,
                 const std::string& path, FieldErrors& errors) {
   if (!target.empty() && !taken.insert(target).second)

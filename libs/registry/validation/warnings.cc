@@ -21,7 +21,7 @@ void warn_of_variables(const json::Value& container, const std::string& path, Wa
 }
 
 void warn_of_ports(const json::Value& container, const std::string& path, Warnings& out) {
-  std::map<std::string, std::string> seen;  // what a port is -> where it was first
+  std::map<std::string, std::string> seen;  // the first field path of each port
   std::size_t index = 0;
   for (const json::Value& port : list_at(container, "ports")) {
     const std::string at = indexed(path + ".ports", index++);

@@ -51,7 +51,7 @@ class View : public Surroundings {
                           const std::string& name) override {
     Call& call = attempt_.call;
     const CatalogueEntry* kind = call.catalogue->find(group, plural);
-    // A name that cannot exist must not become another object's key.
+    // An invalid name could form the key of another object.
     if (kind == nullptr || !api::check_path_segment(name).empty()) return nullptr;
     const std::string key = object_key(*kind->resource, ns, name);
     Remembered::Seen& seen = attempt_.remembered.objects[key];
@@ -187,7 +187,7 @@ class View : public Surroundings {
     }
   }
 
-  // Null: it cannot be read, and the write fails.
+  // Returns null if the entry cannot be parsed. The write then fails.
   ParsedObjects::Pointer parse(const store::Entry& entry) {
     api::ApiResult<ParsedObjects::Pointer> object = attempt_.call.core.parsed_objects.get(entry);
     if (object.ok()) return *std::move(object);

@@ -1,4 +1,4 @@
-// Server-side apply: a PATCH whose body says what the object should be, as far as its manager cares.
+// Server-side apply: a PATCH whose body has the desired values of the fields that its manager owns.
 #pragma once
 
 #include <string_view>
@@ -8,13 +8,15 @@
 
 namespace coxswain::registry {
 
-// The type of the patch in a request. 415; 422: fieldManager or force do not fit it.
+// Returns the request's patch type. Fails with 415 if it is unsupported, and with 422 if fieldManager or
+// force is invalid for it.
 api::ApiResult<PatchType> read_patch_type(const Call& call);
 
 // The first step of an apply (path.h). An object that does not exist is created.
 api::ApiResult<void> decode_apply(Attempt& attempt);
 
-// The body of the request, which must be of this kind and fit `schema`: 400, and 500 as in Kubernetes.
+// Reads the request body, which must be of this kind and match `schema`. Fails with 400 or, as in Kubernetes,
+// 500.
 api::ApiResult<json::Value> read_configuration(Call& call, const api::apply::KindSchema& schema,
                                                std::string_view api_version, std::string_view kind);
 

@@ -57,7 +57,7 @@ TEST_CASE("apply: an object is created, and the same configuration writes nothin
   json::Value without = made;
   without["metadata"].erase("managedFields");
   CHECK(cluster.json("PUT", kWeb, 200, json::write(without)) == made);
-  // A second owner of the same values is a change, though not of the generation.
+  // A second owner of the same values changes the object, but not its generation.
   const json::Value shared =
       cluster.json("PATCH", kWeb + "?fieldManager=you", 200,
                    "{apiVersion: apps/v1, kind: Deployment, spec: {replicas: 1}}", kApply);

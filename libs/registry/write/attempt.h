@@ -36,7 +36,7 @@ struct Attempt {
   bool removes = false;             // this write removes the object
   bool is_shown = false;            // webhooks and admission policies see this write
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
-  json::Value converted;            // what a webhook has made of the object for the store; else null
+  json::Value converted;            // the conversion webhook's result for storage, or null
   Causes causes;                    // what is wrong with the object so far
   std::vector<Question> questions;  // not empty: the attempt ends here, and another one follows the answers
   store::Txn txn;                   // what is committed together with the object
@@ -62,7 +62,7 @@ api::ApiResult<void> read_old(Attempt& attempt);
 // Turns a PUT or PATCH of a missing object into a creation. Returns 403 if the user may not create it.
 api::ApiResult<void> create_instead(Attempt& attempt);
 
-// 400: `body` names another object than the URL. A missing name or namespace is accepted.
+// Returns 400 if `body` names another object than the URL. A missing name or namespace is accepted.
 api::ApiResult<void> check_target(const Attempt& attempt, const json::Value& body);
 
 // Returns 409 if `body` has the uid of an earlier object of the same name. A missing uid is accepted.

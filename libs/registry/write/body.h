@@ -8,10 +8,11 @@
 
 namespace coxswain::registry {
 
-// An object of the request's resource: 415, 400.
+// Decodes the body as an object of the request's resource. Fails with 415 or 400.
 api::ApiResult<json::Value> read_body(Call& call);
-// A body that is not an object of the resource: Binding, Eviction, Scale, ... `type` is its OpenAPI name.
-// Must be an object of that kind, or of none, whose members have the right types: 415, 400. Empty: `{}`.
+// Decodes the body of a subresource, such as a Binding, Eviction or Scale. `type` is its OpenAPI name. The
+// body may omit its kind, and an empty body means `{}`. Fails with 415, or with 400 for a wrong kind or field
+// type.
 api::ApiResult<json::Value> read_subresource_body(const Call& call, std::string_view type);
 // The request's fieldValidation mode, which says how unknown fields are reported.
 api::ApiResult<FieldValidation> field_validation(const Call& call);

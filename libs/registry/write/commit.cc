@@ -30,7 +30,8 @@ json::Value storage_form(Attempt& attempt, json::Value object) {
   return strategy.to_storage == nullptr ? std::move(object) : strategy.to_storage(std::move(object));
 }
 
-// Compares and changes the object itself first: its result is the first one.
+// Puts the object's own condition and operation first in the transaction, so that its result is the first
+// one.
 void add_object(store::Txn& txn, const std::string& key, store::Revision revision, Op::Type type,
                 Encoded encoded) {
   txn.compares.insert(txn.compares.begin(), {key, revision});
@@ -120,7 +121,7 @@ api::ApiResult<bool> changes_nothing(Attempt& attempt, const Encoded& encoded, c
   if (same_content(encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) return true;
   if (is_served_as_stored(attempt.resource(), attempt.strategy(), *attempt.current) &&
       attempt.old.get_string("apiVersion") == stored.get_string("apiVersion")) {
-    // The served form is what is stored. Nothing needs the old object after this.
+    // The served and stored forms are the same here. `old` is not needed afterwards, so it can be modified.
     if (json::Value* metadata = attempt.old.find("metadata")) metadata->erase("resourceVersion");
     return attempt.old == stored;
   }

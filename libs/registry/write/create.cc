@@ -6,7 +6,8 @@
 namespace coxswain::registry {
 namespace {
 
-// Puts the object into the namespace of the URL. 400: the body names another one, or has a resourceVersion.
+// Puts the object into the namespace of the URL. Returns 400 if the body names another one, or has a
+// resourceVersion.
 api::ApiResult<void> put_into_namespace(const Attempt& attempt, json::Value& object) {
   json::Value& metadata = object["metadata"];
   if (!metadata.is_object()) metadata = json::Value::object();

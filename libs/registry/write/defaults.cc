@@ -144,7 +144,8 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   if (kind != nullptr && kind->has_status && attempt.operation.action == Action::kCreate)
     object.erase("status");
   apply_defaults(attempt.resource(), attempt.strategy(), object);
-  // A manager owns the defaults, but not what the server adds to a new object, nor what it may not change.
+  // The field manager owns defaulted fields, but neither those that the server adds to a new object nor those
+  // that the request may not change.
   if (attempt.operation.action == Action::kCreate) {
     if (is_from_client) record_manager(attempt);
     complete_new(attempt);

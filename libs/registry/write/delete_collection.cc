@@ -36,7 +36,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
         deleted(*call->exchange, call->output, list_head(*call, revision), "items", key_bytes) {}
   const CallPtr call;
   const DeleteOptions options;
-  // Keys only: the objects may be replaced before their turn comes, and then they would stay in memory.
+  // Holds only keys, so that objects that are replaced during the deletion do not stay in memory.
   const std::vector<std::string> victims;
   std::size_t next = 0;
   ListWriter deleted;                          // the answer
@@ -105,7 +105,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
     if (deleted.add(std::move(object))) return true;
     api::Status refused = no_room();
     refused.message =
-        "only some of the objects were deleted, because the answer lists all of them, and is too large: " +
+        "only some objects were deleted, because a response that lists all of them would be too large: " +
         refused.message;
     respond_status(call, refused);
     return false;

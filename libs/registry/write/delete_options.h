@@ -17,10 +17,10 @@ struct DeleteOptions {
   bool dry_run = false;
 };
 
-// From the body and the query (the query fills what the body leaves out).
+// Reads the options from the body, and takes those that the body omits from the query.
 api::ApiResult<DeleteOptions> parse_delete_options(const Call& call);
 
-// From a DeleteOptions document, wherever it came from: types, values, contradictions. 400, 422.
+// Reads and validates a DeleteOptions document. Fails with 400 or 422.
 api::ApiResult<void> read_delete_options(const json::Value& body, DeleteOptions& options);
 
 }  // namespace coxswain::registry

@@ -51,7 +51,7 @@ api::ApiResult<void> check_preconditions(const Attempt& attempt, const DeleteOpt
   return {};
 }
 
-// Marks the object, or shortens its grace.
+// Marks the object for deletion, or shortens its grace period.
 void mark(Attempt& attempt, std::int64_t grace_seconds, json::Array finalizers) {
   const Strategy& strategy = attempt.strategy();
   json::Value& object = attempt.operation.object;
@@ -91,7 +91,7 @@ api::ApiResult<void> decode(Attempt& attempt, const DeleteOptions& options) {
   if (strategy.grace_period_seconds != nullptr) {
     grace_seconds = std::clamp<std::int64_t>(
         strategy.grace_period_seconds(object, options.grace_period_seconds), 0, kMaxGraceSeconds);
-    // Another deletion that names no period leaves the pod the time that it has.
+    // A repeated deletion without gracePeriodSeconds keeps the current grace period.
     if (grace_seconds > 0 && !options.grace_period_seconds)
       grace_seconds = std::max(grace_seconds, object["metadata"].get_int("deletionGracePeriodSeconds"));
   }

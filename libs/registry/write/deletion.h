@@ -7,7 +7,7 @@
 
 namespace coxswain::registry {
 
-// A deletion of the object that the request names. It is answered as Write::done says.
+// Returns a Write that deletes the object that the request names. Write::done sends the response.
 Write deletion_of(const CallPtr& call, const DeleteOptions& options);
 
 // Whether a change marks the object for deletion, ends its grace period, or removes one of its last

@@ -26,7 +26,7 @@ void record_manager(Attempt& attempt);
 // managers.
 api::ApiResult<void> apply_as_manager(Attempt& attempt, const json::Value& configuration);
 
-// 422: fieldManager or force do not fit a patch of this type.
+// Returns 422 if fieldManager or force is invalid for this patch type.
 api::ApiResult<void> check_patch_options(const Call& call, bool applies);
 
 }  // namespace coxswain::registry

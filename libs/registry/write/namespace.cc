@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Exists while objects can be made in the namespace.
+// This key exists while objects can be created in the namespace.
 std::string open_key(const std::string& ns) { return claim_key("namespace/" + ns); }
 
 bool is_namespace(const Attempt& attempt) {
@@ -45,7 +45,7 @@ api::ApiResult<void> enter_namespace(Attempt& attempt) {
     return {};
   }
   if (is_open.error().code != ErrorCode::kNotFound) return status_of_store_error(is_open.error());
-  // Made by an earlier version of the server, which had no such key: the first creation adds it.
+  // An earlier release created the namespace without this key. The first creation of an object adds the key.
   attempt.txn.compares.push_back({key, (*entry)->mod_revision});
   attempt.txn.compares.push_back({open, 0});
   attempt.txn.ops.push_back({store::Op::Type::kPut, open, operation.ns});

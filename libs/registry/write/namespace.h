@@ -5,8 +5,8 @@
 
 namespace coxswain::registry {
 
-// 404, or 403 when the namespace is being deleted. The transaction compares the key of the namespace, too, so
-// that no object gets into a namespace that is emptied at the same moment.
+// Returns 404 if the namespace is missing, and 403 if it is being deleted. The transaction compares the key
+// of the namespace, too, so that no object gets into a namespace that is emptied at the same moment.
 api::ApiResult<void> enter_namespace(Attempt& attempt);
 
 // These run at the commit of a Namespace that is new or being deleted, and do nothing for other kinds. They

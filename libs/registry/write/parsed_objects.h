@@ -19,8 +19,8 @@ class ParsedObjects {
  public:
   using Pointer = std::shared_ptr<const json::Value>;
 
-  // `most_bytes`: of all copies together, as they are stored. A parsed object takes several times as much
-  // memory.
+  // `most_bytes` limits the total stored size of the cached objects. A parsed object takes several times as
+  // much memory.
   explicit ParsedObjects(std::size_t most_bytes = 8u << 20) : most_bytes_(most_bytes) {}
 
   // The object of an entry that was read from the store.

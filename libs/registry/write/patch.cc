@@ -15,7 +15,7 @@ api::ApiResult<void> decode(Attempt& attempt, PatchType type, FieldValidation va
   const std::string& patch = attempt.call.request().body;
   json::Value& object = attempt.operation.object;
   std::vector<std::string> duplicates;
-  // Only a patch that names the managers needs to see them.
+  // Only a patch that mentions managedFields needs them in the object.
   const bool names_managers = patch.find("managedFields") != std::string::npos;
   if (names_managers) set_managed_fields(attempt.managers.stored, attempt.old);
   COX_ASSIGN_OR_RETURN(object, apply_patch(attempt.resource(), type, patch, attempt.old,

@@ -31,7 +31,7 @@ api::ApiResult<void> complete(Attempt& attempt) {
   return {};
 }
 
-// After the first step, which is the verb's own (Write::decode).
+// The steps that follow the verb's own first step (Write::decode).
 using Step = api::ApiResult<void> (*)(Attempt&);
 constexpr Step kSteps[] = {hold_definition, set_defaults,  enter_namespace, mutate,      validate,
                            complete,        put_successor, charge_quotas,   take_claims, convert_to_storage};

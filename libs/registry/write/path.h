@@ -6,11 +6,11 @@
 //   namespace   a new object needs a namespace that exists (namespace.h)
 //   mutate      admission plugins and webhooks change the object (admission.h)
 //   validate    checks the object, and lets admission plugins refuse it (validate.h)
-//   complete    counts the generation, and ends an object that has only waited for this change (path.cc)
-//   successor   replaces a deleted object without which the cluster does not work (deletion.h)
+//   complete    increments the generation, and removes a terminating object that nothing blocks (path.cc)
+//   successor   recreates a deleted object that the cluster requires (deletion.h)
 //   quota       charges the ResourceQuotas of the namespace, or refuses the write (quota.h)
 //   claims      takes addresses and ports, or gives them back (claims.h)
-//   conversion  a webhook makes the version of a custom object that is stored (definition.h)
+//   conversion  a webhook converts a custom object to its storage version (definition.h)
 //   commit      makes one transaction of the store (commit.h)
 //
 // Each step is a function over one Attempt. It reads the store, and changes nothing but the Attempt. When
@@ -49,8 +49,7 @@ struct Write {
   std::function<void(api::ApiResult<Written>)> done;
 };
 
-// A write of the object that the request names, in the way that its verb and subresource say. It is answered
-// with the object.
+// Returns a Write for the object that the request names. Its response is the written object.
 Write write_of(const CallPtr& call, Action action);
 
 void run_write(const CallPtr& call, Write write);

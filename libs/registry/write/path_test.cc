@@ -1,4 +1,4 @@
-// What the write path does besides the rules of kinds: plugins that need time, and writers that meet.
+// Tests the write path with asynchronous plugins and concurrent writers.
 #include "libs/registry/write/path.h"
 
 #include <thread>
@@ -29,7 +29,7 @@ bool is_asked_about(const Operation& operation) {
          operation.object.find_path({"metadata", "labels", "ask"}) != nullptr;
 }
 
-// Adds what it is told to the data. The question is about the object as it will be, with its uid.
+// Adds the answer to the data. The question is about the object as it will be, with its uid.
 std::string add_answer(Surroundings& surroundings, Operation& operation) {
   if (!is_asked_about(operation)) return {};
   const std::string uid = operation.object.get_string_path({"metadata", "uid"});

@@ -12,8 +12,8 @@ namespace coxswain::registry {
 inline constexpr int kQuestionRounds = 64;
 
 // Sends all questions at the same time. `go_on` runs in the turn of the request when the last answer is in
-// `remembered`, which it must keep alive. An error: nothing was sent, because `rounds_left` is used up or the
-// client has gone.
+// `remembered`, which it must keep alive. An error means that nothing was sent, because `rounds_left` is used
+// up or the client has gone.
 api::ApiResult<void> send_questions(const CallPtr& call, Remembered& remembered, int& rounds_left,
                                     const std::vector<Question>& questions, std::function<void()> go_on);
 

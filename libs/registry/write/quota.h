@@ -5,9 +5,9 @@
 
 namespace coxswain::registry {
 
-// 403 when the write uses more than a ResourceQuota of the namespace allows. Else `status.used` of the quotas
-// changes in the transaction of the object itself, so that writes on several api-servers never exceed them
-// together. Objects that go, and pods that finish, give back what they have used.
+// Returns 403 if the write exceeds a ResourceQuota of the namespace. Otherwise updates `status.used` in the
+// object's own transaction, so that writes on several api-servers cannot exceed a quota together. Removed
+// objects and finished pods release their usage.
 api::ApiResult<void> charge_quotas(Attempt& attempt);
 
 }  // namespace coxswain::registry

@@ -40,7 +40,7 @@ Sums add_up(const Amounts& hard, const Amounts& used, const Amounts& before, con
   for (const auto& [name, most] : hard) {
     Quantity more = amount_in(after, name);
     more.sub(amount_in(before, name));
-    // Without a number, there is nothing to change: the controller has not counted yet.
+    // A resource that is missing in status.used is skipped: the controller has not counted it yet.
     const auto sum = out.used.find(name);
     if (more.is_zero() || sum == out.used.end()) continue;
     out.changed = true;

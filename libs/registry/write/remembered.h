@@ -30,7 +30,7 @@ struct Remembered {
     int attempt = 0;  // as above
     std::vector<std::shared_ptr<const json::Value>> objects;
   };
-  std::map<std::string, List> lists;           // by the beginning of their keys
+  std::map<std::string, List> lists;           // by key prefix
   std::map<std::string, json::Value> answers;  // to questions of admission plugins, by key
 };
 

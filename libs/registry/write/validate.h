@@ -5,9 +5,8 @@
 
 namespace coxswain::registry {
 
-// The rules of metadata, of the schema and of the kind (422), then the admission plugins that refuse writes
-// (403). The kind first chooses the addresses that the client has left open, because its rules look at them,
-// too.
+// Validates the object against the rules of metadata, the schema and the kind (422), then runs the validating
+// admission plugins (403). Unset addresses are allocated first, because the kind's rules check them too.
 api::ApiResult<void> validate(Attempt& attempt);
 
 }  // namespace coxswain::registry

@@ -19,7 +19,7 @@ std::string percent_at(const json::Value* object, const char* member, const std:
   return value == nullptr ? otherwise : json::write(*value) + "%";
 }
 
-// "current/target", as the type of the metric wants it.
+// Returns "current/target", in the format for the metric's type.
 std::string metric_text(const json::Value& metric, const json::Value* status) {
   struct Source {
     std::string_view type;

@@ -47,7 +47,7 @@ struct Source {
   const char* type;
   const char* member;
 };
-// In the order in which Kubernetes looks: the first one that is there is checked.
+// The sources in Kubernetes' order. Only the first one that is set is validated.
 constexpr Source kSources[] = {{"Object", "object"},
                                {"External", "external"},
                                {"Pods", "pods"},

@@ -52,7 +52,7 @@ std::string in_status(const char* name) {
   return text.starts_with("target") && text != "target" ? "current" + text.substr(6) : text;
 }
 
-// The type of the target follows from what is set.
+// Derives the type of the target from the fields that are set.
 const char* target_type(std::string_view source, const json::Value& target) {
   if (target.find("averageUtilization") != nullptr) return "Utilization";
   if (source == "external") return target.find("value") != nullptr ? "Value" : "AverageValue";
@@ -96,7 +96,7 @@ json::Value convert_metrics(json::Array metrics, bool to_v1, bool status) {
   return metrics;
 }
 
-// Kubernetes writes the names of the fields in `behavior` with a capital letter there.
+// In the annotation, Kubernetes capitalizes the field names of `behavior`.
 json::Value with_first_letters(json::Value value, int (*change)(int)) {
   if (value.is_array()) {
     for (json::Value& item : value.as_array()) item = with_first_letters(std::move(item), change);
@@ -118,7 +118,7 @@ bool is_cpu_utilization(const json::Value& metric) {
          metric.find_path({"resource", "target", "averageUtilization"}) != nullptr;
 }
 
-// Takes an annotation off an object. Null: there is none, or it cannot be read.
+// Removes an annotation and returns its parsed value, or null if it is missing or invalid.
 json::Value take_annotation(json::Value& object, const char* name) {
   json::Value* annotations = object.find_path({"metadata", "annotations"});
   if (annotations == nullptr || !annotations->is_object()) return {};

@@ -14,6 +14,6 @@ inline constexpr const char* kScalerStatusAnnotations[] = {"autoscaling.alpha.ku
                                                            "autoscaling.alpha.kubernetes.io/conditions"};
 
 json::Value scaler_v2_of(json::Value scaler);  // from the form of autoscaling/v1
-json::Value scaler_v1_of(json::Value scaler);  // to it
+json::Value scaler_v1_of(json::Value scaler);  // to the form of autoscaling/v1
 
 }  // namespace coxswain::registry

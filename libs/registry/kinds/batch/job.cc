@@ -155,7 +155,7 @@ void take_member(const json::Value* from, json::Value* to, const char* member) {
     to->set(member, *value);
 }
 
-// A Job that is suspended, and has no pods, may still be told where its pods run and what they get.
+// A suspended Job without pods may still change the scheduling constraints and resources of its template.
 bool is_idle(const json::Value& job) {
   const json::Value* status = job.find("status");
   const bool started = status != nullptr && !status->get_string("startTime").empty();

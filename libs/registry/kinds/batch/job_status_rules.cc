@@ -71,7 +71,7 @@ void check_completion(const Change& change) {
     change.invalid("completionTime", "cannot set completionTime when there is no Complete=True condition");
   if (moved && completion.empty() && complete)
     change.errors.required("status.completionTime", "completionTime is required for Complete jobs");
-  // Both are in their canonical form, so their texts have the same order.
+  // Both times are in canonical form, so they can be compared as strings.
   if ((change.changes("startTime") || change.changes("completionTime")) && !start.empty() &&
       !completion.empty() && completion < start) {
     change.invalid("completionTime", "must be equal to or after `startTime`");

@@ -1,4 +1,4 @@
-// Namespaces: phase, and the finalizer that the namespace controller takes off when all is gone.
+// Namespaces: their phase, and the finalizer that the namespace controller removes when they are empty.
 #include "libs/registry/kinds/core/namespace_finalizers.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/pod_standards/levels.h"
@@ -47,8 +47,8 @@ void on_terminating(const Context&, json::Value& object) { object["status"].set(
 // Protects the namespaces that the cluster needs.
 const char* forbids_deletion(const json::Value& object) {
   const std::string name = object.get_string_path({"metadata", "name"});
-  // Kubernetes allows deleting kube-node-lease. But then all nodes are lost for as long as something in it
-  // has a finalizer.
+  // Kubernetes allows deleting kube-node-lease. But nodes then cannot create their Leases for as long as a
+  // finalizer keeps the namespace terminating.
   const bool immortal =
       name == "default" || name == "kube-system" || name == "kube-public" || name == "kube-node-lease";
   return immortal ? "this namespace may not be deleted" : nullptr;

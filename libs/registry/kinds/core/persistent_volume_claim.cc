@@ -87,7 +87,7 @@ void validate_size(const json::Value& old, const json::Value& object, FieldError
   }
 }
 
-// Null: it has none, which is not the same as "".
+// Returns null if the claim has no storage class, which differs from the class "".
 json::Value class_of(const json::Value& claim) {
   const json::Value* name = spec_of(claim).find(kClass);
   return name == nullptr ? json::Value() : *name;

@@ -65,7 +65,7 @@ void prepare_create(const Context& context, json::Value& object) {
   if (object.find("spec") == nullptr) object.set("spec", json::Value::object());
   const char* qos = api::qos_class(*object.find("spec"));
   object.set("status", json::Value::object({{"phase", "Pending"}, {"qosClass", qos}}));
-  json::Value& spec = object["spec"];  // after the last new member: references move
+  json::Value& spec = object["spec"];  // taken last: new members invalidate references
   if (!list_at(spec, "schedulingGates").empty()) {
     object.find("status")->set(
         "conditions", json::Value::array({json::Value::object(
@@ -106,7 +106,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   if (before != nullptr && now != nullptr) validate_pod_update(*before, *now, errors);
 }
 
-// A writer of status may leave the quality of service out; it cannot change.
+// A status update may omit qosClass, which is immutable.
 void prepare_status(const Context&, const json::Value& old, json::Value& object) {
   const std::string qos = old.get_string_path({"status", "qosClass"});
   if (!qos.empty() && object.get_string_path({"status", "qosClass"}).empty())
@@ -164,7 +164,7 @@ bool has_condition(const json::Value& object, std::string_view type) {
   return false;
 }
 
-// The first init container that has not finished determines the pod's state. Empty: all have finished.
+// The first init container that has not finished determines the pod's state. Returns "" if all have finished.
 // `sidecars` gets the restarts of those that keep running with the pod.
 std::string count_init(const json::Value& object, Counts& counts, Counts& sidecars) {
   const std::set<std::string> names = sidecars_of(object);

@@ -1,4 +1,4 @@
-// PodTemplates: pods to copy. Nothing makes pods of them by itself.
+// PodTemplates. No controller creates pods from them.
 #include "libs/registry/kinds/pod_template.h"
 
 #include "libs/registry/kinds/kind.h"

@@ -62,7 +62,7 @@ void validate_ports(const json::Value& spec, FieldErrors& errors) {
     validate_port(ports[i], ports.size() > 1, names, indexed("spec.ports", i), errors);
 }
 
-// After the type is known: node ports, and the same port twice.
+// Validates node ports and rejects duplicate ports.
 void validate_port_numbers(const json::Value& spec, FieldErrors& errors) {
   const json::Array& ports = list_at(spec, "ports");
   const bool internal = spec.get_string("type") == "ClusterIP";

@@ -176,7 +176,7 @@ constexpr Line kLines[] = {
     {"system:persistent-volume-provisioner", "watch,create,patch,update", "core", "events"},
 };
 
-// Their rules are those of all ClusterRoles with the label; a controller collects them.
+// Aggregated roles. A controller collects their rules from all ClusterRoles with the label.
 struct Collected {
   const char* role;
   const char* into;  // the role that contains this one; "": none
@@ -237,7 +237,7 @@ json::Value object_named(const std::string& name) {
                                              {{"rbac.authorization.kubernetes.io/autoupdate", "true"}})}})}});
 }
 
-// `objects` has those with the same name together.
+// Returns the last object if it has this name, and otherwise appends a new one.
 json::Value& object_at_end(std::vector<json::Value>& objects, const std::string& name) {
   if (objects.empty() || objects.back().get_string_path({"metadata", "name"}) != name)
     objects.push_back(object_named(name));

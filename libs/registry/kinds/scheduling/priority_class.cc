@@ -20,7 +20,7 @@ std::vector<json::Value> system_objects() {
                        "For pods that the cluster needs, and that can move to another node.")};
 }
 
-// Why the class is not a system class; empty: it is one.
+// Returns why the class is not a system class, or "" if it is one.
 std::string why_not_of_system(const std::string& name, const json::Value& object) {
   for (const json::Value& known : system_objects()) {
     if (known.get_string_path({"metadata", "name"}) != name) continue;
@@ -64,7 +64,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   errors.immutable("preemptionPolicy", old.find("preemptionPolicy"), object.find("preemptionPolicy"));
 }
 
-// Pods without a class get the default one. Only one class can be it.
+// Pods without a class get the default one. Only one class can be the default.
 void claims(const json::Value& object, std::vector<std::string>& out) {
   if (object.get_bool("globalDefault")) out.emplace_back(kGlobalDefaultClaim);
 }

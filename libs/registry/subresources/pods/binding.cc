@@ -54,7 +54,7 @@ api::ApiResult<json::Value> read_binding(Attempt& attempt) {
   return binding;
 }
 
-// Why the pod cannot get a node; empty: it can.
+// Returns why the pod cannot be bound, or "" if it can.
 std::string why_not(const json::Value& binding, const json::Value& pod, const std::string& name) {
   const std::string uid = binding.get_string_path({"metadata", "uid"});
   if (!uid.empty() && uid != pod.get_string_path({"metadata", "uid"})) {

@@ -25,7 +25,7 @@ TEST_CASE("ephemeral containers are added to a pod through their subresource onl
                         strategic);
   };
   const std::string debugger = R"({"name":"d","image":"tools","targetContainerName":"c","stdin":true})";
-  // What else is sent is not taken over.
+  // Other changes in the request are ignored.
   const json::Value pod = cluster.json(
       "PATCH", target, 200,
       R"({"metadata":{"labels":{"a":"b"}},"status":{"phase":"Failed"},"spec":{"activeDeadlineSeconds":1,"ephemeralContainers":[)" +
@@ -72,7 +72,7 @@ TEST_CASE("ephemeral containers are added to a pod through their subresource onl
     CHECK(causes[0].get_string("field") == row.field);
     CHECK(causes[0].get_string("message") == row.message);
   }
-  // A PUT says what there should be.
+  // A PUT contains the complete list.
   CHECK(cluster
             .json("PUT", target, 422,
                   R"({"metadata":{"name":"p"},"spec":{"ephemeralContainers":[)" + debugger + "]}}")

@@ -38,7 +38,7 @@ void mark_disrupted(json::Value& pod, std::int64_t now_unix_ms) {
   set_condition(pod["status"], std::move(condition));
 }
 
-// After the deletion has been prepared.
+// Runs after the deletion has been prepared.
 api::ApiResult<void> obey_budgets(Attempt& attempt) {
   const std::int64_t now_unix_ms = attempt.call.now_unix_ms;
   COX_ASSIGN_OR_RETURN(const ObjectList budgets, list_objects(attempt, "policy", "poddisruptionbudgets"));

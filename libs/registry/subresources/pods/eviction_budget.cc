@@ -19,7 +19,7 @@ const json::Value* condition_of(const json::Value& object, std::string_view type
   return nullptr;
 }
 
-// A pod that does not run disrupts nothing when it goes, and neither does one that is being deleted anyway.
+// Evicting a pod that is not running, or is already being deleted, is not a disruption.
 bool needs_no_budget(const json::Value& pod) {
   const std::string phase = pod.get_string_path({"status", "phase"});
   return phase == "Succeeded" || phase == "Failed" || phase == "Pending" ||

@@ -23,7 +23,7 @@ api::ApiResult<json::Value> find_object(const Call& call, const char* resource, 
 }
 
 // With a token for another audience, a node could log in at services outside of the cluster as the pod.
-// Returns why the node gets no such token; empty: it gets one.
+// Returns why the node gets no such token, or "" if it is allowed.
 std::string refuse_audiences(const Call& call, const json::Value& request, const json::Value& pod) {
   const std::vector<std::string> asked = json::strings_in(json::list_at_path(request, {"spec", "audiences"}));
   if (asked.size() > 1) return "node may only request 0 or 1 audiences";
