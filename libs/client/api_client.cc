@@ -97,7 +97,7 @@ http::ClientRequest get_request(std::string target, std::string_view accept, std
   return request;
 }
 
-// The lines of a stream, however it was cut into pieces.
+// Splits a stream into lines, regardless of its chunk boundaries.
 class Lines {
  public:
   using OnLine = std::function<bool(std::string_view)>;

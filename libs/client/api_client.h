@@ -99,7 +99,7 @@ class ApiClient {
   ApiResult<T> get(std::string_view ns, std::string_view name) {
     return typed<T>(get_json(resource_of<T>(), ns, name));
   }
-  // All pages. Empty ns: all namespaces.
+  // Reads all pages. An empty `ns` means all namespaces.
   template <typename T>
   ApiResult<std::vector<T>> list(std::string_view ns, const ListOptions& options = {}) {
     std::vector<T> out;
@@ -108,7 +108,7 @@ class ApiClient {
     if (!status.ok()) return std::move(status).error();
     return out;
   }
-  // Into object.metadata.namespace_; metadata.generateName is honoured.
+  // Creates the object in object.metadata.namespace_; metadata.generateName is honoured.
   template <typename T>
   ApiResult<T> create(const T& object) {
     return typed<T>(create_json(resource_of<T>(), object.metadata.namespace_, encode(object)));
@@ -142,7 +142,7 @@ class ApiClient {
                               const DeleteOptions& options = {});
   ApiResult<ListPage> list_page(const ResourceInfo& resource, std::string_view ns,
                                 const ListOptions& options);
-  // Calls `take` for every item of every page; the answer is the list's resourceVersion.
+  // Calls `take` for every item of every page, and returns the list's resourceVersion.
   ApiResult<std::string> for_each(const ResourceInfo& resource, std::string_view ns, ListOptions options,
                                   const std::function<void(json::Value)>& take);
 

@@ -231,7 +231,7 @@ TEST_CASE("election: two candidates run, one leads; when it falls silent the oth
   CHECK(spec().get_int("leaseTransitions") == 2);
 }
 
-// The expected numbers follow from the three rules in event_recorder.h, not from runs.
+// The expected numbers follow from the three rules in event_correlator.h, not from runs.
 TEST_CASE("events: repeats are bumped, the tenth kind is combined, floods are dropped but counted") {
   using Action = EventCorrelator::Decision::Action;
   const std::int64_t start = 1'700'000'000'000;
@@ -382,7 +382,8 @@ TEST_CASE("election: times from the command line") {
   CHECK(defaults->lease_duration_ms == LeaderElectionOptions().lease_duration_ms);
   CHECK(defaults->renew_deadline_ms == LeaderElectionOptions().renew_deadline_ms);
   CHECK(defaults->retry_period_ms == LeaderElectionOptions().retry_period_ms);
-  // Seen late by a retry period, waited for, and taken with two calls.
+  // A candidate sees the last renewal one retry period late, waits for the lease to expire, and makes two
+  // calls.
   CHECK(3 * defaults->retry_period_ms + defaults->lease_duration_ms <= 15'000);
   CHECK(leader_election_options("l", {true, "15s", "10s", "2s"}).ok());  // upstream's
   struct Row {

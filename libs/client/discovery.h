@@ -1,4 +1,4 @@
-// Which kinds a server has, asked from the server itself.
+// API discovery: asks a server which kinds it serves.
 #pragma once
 
 #include <string>

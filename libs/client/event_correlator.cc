@@ -70,7 +70,7 @@ bool EventCorrelator::take_token(const std::string& key, std::int64_t now_unix_m
   return true;
 }
 
-// Bounded memory: forgets what is old once there is a lot.
+// Bounds memory by dropping old entries when there are many.
 void EventCorrelator::trim(std::int64_t now_unix_ms) {
   const auto forget_old = [now_unix_ms](auto& map, auto time_of) {
     if (map.size() <= kMaxRemembered) return;

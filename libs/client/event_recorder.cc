@@ -16,7 +16,7 @@ namespace coxswain::client {
 namespace {
 
 constexpr std::size_t kMaxQueued = 1000;
-constexpr std::size_t kFewQueued = 20;  // a namespace may always have so many
+constexpr std::size_t kFewQueued = 20;  // a namespace may always queue this many events
 constexpr std::size_t kMaxMessage = 1024;
 // An event is sent again if there is no answer, so that events are not lost while an api-server restarts.
 constexpr int kTries = 12;

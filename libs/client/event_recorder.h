@@ -60,7 +60,8 @@ class EventRecorder {
   void warning(const T& object, std::string reason, std::string message) {
     record(object, EventType::kWarning, std::move(reason), std::move(message));
   }
-  // As another component of the same process (the controller-manager's loops share one recorder).
+  // Records an event for another component of the same process (the controller-manager's loops share one
+  // recorder).
   void record_as(const std::string& component, EventRecord event);
 
  private:

@@ -119,7 +119,7 @@ class StreamAttempt {
   const std::stop_callback<Stop> by_us_;
 };
 
-// A call that no thread waits for, at one server after another.
+// An asynchronous call that tries one server after another.
 struct BegunCall {
   http::ClientRequest request;
   http::Client::OnData on_data;  // empty: no stream
@@ -256,7 +256,7 @@ class FailoverClient final : public http::AsyncClient {
     }
     if (!better || stop.stop_requested()) return;  // nowhere to go
     if (*better != current) {
-      active_.leave(current, "it is not ready", better);
+      active_.leave(current, "the api-server is not ready", better);
       active_.end_streams(current);
     }
     for (std::size_t i = 0; i < servers_.size(); ++i) {
@@ -268,7 +268,7 @@ class FailoverClient final : public http::AsyncClient {
   const std::vector<ApiServer> servers_;
   const FailoverOptions options_;
   ActiveServer active_;
-  std::jthread prober_;  // last: it uses the others
+  std::jthread prober_;  // declared last, because it uses the other members
 };
 
 }  // namespace
@@ -284,7 +284,7 @@ Judgement judge(const http::ClientRequest& request, const Result<http::ClientRes
   if (!outcome.ok()) {
     switch (outcome.error().code) {
       case ErrorCode::kUnavailable:      // nothing was sent
-      case ErrorCode::kUnauthenticated:  // not the server that it should be
+      case ErrorCode::kUnauthenticated:  // a certificate was refused
         return {Server::kGone, true};
       case ErrorCode::kIo:
       case ErrorCode::kDeadlineExceeded:

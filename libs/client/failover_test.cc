@@ -187,7 +187,7 @@ TEST_CASE("what an attempt says of the server, and whether the request may be tr
       {"POST", status(429, later), {Server::kGood, false}},
       {"GET", status(500), {Server::kGood, false}},
       {"POST", status(507), {Server::kGood, false}},
-      // Not ready, and it says that nothing happened.
+      // The server is not ready, and says that the request had no effect.
       {"GET", status(503, later), {Server::kNotReady, true}},
       {"POST", status(503, later), {Server::kNotReady, true}},
       {"DELETE", status(503, later), {Server::kNotReady, true}},

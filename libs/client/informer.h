@@ -59,8 +59,9 @@ class Lister {
   std::vector<Pointer> list(std::string_view ns) const {
     return typed(objects_.in_namespace(std::string(ns)));
   }
-  // Objects for which `function` gives `value`. The function is the index: there is no name that two callers
-  // could use for different things. The first call with a function looks at all objects, later ones do not.
+  // Returns the objects for which `function` gives `value`. The function itself identifies the index, so
+  // there are no index names that could collide. The first call with a function builds its index from all
+  // objects.
   std::vector<Pointer> by_index(IndexFunction function, const std::string& value) const {
     return typed(objects_.by_index({reinterpret_cast<void (*)()>(function), call}, value));
   }

@@ -32,7 +32,7 @@ std::string default_identity() {
   char host[256] = "unknown";
   gethostname(host, sizeof(host) - 1);
   const std::string identity = std::string(host) + "_" + make_uuid(system_random());
-  setenv(kIdentityVariable, (pid + identity).c_str(), 1);  // the pid tells an exec from a child
+  setenv(kIdentityVariable, (pid + identity).c_str(), 1);  // a child has another pid; exec keeps it
   return identity;
 }
 

@@ -90,7 +90,7 @@ class LeaderElector {
   static Record read(const json::Value& lease);
   json::Value write(const Record& record, const json::Value& lease) const;
 
-  const std::shared_ptr<http::AsyncClient> transport_;  // without the client's limit of requests
+  const std::shared_ptr<http::AsyncClient> transport_;  // bypasses the client's rate limit
   LeaderElectionOptions options_;
   Clock& clock_;
   std::atomic<bool> leads_{false};

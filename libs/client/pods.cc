@@ -35,7 +35,7 @@ api::ApiResult<void> evict(ApiClient& client, const ObjectRef& pod, const Evicti
                            std::int64_t now_unix_ms) {
   auto marked = add_condition(client, pod, eviction, now_unix_ms);
   if (!marked.ok()) {
-    // A pod must not protect itself with an object that has no room for the condition.
+    // A pod must not escape eviction by being too large for the condition to be added.
     if (eviction.needs_condition && marked.error().code != 413) return std::move(marked).error();
     if (!is_not_found(marked.error()) && !is_conflict(marked.error()) &&
         !is_of_another_object(marked.error()))

@@ -163,7 +163,7 @@ class Reflector::Impl {
     log_warning("watch interrupted", {{"resource", std::string(resource_.plural)},
                                       {"error", result.error().message},
                                       {"retry_ms", std::to_string(backoff_ms_)}});
-    // Jitter only shortens: the cap is the longest wait there is.
+    // Jitter only shortens the wait, so the wait never exceeds the cap.
     const auto early_ms = static_cast<std::int64_t>(
         random_->below(static_cast<std::uint64_t>(std::max<std::int64_t>(1, backoff_ms_ / 2))));
     const std::int64_t wait_ms = backoff_ms_ - early_ms;

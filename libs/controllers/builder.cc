@@ -6,7 +6,7 @@ namespace coxswain::controllers {
 namespace {
 
 // Enqueues the owners that could adopt an object. It keeps their selectors prepared, because the users of a
-// namespace decide how many there are and how long. One thread at a time.
+// namespace decide their number and size. Not thread-safe.
 class Adopters {
  public:
   Adopters(const OwnerType& type, const client::ObjectCache& owners, Controller& queue)

@@ -61,7 +61,7 @@ class ControllerBuilder {
   // may take long, and all informers of the process share the threads that call their handlers.
   template <typename Child>
   ControllerBuilder& owns() {
-    static_assert(!std::is_void_v<Owner>, "say first what the controller reconciles");
+    static_assert(!std::is_void_v<Owner>, "call reconciles() before owns()");
     const OwnerType type{client::resource_of<Owner>(),
                          [](const void* owner) { return client::key_of(*static_cast<const Owner*>(owner)); },
                          [](const void* owner) -> const api::meta::v1::LabelSelector* {

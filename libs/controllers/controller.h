@@ -65,7 +65,7 @@ class Controller {
 
   void start();  // spawns the workers; the informers are synced by then
   void stop();   // waits for the calls in progress
-  // One key on the calling thread, for tests: false when none was due.
+  // For tests: reconciles one key on the calling thread. Returns false if no key was due.
   bool process_one(std::stop_token stop);
 
  private:

@@ -23,7 +23,7 @@ struct MetaView {
   bool deleting = false;
 };
 
-// From a whole object.
+// Reads the metadata from the JSON of a whole object.
 void read_metadata(const json::Value& object, MetaView& metadata);
 
 }  // namespace coxswain::controllers

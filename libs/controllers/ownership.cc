@@ -33,8 +33,8 @@ api::ApiResult<bool> may_adopt(client::ApiClient& client, const Claimant& owner)
   return live->find_path({"metadata", "deletionTimestamp"}) == nullptr;
 }
 
-// The object has just vanished, or it is one that cannot be changed: too large, or invalid. The owner goes on
-// without it.
+// Whether the error affects only this object: it was just deleted, or is too large or invalid and cannot be
+// changed. The owner then continues without it.
 bool concerns_only_object(const api::Status& error) {
   return client::is_not_found(error) || error.code == 400 || error.code == 413 || error.code == 422;
 }

@@ -29,7 +29,8 @@ const api::meta::v1::OwnerReference* controller_of(const std::vector<api::meta::
 std::string controller_key(const client::ResourceInfo& kind, std::string_view ns,
                            const std::vector<api::meta::v1::OwnerReference>& owners);
 
-// The decision; pure. An object of another namespace never belongs to the owner, whatever its references say.
+// Which objects an owner keeps, adopts and releases. An object of another namespace never belongs to the
+// owner, whatever its references say.
 struct Claim {
   std::vector<std::size_t> owned;  // it controls them, and they match
   std::vector<std::size_t> adopt;  // not in `owned` until adopted

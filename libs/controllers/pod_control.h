@@ -43,7 +43,8 @@ class PodControl {
     const json::Value pod = pod_from_template(owner, std::move(pod_template));
     return create(owner, count, [&](int) { return pod; }).result;
   }
-  // Goes on after an error, and returns the last one. Like create(), it may leave some for the next turn.
+  // Deletes pods. Continues after an error, and returns the last error. Like create(), it may leave some pods
+  // for the next turn.
   ReconcileResult remove(const client::ObjectRef& owner, const std::vector<PodPointer>& pods) {
     return remove(owner, pods, {}).result;
   }

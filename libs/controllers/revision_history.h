@@ -54,7 +54,7 @@ json::Value template_patch(const api::core::v1::PodTemplateSpec& pod_template);
 // Equal digests mean equal templates, because users cannot find a collision (hash_text).
 std::size_t revision_digest(const json::Value& patch);
 
-// The decision; pure.
+// Which revision is current, and which number it should have.
 struct RevisionPlan {
   RevisionPointer current;  // has the template; null: there is none yet
   std::int64_t number = 1;  // the revision number that `current` should have: above all others
@@ -101,7 +101,7 @@ class RevisionHistory {
   api::ApiResult<void> remove(const std::vector<RevisionPointer>& revisions);
   // The pod template of a revision, which the informer does not keep.
   api::ApiResult<json::Value> template_of(const RevisionView& revision);
-  void forget(const std::string& owner_key);  // it is gone
+  void forget(const std::string& owner_key);  // call it when the owner is deleted
 
  private:
   std::size_t digest_of(const std::string& key, const RevisionOwner& owner);

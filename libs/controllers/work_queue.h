@@ -1,5 +1,5 @@
-// Keys that need work. A key is handed to one worker at a time; adding it meanwhile makes it come
-// back once, after done(). Failures come back after a back-off of their own. Namespaces (the part of a key
+// A queue of keys to reconcile. A key is handed to one worker at a time; if it is added meanwhile, it is
+// requeued once, after done(). Failed keys are retried with a per-key back-off. Namespaces (the part of a key
 // before its '/') take turns, so that one with very many keys does not hold up the others. Keys that took
 // long the last time wait behind those that did not.
 #pragma once

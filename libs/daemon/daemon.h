@@ -72,9 +72,8 @@ class Daemon {
   std::vector<Writer> metrics_;
 };
 
-// Call from main with no other thread running: it blocks SIGTERM and SIGINT for all threads to come
-// and ignores SIGPIPE. The answer is main's exit code: 0, or 1 after an error, which is printed as one line
-// on stderr.
+// Call from main with no other thread running: it blocks SIGTERM and SIGINT for all threads to come and
+// ignores SIGPIPE. Returns main's exit code: 0, or 1 after an error, which is printed as one line on stderr.
 int run_daemon(const DaemonOptions& options, const std::function<Result<void>(Daemon&)>& body);
 
 // Starts the program of this process again, with the same arguments and process id. A daemon that has lost

@@ -115,7 +115,7 @@ Result<std::shared_ptr<void>> serve_socket(const Daemon& daemon, const std::stri
                                                        " characters");
   std::memcpy(address.sun_path, path.data(), path.size());
   const int listener = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  ::unlink(path.c_str());  // that of an earlier process
+  ::unlink(path.c_str());  // removes the socket of an earlier process
   // The mode of the socket becomes that of its file: there is no moment in which others can open it.
   if (listener < 0 || ::fchmod(listener, 0600) != 0 ||
       ::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0 ||

@@ -27,7 +27,7 @@ class HealthServer {
   Daemon& daemon_;
   std::vector<std::string> missing_;            // addresses not yet bound; owned by the thread once it runs
   std::vector<std::shared_ptr<void>> serving_;  // likewise
-  std::jthread retry_;                          // last: it ends before what it uses
+  std::jthread retry_;                          // declared last, because it uses the other members
 };
 
 }  // namespace coxswain

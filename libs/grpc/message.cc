@@ -3,7 +3,7 @@
 namespace coxswain::grpc {
 namespace {
 
-constexpr std::size_t kHead = 5;  // is it compressed, and its length, big-endian
+constexpr std::size_t kHead = 5;  // the compression flag and the big-endian length
 constexpr std::size_t kMaxMessageText = 1024;
 
 std::size_t length_of(std::string_view head) {

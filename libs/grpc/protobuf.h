@@ -13,14 +13,14 @@ inline void put_field(std::string* out, std::uint32_t field, std::string_view by
   put_varint(out, field << 3 | 2u);
   put_bytes(out, bytes);
 }
-// Zero is what an absent field means; inside a oneof it must be written: `always`.
+// Omits a zero, because an absent field means zero. Set `always` inside a oneof, where zero must be written.
 inline void put_field(std::string* out, std::uint32_t field, std::int64_t value, bool always = false) {
   if (value == 0 && !always) return;
   put_varint(out, field << 3);
   put_varint(out, static_cast<std::uint64_t>(value));
 }
 
-// One field after the other. A field of another type than asked for reads as zero or empty.
+// Reads fields in order. A field of another type than asked for reads as zero or empty.
 class FieldReader {
  public:
   explicit FieldReader(std::string_view bytes) : wire_(bytes) {}

@@ -98,11 +98,11 @@ class Session : public GrpcSession {
         nghttp2_session_mem_recv(session_, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
     if (taken < 0 || static_cast<std::size_t>(taken) != bytes.size())
       return make_error(ErrorCode::kUnavailable,
-                        "it does not speak HTTP/2 as gRPC servers do; check address and TLS");
+                        "the server does not speak HTTP/2 as gRPC servers do; check address and TLS");
     if (nghttp2_session_want_read(session_) == 0 && nghttp2_session_want_write(session_) == 0)
-      return make_error(ErrorCode::kUnavailable, "it ended the connection");
+      return make_error(ErrorCode::kUnavailable, "the server ended the connection");
     if (buffered_ > 2 * options_.max_message_bytes)
-      return make_error(ErrorCode::kUnavailable, "it sends more data at once than this client can keep");
+      return make_error(ErrorCode::kUnavailable, "the server sent more data than this client can buffer");
     return std::move(events_);
   }
 
@@ -197,7 +197,8 @@ class Session : public GrpcSession {
     if (stream.http_status != 0 && stream.http_status != 200)
       return {kGrpcUnavailable,
               "HTTP status " + std::to_string(stream.http_status) + "; is this a gRPC port?", false};
-    return {kGrpcUnavailable, std::string("the call broke: ") + nghttp2_http2_strerror(error), false};
+    return {kGrpcUnavailable, std::string("the call was interrupted: ") + nghttp2_http2_strerror(error),
+            false};
   }
 
   const GrpcOptions options_;

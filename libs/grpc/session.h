@@ -31,7 +31,7 @@ enum GrpcCode : int {
 struct CallEnd {
   int code = kGrpcOk;
   std::string message;
-  bool not_executed = false;  // for certain: the server did not look at it
+  bool not_executed = false;  // true only if the server certainly did not process the call
   bool lost = false;          // the connection ended; `message` is why, not what the server said of the call
 };
 

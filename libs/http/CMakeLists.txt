@@ -3,7 +3,7 @@ coxswain_library(http_server
   SRCS blocking_stream.cc boost_assert.cc byte_budget.cc chunked_body.cc connection.cc connection_table.cc connection_turns.cc exchange.cc handshakes.cc io_thread.cc places.cc renewing_tls.cc request_reader.cc server.cc
        spdy.cc status_text.cc stream_turns.cc transport.cc websocket.cc
   DEPS cox_http_message cox_base cox_log PRIVATE_DEPS cox_tls ZLIB::ZLIB Boost::headers OpenSSL::SSL OpenSSL::Crypto)
-# What Boost asserts about a client's bytes is thrown (boost_assert.cc): it costs a connection, not the process.
+# A failed Boost assertion throws (boost_assert.cc), so it ends one connection and not the process.
 target_compile_definitions(cox_http_server PRIVATE BOOST_ENABLE_ASSERT_HANDLER)
 coxswain_library(http_client SRCS call_loop.cc client.cc connect.cc curl_server.cc tunnel.cc DEPS cox_http_message cox_base cox_log
   PRIVATE_DEPS cox_tls CURL::libcurl OpenSSL::SSL OpenSSL::Crypto)

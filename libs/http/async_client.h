@@ -19,13 +19,13 @@ class CallLoop {
   using Task = std::function<void()>;
 
   CallLoop();
-  ~CallLoop();  // joins; a task that has not begun never runs. All calls have ended.
+  ~CallLoop();  // joins the thread and drops pending tasks. All calls must have ended.
   CallLoop(const CallLoop&) = delete;
   CallLoop& operator=(const CallLoop&) = delete;
 
   void post(Task task);
   void post_after(std::int64_t ms, Task task);
-  // How many connections stay open for later calls. Without it: four for each call that is running.
+  // How many connections stay open for later calls. The default is four per running call.
   void keep_connections(int count);
   // How many calls may set up their connections at the same time. The others wait for their turn, and their
   // time-outs begin with it. For a loop whose calls all go to one server, where TLS handshakes are expensive.

@@ -1,5 +1,5 @@
-// A streamed answer that one thread writes and a client reads as slowly as it likes: push() waits for it, so
-// that little is held in memory.
+// A streamed answer with back-pressure: push() blocks the writing thread while the client is slow, so that
+// little is held in memory.
 #pragma once
 
 #include <condition_variable>
@@ -16,7 +16,7 @@ class BlockingStream : public std::enable_shared_from_this<BlockingStream> {
  public:
   explicit BlockingStream(std::shared_ptr<Exchange> exchange) : exchange_(std::move(exchange)) {}
 
-  void watch_client();           // once, first: cancels when the client goes away
+  void watch_client();           // call once, first; cancels when the client disconnects
   bool push(std::string bytes);  // one thread; false: the client is gone, or cancel() was called
   void cancel();                 // any thread; push() returns soon
   std::stop_token token() const { return stop_.get_token(); }

@@ -56,7 +56,7 @@ std::size_t ByteBudget::held() const {
 }
 
 bool HeldBytes::resize(ByteBudget& budget, const Payer& payer, std::size_t bytes) {
-  // In steps, so that a body that grows by a packet at a time asks seldom.
+  // Reserves in steps, so that a body that grows packet by packet rarely calls the budget.
   constexpr std::size_t kStep = 64 * 1024;
   const std::size_t wanted = bytes <= kFree ? 0 : (bytes + kStep - 1) / kStep * kStep;
   if (wanted > counted_) {

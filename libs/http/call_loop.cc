@@ -126,7 +126,7 @@ class CallLoop::Impl {
       ::epoll_ctl(self.epoll_, EPOLL_CTL_DEL, socket, nullptr);
     } else if (!self.watch(socket, ((what & CURL_POLL_IN) != 0 ? EPOLLIN : 0U) |
                                        ((what & CURL_POLL_OUT) != 0 ? EPOLLOUT : 0U))) {
-      // Other programs of this user may have taken all that the kernel allows (fs.epoll.max_user_watches).
+      // Other programs of this user may have used up the epoll watches (fs.epoll.max_user_watches).
       self.post_at(0, [&self, call] { self.finish(call, CURLE_OUT_OF_MEMORY); });
     }
     return 0;
@@ -221,7 +221,7 @@ class CallLoop::Impl {
   std::size_t connecting_ = 0;
   std::size_t most_connecting_ = SIZE_MAX;
   std::optional<std::int64_t> curl_due_ms_;
-  std::thread thread_;  // last: it uses the others
+  std::thread thread_;  // declared last, because it uses the other members
 };
 
 CallLoop::CallLoop() : impl_(std::make_unique<Impl>()) {}

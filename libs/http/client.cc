@@ -29,7 +29,7 @@ struct Call {
   bool headers_told = false;
   bool ended_by_reader = false;
   bool too_large = false;
-  bool threw = false;  // a callback of the caller, or there was no memory
+  bool threw = false;  // a callback threw, or memory ran out
   std::stop_token stop;
   curl_slist* request_headers = nullptr;
   char message[CURL_ERROR_SIZE] = {};
@@ -96,7 +96,7 @@ std::size_t on_body(char* data, std::size_t size, std::size_t count, void* user)
   return wants_more ? size * count : 0;
 }
 
-// A call that no thread waits for.
+// An asynchronous call.
 struct Begun {
   ClientRequest request;
   Client::OnData on_data;
@@ -251,7 +251,7 @@ class ClientImpl final : public AsyncClient {
     return error_of(code, call);
   }
 
-  // The multi interface, because only it can be woken: a cancelled call returns at once.
+  // Uses curl's multi interface, because only that can be woken up, so a cancelled call returns at once.
   CURLcode run(CURL* handle, const std::stop_token& stop) const {
     if (!stop.stop_possible()) return curl_easy_perform(handle);
     ThreadMulti& mine = multi_for_thread();

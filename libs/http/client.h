@@ -43,7 +43,8 @@ struct ClientRequest {
   std::string body;
   std::int64_t timeout_ms = 30'000;  // of the whole call; 0: none (streams)
   std::size_t max_body_bytes = 512 * 1024 * 1024;
-  // The body keeps the framing of its chunks, so that a limit counts all bytes: a chunk extension has no end.
+  // Keeps the chunk framing in the body, so that size limits also count chunk extensions, which are
+  // unbounded.
   bool keeps_chunk_framing = false;
 };
 

@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t kReadBytes = 16 * 1024;
 constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
-constexpr std::size_t kMostPongs = 1024;        // above so many pieces not sent yet, pings get no answer
+constexpr std::size_t kMostPongs = 1024;        // pings are ignored above this many unsent pieces
 constexpr int kMostIdleWakeUps = 16;
 constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a receive buffer
 
@@ -100,8 +100,8 @@ void Connection::take_turn(Step step) {
   contained([&] { wait_for_turn(step); });
 }
 
-// A client with a token is a stranger until its first request is read. So new connections do not wait behind
-// the old ones of their address, which may be that of many pods.
+// A client with a token counts as a stranger until its first request is read. New connections get a separate
+// queue, so that they do not wait behind older ones from the same address, which many pods may share.
 void Connection::wait_for_turn(Step step) {
   const bool is_new = payer_->rank == Rank::kStranger && !has_asked_;
   loop_.connections.add(payer_->rank, is_new ? "new " + payer_->name : payer_->name,
@@ -204,7 +204,8 @@ void Connection::close() noexcept {
     exchange_.reset();
   }
   if (self_ == nullptr) return;
-  // Later, since members of this connection are on the stack. If there is no memory for it, check() does it.
+  // on_bytes_ is released later, because methods of this connection are still running. If posting fails for
+  // lack of memory, check() releases the connection.
   const bool posted = contain("closing a connection", [this] {
     boost::asio::post(loop_.io, [self = self_] { self->on_bytes_ = nullptr; });
   });
@@ -296,8 +297,7 @@ void Connection::linger() {
   wait_read();
 }
 
-// A limit holds for a whole stage. If each byte started it again, a slow client could keep its connection for
-// ever.
+// A deadline covers a whole stage. If each byte reset it, a slow client could keep its connection forever.
 void Connection::update_read_deadline() {
   const ReadStage stage = reader_.idle()      ? ReadStage::kIdle
                           : reader_.in_body() ? ReadStage::kBody
@@ -549,7 +549,7 @@ bool Connection::begin_stream(ExchangeImpl& exchange, int status, const Headers&
 void Connection::begin(ExchangeImpl& exchange, int status, Headers headers) {
   if (!begin_stream(exchange, status, headers)) return;
   const bool upgraded = status == 101;
-  // A stream may last for a day. To see that its client is gone, it must be read from all the time.
+  // A stream may last for a day. The server must keep reading the socket to notice a disconnect.
   if (!upgraded && holds_enough()) return close();
   if (upgraded) {
     frames_ = std::make_unique<websocket::FrameReader>();

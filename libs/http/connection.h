@@ -152,7 +152,7 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   HeldBytes held_unread_;
   std::size_t unsent_own_bytes_ = 0;  // of a stream: see memory_of()
   std::size_t unsent_bytes_ = 0;      // all that is queued
-  std::size_t sent_bytes_ = 0;        // since nothing was queued
+  std::size_t sent_bytes_ = 0;        // since the queue was last empty
   static constexpr std::size_t kNotStalled = static_cast<std::size_t>(-1);
   std::size_t stalled_at_ = kNotStalled;  // sent_bytes_ when the client took no more
   int unsent_limit_ = kLeastUnsentBytes;
@@ -170,10 +170,10 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   bool rests_ = false;                       // waits for check() instead of the socket
   bool was_unread_ = false;                  // at the last check(), and ever since
   int idle_wake_ups_ = 0;                    // in a row: see count_wake_up()
-  std::uint64_t moved_bytes_ = 0;            // at the last one
+  std::uint64_t moved_bytes_ = 0;            // at the last wake-up
   bool has_request_ = false;                 // a request was read and waits for dispatch
   bool has_asked_ = false;                   // at least one request has come
-  bool peer_ended_ = false;                  // it will send no more, but may wait for answers
+  bool peer_ended_ = false;                  // the client sends no more, but may await answers
   ReadStage read_stage_ = ReadStage::kNone;  // the stage that deadline_ms_ limits; kNone: not a read
   std::int64_t deadline_ms_ = 0;             // 0: none
   std::int64_t longest_pause_ms_ = 0;        // of the client of a stream; see allow_pauses()

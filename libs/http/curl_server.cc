@@ -63,7 +63,7 @@ int verify_server(X509_STORE_CTX* store, void* user) {
 CURLcode on_tls_context(CURL*, void* context, void* user) {
   auto* const tls_context = static_cast<SSL_CTX*>(context);
   if (!tls::limit_peers(tls_context)) return CURLE_OUT_OF_MEMORY;      // the server may be a pod of any user
-  SSL_CTX_set_mode(tls_context, SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);  // tunnels join what is left with more
+  SSL_CTX_set_mode(tls_context, SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);  // tunnels append data before a retry
   SSL_CTX_set_mode(tls_context, SSL_MODE_RELEASE_BUFFERS);  // most connections are watches that wait
   if (static_cast<const ClientOptions*>(user)->server_common_name.empty()) return CURLE_OK;
   SSL_CTX_set_cert_verify_callback(tls_context, verify_server, user);

@@ -123,7 +123,7 @@ TEST_CASE("headers, names and trailers of every size are answered, whatever Beas
   const std::string big(70'000, 'a');
   const std::string head = "GET / HTTP/1.1\r\nHost: h\r\n";
   const std::string chunked = "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n";
-  // A trailer is read over, so only the limit counts.
+  // Trailers are skipped, so only the size limit applies.
   const char* const trailer = big.size() > options.max_header_bytes ? "HTTP/1.1 431" : "HTTP/1.1 200";
   struct Row {
     const char* name;

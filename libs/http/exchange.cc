@@ -232,7 +232,7 @@ void ExchangeImpl::take_turn(std::int64_t delay_ms, std::function<void()> task) 
   if (!added) cut_off_.store(true, std::memory_order_relaxed);
 }
 
-// A task may wait for a day. It is dropped with the client, and so is all that it refers to.
+// A delayed task may wait for a day, so it is dropped when the client leaves, with all that it refers to.
 void ExchangeImpl::cancel_timers() {
   for (const std::weak_ptr<Timer>& each : std::exchange(timers_, {})) {
     if (const auto timer = each.lock()) timer->timer.cancel();

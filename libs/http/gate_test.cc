@@ -231,7 +231,7 @@ TEST_CASE("an answer counts while it is made, until its request has ended") {
 }
 
 TEST_CASE("a client that sends much behind its request for a stream is cut off") {
-  // Else the server would stop to read from it, and not notice that it is gone.
+  // Otherwise the server would stop reading from the client, and not notice a disconnect.
   std::atomic<bool> closed{false};
   ServerOptions options;
   options.tls_enabled = false;

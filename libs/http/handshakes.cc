@@ -89,7 +89,7 @@ void Handshakes::serve() {
 bool Handshakes::make_room() {
   if (begun_.size() < kMostBegun) return true;
   const NewcomerPtr slow = newcomers_.at(begun_.first_to_go());
-  // Honest clients send their first message at once, however busy their machine is with the rest.
+  // Legitimate clients send their first message at once, even if their machine is busy with other handshakes.
   const bool own = !beginning_.prefer_others(slow->client.address) && slow->transport->has_answered();
   if (system_clock().now_ms() - slow->since_ms < (own ? kPatienceAmongOwnMs : kPatienceMs)) return false;
   slow->close();

@@ -25,7 +25,7 @@ enum class Rank : std::uint8_t {
 inline constexpr std::size_t kRanks = 4;
 constexpr std::size_t index_of(Rank rank) { return static_cast<std::size_t>(rank); }
 
-// Payers of different ranks have nothing in common, even if they have the same name.
+// Payers of different ranks are distinct, even if they have the same name.
 struct Payer {
   std::string name;  // of a stranger: its address
   Rank rank = Rank::kUser;

@@ -137,7 +137,7 @@ RequestReader::State RequestReader::body_too_large() {
                        " bytes");
 }
 
-// kRequest, or kNeedMore.
+// Returns kRequest when the body is complete, and kNeedMore while bytes are missing.
 RequestReader::State RequestReader::read_body() {
   std::string_view rest = buffer_;
   if (!parser_->header.chunked()) {

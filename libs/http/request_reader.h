@@ -30,7 +30,7 @@ class RequestReader {
   explicit RequestReader(const ReaderLimits& limits);
   ~RequestReader();
 
-  // Not after kRequest: take_request() and next() come first.
+  // After kRequest, call take_request() and next() before feeding more bytes.
   State feed(std::string_view bytes);
   // Keeps bytes that arrive while a request is being answered; step() looks at them.
   void feed_later(std::string_view bytes) { buffer_.append(bytes); }
@@ -46,7 +46,7 @@ class RequestReader {
   Request& head() { return request_; }
   // After kHead, instead of step(): the same with a lower limit for the body.
   State step_with_limit(std::size_t max_body_bytes);
-  std::size_t held_bytes() const;  // the memory that the bytes of this client take, and what is made of them
+  std::size_t held_bytes() const;  // the memory of this client's raw and parsed input
   std::string take_buffered();     // what follows is not HTTP any more
   void forget_all();               // this client's bytes are not read any more
 

@@ -62,12 +62,12 @@ struct Chunk {
 
 struct Response {
   int status = 200;
-  Headers headers;  // Content-Length, Date, Connection are the server's
+  Headers headers;  // the server adds Content-Length, Date and Connection
   std::vector<Chunk> body;
   bool may_pack = true;  // false: never compressed, because that would take too long on this thread
 };
 
-// Replaces a gzipped body by what it contains, which takes time: a worker's task, not an I/O thread's.
+// Decompresses a gzipped body in place. This is slow, so call it on a worker, not on an I/O thread.
 // kResourceExhausted: more than `max_bytes` (413); kUnimplemented: another encoding than gzip (415);
 // kInvalidArgument: damaged (400).
 Result<void> unpack_body(Request& request, std::size_t max_bytes);
@@ -89,7 +89,7 @@ class Exchange {
 
   // A streamed answer (chunked): begin once, then write; end or drop.
   virtual void begin(int status, Headers headers) = 0;
-  // Queues; false when the connection is gone (stop producing).
+  // Queues the chunks. Returns false if the connection is closed; the producer must then stop.
   virtual bool write(std::vector<Chunk> chunks) = 0;
   virtual void end() = 0;
   // Bytes queued and not yet taken by the socket. Producers stop above a bound of their choice...

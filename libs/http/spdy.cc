@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t kHeadBytes = 8;
 constexpr std::uint8_t kLast = 1;  // a flag
 constexpr std::uint32_t kMostHeaders = 100;
-constexpr std::size_t kMostGrowth = 20;  // of all headers of a session, when they are unpacked
+constexpr std::size_t kMostGrowth = 20;  // the maximum decompression ratio of a session's headers
 
 enum Type : std::uint16_t {
   kSynStream = 1,

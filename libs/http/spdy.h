@@ -56,9 +56,9 @@ class Session {
   Result<void> take_control(std::string_view frame, const OnEvent& on_event, std::string& answer);
   Result<void> open_stream(std::string_view payload, bool last, const OnEvent& on_event, std::string& answer);
 
-  const std::unique_ptr<Packing> packing_;  // of headers, which depends on all earlier ones
+  const std::unique_ptr<Packing> packing_;  // header compression, whose state spans all frames
   std::string frame_;                       // a control frame, or the head of any frame, that is not whole
-  StreamId stream_ = 0;                     // whose data arrive
+  StreamId stream_ = 0;                     // the stream whose data is arriving
   std::uint32_t data_left_ = 0;
   bool data_is_last_ = false;
   StreamId newest_ = 0;

@@ -150,7 +150,7 @@ TEST_CASE("TLS 1.2 with authenticated encryption and fresh keys only") {
   CHECK(shake_hands(f.server->port(), {.ciphers = "ECDHE+CHACHA20"}).done);
   CHECK_FALSE(shake_hands(f.server->port(), {.ciphers = "ECDHE+AES+SHA"}).done);     // CBC
   CHECK_FALSE(shake_hands(f.server->port(), {.ciphers = "ECDHE+AES+SHA256"}).done);  // CBC
-  CHECK_FALSE(shake_hands(f.server->port(), {.ciphers = "kRSA+AES"}).done);          // one key for all times
+  CHECK_FALSE(shake_hands(f.server->port(), {.ciphers = "kRSA+AES"}).done);          // no forward secrecy
 }
 
 TEST_CASE("a client cannot choose an expensive key exchange") {

@@ -46,8 +46,8 @@ class PlainTransport final : public Transport {
   std::uint64_t moved_bytes_ = 0;
 };
 
-// OpenSSL would take an earlier error of this thread for one of the next call. The error queue is nearly
-// always empty, and checking it is cheaper than clearing it.
+// OpenSSL would attribute an earlier error of this thread to the next call. The error queue is nearly always
+// empty, and checking it is cheaper than clearing it.
 void clear_old_tls_errors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }

@@ -16,7 +16,7 @@ class Transport {
   // kEnd: the peer will send no more, but may still read; kClosed: the connection is of no more use.
   enum class Status { kOk, kWantRead, kWantWrite, kEnd, kClosed };
   virtual ~Transport() = default;
-  // Until kOk; then read and write may be called.
+  // Call it until it returns kOk. Only then may read() and write() be called.
   virtual Status handshake() = 0;
   virtual Status read(char* buffer, std::size_t size, std::size_t& taken) = 0;
   virtual Status write(std::string_view bytes, std::size_t& taken) = 0;

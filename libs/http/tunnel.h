@@ -21,7 +21,7 @@ class Tunnel {
   virtual int fd() const = 0;
   // Appends what has arrived to `out`, at most 64 KiB.
   virtual Outcome read(std::string& out) = 0;
-  // How many of the bytes were taken. Offer the rest again, with more behind it if there is more.
+  // Returns how many bytes were written. Pass the rest again in the next call; more bytes may be appended.
   virtual Result<std::size_t> write(std::string_view bytes) = 0;
   // Half-closes the connection: the server reads EOF, and may still send. Only for connections without TLS.
   virtual void end_writing() = 0;

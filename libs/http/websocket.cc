@@ -120,7 +120,7 @@ std::string close_frame(std::uint16_t code, std::string_view reason) {
   return frame.append(reason);
 }
 
-// True when the whole head is in head_bytes_; it is in head_ then.
+// Returns true once head_bytes_ holds the whole frame header, which is then parsed into head_.
 Result<bool> FrameReader::parse_head() {
   const auto byte = [&](std::size_t at) { return static_cast<std::uint8_t>(head_bytes_[at]); };
   if (head_bytes_.size() < 2) return false;

@@ -1,5 +1,5 @@
-// The connections that the kernel remembers: conntrack. An entry decides where the packets of a connection
-// go, whatever the rules say by now.
+// The kernel's connection tracking table. An entry decides where the packets of a connection go, even if the
+// rules have changed since.
 #pragma once
 
 #include <cstdint>

@@ -121,8 +121,8 @@ Result<void> Links::change(const std::string& message) {
   if (refusals.empty()) return {};
   const Refusal& why = refusals.front();
   return make_error(why.error == ENOENT ? ErrorCode::kNotFound : ErrorCode::kIo,
-                    std::string("the kernel refuses to change its neighbours: ") + std::strerror(why.error) +
-                        (why.message.empty() ? "" : " (" + why.message + ")"));
+                    std::string("the kernel refused to change a neighbour entry: ") +
+                        std::strerror(why.error) + (why.message.empty() ? "" : " (" + why.message + ")"));
 }
 
 }  // namespace coxswain::netfilter

@@ -16,7 +16,7 @@ namespace coxswain::netfilter {
 
 struct BridgePort {
   std::uint32_t interface = 0;
-  int name_space = -1;  // where its other end is, as a number that only means something here; -1: here
+  int name_space = -1;  // the local id of the peer's network namespace; -1: this namespace
 };
 
 struct Neighbour {

@@ -217,7 +217,7 @@ TEST_CASE("conntrack forgets the flows that are asked for, and the client's next
                                     Rule{NumberGenerator{1, 70, 0}, LookUp{"endpoints", 0, 1},
                                          LoadValue{big_endian_16(7002), 2}, TranslateDestination{1, 2}}}});
   client.send(kService, 53);
-  REQUIRE(first.receive());  // conntrack still knows the old way
+  REQUIRE(first.receive());  // conntrack still has the old destination
   const auto others = forget_udp_flows([](const Flow& flow) { return flow.port == 54; });
   REQUIRE(others.ok());
   CHECK(*others == 0);

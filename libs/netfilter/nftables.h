@@ -20,7 +20,7 @@ namespace coxswain::netfilter {
 // Why a transaction was not applied. The message names the first command that was refused.
 struct Failure : Error {
   Failure(Error error) : Error(std::move(error)) {}
-  std::vector<std::size_t> refused;  // commands; none: the transaction as a whole was not taken
+  std::vector<std::size_t> refused;  // indexes of refused commands; empty if the batch failed as a whole
 };
 
 // Not thread-safe.
@@ -28,10 +28,10 @@ class Table {
  public:
   static Result<Table> open(std::string name, Family family = Family::kIpv4);  // nothing is changed yet
 
-  // All commands or none. The error names the first command that was refused; kPermissionDenied: no
-  // CAP_NET_ADMIN.
+  // Applies the commands atomically. The error names the first command that was refused; kPermissionDenied:
+  // no CAP_NET_ADMIN.
   Result<void, Failure> commit(const Transaction& commands);
-  Result<void, Failure> remove();  // also when it is not there
+  Result<void, Failure> remove();  // succeeds if the table does not exist
 
   // False when the table does not hold what commit() has put there: another program has deleted something.
   // Costs next to nothing while no other program changes nftables. Elements of dynamic sets do not count.

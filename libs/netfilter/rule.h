@@ -134,8 +134,8 @@ struct FollowMap {  // goes where a verdict map says
   int key;
   bool operator==(const FollowMap&) const = default;
 };
-// Puts key and value into a dynamic map. A key that is there already keeps its value, and its time starts
-// again.
+// Puts key and value into a dynamic map. A key that is there already keeps its value, and its timeout
+// restarts.
 struct Remember {
   std::string map;
   int key, value;
@@ -143,7 +143,7 @@ struct Remember {
   bool operator==(const Remember&) const = default;
 };
 // These two match when a limit is exceeded. The dynamic set keeps a count for each key.
-struct MoreConnections {  // that are open; for the first packet of each
+struct MoreConnections {  // counts open connections; use it on the first packet of each
   std::string set;
   int key;
   std::uint32_t limit;
@@ -170,7 +170,7 @@ struct TranslateDestination {  // no other program's rule translates the connect
   bool operator==(const TranslateDestination&) const = default;
 };
 struct Masquerade {          // see masquerade_rules(); it uses registers 0 and 1
-  std::uint16_t first_port;  // the port is a random one from this one on. 0: it stays if it is free
+  std::uint16_t first_port;  // the lowest random source port; 0 keeps the original port if it is free
   bool operator==(const Masquerade&) const = default;
 };
 struct Reject {
@@ -224,12 +224,12 @@ Rule mark_is_set(std::uint32_t bit);
 Rule flip_mark(std::uint32_t bit);
 Rule set_mark(std::uint32_t bit);
 
-// A whole chain that gives connections the address of this machine as their source. Their sender must not
-// choose the port: what the receiver sends to that port counts as an answer, so the sender would get the
-// traffic for a node port or for a server of the machine.
+// Returns a chain that masquerades connections behind this machine's address. The sender must not choose the
+// source port: packets to that port count as replies, so the sender could capture the traffic of a node port
+// or of a server on this machine.
 std::vector<Rule> masquerade_rules(std::uint16_t first_port);
-// Pods get no node port even by chance. Clients of a Service get more ports, because all clients of one
-// endpoint share them.
+// Source ports for pods start above the node port range. Clients of a Service get a larger range, because all
+// clients of one endpoint share it.
 inline constexpr std::uint16_t kFirstPortForPods = 32768, kFirstPortForClients = 1024;
 
 std::string host_order_32(std::uint32_t value);

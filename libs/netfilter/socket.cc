@@ -134,7 +134,7 @@ Result<void> Socket::dump(std::string_view request, const std::function<void(std
     const ssize_t size = ::recv(descriptor_, buffer.data(), buffer.size(), 0);
     if (size < 0 && errno == EINTR) continue;
     if (size < 0 && errno == ENOBUFS)
-      return make_error(ErrorCode::kUnavailable, "netfilter's answer did not fit");
+      return make_error(ErrorCode::kUnavailable, "netfilter's answer did not fit into the socket buffer");
     if (size <= 0) return system_error("no answer from netfilter");
     each_message({buffer.data(), static_cast<std::size_t>(size)},
                  [&](const nlmsghdr& header, std::string_view body) {
@@ -151,9 +151,9 @@ Result<void> Socket::dump(std::string_view request, const std::function<void(std
   if (error != 0) {
     errno = -error;
     if (errno == ENOENT) return make_error(ErrorCode::kNotFound, "netfilter has no such object");
-    return system_error("netfilter cannot list this");
+    return system_error("the netlink dump failed");
   }
-  if (interrupted) return make_error(ErrorCode::kUnavailable, "it changed while it was listed");
+  if (interrupted) return make_error(ErrorCode::kUnavailable, "the kernel table changed while it was listed");
   return {};
 }
 

@@ -37,7 +37,7 @@ class Socket {
  private:
   explicit Socket(int descriptor) : descriptor_(descriptor) {}
   Result<void> write(std::string_view messages);
-  void drain();  // what is left of an earlier request must not answer the next one
+  void drain();  // discards leftover replies to an earlier request
 
   int descriptor_;
 };

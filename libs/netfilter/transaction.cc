@@ -38,8 +38,8 @@ std::uint32_t type_number(Part part) {
 }
 
 std::uint32_t type_number(const std::vector<Part>& parts) {
-  // nft's plain numbers have no length, and nft 1.0.6 aborts when it sorts keys of several parts with one of
-  // them. A mark is a number of 4 bytes in the same order.
+  // nft's integer type has no fixed length, and nft 1.0.6 aborts when it sorts concatenated keys that contain
+  // it. Such keys use the type "mark" instead, which has 4 bytes and the same byte order.
   constexpr std::uint32_t kMark = 19;
   std::uint32_t out = 0;
   for (const Part part : parts)
@@ -133,7 +133,7 @@ struct Writer {
         if (c.value[0] != Part::kVerdict) out.u32(NFTA_SET_DATA_LEN, length_of(c.value));
       }
       out.u32(NFTA_SET_ID, sequence);
-      // nft prints numbers of interfaces as names when it knows their byte order: that of this machine.
+      // nft prints interface indexes as names only if it is told that they are in host byte order.
       if (c.key == std::vector{Part::kInterface})
         out.bytes(NFTA_SET_USERDATA, std::string_view("\x00\x04\x01\x00\x00\x00", 6));
       if (c.key == std::vector{Part::kNumber} && c.value == std::vector{Part::kAddress})

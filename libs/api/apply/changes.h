@@ -12,7 +12,7 @@ namespace coxswain::api::apply {
 
 struct Changes {
   std::string changed;  // added, or given another value
-  std::string removed;  // without what was below them
+  std::string removed;  // without the children of removed fields
 };
 
 struct Comparison {

@@ -18,7 +18,7 @@
 
 namespace coxswain::api::apply {
 
-// The levels of a set. An object that contains the set has five more.
+// The maximum depth of a set. The object that contains the set is five levels deeper.
 inline constexpr int kMaxSetDepth = json::kMaxObjectDepth - 5;
 
 // Reads a set, or a node of it. The children of a node are found when they are first asked for, so the parts
@@ -62,8 +62,8 @@ class SetWriter {
 std::string unite(const FieldSet& a, const FieldSet& b);
 std::string difference(const FieldSet& a, const FieldSet& b);
 
-// In the next three, a leaf of `b` also stands for everything below it. Their running time is proportional to
-// the size of `a`.
+// In the next three functions, a leaf of `b` also stands for everything below it. Their running time is
+// proportional to the size of `a`.
 std::string outside(const FieldSet& a, const FieldSet& b);  // the members of `a` that `b` does not cover
 std::string inside(const FieldSet& a, const FieldSet& b);   // those that it covers
 // The members of `b` that cover a member of `a`.

@@ -1,5 +1,5 @@
 // The schema by which the objects of a kind are merged: a type of the schema table, or the schema of a
-// CustomResourceDefinition. The latter is not copied, but asked through CustomSchemas.
+// CustomResourceDefinition. A custom schema is not copied, but read through CustomSchemas.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ struct CustomSchemas {
   };
   struct Member {
     const void* node = nullptr;
-    const schema::Type* type = nullptr;  // instead of a node: metadata
+    const schema::Type* type = nullptr;  // set instead of `node` for metadata
     bool declared = false;               // a property, not an entry of a map
     bool unknown = false;                // the node has properties, and this is none of them
   };

@@ -18,7 +18,7 @@ struct Manager {
   std::string_view time;
   std::string_view fields;  // a set (field_set.h)
 
-  // A manager that applies is the same one in every version of the kind.
+  // The identity of a manager that applies does not depend on the API version.
   auto identity() const { return std::tuple(name, !applies, applies ? "" : api_version, subresource); }
 };
 

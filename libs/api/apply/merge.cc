@@ -32,7 +32,7 @@ struct MergePath {
   }
 };
 
-// Values and their types are shown as Go shows them: clients know these words.
+// Values and their types are shown as Go shows them: clients expect this wording.
 std::string go_value(const json::Value& value) {
   return value.is_string() ? std::string(utf8_start(value.as_string(), kShownBytes))
                            : json::write_start(value, kShownBytes);

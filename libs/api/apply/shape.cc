@@ -18,7 +18,7 @@ const json::Value& null_value() {
   return null;
 }
 
-// Only the fields of built-in kinds have a place in protobuf.
+// Only the fields of built-in kinds have a protobuf field number.
 bool is_of_go(const Field& field) { return field.protobuf_number != 0; }
 
 // Whether Go writes the field even when it has its zero value.

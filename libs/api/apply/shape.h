@@ -37,7 +37,7 @@ class Shape {
   // In Kubernetes, built-in kinds are Go structs, which cannot distinguish some absent fields from empty
   // ones. Returns the value as such a struct holds it, or null if it is absent or equivalent to absent.
   const json::Value* as_in_go(const json::Value* value) const;
-  // Adds the members that such a struct has even when `value` has not.
+  // Adds the members that the Go struct always has, even when `value` omits them.
   void add_implied(const json::Value& value, std::vector<std::string_view>& names) const;
 
   // The keys of a keyed list, in the order of the schema.
@@ -80,13 +80,13 @@ class Parts {
   Parts& operator=(const Parts&) = delete;
 
   void add_implied(const Shape& shape, const json::Value& value);
-  // By name. Elements with the same name keep their order.
+  // Sorts by name. Elements with the same name keep their order.
   void sort();
 
   char kind() const { return kind_; }
   std::size_t size() const { return parts_.size(); }
   const Part& operator[](std::size_t i) const { return parts_[i]; }
-  // After sort(): where the next part with another name is.
+  // Returns the index of the next part with a different name. Call sort() first.
   std::size_t next_name(std::size_t i) const;
 
  private:

@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t kMaxSourceBytes = 100'000;
 constexpr std::size_t kMaxShownLineBytes = 1024;
 
-// The message, the line that it is about, and a mark below the place.
+// Formats the message, the source line, and a mark below the position of the error.
 std::string shown(const Mistake& mistake, std::string_view source) {
   const std::string_view before = source.substr(0, mistake.position);
   const std::size_t start = before.rfind('\n') + 1;  // 0 when there is none

@@ -34,7 +34,7 @@ inline constexpr std::uint64_t kMatchConditionsBudget = 2'500'000;
 // The variables that expressions may use.
 class Environment {
  public:
-  // Returns the place of the variable among the inputs. The name may have a dot, as in "variables.replicas".
+  // Returns the index of the variable among the inputs. The name may have a dot, as in "variables.replicas".
   std::size_t declare(std::string name, TypePtr type);
   std::optional<std::size_t> find(std::string_view name) const;
   const TypePtr& type_at(std::size_t place) const { return types_[place]; }
@@ -57,10 +57,10 @@ class Program {
 
   const TypePtr& result_type() const;
   bool uses(std::size_t place) const;
-  // The most that it can cost, by the sizes that the types of the variables allow. Saturates at kUnbounded.
+  // The worst-case cost, given the largest sizes that the variables' types allow. Saturates at kUnbounded.
   std::uint64_t max_cost() const;
-  // About how much memory it keeps; compiling takes time in proportion. A short regular expression can need a
-  // megabyte, so a caller that compiles many expressions of a client limits the sum.
+  // The program's approximate size in memory, to which its compile time is proportional. A short regular
+  // expression can need a megabyte, so a caller that compiles many expressions of a client limits the sum.
   std::size_t bytes() const;
 
  private:

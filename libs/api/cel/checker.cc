@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t kMaxMistakes = 20;
 constexpr std::size_t kMaxPatternSize = 200'000;
-// `.map(x, {x: x})` doubles a type. One with more parts than this becomes dyn.
+// `.map(x, {x: x})` doubles the size of a type. A type with more parts than this becomes dyn.
 constexpr int kMaxTypeParts = 64;
 
 struct Checked {
@@ -41,7 +41,7 @@ bool may_be_null(const Type& type) {
          type.kind == Kind::kDuration || type.kind == Kind::kTimestamp;
 }
 
-// The type that has the values of both; null when they do not fit together.
+// Returns a type that covers both `a` and `b`, or null if they are incompatible.
 TypePtr common_type(const TypePtr& a, const TypePtr& b) {
   if (a == b || b->kind == Kind::kUnknown || a->kind == Kind::kError) return a;
   if (a->kind == Kind::kUnknown || b->kind == Kind::kError) return b;

@@ -274,7 +274,7 @@ Value Evaluator::collection(const Node& node) {
   return made;
 }
 
-// Gives the variables of the macro their values for one turn. False when the expression must stop.
+// Sets the macro's variables for one iteration. Returns false if the expression must stop.
 bool Evaluator::bind(const Node& node, const Value& target, std::size_t index) {
   const bool is_list = target.kind == Kind::kList;
   if (node.variables == 1) {

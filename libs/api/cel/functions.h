@@ -10,8 +10,8 @@
 
 namespace coxswain::api::cel {
 
-// The cost of a call, as a function of the sizes `a` and `b` of its first two arguments. The same rule serves
-// the estimate, with the largest sizes, and the run, with the real ones.
+// The cost of a call, as a function of the sizes `a` and `b` of its first two arguments. The estimate uses
+// the largest possible sizes, and the evaluation uses the actual sizes.
 enum class Cost : std::uint8_t {
   kUnit,
   kScan,        // a / 10

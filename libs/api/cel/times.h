@@ -12,7 +12,7 @@ namespace coxswain::api::cel {
 
 inline constexpr std::int64_t kNanosPerSecond = 1'000'000'000;
 
-// An error outside of the years 1 to 9999. `nanos` may be negative, or more than a second.
+// Returns an error outside the years 1 to 9999. `nanos` may be negative, or more than a second.
 Value timestamp_value(std::int64_t seconds, std::int64_t nanos);
 std::optional<Value> parse_timestamp(std::string_view rfc3339);
 // The format "duration" of a schema: what Go reads, and also "3 days" or "2w".

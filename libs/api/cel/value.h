@@ -100,8 +100,8 @@ struct Meter {
 
 using Entry = std::pair<Value, Value>;
 
-// Makes and reads values, and counts what that takes. After a limit is reached, results mean nothing, and
-// the evaluator discards them.
+// Makes and reads values, and meters the cost. After a limit is reached, results mean nothing, and the
+// evaluator discards them.
 class Machine {
  public:
   explicit Machine(Arena& arena) : arena_(arena) {}
@@ -135,7 +135,7 @@ class Machine {
   Value value_at(const Value& map, std::size_t index);
   std::optional<Value> find(const Value& map, const Value& key);
   bool equal(const Value& a, const Value& b);
-  // Negative, zero or positive. Nothing when the values have no order.
+  // Returns a negative number, zero or a positive number, or nullopt if the values cannot be ordered.
   std::optional<int> compare(const Value& a, const Value& b);
   Result<json::Value> to_json(const Value& value);
 

@@ -57,7 +57,7 @@ constexpr const char* kLabelValue =
     "and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or "
     "'12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
 
-// inet_pton reads up to a NUL: without this check "10.0.0.1\0" and what may follow would be an address.
+// inet_pton stops at a NUL. Without this check, it would accept "10.0.0.1\0" followed by any text.
 bool is_address(int family, std::string_view text) {
   in6_addr address{};
   return text.size() < INET6_ADDRSTRLEN && text.find('\0') == std::string_view::npos &&

@@ -8,7 +8,7 @@ TEST_CASE("names: good and bad") {
   struct Case {
     NameErrors (*check)(std::string_view);
     std::string text;
-    const char* error;  // its beginning; null: fine
+    const char* error;  // the start of the expected error; null if valid
   };
   const Case cases[] = {
       {check_dns1123_label, "a-1", nullptr},

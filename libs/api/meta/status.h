@@ -108,7 +108,7 @@ Status internal_error(std::string message);                                     
 // retry_after_seconds > 0 means that the request had no effect, so clients retry it, even a write.
 Status service_unavailable(std::string message, int retry_after_seconds = 0);  // 503
 Status timeout(std::string message, int retry_after_seconds = 0);              // 504
-// 504: a revision that this server has not reached in the time that it waits for one.
+// 504: the server timed out while waiting to reach the requested revision.
 Status resource_version_too_large(std::int64_t wanted, std::int64_t current);
 Status insufficient_storage(std::string message);  // 507
 

@@ -17,7 +17,7 @@ namespace coxswain::api::openapi {
 
 // The schemas of custom kinds are not in the schema table. Without these functions, all kinds are built in.
 struct CustomSchemas {
-  // Changes when the schema of the kind does. Empty: the kind is built in.
+  // Returns a text that changes with the kind's schema, or "" for a built-in kind.
   std::string_view (*fingerprint)(const schema::Resource& resource) = nullptr;
   json::Value (*schema)(const schema::Resource& resource, Dialect dialect) = nullptr;
 

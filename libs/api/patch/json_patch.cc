@@ -17,7 +17,7 @@ Status does_not_apply(const std::string& why) {
   return status;
 }
 
-// RFC 6901: false when malformed.
+// Parses a JSON pointer (RFC 6901). Returns false if it is malformed.
 bool parse_pointer(const std::string& text, Path& out) {
   if (text.empty()) return true;
   if (text[0] != '/') return false;
@@ -102,8 +102,8 @@ class Applier {
   ApiResult<void> settle(const Operation& operation, bool applied) const {
     if (work_ > kMaxPatchWork) {
       return request_too_large(
-          "the patch moves too many values of long lists; a merge patch that holds the whole "
-          "list does the same");
+          "the patch moves too many values of long lists; use a merge patch with the whole "
+          "list instead");
     }
     if (applied) return {};
     return does_not_apply(operation.op +

@@ -88,7 +88,7 @@ class Positions {
       sorted_.emplace_back(identity(item, key), static_cast<std::uint32_t>(sorted_.size()));
     std::sort(sorted_.begin(), sorted_.end());
   }
-  // The first element of this identity; -1: none.
+  // Returns the position of the first element with this identity, or -1 if there is none.
   std::ptrdiff_t find(const std::string& id) const {
     const auto found =
         std::lower_bound(sorted_.begin(), sorted_.end(), id,
@@ -129,8 +129,8 @@ struct Placed {
   std::ptrdiff_t on_server = -1;
 };
 
-// Elements that the patch names stand in its order, the others in the server's; the two are zipped so
-// that a server-only element stays before those that followed it on the server.
+// Elements that the patch names follow the patch's order, and the others keep the server's order. The two
+// lists are interleaved so that a server-only element stays before those that followed it on the server.
 json::Array ordered(json::Array merged, const Positions& patch_order, const Positions& server_order,
                     std::string_view key) {
   std::vector<Placed> named;
@@ -191,7 +191,7 @@ class Repetitions {
 ApiResult<void> merge_object(json::Value& original, const json::Value& patch, const schema::Type* type,
                              Repetitions& repetitions);
 
-// Objects with a merge key: directives first, then element by element. No ordering yet.
+// Merges a list of objects by merge key: first the directives, then each element. Does not order the result.
 ApiResult<void> merge_elements(json::Array& original, const json::Array& patch, const Meta& meta,
                                Repetitions& repetitions) {
   bool replace = false;
@@ -246,7 +246,7 @@ ApiResult<void> merge_elements(json::Array& original, const json::Array& patch, 
   return {};
 }
 
-// Appends what `items` does not hold yet, and drops what it holds twice.
+// Appends the values that `items` lacks, and removes duplicates.
 void merge_primitives(json::Array& items, const json::Array& patch) {
   items.insert(items.end(), patch.begin(), patch.end());
   const Positions first(items, {});
@@ -390,7 +390,7 @@ ApiResult<void> merge_object(json::Value& original, const json::Value& patch, co
   std::set<std::string> done;
   for (const json::Member& member : patch.as_object()) {
     if (!starts_with(member.first, kOrderPrefix)) continue;
-    // Deletions come first, so that the order is made of what stays.
+    // Deletions come first, so that only the remaining elements are ordered.
     const std::string deletion = std::string(kDeletePrefix) + member.first.substr(kOrderPrefix.size());
     if (const json::Value* gone = patch.find(deletion)) {
       COX_RETURN_IF_ERROR(delete_primitives(original, deletion, *gone));

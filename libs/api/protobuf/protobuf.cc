@@ -29,7 +29,7 @@ constexpr std::size_t kFreeBytes = 2 * 1024 * 1024;
 constexpr std::size_t kBytesPerByte = 12;
 constexpr std::string_view kMagic("k8s\0", 4);
 
-// One decode: collects the first failure and stops everything after it.
+// Decodes one body. It records the first failure and stops there.
 class Decoder {
  public:
   explicit Decoder(std::size_t body_bytes) : budget_(kFreeBytes + kBytesPerByte * body_bytes) {}
@@ -87,7 +87,7 @@ bool is_omitted_zero(const Field& field, const json::Value& value) {
   return value.is_null();
 }
 
-// Text must be UTF-8: what is stored is JSON, and must be read back.
+// Text must be UTF-8, because the object is stored as JSON and parsed again later.
 bool Decoder::text(const WireReader& reader, std::string_view bytes, std::string_view& out) {
   if (!is_utf8(bytes)) return fail(reader.offset_of(bytes), "text is not UTF-8");
   out = bytes;
@@ -275,7 +275,7 @@ bool Decoder::any(WireReader& reader, const WireField& wire, const Field& field,
   return embedded(reader, raw, out, depth);
 }
 
-// An object inside an object: protobuf with its own envelope, or JSON. Both count towards the one depth.
+// Decodes an embedded object: protobuf with its own envelope, or JSON. Both share the outer depth limit.
 bool Decoder::embedded(const WireReader& reader, std::string_view raw, json::Value& out, int depth) {
   if (raw.starts_with(kMagic)) {
     DecodedObject inner;

@@ -89,7 +89,7 @@ NameErrors check_canonical_ip(std::string_view text) {
 NameErrors check_host(std::string_view text) {
   if (check_ip(text).empty()) return {};
   std::string_view name = text;
-  if (!name.empty() && name.back() == '.') name.remove_suffix(1);  // a fully qualified name may end so
+  if (!name.empty() && name.back() == '.') name.remove_suffix(1);  // the final dot of an FQDN
   const bool good = !name.empty() && name.size() <= 253 &&
                     std::all_of(name.begin(), name.end(), host_character) && name.front() != '.' &&
                     name.front() != '-' && name.back() != '.' && name.back() != '-' &&

@@ -40,8 +40,8 @@ std::uint64_t bits_of(std::int64_t first, std::int64_t last, std::int64_t step) 
 
 Field always(const Bounds& bounds) { return {bits_of(bounds.first, bounds.last, 1), true}; }
 
-// The first parts, at most `most` of them. A schedule may be as long as a request: all parts would take much
-// memory.
+// Splits off at most `most` parts. A schedule may be as long as a request, so splitting all of it would take
+// too much memory.
 std::vector<std::string_view> first_parts(std::string_view text, char separator, std::size_t most) {
   std::vector<std::string_view> parts;
   while (parts.size() < most) {

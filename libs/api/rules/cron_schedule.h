@@ -20,7 +20,7 @@ struct CronSchedule {
   // If both days and weekdays are restricted, a date needs to match only one of them.
   bool any_day = false;
   bool any_weekday = false;
-  std::int64_t every_seconds = 0;  // "@every": instead of all others
+  std::int64_t every_seconds = 0;  // for "@every"; if set, the other fields are unused
 };
 
 Result<CronSchedule> parse_cron_schedule(std::string_view text);

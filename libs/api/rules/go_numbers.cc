@@ -22,7 +22,7 @@ std::string_view take_digits(std::string_view& text) {
   return digits;
 }
 
-// Nanoseconds of a unit; 0: there is none with this name.
+// Returns the length of a unit in nanoseconds, or 0 for an unknown unit.
 double unit_of(std::string_view name) {
   struct Unit {
     std::string_view name;

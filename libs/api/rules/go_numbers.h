@@ -1,4 +1,4 @@
-// Numbers and durations in texts that users write, as Go reads them: clients know its messages. Pure.
+// Parses numbers and durations as Go does, with Go's error messages, which clients expect. Pure.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,7 @@ namespace coxswain::api {
 // Null when `reference` names an image; else what is wrong with it. The text has static lifetime.
 const char* image_name_problem(std::string_view reference);
 
-// With the tag "latest" when it has neither a tag nor a digest.
+// Adds the tag "latest" if the reference has neither a tag nor a digest.
 std::string tagged_image_name(std::string_view reference);
 
 // The imagePullPolicy of a container that has none: "Always" for the tag "latest", else "IfNotPresent".

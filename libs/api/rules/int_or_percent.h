@@ -10,7 +10,8 @@
 
 namespace coxswain::api {
 
-// A number as it is; "25%" of `total`, rounded up or down. Any other text is an error.
+// Returns an integer unchanged, or a percentage ("25%") of `total`, rounded up or down. Other text is an
+// error.
 Result<std::int64_t> scaled_value(const IntOrString& value, std::int64_t total, bool round_up);
 Result<std::int64_t> scaled_value(const json::Value& int_or_string, std::int64_t total, bool round_up);
 // True for text like "0%" to "2147483647%".

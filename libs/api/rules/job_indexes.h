@@ -25,7 +25,7 @@ std::vector<IndexRange> known_job_indexes(std::string_view text, std::int64_t co
 
 std::string write_job_indexes(const std::vector<IndexRange>& ranges);
 
-// All indexes that are in one of the two. Ranges that touch each other become one.
+// Returns the union of both lists. Adjacent ranges are merged.
 std::vector<IndexRange> join_job_indexes(const std::vector<IndexRange>& a, const std::vector<IndexRange>& b);
 
 bool has_job_index(const std::vector<IndexRange>& ranges, std::int64_t index);

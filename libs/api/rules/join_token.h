@@ -1,11 +1,11 @@
-// How many nodes a bootstrap token may make (decision 0038). These are annotations of its Secret.
+// Annotations of a bootstrap token's Secret that limit how many nodes may join with it (decision 0038).
 #pragma once
 
 namespace coxswain::api {
 
-// The approver counts it down. A token without it makes any number of nodes, as in Kubernetes.
+// The approver decrements this count. Without it, any number of nodes may join, as in Kubernetes.
 inline constexpr const char* kNodesLeftAnnotation = "coxswain.io/nodes-left";
-// The name that was counted last. Asking for it again costs nothing, so the approver can repeat its steps.
+// The node that was counted last. It is not counted again, so the approver can safely retry.
 inline constexpr const char* kLastNodeAnnotation = "coxswain.io/last-node";
 
 }  // namespace coxswain::api

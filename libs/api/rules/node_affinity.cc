@@ -31,7 +31,7 @@ bool term_matches(const NodeSelectorTerm& term, const std::string& node, const L
   return true;
 }
 
-// A term or a requirement takes about as long as ten values.
+// Matching a term or a requirement takes about as long as comparing ten values.
 bool is_too_large(const Box<core::v1::NodeAffinity>& affinity) {
   constexpr std::size_t kMostValues = 10'000, kValuesForRequirement = 10;
   if (!affinity) return false;

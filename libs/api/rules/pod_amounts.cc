@@ -42,7 +42,7 @@ Needs needs_of(const json::Value& container, std::string_view list, const Status
   return out;
 }
 
-// The resources for which a pod can have amounts of its own.
+// Whether this resource can have pod-level requests and limits.
 bool is_of_pods(std::string_view name) {
   return name == "cpu" || name == "memory" || name.starts_with("hugepages-");
 }

@@ -11,7 +11,7 @@ namespace {
 
 class QosClass {
  public:
-  // Null: the container has none.
+  // `request` or `limit` is null if the container does not set it.
   void add(const std::string* request, const std::string* limit) {
     const std::optional<Quantity> asked = positive(request), allowed = positive(limit);
     any_ = any_ || asked || allowed;

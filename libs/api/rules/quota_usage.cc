@@ -31,7 +31,7 @@ bool is_one_of(std::string_view name, const std::array<std::string_view, N>& nam
 
 constexpr std::array<std::string_view, 3> kCompute = {"cpu", "memory", "ephemeral-storage"};
 
-// "example.com/gpu", but nothing of Kubernetes' own.
+// Whether this is an extended resource, such as "example.com/gpu".
 bool is_extended(std::string_view name) {
   if (name.starts_with(kImplicitDevices)) return true;
   return name.find('/') != std::string_view::npos && name.find("kubernetes.io/") == std::string_view::npos;

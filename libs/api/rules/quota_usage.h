@@ -22,8 +22,8 @@ class QuotaKind {
   bool changes() const { return type_ > Type::kPlain; }
   // Whether this name in `hard` of a quota, such as `pods`, limits these objects.
   bool uses(std::string_view name) const;
-  // The usage of an object, keyed by these names. A pod that has finished, or should have been gone for long,
-  // uses only `count/pods`.
+  // The usage of an object, keyed by these names. A pod that has finished, or whose deletion is overdue, uses
+  // only `count/pods`.
   Amounts usage(const json::Value& object, std::int64_t now_unix_ms) const;
   // Whether the object is in all scopes of a quota. Without scopes, the quota is for all objects.
   bool in_scopes(const json::Value& quota, const json::Value& object) const;
@@ -38,7 +38,7 @@ class QuotaKind {
 
   Type type_ = Type::kPlain;
   std::string count_;             // "count/deployments.apps"
-  std::string_view other_count_;  // the older name of the same; "": there is none
+  std::string_view other_count_;  // the legacy name of count_, or ""
 };
 
 // The time after which quotas no longer count a pod that is being deleted and is still there, for example

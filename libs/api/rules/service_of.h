@@ -10,8 +10,8 @@ namespace coxswain::api {
 
 inline constexpr const char* kServiceNameLabel = "kubernetes.io/service-name";
 
-// "namespace/name" of the Service; nothing when the slice has no such label. An informer takes it as an
-// index.
+// An informer index: returns the Service's "namespace/name", or nothing if the slice has no service name
+// label.
 std::vector<std::string> service_of(const discovery::v1::EndpointSlice& slice);
 
 }  // namespace coxswain::api

@@ -95,7 +95,7 @@ class RuleReader {
 
 std::int64_t days_since_1970(chrono::sys_days day) { return day.time_since_epoch().count(); }
 
-// When the clocks change in a year, by the clocks before the change.
+// Returns the time of a clock change in a given year, in the local time that applies before the change.
 std::int64_t local_time_of(const ClockChange& change, chrono::year year) {
   const chrono::sys_days new_year{year / chrono::January / 1};
   if (change.kind == ClockChange::Kind::kWeekday) {
@@ -150,7 +150,7 @@ Result<TimeZone> TimeZone::from_rule(std::string_view rule) {
   TimeZone zone;
   const auto standard = in.skip_name() ? in.time() : std::nullopt;
   if (!standard) return bad("a time zone begins with a name and an offset");
-  zone.standard_offset_ = zone.first_offset_ = -*standard;  // POSIX counts to the west
+  zone.standard_offset_ = zone.first_offset_ = -*standard;  // POSIX offsets are positive west of UTC
   if (in.at_end()) return zone;
   if (!in.skip_name()) return bad("the name of the summer time is missing");
   zone.has_summer_ = true;
@@ -158,7 +158,7 @@ Result<TimeZone> TimeZone::from_rule(std::string_view rule) {
   if (const auto summer = in.time()) zone.summer_offset_ = -*summer;
   const auto to_summer = in.change();
   const auto to_standard = to_summer ? in.change() : std::nullopt;
-  if (!to_standard || !in.at_end()) return bad("it does not say when the clocks change");
+  if (!to_standard || !in.at_end()) return bad("the rule does not say when the clocks change");
   zone.to_summer_ = *to_summer;
   zone.to_standard_ = *to_standard;
   return zone;

@@ -41,7 +41,7 @@ class TimeZone {
 
   std::vector<Change> changes_;    // in order
   std::int64_t first_offset_ = 0;  // before the first change
-  // After the last one.
+  // The rule that applies after the last entry of changes_.
   std::int64_t standard_offset_ = 0;
   bool has_summer_ = false;
   std::int64_t summer_offset_ = 0;

@@ -17,7 +17,7 @@ struct ParseOptions {
   int max_depth = 64;
   // The limit on nodes after aliases are expanded. It stops alias bombs.
   std::size_t max_values = 500'000;
-  // Where duplicate keys go, as in json::ParseOptions; the last one wins.
+  // Collects duplicate keys, as in json::ParseOptions. The last value of a key wins.
   std::vector<std::string>* duplicate_keys = nullptr;
 };
 

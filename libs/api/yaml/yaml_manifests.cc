@@ -15,8 +15,8 @@ Error at_line(std::size_t line, const std::string& message) {
   return make_error(ErrorCode::kInvalidArgument, "yaml: line " + std::to_string(line) + ": " + message);
 }
 
-// The text with nothing but "---" on separating lines. Comments become spaces, so every line and column
-// stays.
+// Returns the text with only "---" on separator lines. Their comments become spaces, which preserves line and
+// column numbers.
 Result<std::string> with_bare_separators(std::string_view text) {
   std::string out(text);
   std::size_t line = 1;

@@ -1,6 +1,6 @@
 // libyaml's events are written as JSON text, which json::parse reads: so YAML has the memory bounds, the
 // duplicate keys and the depth of JSON. An anchor is kept as its text and copied at each alias. All text that
-// one stream makes is bounded by a few times its size, so a bomb stops there and not at the end of memory.
+// one stream makes is bounded by a few times its size, so an alias bomb cannot exhaust memory.
 #include <yaml.h>
 
 #include <algorithm>
@@ -23,7 +23,7 @@ std::string_view text_of(const yaml_char_t* text) {
   return text == nullptr ? std::string_view() : reinterpret_cast<const char*>(text);
 }
 
-// One document at a time. The messages of its errors say nothing of the position: parse_all() adds it.
+// Builds one document at a time. Its error messages have no position; parse_all() adds it.
 class Builder {
  public:
   Builder(std::size_t text_bytes, const ParseOptions& options)

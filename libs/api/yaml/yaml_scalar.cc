@@ -87,7 +87,7 @@ bool is_float(std::string_view text) {
   return i == text.size();
 }
 
-// JSON has one kind of number: 1.0 and 1e3 are whole, and fields that take whole numbers take them.
+// JSON has only one number type, so 1.0 and 1e3 become integers, which integer fields accept.
 json::Value number_of(double number) {
   constexpr double kWhole = 9007199254740992.0;  // 2^53
   if (number == std::trunc(number) && std::fabs(number) <= kWhole)

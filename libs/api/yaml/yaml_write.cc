@@ -1,6 +1,5 @@
-// Writes YAML to the letter as kubectl and kube-apiserver do: which strings are quoted and how, and where
-// long ones are broken. Files that two tools write in turn then do not differ, and each reads back what was
-// meant.
+// Writes YAML exactly as kubectl and kube-apiserver do, with the same quoting and line breaks. So a file does
+// not change when another of these tools rewrites it, and all of them read the same values.
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
@@ -24,7 +23,7 @@ struct Character {
   std::size_t bytes = 1;
 };
 
-// The text is valid UTF-8: json::Value holds nothing else that came from outside.
+// The text is valid UTF-8, because external input is validated before it enters a json::Value.
 Character character_at(std::string_view text, std::size_t at) {
   const auto first = static_cast<unsigned char>(text[at]);
   const std::size_t bytes = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
@@ -42,7 +41,7 @@ bool is_printable(std::uint32_t code) {
          (code >= 0xa0 && code < 0xfffe && code != 0xfeff && code != 0x2028 && code != 0x2029);
 }
 
-// Two digits and more with colons between them are a number to parsers of YAML 1.1: 12:30 is 750.
+// YAML 1.1 parsers read digits separated by colons as a base-60 number: 12:30 is 750.
 bool is_base_60(std::string_view text) {
   const auto digit = [](char c) { return c >= '0' && c <= '9'; };
   if (!text.empty() && (text[0] == '+' || text[0] == '-')) text.remove_prefix(1);
@@ -292,7 +291,7 @@ class Writer {
       json::write_to(value, out_);
   }
 
-  // The shortest digits that read back, with an exponent from a million on.
+  // Writes the shortest text that parses to the same number. A million or more is written with an exponent.
   void write_number(double number) {
     char text[64];
     const auto end = std::to_chars(text, text + sizeof text, number, std::chars_format::scientific).ptr;

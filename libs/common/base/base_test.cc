@@ -88,7 +88,7 @@ TEST_CASE("rfc 3339 times") {
     INFO(good);
     CHECK(parse_rfc3339(good, &ms));
   }
-  // No times, or outside of the years 1 to 9999 in UTC.
+  // These texts are not valid times, or lie outside the years 1 to 9999 in UTC.
   for (const char* bad : {"",
                           "2026-11-20",
                           "2026-13-20T22:33:28Z",

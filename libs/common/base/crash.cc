@@ -117,7 +117,7 @@ void on_crash(int signal) {
   raise(signal);  // delivered when this handler returns
 }
 
-// Runs where the exception was thrown: when nothing would catch it, no frame has been left yet.
+// Runs on the stack of the throw, because an uncaught exception does not unwind the stack.
 [[noreturn]] void on_terminate() {
   if (const std::type_info* const type = abi::__cxa_current_exception_type(); type != nullptr) {
     int status = 0;

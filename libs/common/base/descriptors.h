@@ -10,7 +10,7 @@ namespace coxswain {
 // daemon; it may be called again.
 std::size_t raise_descriptor_limit();
 
-// How many of them may be connections. The files and the store of a daemon keep the rest.
+// How many descriptors may be used for connections. The rest is reserved for the daemon's files and store.
 constexpr std::size_t descriptors_for_connections(std::size_t limit) {
   return limit - std::min<std::size_t>(256, limit / 2);
 }

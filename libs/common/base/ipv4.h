@@ -1,4 +1,4 @@
-// IPv4 addresses and ranges. An address is a number in this machine's order.
+// IPv4 addresses and ranges. Addresses are in host byte order.
 #pragma once
 
 #include <cstdint>

@@ -13,7 +13,7 @@ struct InterfaceAddress {
   std::string interface;
   std::string text;                       // "10.0.0.1", "fe80::1"
   std::string ipv6;                       // its 16 bytes; empty for IPv4
-  std::uint32_t ipv4 = 0, ipv4_mask = 0;  // in the byte order of this machine
+  std::uint32_t ipv4 = 0, ipv4_mask = 0;  // in host byte order
 };
 
 Result<std::vector<InterfaceAddress>> own_addresses();

@@ -29,7 +29,7 @@ std::uint16_t port_of(int fd) {
   return ntohs(address.sin_port);
 }
 
-// What a child answers; it is gone afterwards.
+// Returns the result from a child process, after the child has exited.
 template <typename Function>
 int in_child(Function&& function) {
   const pid_t child = fork();

@@ -1,5 +1,5 @@
-// An object that is made of files, and made again when they change: certificates that are renewed while a
-// daemon runs.
+// An object that is loaded from files and reloaded when they change, such as a certificate that is renewed
+// while a daemon runs.
 #pragma once
 
 #include <chrono>

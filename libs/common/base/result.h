@@ -55,7 +55,7 @@ class [[nodiscard]] Result {
 
   Result(T value) : ok_(true) { std::construct_at(&value_, std::move(value)); }
   Result(E error) : ok_(false) { std::construct_at(&error_, std::move(error)); }
-  // Only for types that can be copied. Moving never throws: the types that it is used with do not.
+  // Copying requires copyable types. Moving never throws, because no T or E in use throws when it is moved.
   Result(const Result& other) : ok_(other.ok_) {
     if (ok_) {
       std::construct_at(&value_, other.value_);

@@ -1,5 +1,5 @@
-// Groups that take turns, each with items in an order of its own, so that a group with very many items does
-// not hold up the others. An operation takes O(log n), and the memory grows with the items. Not thread-safe.
+// A queue of groups of sorted items. Groups take turns, so that a group with very many items does not hold up
+// the others. An operation takes O(log n), and the memory grows with the items. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,7 @@
 
 namespace coxswain {
 
-// The namespace of a key "namespace/name"; "" for what belongs to the cluster.
+// The namespace of a key "namespace/name"; "" for a cluster-scoped object.
 inline std::string_view namespace_of_key(std::string_view key) {
   const std::size_t slash = key.find('/');
   return slash == std::string_view::npos ? std::string_view() : key.substr(0, slash);

@@ -60,7 +60,7 @@ class WireReader {
     return out;
   }
 
-  // The caller found something it does not accept.
+  // Marks the input as invalid, for errors that the caller detects.
   void fail() {
     ok_ = false;
     rest_ = {};

@@ -28,8 +28,8 @@ class Descriptor {
 
 enum class Inside {
   kFolder,     // links are followed as long as they stay inside of the folder
-  kSameMount,  // no links at all, and nothing that is mounted there
-  kRoot,       // links are followed as if the folder were the root; nothing that is mounted there
+  kSameMount,  // no links are followed, and no mount points are crossed
+  kRoot,       // links are followed as if the folder were the root; no mount points are crossed
 };
 
 // Opens `relative` below `folder`; the kernel refuses any path that leads out of it (openat2). `flags` are

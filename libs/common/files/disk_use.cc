@@ -55,8 +55,7 @@ class Counter {
       return;  // deleted meanwhile, or not of this file system
     }
     const bool is_folder = S_ISDIR(seen.stx_mode);
-    // A file with several names counts in equal parts for each, so the files already seen need not be
-    // remembered.
+    // A file's size is divided among its hard links, so the files already seen need not be remembered.
     const std::int64_t names = is_folder ? 1 : std::max<std::int64_t>(1, seen.stx_nlink);
     bytes_ += static_cast<std::int64_t>(seen.stx_blocks) * kBlockBytes / names;
     ++files_;

@@ -191,7 +191,7 @@ TEST_CASE("files: what a folder takes on its disk") {
   CHECK(disk_use(folder, 1 << 30).value().files == 3);
   CHECK(one >= empty + (1 << 20));
   CHECK(one < empty + (2 << 20));
-  // Another name, a link to much else, and a hole.
+  // A hard link, a symbolic link to a large folder, and a sparse file.
   fs::create_hard_link(folder + "/a/b/file", folder + "/same");
   write(scratch.folder("outside") + "/large", 8 << 20);
   fs::create_directory_symlink(scratch.path + "/outside", folder + "/link");
@@ -272,7 +272,7 @@ TEST_CASE("files: a file of another program is brought to the disk, wherever it 
 
 }  // namespace coxswain
 
-// So it is also with a file in /proc whose process ends at that moment.
+// The same happens with a file in /proc whose process exits during the read.
 TEST_CASE("a file that can be opened but not read is an error") {
   CHECK_FALSE(coxswain::read_file("/").ok());
 }

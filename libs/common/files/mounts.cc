@@ -59,9 +59,9 @@ Result<std::string> true_path(const std::string& folder) {
   if (!opened) return failed("cannot open " + folder);
   char path[PATH_MAX];
   const ssize_t n = ::readlink(("/proc/self/fd/" + std::to_string(opened.get())).c_str(), path, sizeof path);
-  if (n < 0) return failed("cannot tell where " + folder + " is");
+  if (n < 0) return failed("cannot resolve the path " + folder);
   if (n == 0 || n == static_cast<ssize_t>(sizeof path) || path[0] != '/')
-    return make_error(ErrorCode::kIo, "cannot tell where " + folder + " is");
+    return make_error(ErrorCode::kIo, "cannot resolve the path " + folder);
   return std::string(path, static_cast<std::size_t>(n));
 }
 
@@ -85,7 +85,7 @@ Result<std::vector<std::string>> mounts_below(const std::string& folder) {
   COX_ASSIGN_OR_RETURN(std::string path, true_path(folder));
   COX_ASSIGN_OR_RETURN(const std::string text, read_mountinfo());
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> all, parse_mountinfo(text));
-  // A process always has something at "/". An empty table is one that could not be read.
+  // Every process has a mount at "/", so an empty table means that reading it failed.
   if (all.empty()) return make_error(ErrorCode::kIo, "the kernel's table of mounts is empty");
   if (path.back() != '/') path += '/';
   std::vector<std::string> out;
@@ -121,8 +121,7 @@ Result<void> unmount_below(const std::string& folder) {
     }
     if (!progress) break;
   }
-  return make_error(ErrorCode::kIo,
-                    why.empty() ? "something is mounted below " + folder + " again and again" : why);
+  return make_error(ErrorCode::kIo, why.empty() ? "mounts keep appearing below " + folder : why);
 }
 
 bool is_mount_point(const std::string& path) {

@@ -118,7 +118,7 @@ Result<void> remove_tree(const std::string& path) {
   struct stat seen {};
   if (::fstatat(parent.get(), name.c_str(), &seen, AT_SYMLINK_NOFOLLOW) != 0) {
     if (errno == ENOENT) return {};
-    return make_error(ErrorCode::kIo, "cannot look at " + path + ": " + std::strerror(errno));
+    return make_error(ErrorCode::kIo, "cannot stat " + path + ": " + std::strerror(errno));
   }
   if (!S_ISDIR(seen.st_mode))
     return make_error(ErrorCode::kInvalidArgument, "\"" + path + "\" is not a folder; it is not deleted");

@@ -7,7 +7,7 @@
 
 namespace coxswain {
 
-// Ok when there is no such folder. An error, before anything is deleted, while something is mounted below
+// Succeeds if there is no such folder. Fails, before anything is deleted, while something is mounted below
 // `path` (see unmount_below()), when the table of mounts cannot be read, and when `path` is a link or a mount
 // point. It goes from descriptor to descriptor, and the kernel refuses each step into another mount or
 // through a link: changes by other processes cannot lead it elsewhere. Memory and descriptors do not depend

@@ -25,8 +25,8 @@ Result<void> write_file_atomic(const std::string& path, const std::string& bytes
 // Changes a setting of the kernel, in /proc or /sys, unless it has this value already.
 Result<void> write_setting(const std::string& path, const std::string& value);
 
-// For a file that another program has written, such as `cp`, which leaves it in memory for up to 30 s: the
-// file and its name survive a power loss from now on.
+// Makes a file and its directory entry durable. Use it for files written by other programs, such as `cp`,
+// whose data may stay in the page cache for up to 30 s.
 Result<void> sync_file(const std::string& path);
 
 }  // namespace coxswain

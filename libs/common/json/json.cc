@@ -49,7 +49,7 @@ struct Object::Index {
     }
   }
 
-  // The member at `from` is about to stand at `to`.
+  // Updates the index for a member that is about to move from `from` to `to`.
   void move(std::string_view key, std::size_t from, std::size_t to) {
     std::size_t at = hash_text(key);
     while (slots[at & (slots.size() - 1)] != from) ++at;
@@ -95,7 +95,7 @@ Object::Index* Object::index() const {
   Index* made = index_.load(std::memory_order_acquire);
   if (made != nullptr) return made;
   auto fresh = std::make_unique<Index>(members_);
-  // Another reader may have been faster; its index is as good.
+  // Another reader may have built an equivalent index first.
   if (index_.compare_exchange_strong(made, fresh.get(), std::memory_order_acq_rel)) return fresh.release();
   return made;
 }

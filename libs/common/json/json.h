@@ -66,7 +66,7 @@ class Object {
   Index* index() const;  // made when there is none
 
   std::vector<Member> members_;
-  // Null until a large object is searched. Atomic because const access, which makes it, is thread-safe.
+  // Null until a large object is searched. Atomic because concurrent const searches may build it.
   mutable std::atomic<Index*> index_{nullptr};
 };
 
@@ -178,8 +178,8 @@ inline std::vector<Member>::iterator Object::end() { return members_.end(); }
 inline std::vector<Member>::const_iterator Object::begin() const { return members_.begin(); }
 inline std::vector<Member>::const_iterator Object::end() const { return members_.end(); }
 
-// How many levels an API object may have, whatever format it came in. It is read back as part of something
-// else, too: of a list, of a watch event, of a row of a Table.
+// The maximum depth of an API object in any input format. The object must still be readable when it is nested
+// in a list, a watch event or a Table row.
 inline constexpr int kMaxObjectDepth = 64;
 inline constexpr int kMaxDocumentDepth = kMaxObjectDepth + 16;
 
@@ -188,17 +188,17 @@ inline constexpr std::size_t kMaxDuplicateKeys = 100;
 struct ParseOptions {
   int max_depth = kMaxDocumentDepth;
   std::size_t max_values = 2'000'000;  // bound on the number of nodes; see max_values_of()
-  // Where duplicate keys go: paths like `spec.replicas`, cut when they are long, kMaxDuplicateKeys at the
-  // most; the last value wins. nullptr: not collected.
+  // If not null, collects the paths of up to kMaxDuplicateKeys duplicate keys, such as `spec.replicas`. Long
+  // paths are truncated. The last value of a key wins.
   std::vector<std::string>* duplicate_keys = nullptr;
 };
 
 // Strict RFC 8259, UTF-8 checked. The error's message has the byte offset. Iterative: depth bounded.
 Result<Value> parse(std::string_view text, const ParseOptions& options = {});
 
-// How many values a text of `bytes` that a client sent may hold: two in five bytes, and what a small document
-// may have anyway. A value takes 40 bytes, so a text that is hardly more than small numbers or empty lists
-// would otherwise take 20 times its size; with this it is 16 times.
+// The limit on values in a client's text of this size: two per five bytes, plus an allowance for small
+// documents. A value takes 40 bytes, so a text of small numbers or empty lists could otherwise take 20 times
+// its size in memory. The limit lowers that to 16 times.
 constexpr std::size_t max_values_of(std::size_t bytes) { return 16'384 + bytes / 5 * 2; }
 
 // Builds a path such as "spec.containers[3].name". Long paths are cut, so that the messages about a document

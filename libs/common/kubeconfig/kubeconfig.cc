@@ -41,7 +41,7 @@ Found find_named(const std::vector<File>& files, const char* list, const char* m
   return {};
 }
 
-// `<key>-data` (base64) before `<key>` (a path).
+// `<key>-data` (base64) takes precedence over `<key>` (a path).
 Result<std::string> pem(const Found& found, const char* key) {
   const std::string data = scalar(found.body, (std::string(key) + "-data").c_str());
   if (!data.empty()) {

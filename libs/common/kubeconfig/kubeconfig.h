@@ -21,8 +21,8 @@ struct Config {
   bool insecure_skip_verify = false;
 };
 
-// `path` empty: $KUBECONFIG (files separated by ':', the first that sets a value wins), then ~/.kube/config.
-// `context` empty: current-context. Relative paths inside are relative to the file.
+// An empty `path` means $KUBECONFIG (files separated by ':'; the first that sets a value wins), or else
+// ~/.kube/config. An empty `context` means current-context. Paths in a file are relative to that file.
 Result<Config> load(const std::string& path = {}, const std::string& context = {});
 
 // YAML with everything inline, for one cluster, user and context.

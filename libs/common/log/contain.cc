@@ -24,7 +24,7 @@ void log_contained(std::string_view what) noexcept {
     }
     log_error("an exception ended one task; the process goes on",
               {{"task", std::string(what)}, {"exception", why}});
-  } catch (...) {  // out of memory: then without a log line
+  } catch (...) {  // out of memory: the log line is skipped
   }
 }
 

@@ -18,7 +18,7 @@ inline constexpr const char* kTokenSecretPrefix = "bootstrap-token-";
 inline constexpr const char* kTokenSecretType = "bootstrap.kubernetes.io/token";
 inline constexpr std::size_t kTokenIdSize = 6, kTokenSecretSize = 16;
 
-// kube-proxy and the name server of a joined node are in a group of this prefix and the name of the node.
+// On a joined node, kube-proxy and coxswain-dns belong to the group "coxswain:on:NODE".
 inline constexpr const char* kOnNodeGroupPrefix = "coxswain:on:";
 // The only DNS name in the serving certificate of a joined kubelet. No server has it (RFC 6761), so a node
 // cannot pose as one, whatever its own name is. Clients know a kubelet by the subject of its certificate.

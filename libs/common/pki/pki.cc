@@ -154,8 +154,8 @@ std::string names_in(X509* certificate) {
   return out;
 }
 
-// The certificate on disk is good: of the same key and issuer, for the same names, not about to end, and not
-// made while the clock was ahead.
+// Whether the certificate on disk can be kept: it has the same key, issuer and names, is not about to expire,
+// and was not issued while the clock was ahead.
 bool is_current(X509* certificate, EVP_PKEY* key, X509* wanted, X509* issuer, std::int64_t now_unix_ms) {
   if (certificate == nullptr || key == nullptr) return false;
   std::time_t soon = static_cast<std::time_t>(now_unix_ms / 1000 + kRenewDays * kDayS);
@@ -172,7 +172,7 @@ bool is_current(X509* certificate, EVP_PKEY* key, X509* wanted, X509* issuer, st
 Result<void> write_pair(const KeyPair& paths, EVP_PKEY* key, X509* certificate, Durability durability) {
   COX_ASSIGN_OR_RETURN(const std::string key_text, key_pem(key));
   COX_ASSIGN_OR_RETURN(const std::string certificate_text, certificate_pem(certificate));
-  // The key first: a certificate without its key would be taken for damaged and made again.
+  // The key is written first, because a certificate without its key would count as damaged and be replaced.
   COX_RETURN_IF_ERROR(write_file_atomic(paths.key_path, key_text, 0600, durability));
   return write_file_atomic(paths.certificate_path, certificate_text, 0644, durability);
 }

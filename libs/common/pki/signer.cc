@@ -19,8 +19,8 @@ Error unreadable(std::string why) {
   return make_error(ErrorCode::kInvalidArgument, std::move(why));
 }
 
-// A certificate that has only what is taken from the request. What is checked and what is signed are both
-// read from it, in the way in which servers will read it.
+// Builds a draft certificate with only the fields that are copied from the request. Both the checks and the
+// signing read this draft, in the same way as servers will.
 Result<Certificate> draft_of(const std::string& pem) {
   COX_RETURN_IF_ERROR(check_signing_request(pem));
   const Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
@@ -65,7 +65,7 @@ bool add_usages(X509* certificate, X509* issuer, const Grant& grant) {
   if (grant.key_encipherment) usages.emplace_back("keyEncipherment");
   if (grant.server) purposes.emplace_back("serverAuth");
   if (grant.client) purposes.emplace_back("clientAuth");
-  // A certificate without purposes would be good for all of them.
+  // A certificate without extended key usages would be valid for every purpose.
   return !purposes.empty() && add_extension(certificate, issuer, NID_ext_key_usage, join(purposes, ",")) &&
          (usages.size() == 1 || add_extension(certificate, issuer, NID_key_usage, join(usages, ","))) &&
          add_extension(certificate, issuer, NID_basic_constraints, "critical,CA:FALSE") &&

@@ -23,7 +23,7 @@ Error bad(std::string message) {
   return make_error(ErrorCode::kInvalidArgument, std::move(message));
 }
 
-// One PEM block. `name` empty: there is none.
+// One PEM block. `name` is empty if no block was found.
 struct Block {
   std::string name;
   std::string headers;

@@ -16,7 +16,7 @@ Result<std::shared_ptr<ByteQueue>> ByteQueue::make(std::size_t most_bytes) {
 
 void ByteQueue::wake() const {
   const std::uint64_t one = 1;
-  // It fails only when the descriptor can be read already.
+  // The write fails only when the descriptor is already readable.
   [[maybe_unused]] const ssize_t written = ::write(event_.get(), &one, sizeof one);
 }
 

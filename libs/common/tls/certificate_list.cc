@@ -29,7 +29,7 @@ class Reader {
     for (const char byte : take(size)) value = value << 8 | static_cast<std::uint8_t>(byte);
     return value;
   }
-  // Bytes whose size is written before them, in so many bytes.
+  // Reads length-prefixed bytes. The prefix has `size_of_size` bytes.
   std::string_view sized(std::size_t size_of_size) { return take(number(size_of_size)); }
 
   bool next_is(char tag) const { return !left_.empty() && left_.front() == tag; }

@@ -37,7 +37,7 @@ Quantity second_of(Arguments a) {
 
 Value as_integer(Machine&, Arguments a) {
   const Quantity& amount = quantity_of(a[0]);
-  // A larger amount is kept as the largest integer.
+  // An amount that is too large saturates at the largest integer.
   const bool fits = amount.is_whole() && amount.value() < INT64_MAX && amount.value() > -INT64_MAX;
   return fits ? integer_value(amount.value()) : fixed_error("cannot convert value to integer");
 }
