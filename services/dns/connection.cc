@@ -12,7 +12,7 @@ namespace coxswain::dns {
 namespace {
 
 constexpr std::size_t kMostBytes = 0xffff;
-constexpr std::size_t kLengthBytes = 2;  // they stand before each message
+constexpr std::size_t kLengthBytes = 2;  // the length prefix of each message
 
 enum class Progress { kWaits, kDone, kFailed };
 

@@ -1,5 +1,5 @@
-// The TCP connection of a client, which sends one query after the other. It never blocks: its owner waits for
-// the socket that it names.
+// A client's TCP connection, which carries one query at a time. It never blocks: it tells its owner which
+// socket to wait for.
 #pragma once
 
 #include <netinet/in.h>
@@ -44,7 +44,7 @@ class Connection {
   std::size_t next_other_ = 0;
   std::string query_;  // for the other name servers
   Step step_ = kReceive;
-  std::string bytes_;  // that have been received, or have yet to be sent
+  std::string bytes_;  // the bytes received so far, or those still to be sent
   std::int64_t until_ms_ = 0;
 };
 

@@ -30,7 +30,7 @@ struct Options {
   DaemonOptions daemon{.name = "coxswain-dns", .healthz_bind_address = "127.0.0.1:10254"};
 };
 
-// Pods reach the name server through its Service. This makes the Service again when a user has deleted it.
+// Pods reach the name server through its Service. This recreates the Service when a user has deleted it.
 void keep_service(client::ApiClient& api, const dns::OwnEndpoint& own, const std::stop_token& stop) {
   constexpr std::int64_t kLookEveryMs = 30'000, kRetryMs = 1'000;
   LogThrottle throttle(kLookEveryMs, system_clock());
@@ -61,7 +61,7 @@ Result<void> run(const Options& options, Daemon& daemon) {
     names.set_slice(change.object, change.type == client::ChangeType::kDeleted);
   });
   informers.start();
-  // Before all Services are known, the answer would be that some of their names do not exist.
+  // Wait until all Services are known, or the server would report existing names as missing.
   if (!informers.wait_for_sync(daemon.stop_token())) return {};
   log_info("running", {{"address", options.own.node_ip + ":" + std::to_string(options.own.port)}});
   {

@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t kHeadBytes = 12;
 constexpr std::size_t kMostNameBytes = 255;
 constexpr int kMostJumps = kMostNameBytes / 2;  // one for each label; more would only cost time
-constexpr std::uint32_t kSeconds = 5;  // that clients may keep an answer, as with Kubernetes' name server
+constexpr std::uint32_t kSeconds = 5;           // the TTL of answers, as with Kubernetes' name server
 constexpr std::uint16_t kInternet = 1;
 constexpr std::uint16_t kOptions = 41;
 constexpr std::size_t kMostUdpBytes = 4096;

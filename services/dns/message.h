@@ -34,8 +34,8 @@ struct Record {
 // Returns nullopt unless the message is a query with one question.
 std::optional<Query> parse_query(std::string_view message);
 
-// The answer to `query`, which was parsed from `message`. When it has more than `most_bytes`, it has no
-// records and says that the client should ask over TCP.
+// The answer to `query`, which was parsed from `message`. An answer longer than `most_bytes` is sent without
+// records, and tells the client to retry over TCP.
 std::string make_answer(std::string_view message, const Query& query, Code code,
                         const std::vector<Record>& records, std::size_t most_bytes);
 std::string make_query(std::uint16_t id, const Question& question);

@@ -157,7 +157,7 @@ void Names::add_port(const Question& question, const Known& known, std::string p
       if (matches(one.name, one.protocol)) add(one.port, service);
     return;
   }
-  // First the port and then the pods: a slice can have thousands of ports, each with a name of its own.
+  // Find the port before visiting the pods: a slice can have thousands of ports, each with a name of its own.
   for (const auto& [name, slice] : known.slices) {
     if (!pods.look_at(1 + slice->ports.size())) return;
     const auto found = std::find_if(slice->ports.begin(), slice->ports.end(), [&](const auto& one) {

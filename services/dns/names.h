@@ -32,7 +32,7 @@ class Names {
   void set_slice(const std::shared_ptr<const EndpointSlice>& slice, bool is_deleted);
 
   struct Answer {
-    bool is_ours = false;  // false: another name server knows it
+    bool is_ours = false;  // false: the query must be forwarded upstream
     bool exists = false;
     std::vector<Record> records;
     std::string alias;  // the externalName of the Service, whose records are wanted, too
@@ -58,7 +58,7 @@ class Names {
   // Guarded by mutex_.
   std::map<std::string, Known> known_;                   // by NAMESPACE/NAME
   std::map<std::string, std::string> by_address_;        // the key of the Service with this ClusterIP
-  std::map<std::string, std::string> service_of_slice_;  // its key, by NAMESPACE/NAME of the slice
+  std::map<std::string, std::string> service_of_slice_;  // Service keys, by the slice's NAMESPACE/NAME
 };
 
 }  // namespace coxswain::dns

@@ -15,7 +15,7 @@ namespace coxswain::dns {
 
 class Places {
  public:
-  using Id = std::uint64_t;  // later places have higher ones
+  using Id = std::uint64_t;  // ids increase over time
   struct Limits {
     std::size_t all = 0, of_sender = 0;
   };

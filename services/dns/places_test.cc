@@ -8,7 +8,7 @@ namespace {
 
 TEST_CASE("the sender with the most places gives up its oldest one") {
   struct Row {
-    std::string senders;   // one after the other asks for a place
+    std::string senders;   // the senders, in the order in which they ask for a slot
     std::string outcomes;  // +: it gets a free one; -: it gets none; a digit: it gets the place with this id
   };
   for (const Row& row : {Row{"aaaa", "+++-"}, Row{"aaabc", "++++0"}, Row{"baaabbc", "++++1-0"},

@@ -174,9 +174,9 @@ void Server::forward(Waiting waiting) {
   ask_next(id);
 }
 
-// Sends the query to the next of the other name servers.
+// Sends the query to the next upstream name server.
 void Server::ask_next(Id id) {
-  static std::random_device random;  // an id that other programs can guess would let them answer first
+  static std::random_device random;  // a predictable id would allow forged answers
   Waiting& waiting = waiting_.at(id);
   while (waiting.next_server < others_.size()) {
     const sockaddr_in& server = others_[waiting.next_server++];
@@ -210,7 +210,7 @@ void Server::receive_answer(Id id) {
                                                              static_cast<std::uint8_t>(message[1])))
     return;
   const Waiting waiting = end_waiting(id);
-  if (waiting.records.empty()) {  // as it came, with the client's own id
+  if (waiting.records.empty()) {  // relay the answer unchanged, with the client's query id
     message[0] = static_cast<char>(waiting.query.id >> 8);
     message[1] = static_cast<char>(waiting.query.id & 0xff);
     return send_to(waiting.client, message);

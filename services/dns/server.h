@@ -36,15 +36,16 @@ struct Settings {
   Places::Limits forwarded{.all = 4096,
                            .of_sender = 256};  // queries over UDP that wait for other name servers
   Places::Limits connections{.all = 256, .of_sender = 16};  // enough for one per pod of a /24
-  std::int64_t answer_ms = 2'000;  // of another name server over UDP; then the next one is asked
+  std::int64_t answer_ms = 2'000;  // the timeout for each upstream name server over UDP
   std::int64_t step_ms = 5'000;    // for each step of a TCP connection
   std::uint16_t port_of_others = 53;
 };
 
 class Server {
  public:
-  // `clients`: the networks that get answers, besides this machine; empty: all. The limit stops attackers who
-  // forge a victim's address to flood it with answers. kUnavailable: another program has the port.
+  // `clients`: the networks that get answers, besides this machine. An empty list allows all clients. The
+  // limit stops attackers who forge a victim's address to flood it with answers. kUnavailable: another
+  // program has the port.
   static Result<std::unique_ptr<Server>> listen(const std::string& address, std::uint16_t port,
                                                 const Names& names, const std::vector<std::uint32_t>& others,
                                                 const std::vector<Ipv4Range>& clients,

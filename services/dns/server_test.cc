@@ -127,7 +127,7 @@ TEST_CASE("a pod that floods the name server loses only its own queries") {
   CHECK(has_address(receive(other)));
 }
 
-// Takes this thread back to the network that it was in when the object was made.
+// Restores this thread's original network namespace.
 struct WayBack {
   Descriptor network{::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)};
   ~WayBack() { ::setns(network.get(), CLONE_NEWNET); }

@@ -22,7 +22,7 @@ constexpr sock_filter kLoadSender{BPF_LD | BPF_W | BPF_ABS, 0, 0,
 // A BPF program that says how many bytes of a packet a socket gets: all or none.
 std::vector<sock_filter> only_from(const std::vector<Ipv4Range>& clients) {
   constexpr sock_filter kTake{BPF_RET | BPF_K, 0, 0, ~0u}, kDrop{BPF_RET | BPF_K, 0, 0, 0};
-  constexpr std::uint32_t kLoopback = 1;  // the interface of all that this machine sends to itself
+  constexpr std::uint32_t kLoopback = 1;  // the index of the loopback interface
   const auto skip_unless = [](std::uint32_t value) {
     return sock_filter{BPF_JMP | BPF_JEQ | BPF_K, 0, 1, value};
   };

@@ -24,7 +24,7 @@ class Body {
   void write(std::string_view data, std::string& out) const;
   void finish(std::string& out);
 
-  Framing framing_;  // `length` is what is still to come
+  Framing framing_;  // `length` counts the remaining bytes
   http::ChunkedBody chunks_;
   bool write_chunks_ = false;
   bool done_ = true;

@@ -1,4 +1,4 @@
-// The sockets of one Session: that of its client, with or without TLS, and that to a backend.
+// The sockets of one Session: the client socket, with or without TLS, and the backend socket.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ struct ssl_st;  // SSL
 
 namespace coxswain::ingress {
 
-// For connections that choose their certificates by the name that the client asks for.
+// Makes a TLS context that chooses the certificate by the requested server name (SNI).
 Result<tls::Context> make_tls_context();
 
 class Connection {
@@ -24,7 +24,7 @@ class Connection {
 
   enum class State {
     kWaits,  // for an event of a socket
-    kBusy,   // it has had its turn, and can do more
+    kBusy,   // its turn is over, but work remains
     kClosed,
   };
   State work(const Table& table, std::int64_t now_ms);
@@ -35,7 +35,7 @@ class Connection {
   bool choose_certificate(const char* host);  // OpenSSL calls it, during work()
 
  private:
-  // Each returns whether something has happened.
+  // Each returns whether it has made progress.
   bool read_client();
   bool write_client();
   bool follow_link(std::int64_t now_ms);

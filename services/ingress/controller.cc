@@ -25,7 +25,7 @@ using Address = api::networking::v1::IngressLoadBalancerIngress;
 using controllers::NodeAddress;
 using Keys = std::vector<std::string>;
 
-constexpr const char* kAll = "all";  // the key of a round; the others are those of failed writes
+constexpr const char* kAll = "all";  // the queue key of a round; other keys name failed writes
 constexpr const char* kController = "coxswain.io/ingress";
 constexpr const char* kClass = "coxswain";
 constexpr const char* kIsDefault = "ingressclass.kubernetes.io/is-default-class";
@@ -49,7 +49,7 @@ struct TlsSecret {
     std::string namespace_, name, resourceVersion;
   } metadata;
   std::string chain, key;
-  mutable std::optional<Result<CertificatePtr>> read;  // by the worker, when an Ingress first needs it
+  mutable std::optional<Result<CertificatePtr>> read;  // parsed by the worker on first use
 };
 
 void from_json(const json::Value& value, TlsSecret& secret) {
@@ -201,7 +201,7 @@ class Ingresses {
   }
 
   Objects objects(const ConfigMap* recorded) const {
-    std::set<std::string> names;  // "": the default class is one of them
+    std::set<std::string> names;  // contains "" if one of these classes is the default
     for (const auto& one : classes_.list()) {
       if (one->spec.controller != kController) continue;
       names.insert(one->metadata.name);

@@ -12,8 +12,9 @@ namespace coxswain::ingress {
 namespace {
 
 constexpr std::size_t kMostFields = 200, kMostConnectionOptions = 32;
-// An endpoint can lead back to the proxy in many ways, for example by another Service. So each pass leaves
-// this field (RFC 8586). A few passes are allowed, because a backend may pass a request on to another host.
+// An endpoint can lead back to the proxy in many ways, for example by another Service. So the proxy adds this
+// header field on each pass (RFC 8586). A few passes are allowed, because a backend may pass a request on to
+// another host.
 constexpr const char* kPassMark = "CDN-Loop: coxswain-ingress\r\n";
 constexpr std::size_t kMostPasses = 5;
 constexpr const char* kBadRequest = "400 Bad Request";
@@ -88,7 +89,7 @@ struct HopFields {
   }
 };
 
-// Reads all that follows the first line. Returns what is wrong, or null.
+// Parses the header fields after the first line. Returns an error message, or null.
 const char* read_fields(std::string_view text, bool is_request, bool http_1_0, Head& out, HopFields& hop) {
   for (std::size_t count = 0;; ++count) {
     std::string_view line;

@@ -54,14 +54,15 @@ struct Client {
   bool tls = false;
 };
 
-// The size of the head at the start of `bytes`; 0: its end is not here yet. No head ends before `looked_at`.
+// Returns the size of the head at the start of `bytes`, or 0 if it is incomplete. The first `looked_at` bytes
+// have been searched already.
 std::size_t head_size(std::string_view bytes, std::size_t looked_at);
 
 Result<RequestHead, Refusal> parse_request(std::string_view head);
 std::optional<AnswerHead> parse_answer(std::string_view head, bool to_head_request);
 
 std::string write_request(const RequestHead& request, const Client& client);
-// `framing` and `keep_alive` are those towards the client.
+// `framing` and `keep_alive` apply to the client connection.
 std::string write_answer(const AnswerHead& answer, const Framing& framing, bool keep_alive);
 
 // Decodes a path and joins repeated slashes. Returns nullopt if the path is malformed, or has a segment like

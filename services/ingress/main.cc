@@ -1,4 +1,4 @@
-// coxswain-ingress: answers for the Ingresses on one node. Flags are parsed here and nowhere else.
+// coxswain-ingress: serves Ingresses on one node. Flags are parsed here and nowhere else.
 #include <string>
 #include <vector>
 
@@ -69,7 +69,8 @@ int main(int argc, char** argv) {
       .capture_default_str();
   line.add_option("--cluster-cidr", options.cluster_cidr, "Range of all pod addresses").capture_default_str();
   line.add_option("--reserved-ports", options.reserved_ports,
-                  "PORT,PORT,...: ports that are allowed only for endpoints that are pods, in addition to 22")
+                  "PORT,PORT,...: backend ports that are refused unless the endpoint is a pod. Port 22 is "
+                  "always reserved")
       .delimiter(',')
       .capture_default_str();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;

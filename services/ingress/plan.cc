@@ -63,7 +63,8 @@ class TableMaker {
       add_rules(report);
       add_certificates(report);
     }
-    // A default backend beside rules also gets the hosts that have no site, unless a namespace owns those.
+    // The default backend of an Ingress with rules also serves unknown hosts, unless a site for all hosts
+    // exists already.
     for (Report& report : out_.reports) {
       const Ingress& ingress = *report.ingress;
       if (!report.served || !ingress.spec.defaultBackend || out_.table.sites.contains("")) continue;

@@ -30,8 +30,8 @@ using Owners = std::map<std::string, std::string>;
 // reach.
 struct Guard {
   Ipv4Range pods;
-  std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;  // and that of SSH, outside of the pods
-  std::set<Endpoint> proxies;                                  // a proxy would get its own requests
+  std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;  // refused outside of pods, as is port 22
+  std::set<Endpoint> proxies;                                  // forwarding to these would cause a loop
 };
 
 struct Objects {
@@ -46,7 +46,7 @@ struct Objects {
 
 struct Report {
   IngressPtr ingress;
-  bool served = false;                // it has at least one of its hosts
+  bool served = false;                // its namespace owns at least one of its hosts
   std::vector<std::string> problems;  // for its user; a few at most
 };
 

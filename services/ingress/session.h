@@ -66,7 +66,7 @@ class Session {
   std::uint64_t random_;
   Phase phase_ = Phase::kRequestHead;
   std::uint64_t requests_ = 0, links_ = 0, link_ = 0;
-  std::size_t looked_at_ = 0;  // for the end of a head
+  std::size_t looked_at_ = 0;  // bytes already searched for the end of a head
   bool client_ended_ = false, backend_ended_ = false, backend_in_order_ = false;
   Endpoint endpoint_;
 

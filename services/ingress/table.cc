@@ -29,7 +29,8 @@ std::string wildcard_of(std::string_view host) {
 
 std::vector<const Site*> Table::sites_of(std::string_view host) const {
   std::vector<const Site*> out;
-  // Clients reach the rules without a host by an address. A wildcard such as "*.0.2.10" must not take them.
+  // Requests to an IP address use the rules without a host. A wildcard such as "*.0.2.10" must not match
+  // them.
   if (is_address(host)) host = {};
   const std::string wildcard = wildcard_of(host);
   for (const std::string_view name : {host, std::string_view(wildcard), std::string_view()}) {

@@ -43,7 +43,7 @@ struct Table {
   const Site* site_with_certificate(std::string_view host) const;     // null: there is none
 };
 
-// The wildcard that covers a host: it stands for exactly one label. "": there is none.
+// Returns the wildcard name that matches `host`, or "". The "*" replaces exactly one label.
 std::string wildcard_of(std::string_view host);
 
 }  // namespace coxswain::ingress

@@ -17,7 +17,7 @@ class TimeSlices {
   // An address goes on with its next connection until it has worked for this long in a round.
   static constexpr std::int64_t kAddressUs = 500;
 
-  void add(std::uint64_t id, const std::string& address);  // nothing happens when it waits already
+  void add(std::uint64_t id, const std::string& address);  // does nothing if `id` is already queued
   bool empty() const { return lines_.empty(); }
   // Gives each address one turn. `work` returns how many microseconds it took, and may call add() for its
   // connection.

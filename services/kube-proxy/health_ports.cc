@@ -19,7 +19,7 @@
 namespace coxswain::proxy {
 namespace {
 
-// As Kubernetes' kube-proxy writes it.
+// The response has the same format as in Kubernetes' kube-proxy.
 std::string health_answer(const ServicePlan& plan, bool in_place) {
   const client::NamespacedName service = client::split_key(plan.name);
   const std::string body = json::write(json::Value::object(
@@ -33,7 +33,8 @@ std::string health_answer(const ServicePlan& plan, bool in_place) {
          body;
 }
 
-// The kernel keeps a connection until its request is here, so a silent client holds nothing of this process.
+// The kernel defers a connection until its request arrives, so a silent client uses no resources of this
+// process.
 std::shared_ptr<const Descriptor> open_health_port(std::uint16_t port) {
   Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   sockaddr_in place{};

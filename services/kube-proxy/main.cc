@@ -20,7 +20,7 @@ using namespace coxswain;
 
 constexpr std::int64_t kCoalesceMs = 20;  // a burst of changes becomes one transaction
 constexpr std::int64_t kRetryMs = 2'000;
-constexpr std::int64_t kVerifyMs = 5'000;  // how soon rules that were flushed are back
+constexpr std::int64_t kVerifyMs = 5'000;  // how soon flushed rules are restored
 const char* const kSyncKey = "sync";
 
 struct Options {

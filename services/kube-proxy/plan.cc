@@ -41,7 +41,7 @@ std::optional<std::uint16_t> parse_port(std::int64_t number) {
   return static_cast<std::uint16_t>(number);
 }
 
-// By name and protocol: what a port of a Service and one of an EndpointSlice have in common.
+// A Service port matches an EndpointSlice port by name and protocol.
 using PortName = std::pair<std::string, std::uint8_t>;
 
 // Endpoints whose slices have the same ports.
@@ -49,7 +49,7 @@ struct Group {
   struct Members {
     std::vector<Address> anywhere, here;
   };
-  Members ready, draining;  // draining: they terminate and still serve
+  Members ready, draining;  // draining: terminating, but still serving
 };
 
 // Chains are named after Services. The api-server validates their names, but kube-proxy does not rely on
@@ -253,7 +253,7 @@ class Planner {
   // traffic would separate the api-servers, and then it could not even be deleted.
   void spare_the_cluster() {
     const auto has_port = [this](std::uint16_t port) { return seen_ports_.contains({IPPROTO_TCP, port}); };
-    const auto has_port_or_udp = [&](std::uint16_t port) {  // the name server has both
+    const auto has_port_or_udp = [&](std::uint16_t port) {  // the name server uses TCP and UDP
       return has_port(port) || seen_ports_.contains({IPPROTO_UDP, port});
     };
     const auto& reserved = surroundings_.reserved_ports;

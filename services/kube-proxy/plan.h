@@ -61,7 +61,7 @@ struct Surroundings {
   // them, because Docker would treat that traffic as traffic to a published port.
   std::vector<DockerNetwork> containers{};
   std::set<Address> own{};                    // the addresses of this machine's network cards
-  std::set<netfilter::Listener> listeners{};  // no Service takes the clients of these programs
+  std::set<netfilter::Listener> listeners{};  // no Service may capture their traffic
   bool operator==(const Surroundings&) const = default;
 };
 
@@ -111,7 +111,7 @@ struct ServicePlan {
   std::vector<std::vector<Address>> lists;
   std::vector<Address> neighbours;  // endpoints on this node: they may reach themselves through the Service
   std::vector<PortPlan> ports;
-  std::vector<std::string> left_out;  // what could not be used and why, for people; a few at most
+  std::vector<std::string> left_out;  // a few messages about what was skipped, and why
   bool operator==(const ServicePlan&) const = default;
 };
 

@@ -68,7 +68,7 @@ TEST_CASE("a Service that another proxy is to route has no rules here") {
   CHECK(ports("ns/web", "app") == 1);
   CHECK(ports("ns/web", "service.kubernetes.io/service-proxy-name") == 0);
   CHECK(ports("ns/web", "service.kubernetes.io/headless") == 0);
-  // All pods need it, so a label must not be enough to take it away.
+  // All pods need this Service, so a label must not disable it.
   CHECK(ports("default/kubernetes", "service.kubernetes.io/headless") == 1);
 }
 

@@ -11,14 +11,14 @@
 namespace coxswain::proxy {
 namespace {
 
-constexpr std::int64_t kVerifyMs = 4'500;      // how soon rules that another program removed are back
+constexpr std::int64_t kVerifyMs = 4'500;      // how soon externally removed rules are restored
 constexpr std::int64_t kCollectMs = 1'000;     // the minimum time before unused objects are deleted
 constexpr std::size_t kMaxCommands = 500'000;  // in one transaction: some 100 MB of memory for a moment
 constexpr std::size_t kHuge = 10'000;          // ports and endpoints of one Service
 // The kernel holds a processor for a whole transaction, and the rules of Services with many choices are slow.
 constexpr std::size_t kManyChoices = 100, kMostSlowChoices = 4'000;
 constexpr std::size_t kShareOfNamespace = 4'000;  // ports and endpoints in one call of sync()
-constexpr std::size_t kMostClients = 200'000;     // with session affinity, that a new table remembers
+constexpr std::size_t kMostClients = 200'000;     // session affinity clients copied to a new table
 constexpr int kMaxAttempts = 10;
 
 using Destination = std::pair<Address, std::uint16_t>;
@@ -123,8 +123,9 @@ void Proxy::replan(Known& known) {
   known.refused = false;
 }
 
-// The oldest changes of each namespace, until they exceed its share. A Service that has a destination which
-// another namespace gets now does not wait either: its pods would get the clients of that namespace.
+// Returns the oldest changed Services of each namespace, until they exceed its share. Also returns any
+// Service whose old destination moves to another namespace now; otherwise its pods would receive that
+// namespace's traffic.
 std::vector<std::string> Proxy::next_changes() const {
   std::map<std::uint64_t, const std::string*> by_turn;
   for (const auto& [name, old_plan] : before_) by_turn.emplace(services_.at(name).turn, &name);
@@ -194,8 +195,8 @@ Result<void, netfilter::Failure> Proxy::commit(const Changes& changes) {
   return dataplane_.commit(changes.commands);
 }
 
-// Small Services first, and a huge one by itself: it must not keep the others waiting. After a failure
-// `changes` has what was refused.
+// Applies small Services first, and each huge one separately, so that it does not delay the others. After a
+// failure, `changes` holds the refused transaction.
 Result<void, netfilter::Failure> Proxy::set_all(std::vector<PlanPtr> plans, Changes& changes) {
   std::stable_sort(plans.begin(), plans.end(),
                    [](const PlanPtr& a, const PlanPtr& b) { return size_of(*a) < size_of(*b); });
@@ -264,7 +265,7 @@ void Proxy::verify(std::int64_t now_ms) {
   if (now_ms - verified_ms_ < kVerifyMs) return;
   verified_ms_ = now_ms;
   const auto intact = dataplane_.intact();
-  if (!intact.ok() || *intact) return;  // without an answer: look again next time
+  if (!intact.ok() || *intact) return;  // after an error, check again next time
   log_warning("another program removed rules of Services: restoring them", {});
   standing_ = false;
 }

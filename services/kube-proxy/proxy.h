@@ -49,7 +49,7 @@ class Proxy {
     ServiceInput input;
     PlanPtr plan;
     bool refused = false;    // by the kernel
-    std::uint64_t turn = 0;  // of the changes that wait, those with lower numbers came first
+    std::uint64_t turn = 0;  // pending changes with lower numbers are older
   };
 
   void replan(Known& known);

@@ -85,7 +85,7 @@ class Receiver {
   int descriptor_;
 };
 
-// What the kernel has taken for itself, on the whole machine.
+// The kernel's own memory usage on the whole machine.
 long kernel_kib() {
   std::ifstream file("/proc/meminfo");
   std::string name;
@@ -253,7 +253,7 @@ TEST_CASE("UDP flows that no endpoint answers any more are forgotten") {
                   flow("10.96.0.1", 53, "10.96.0.1"),     flow("192.0.2.1", 30053, "10.244.0.2"),
                   flow("192.0.2.1", 30053, "10.244.0.3"), flow("198.51.100.7", 30053, "198.51.100.7"),
                   flow("8.8.8.8", 53, "8.8.8.8")};
-  // A first look, as after a restart: what began before there was a rule goes.
+  // The first sync, as after a restart, removes flows that began before there was a rule.
   REQUIRE(proxy.sync(kAround, {dns(kTwo)}, 0).ok());
   CHECK(kernel.flows.size() == 6);
   CHECK_FALSE(left().contains("10.96.0.1-10.96.0.1"));
@@ -480,7 +480,7 @@ TEST_CASE("session affinity takes memory for clients that came, not for those th
   std::vector<ServiceInput> all;
   for (int i = 0; i < kServices; ++i) all.push_back(numbered(i, kTwo, R"("sessionAffinity":"ClientIP",)"));
   long least_kib = std::numeric_limits<long>::max();
-  // Each keeps its network: the end of one would free memory while the next one is measured.
+  // Keep all dataplanes alive: destroying one would free memory while the next one is measured.
   std::vector<std::unique_ptr<Dataplane>> kept;
   for (int attempt = 0; attempt < 5 && least_kib > kServices * 50; ++attempt) {  // others use the kernel, too
     if (::unshare(CLONE_NEWNET) != 0) {

@@ -19,7 +19,7 @@ constexpr std::uint32_t kMasquerade =
 constexpr int kBeforeDocker = -101;
 constexpr std::size_t kEndpointsPerMap = 256, kChoicesPerMap = 256;  // one Service may have more
 
-// The sets and maps that Services share. Rows are held by their number here.
+// The sets and maps that Services share. Rows refer to them by these numbers.
 enum Table : char {
   kClusterIps,
   kServices,          // ClusterIPs with endpoints
@@ -162,7 +162,7 @@ void add_hooks(Transaction& out) {
                             go_to("hide_source")});
 }
 
-// The pods of other nodes come to a node port with the address of their node.
+// Pods of other nodes connect to a node port with their node's address as the source.
 void add_masquerading(const Surroundings& around, Transaction& out) {
   out.push_back(
       AddRule{"hide_source", address_in(PacketField::kSourceAddress, around.pods) + go_to("hide_pod")});
@@ -301,8 +301,8 @@ class ChainWriter {
     const Rule to_all = go_to(chain_name("all/", plan_, port));
     if (!plan_.external_local)
       return {set_mark(kMasquerade) + to_all};  // answers must come back through this node
-    // The Local policy keeps the address of clients outside. Pods and the node itself are inside: they reach
-    // every endpoint, as by the ClusterIP.
+    // The Local policy preserves the source address of external clients. Pods and the node itself are
+    // internal clients: they reach every endpoint, as through the ClusterIP.
     std::vector<Rule> out;
     if (pods_.length != 0) out.push_back(address_in(PacketField::kSourceAddress, pods_) + to_all);
     out.push_back(address_is_local(PacketField::kSourceAddress) + set_mark(kMasquerade) + to_all);

@@ -85,7 +85,7 @@ class Ruleset {
   std::map<std::string, PlanPtr> plans_;
   Surroundings surroundings_;
   std::set<Address> nodes_;
-  Clients clients_;                                     // of maps that do not exist yet
+  Clients clients_;                                     // clients for maps that do not exist yet
   TextMap<EndpointRange> places_;                       // by Service
   TextMap<Claimants> claims_;                           // by set and key
   std::map<std::uint32_t, std::size_t> endpoint_maps_;  // the element count of each existing map

@@ -85,7 +85,7 @@ std::optional<std::set<Route>> known_routes(const Flags& flags, const client::In
 
 client::ReflectorOptions own_pods(const Flags& flags) {
   client::ReflectorOptions out;
-  out.backoff_max_ms = 1000;  // one watch: ask again at once when the server is back
+  out.backoff_max_ms = 1000;  // it is only one watch, so reconnect quickly
   out.field_selector = "spec.nodeName=" + flags.node_name;
   return out;
 }

@@ -1,4 +1,4 @@
-// coxswain-supervisor: keeps the daemons of a cluster running that ./dev has made. See supervisor.h.
+// coxswain-supervisor: keeps the daemons of a ./dev cluster running. See supervisor.h.
 #include <cstdio>
 #include <string_view>
 
@@ -38,7 +38,7 @@ int main(int argc, char** argv) {
   line.set_version_flag("--version", std::string("coxswain-supervisor ") + coxswain::kVersion);
   line.add_option("DIR", dir, "The folder, COXSWAIN_HOME/run").required();
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
-  // When memory is short, the kernel ends this process last, like the daemons (process.cc).
+  // When memory is short, the kernel kills this process last, like the daemons (process.cc).
   (void)coxswain::write_setting("/proc/self/oom_score_adj", "-999");
   auto supervisor = coxswain::supervisor::Supervisor::open(dir);
   if (!supervisor.ok()) {

@@ -38,9 +38,9 @@ const char* to_string(Phase phase);
 struct Life {
   Phase phase = Phase::kDown;
   std::int64_t since_ms = 0;     // in this phase
-  std::int64_t start_at_ms = 0;  // kDown: not before
+  std::int64_t start_at_ms = 0;  // kDown: the earliest time to start
   int failures = 0;              // since it last ran for kGoodTimeMs
-  int restarts = 0;              // after failures; all of them
+  int restarts = 0;              // the total number of restarts after failures
   bool answered = false;         // a check has succeeded since it was started
   std::int64_t silent_since_ms = 0;
   bool killed = false;  // kStopping: SIGKILL was sent

@@ -6,7 +6,7 @@ using namespace coxswain::supervisor;
 
 namespace {
 
-// A daemon that stops `ran_ms` after each start. How long it is down each time.
+// Returns the restart delays of a daemon that exits `ran_ms` after each start.
 std::vector<std::int64_t> pauses(std::int64_t ran_ms, int times) {
   std::vector<std::int64_t> out;
   Life life;
@@ -62,7 +62,7 @@ TEST_CASE("other settings are used at once") {
     on_exited(life, 2001);
   }
   CHECK(next_step(life, true, false, 2002) == Step::kNone);
-  CHECK(next_step(life, true, true, 2002) == Step::kStart);  // they may be what helps
+  CHECK(next_step(life, true, true, 2002) == Step::kStart);  // new settings may fix the failure
 }
 
 TEST_CASE("a daemon that stops answering is restarted; one that never answered is left to start") {

@@ -18,8 +18,8 @@
 namespace coxswain::supervisor {
 namespace {
 
-// When memory is short, the kernel ends pods before the daemons of the cluster. It is the score that
-// Kubernetes' kubelet and kube-proxy give themselves. Without the right to set it, it stays as it is.
+// Makes the OOM killer choose pods before the cluster's daemons. Kubernetes' kubelet and kube-proxy use the
+// same score. Without the required privilege, the score stays unchanged.
 constexpr int kDaemonOomScore = -999;
 
 Error failed(const std::string& what) {
@@ -113,7 +113,8 @@ Identity parse_identity(const std::string& text) {
 Result<Process> adopt(const Identity& identity) {
   if (identity.pid <= 1) return make_error(ErrorCode::kNotFound, "no process");
   Descriptor end(static_cast<int>(syscall(SYS_pidfd_open, identity.pid, 0)));
-  // Compared after the descriptor was opened: from here on the number cannot mean another process.
+  // Compare after opening the descriptor, because from then on a reused PID cannot be confused with this
+  // process.
   if (!end || identity_of(identity.pid) != identity) return make_error(ErrorCode::kNotFound, "it has ended");
   return Process{identity, std::move(end)};
 }

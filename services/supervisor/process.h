@@ -17,8 +17,8 @@ namespace coxswain::supervisor {
 // the process has ended.
 struct Identity {
   pid_t pid = 0;
-  std::uint64_t started = 0;  // clock ticks since the machine's start
-  std::string boot;           // which start of the machine
+  std::uint64_t started = 0;  // clock ticks since boot
+  std::string boot;           // the kernel's boot id
 
   bool operator==(const Identity&) const = default;
 };
@@ -49,8 +49,8 @@ Result<Child> prepare(const std::vector<std::string>& command, int log, const st
 // How a child has ended: "exit code 1" or "signal 9 (Killed)". Call it when `end` is readable or SIGKILL was
 // sent: it waits for the end.
 std::string reap(const Process& process);
-// Like kill(), but it never reaches another process that has the same number by now. Does nothing when the
-// process has ended.
+// Like kill(), but it never reaches another process that has reused the PID. Does nothing when the process
+// has ended.
 void send_signal(const Process& process, int signal);
 
 }  // namespace coxswain::supervisor

@@ -52,7 +52,8 @@ std::vector<int> Sockets::open(const std::vector<std::string>& addresses) {
     if (known == sockets_.end()) {
       Result<Descriptor> opened = listen_at(address);
       if (!opened.ok()) {
-        log_warning("cannot keep a port", {{"address", address}, {"error", opened.error().message}});
+        log_warning("cannot open a listening socket for a daemon; the daemon will try to open it itself",
+                    {{"address", address}, {"error", opened.error().message}});
         continue;
       }
       known = sockets_.emplace(address, *std::move(opened)).first;

@@ -64,8 +64,7 @@ std::int64_t size_of(const std::string& path) {
   return stat(path.c_str(), &about) == 0 ? about.st_size : 0;
 }
 
-// A log that has grown large becomes FILE.1, and the daemon goes on in an empty file. Lines that it writes at
-// that very moment are lost.
+// Rotates a large log: copies it to FILE.1 and truncates it. Lines written in between are lost.
 void bound_log(const std::string& path) {
   if (size_of(path) < kMaxLog) return;
   std::error_code error;
@@ -163,7 +162,8 @@ void Supervisor::read_wanted() {
     } else if (const auto known = daemons_.find(name); known != daemons_.end() && known->second.wanted) {
       found.emplace(name, *known->second.wanted);  // its old settings are better than none
     } else {
-      log_error("cannot use a file", {{"path", file.path()}, {"error", wanted.error().message}});
+      log_error("cannot load the settings file of a daemon",
+                {{"path", file.path()}, {"error", wanted.error().message}});
     }
   }
   for (auto& [name, daemon] : daemons_) daemon.wanted.reset();
@@ -175,7 +175,7 @@ void Supervisor::read_wanted() {
   sockets_.keep(addresses);
 }
 
-// Notices what has happened to the daemon since the last time: its log has grown, it or its check has ended.
+// Checks whether the daemon's log has grown, and whether the daemon or its health check has exited.
 void Supervisor::look_at(const std::string& name, Daemon& daemon) {
   if (daemon.wanted) bound_log(daemon.wanted->log);
   if (daemon.process && readable(daemon.process->end.get())) ended(name, daemon);
@@ -278,7 +278,7 @@ void Supervisor::check(Daemon& daemon) {
   daemon.check_since_ms = now_ms();
   const Descriptor nothing(::open("/dev/null", O_WRONLY | O_CLOEXEC));
   auto child = prepare(daemon.wanted->check, nothing.get());
-  if (!child.ok()) return;  // no process for the check: that says nothing about the daemon
+  if (!child.ok()) return;  // a check that cannot start does not count as failed
   child->go();
   daemon.check = std::move(child->process);
 }

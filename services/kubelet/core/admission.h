@@ -38,7 +38,7 @@ std::size_t most_containers(std::int64_t memory_bytes);
 struct PodRoom {
   api::Resources requests;
   std::vector<api::HostPort> ports;
-  std::size_t forwarded_ports = 0;  // those for which the runtime has to do something
+  std::size_t forwarded_ports = 0;  // host ports that the runtime must forward
   std::size_t containers = 0;       // that run at the same time
   std::size_t mounts = 0;           // on the host, for its volumes
 };
@@ -62,7 +62,7 @@ std::optional<Rejection> sets_forbidden_sysctl(const v1::Pod& pod, const std::ve
 std::optional<Rejection> lacks_app_armor(const v1::Pod& pod, bool node_has_it);
 
 // Returns a warning if a host port of the pod is also a Service's node port, so that the Service gets its
-// traffic. Empty: there is no such port.
+// traffic. Otherwise returns "".
 std::string lost_host_port(const v1::Pod& pod,
                            const std::vector<std::shared_ptr<const v1::Service>>& services);
 

@@ -165,7 +165,7 @@ TEST_CASE("pods set only those settings of the kernel that cannot harm others") 
   struct Row {
     const char* sysctl;
     const char* more;
-    const char* why;  // nullptr: it may
+    const char* why;  // nullptr: allowed
   };
   for (const Row& row : {Row{"net.ipv4.tcp_rmem", "", nullptr},
                          {"net/ipv4/tcp_rmem", "", nullptr},
@@ -243,7 +243,7 @@ TEST_CASE("of taints only NoExecute keeps a pod out that names its node") {
   CHECK_FALSE(why_rejected(pod_with(R"({"tolerations":[{"key":"gone","operator":"Exists"}]})"), tainted, {}));
 }
 
-// The runtime starts processes for each of them.
+// The runtime starts processes for each host port.
 TEST_CASE("host ports have a limit for a pod and for a node, but not in the network of the node") {
   const auto pod_with_ports = [](int first, int count) {
     v1::Pod out;

@@ -98,7 +98,7 @@ bool adds_capability(const v1::Container& c, const std::string& name) {
   });
 }
 
-// A part of the container's security context, or else of its pod's; null: neither has it.
+// Returns a field of the container's security context, or else of the pod's. Null if neither sets it.
 template <typename Part>
 const Part* part_of(const v1::Pod& pod, const v1::Container& container,
                     api::Box<Part> v1::SecurityContext::*own,
@@ -114,8 +114,8 @@ const v1::SeccompProfile* seccomp_of(const v1::Pod& pod, const v1::Container& co
                  &v1::PodSecurityContext::seccompProfile);
 }
 
-// Runtimes and the kernel take this word for "no profile", also in a stack of profiles ("a//&b") or behind a
-// namespace (":a:b").
+// Runtimes and the kernel treat "unconfined" as "no profile", also in a stack of profiles ("a//&b") or behind
+// a namespace (":a:b").
 bool names_unconfined(std::string profile) {
   const auto separates = [](unsigned char c) { return !std::isalnum(c) && c != '-' && c != '_' && c != '.'; };
   std::replace_if(profile.begin(), profile.end(), separates, ' ');

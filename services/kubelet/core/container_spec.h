@@ -38,7 +38,7 @@ struct ContainerRequest {
   std::string termination_message_path;  // on the host
   std::string image_user;                // the image's USER
   std::string image_digest;              // StartNote::image_digest
-  std::string seccomp_profile;           // what seccomp_file() contains
+  std::string seccomp_profile;           // the contents of seccomp_file()
   NodeCapacity node;
   ProgramSize other_programs;  // of the pod's other containers
 };

@@ -5,8 +5,8 @@
 
 namespace coxswain::kubelet {
 
-// Every namespace may use the critical priority classes. The kernel ends a pod that takes all memory, but
-// only an eviction ends one that fills the disk, so the class alone is not enough here.
+// Every namespace may use the critical priority classes. The kernel kills a pod that uses all memory, but
+// only an eviction stops one that fills the disk, so the class alone is not enough here.
 inline bool is_exempt_from_disk_pressure(const v1::Pod& pod) {
   return is_critical(pod) && pod.metadata.namespace_ == "kube-system";
 }

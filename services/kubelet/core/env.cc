@@ -14,7 +14,7 @@ void Environment::set(const std::string& name, std::string value) {
   const auto [place, fresh] = places_.emplace(name, variables_.size());
   bytes_ += value.size();
   if (fresh) {
-    bytes_ += name.size() + 2;  // '=' and the end of the text
+    bytes_ += name.size() + 2;  // '=' and the terminating NUL
     variables_.emplace_back(name, std::move(value));
     return;
   }

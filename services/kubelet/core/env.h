@@ -22,7 +22,7 @@ struct ClaimedVolume {
   std::string host_path;
 };
 
-// Look-ups answer nullptr when the object does not exist, or could not be read.
+// Look-ups return nullptr when the object does not exist, or could not be read.
 struct ObjectSource {
   std::function<std::shared_ptr<const v1::ConfigMap>(const std::string& ns, const std::string& name)>
       config_map;
@@ -38,7 +38,7 @@ struct ObjectSource {
   // Whether a look-up has failed only because the API gave no answer. `kind` is "configmap" or "secret".
   std::function<bool(const std::string& kind, const std::string& ns, const std::string& name)> is_unread{};
 
-  // Returns the pod's error message for a look-up that returned nullptr. Empty: the pod can do without the
+  // Returns the pod's error message for a look-up that returned nullptr, or "" if the pod does not need the
   // object.
   std::string why_needed(const std::string& kind, const std::string& ns, const std::string& name,
                          bool optional) const;

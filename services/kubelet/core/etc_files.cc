@@ -37,7 +37,7 @@ void add_unique(std::vector<std::string>& list, const std::vector<std::string>& 
   }
 }
 
-// The pod's own options take the place of those with the same name; the last one counts.
+// The pod's options replace those with the same name; the last one wins.
 void add_options(std::vector<std::string>& list, const std::vector<v1::PodDNSConfigOption>& more) {
   TextSet seen;
   std::vector<std::string> own;
@@ -57,7 +57,7 @@ std::string domain_of(const v1::Pod& pod, const std::string& cluster_domain) {
 }  // namespace
 
 Result<std::string> kernel_hostname(const v1::Pod& pod, const std::string& cluster_domain) {
-  constexpr std::size_t kMostBytes = 64;  // that Linux takes
+  constexpr std::size_t kMostBytes = 64;  // Linux's limit for a host name
   std::string name = pod_hostname(pod);
   const std::string domain = domain_of(pod, cluster_domain);
   if (pod.spec.setHostnameAsFQDN.value_or(false) && !domain.empty()) name += "." + domain;

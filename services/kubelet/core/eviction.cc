@@ -35,7 +35,7 @@ std::string binary_text(std::int64_t amount) {
   return api::Quantity::from_int(amount, api::Quantity::Format::kBinarySi).to_string();
 }
 
-// A sum is written like its first term: "1500M" or "1536Mi".
+// Formats the sum in the style of its first term: "1500M" or "1536Mi".
 std::string pod_limit_text(const v1::Pod& pod, std::int64_t bytes) {
   for (const v1::Container& c : pod.spec.containers) {
     api::Quantity first = quantity_in(c.resources.limits, kEphemeralStorage);

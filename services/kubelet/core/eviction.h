@@ -31,7 +31,7 @@ struct PodUse {
   // The folder of the pod with its volumes, and its shared memory. This memory also counts for the containers
   // that have written it, for as long as those run.
   Use folder;
-  std::map<std::string, std::int64_t> volume_bytes;  // of those with a sizeLimit, by name
+  std::map<std::string, std::int64_t> volume_bytes;  // by name, for volumes with a sizeLimit
 };
 
 // --- Limits -------------------------------------------------------------------------------------------

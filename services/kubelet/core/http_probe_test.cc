@@ -1,4 +1,4 @@
-// Nothing that a pod writes into a probe becomes a second request or another place.
+// No probe field can inject a second request or change the destination.
 #include "services/kubelet/core/http_probe.h"
 
 #include <catch2/catch.hpp>
@@ -37,7 +37,7 @@ TEST_CASE("http probe: a path that is not escaped well is taken as it is, as ups
   CHECK(target("/100%/a b?c#d") == "/100%25/a%20b%3Fc%23d");
   CHECK(target("/%2") == "/%252");
   CHECK(target("%zz") == "/%25zz");
-  CHECK(target("/%2Fa?x=100%") == "/%2Fa?x=100%");  // of a query nothing is asked
+  CHECK(target("/%2Fa?x=100%") == "/%2Fa?x=100%");  // the query is not validated
 }
 
 TEST_CASE("http probe: a host is an address or a name") {

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::int64_t kLeastBytes = 4096;  // a tmpfs with the size 0 has no limit
 constexpr std::int64_t kBytesPerFile = 64 << 10;
-constexpr std::int64_t kFewFiles = 1024;  // that the small volumes of a pod can have together in any case
+constexpr std::int64_t kFewFiles = 1024;  // the file count that a pod's small volumes may always share
 constexpr std::int64_t kLeastFiles = 16;
 
 std::int64_t memory_volumes(const v1::Pod& pod) {

@@ -16,8 +16,8 @@ namespace coxswain::kubelet {
 std::int64_t memory_volume_bytes(const v1::Pod& pod, const v1::EmptyDirVolumeSource& source,
                                  std::int64_t node_memory_bytes);
 
-// How many files such a tmpfs of `bytes` can have. The access lists of an empty folder take up to 128 KiB of
-// memory, which the kernel counts for no pod.
+// How many files such a tmpfs of `bytes` can have. The ACLs of an empty folder take up to 128 KiB of memory,
+// which the kernel charges to no pod.
 std::int64_t memory_volume_files(const v1::Pod& pod, std::int64_t bytes);
 
 // The sysctls for System V shared memory, message queues and semaphores. They belong to the sandbox: what an

@@ -51,7 +51,7 @@ struct StartNote {
   ImageStep image = ImageStep::kUnknown;
   std::string reason;  // "" or ErrImagePull, CreateContainerConfigError, ...
   std::string message;
-  std::int64_t retry_at_ms = 0;  // not before
+  std::int64_t retry_at_ms = 0;  // the earliest time for a retry
   std::string image_digest{};  // image present: "repository@sha256:..."; empty for one that was never pulled
 };
 
@@ -68,7 +68,7 @@ struct KillState {
 // The postStart hook of a container. The container does not count as started until the hook has succeeded.
 enum class PostStart { kRunning, kFailed };
 
-// Why the kubelet ended a pod, or never started it: what the pod's status says.
+// The status reason and message for a pod that the kubelet has stopped or never started.
 struct Ended {
   std::string reason;
   std::string message;
@@ -90,7 +90,7 @@ struct OldSize {
 
 struct PodMemory {
   bool admitted = false;       // it fits this node, or ran here before this kubelet did
-  std::optional<Ended> ended;  // rejected or evicted; never taken back
+  std::optional<Ended> ended;  // set on rejection or eviction; never cleared
   std::map<std::string, ProbeVerdict> probes;
   std::map<std::string, StartNote> notes;
   std::map<std::string, KillState> kills;
@@ -100,12 +100,12 @@ struct PodMemory {
   std::optional<PendingResize> pending_resize;
   std::optional<std::int64_t> ending_since_ms;  // when the first container was asked to end with the pod
   bool volumes_ready = false;
-  bool empty_dirs_removed = false;  // the pod is over
+  bool empty_dirs_removed = false;  // set after the pod has finished
   bool remains_go = false;          // the pod has ended, and its containers are removed to make room
   bool files_go = false;            // the disk is needed at once: the containers and the folder are removed
   bool folder_removed = false;
   StartNote volumes;               // why the volumes are not ready
-  StartNote sandbox;               // why it could not be made
+  StartNote sandbox;               // why the sandbox could not be created
   std::int64_t first_seen_ms = 0;  // unix time: startTime when the API has none yet
   bool removed = false;            // the object is gone from the API
   bool object_deleted = false;     // the kubelet has asked the API to delete the object

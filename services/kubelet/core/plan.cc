@@ -99,7 +99,8 @@ class Planner {
   std::int64_t grace_ms() const {
     if (memory_.removed) return 0;
     const auto& deletion = pod_.metadata.deletionGracePeriodSeconds;
-    // Even when the pod is being deleted: its owner cannot choose for how long a pod exceeds its limits.
+    // This also applies to a pod that is being deleted, so its owner cannot choose how long it exceeds its
+    // limits.
     if (memory_.ended && deletion != 0) return kEvictionGraceMs;
     return to_ms(deletion.value_or(pod_.spec.terminationGracePeriodSeconds.value_or(30)));
   }
@@ -121,8 +122,8 @@ class Planner {
     kill(c, grace, "Stopping container", false, true);
   }
 
-  // Application containers together, then sidecars from the last to the first. Those that are left when the
-  // grace period is over end together.
+  // Stops the application containers together, then the sidecars in reverse order. When the grace period
+  // expires, all remaining containers are stopped together.
   bool stop_containers() {
     bool waiting = false;
     for (const auto& c : observed_.containers) {
@@ -267,8 +268,8 @@ class Planner {
       case RunState::kRunning:
         return watch_running(c, *latest, here, init && !is_sidecar(c));
       case RunState::kCreated:
-        // An earlier kubelet has made the container and ended before it started it. The runtime finds it by
-        // its name.
+        // An earlier kubelet created the container, but exited before starting it. The runtime finds it by
+        // name.
         if (!held_back(note_of(c.name))) start_again(c, *latest, here);
         return;
       case RunState::kExited:
@@ -283,7 +284,7 @@ class Planner {
     start(c, latest);
   }
 
-  // `runs_once`: it is an init container, which keeps the definition that it has begun with.
+  // `runs_once` marks an init container, which is not restarted when its definition changes.
   void watch_running(const v1::Container& c, const ObservedContainer& running, bool here, bool runs_once) {
     const auto verdict = memory_.probes.find(running.id);
     const bool again = may_restart_ || is_sidecar(c);

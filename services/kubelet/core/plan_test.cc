@@ -30,7 +30,7 @@ struct World {
   ObservedPod observed;
   PodMemory memory;
   std::int64_t now = kNow;
-  std::int64_t clock_error_ms = 0;  // of the clock that people set
+  std::int64_t clock_error_ms = 0;  // the offset of the wall clock
   int serial = 0;
   int started = 0;
   bool deleted = false;
@@ -143,7 +143,7 @@ struct World {
         break;
     }
   }
-  // Until nothing is left to do now. `crash_after` actions the kubelet dies and starts again.
+  // Runs plans until no action is left. After `crash_after` actions, the kubelet restarts.
   void settle(int crash_after = -1) {
     for (int turn = 0; turn < 100; ++turn) {
       const Plan p = plan();
@@ -531,7 +531,7 @@ TEST_CASE("all containers of a pod share its grace period, however many sidecars
   CHECK(w.deleted);
 }
 
-// Others may have the place of a pod that is over.
+// Other pods may take the resources of a finished pod.
 TEST_CASE("a pod is not over while one of its sidecars runs") {
   World w(pod_from(
       R"({"restartPolicy":"Never","initContainers":[{"name":"s","image":"i","restartPolicy":"Always"},
@@ -621,7 +621,7 @@ TEST_CASE("a dead sandbox takes its containers along, and all of them start agai
   CHECK(w.observed.latest("a")->state == RunState::kRunning);
 }
 
-// With shareProcessNamespace, it is process 1 of its containers.
+// With shareProcessNamespace, the sandbox is PID 1 in the pod's containers.
 TEST_CASE("a pod that ends its own sandbox again and again restarts more and more slowly") {
   World w(pod_from(kTwo));
   w.settle();

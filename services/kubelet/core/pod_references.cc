@@ -31,7 +31,7 @@ PodReferences references_of(const v1::Pod& pod) {
   for (const auto& c : pod.spec.containers) look(c);
   for (const auto& c : pod.spec.ephemeralContainers) look(c);
   for (const auto& s : pod.spec.imagePullSecrets) secrets.insert(s.name);
-  // The API would refuse to read these, and a refusal holds up all other objects of the pod.
+  // The API would refuse requests for invalid names, and a refusal delays all other objects of the pod.
   for (std::set<std::string>* names : {&maps, &secrets})
     std::erase_if(*names,
                   [](const std::string& name) { return !api::check_dns1123_subdomain(name).empty(); });

@@ -7,7 +7,7 @@
 
 namespace coxswain::kubelet {
 
-constexpr int kMostRestarts = 1'000'000'000;  // a status may say anything
+constexpr int kMostRestarts = 1'000'000'000;  // restart counts from a status are untrusted
 
 const ObservedContainer* ObservedPod::find(const std::string& id) const {
   for (const auto* list : {&containers, &sandboxes}) {
@@ -89,7 +89,7 @@ std::size_t most_ephemeral(const v1::Pod& pod) {
   return out;
 }
 
-// Only what may change in a running pod counts, so that new defaulted fields restart nothing.
+// Hashes only the fields that may change in a running pod, so that new defaulted fields cause no restart.
 std::string container_hash(const v1::Container& container) {
   return std::to_string(fnv1a_64(container.name + "\n" + container.image));
 }
@@ -144,7 +144,7 @@ bool ran_long(const ObservedContainer& dead) {
 
 std::int64_t owed_backoff_ms(const ObservedContainer& dead) { return ran_long(dead) ? 0 : dead.backoff_ms; }
 
-// There is no back-off when the clock was set back to a time before the end.
+// There is no back-off when the clock was set back to a time before the container exited.
 std::int64_t backoff_left_ms(const v1::Container& container, const ObservedContainer& dead,
                              std::int64_t unix_ms) {
   if (unix_ms < dead.finished_ms || dead.spec_hash != container_hash(container)) return 0;

@@ -55,7 +55,7 @@ std::int64_t backoff_left_ms(const v1::Container& container, const ObservedConta
 std::int64_t next_backoff_ms(const ObservedContainer* dead);  // label of the next attempt
 bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory);
 bool is_started(const v1::Container& container, const ObservedContainer* observed, const PodMemory& memory);
-bool init_failed(const v1::Pod& pod, const ObservedPod& observed);  // for good
+bool init_failed(const v1::Pod& pod, const ObservedPod& observed);  // failed, with no retry
 // Whether all containers have ended and none will restart.
 bool containers_finished(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory);
 bool deadline_exceeded(const v1::Pod& pod, const PodMemory& memory, std::int64_t unix_ms);

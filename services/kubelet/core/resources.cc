@@ -36,7 +36,7 @@ std::optional<std::int64_t> request_or_limit(const v1::Container& c, const std::
   return request ? request : resource_milli(c.resources.limits, name);
 }
 
-// As the downward API shows it: a container without a limit has that of its pod.
+// Returns the limit that the downward API shows: a container without a limit inherits the pod's.
 std::optional<std::int64_t> limit_of(const v1::Pod& pod, const v1::Container& c, const std::string& name) {
   const auto own = resource_milli(c.resources.limits, name);
   return own || !pod.spec.resources ? own : resource_milli(pod.spec.resources->limits, name);
@@ -150,7 +150,7 @@ std::optional<std::string> resource_field(const v1::Pod& pod, const v1::Containe
   }
   auto value = list == "limits" ? limit_of(pod, c, name) : resource_milli(c.resources.requests, name);
   if (!value && list == "requests") value = resource_milli(c.resources.limits, name);
-  if (!value && list == "limits") {  // no limit: what the node has
+  if (!value && list == "limits") {  // without a limit, use the node's capacity
     value = name == "cpu" ? node.milli_cpu : name == "memory" ? node.memory_bytes * 1000 : 0;
   }
   const std::int64_t by = std::max<std::int64_t>(

@@ -36,7 +36,7 @@ std::int64_t most_processes(const v1::Pod& pod, const NodeCapacity& node);
 
 // The limit on processes, timers and queued signals of a user id, as set in containers. The kernel counts
 // them per user id, on the node and in all containers together. Users and daemons of the node have the usual
-// limit, half of the kernel's maximum. This one is lower, so that some are left for them.
+// limit, half of the kernel's maximum. The limit in containers is lower, so that pods cannot exhaust it.
 std::int64_t most_of_user(const NodeCapacity& node);
 
 struct ResourceSettings : ContainerSize {

@@ -290,7 +290,7 @@ class StatusBuilder {
         ++waiting;
       }
     }
-    if (waiting > 0) return old().phase == "Running" ? "Running" : "Pending";  // it never goes back
+    if (waiting > 0) return old().phase == "Running" ? "Running" : "Pending";  // never back to Pending
     if (running > 0) return "Running";
     return failed > 0 ? "Failed" : "Succeeded";
   }
@@ -400,7 +400,7 @@ class StatusBuilder {
   v1::PodStatus out_;
 };
 
-// As upstream words it; the two most common reasons are explained.
+// Uses the wording of Kubernetes, which explains the two most common reasons.
 std::string waiting_text(const std::string& reason) {
   if (reason == "ErrImagePull") return "image can't be pulled";
   if (reason == "ImagePullBackOff") return "trying and failing to pull image";

@@ -24,7 +24,8 @@ std::string why_no_logs(const v1::PodStatus& status, const std::string& containe
 // Whether the container's last run has ended and no restart follows.
 bool has_ended(const v1::PodStatus& status, const std::string& container);
 
-// The containers that have the logs of a container's last run and of the one before; "": there is none.
+// The ids of the containers with the logs of the last run and of the previous run; "" if there is no such
+// run.
 struct LoggedRuns {
   std::string latest, previous;
 };

@@ -14,7 +14,7 @@ std::string with_decimal_point(std::int64_t value, std::size_t digits) {
   return text.insert(text.size() - digits, ".");
 }
 
-// The lines of one metric. The format wants them together.
+// The lines of one metric. The Prometheus format requires them to be adjacent.
 struct MetricLines {
   MetricLines(const std::string& metric, const char* type, const char* help)
       : name(metric), text("# HELP " + metric + " " + help + "\n# TYPE " + metric + " " + type + "\n") {}

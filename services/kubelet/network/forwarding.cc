@@ -28,7 +28,7 @@ std::optional<std::uint64_t> read_number(const std::string& path) {
   return out;
 }
 
-// How many connections the kernel remembers. Only the network namespace of the machine can raise this.
+// The size of the conntrack table. Only the network namespace of the machine can raise this.
 std::uint32_t most_connections() {
   if (conntrack_size() < kFewestConnections)
     (void)write_setting(kMostConnections, std::to_string(kFewestConnections));
@@ -95,7 +95,7 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   };
   const Rule from_elsewhere = arrives_at(kBridge, false) + arrives_at("lo", false);
   // Other nodes masquerade what their pods send to addresses outside of the cluster's range. So such a
-  // datagram is forged, and coxswain-dns would take it for that of a pod. TCP has its handshake against this.
+  // datagram is forged, and coxswain-dns would treat it as a pod's query. TCP is protected by its handshake.
   drop(protocol_is(IPPROTO_UDP) + address_in(PacketField::kSourceAddress, options.cluster) +
        address_in(PacketField::kDestinationAddress, options.cluster, false) + from_elsewhere +
        connection_is_new());
@@ -105,8 +105,8 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   drop(protocol_is(IPPROTO_UDP) + packet_is_invalid());
   // With an error about a packet that was never sent, a pod could lower the node's MTU for any address.
   drop(protocol_is(IPPROTO_ICMP) + arrives_at(kBridge) + packet_is_invalid());
-  // The kernel refuses these only after Docker has translated them, for a port that is published at
-  // 127.0.0.1. In WSL 2, the programs of Windows reach such ports through loopback0.
+  // The kernel refuses packets to loopback addresses only after Docker has translated them, for a port that
+  // is published at 127.0.0.1. In WSL 2, the programs of Windows reach such ports through loopback0.
   drop(address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.0/8")) + arrives_at("lo", false) +
        arrives_at("loopback0", false));
 }
@@ -222,9 +222,9 @@ Result<Forwarding> Forwarding::set_up(const std::string& pod_cidr, const std::st
                       "not IPv4 ranges: \"" + pod_cidr + "\", \"" + cluster_cidr + "\"");
   (void)write_setting("/proc/sys/net/ipv4/ip_forward", "1");
   COX_ASSIGN_OR_RETURN(netfilter::Table table, netfilter::Table::open("coxswain-kubelet"));
-  // The kernel remembers a connection for two minutes after its end. At this rate, those of one pod take half
-  // of its table, and the open ones another sixteenth. Other machines that are slowed down need three seconds
-  // for the quarter that keep_room() keeps free.
+  // The kernel tracks a connection for two minutes after it closes. At this rate, one pod's closed
+  // connections fill half of the conntrack table, and its open ones another sixteenth. Rate-limited external
+  // machines need three seconds to fill the quarter that keep_room() keeps free.
   const std::uint32_t most = most_connections();
   Forwarding out(
       std::move(table),

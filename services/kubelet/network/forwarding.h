@@ -56,11 +56,11 @@ class Forwarding {
  public:
   static Result<Forwarding> set_up(const std::string& pod_cidr, const std::string& cluster_cidr,
                                    const std::set<std::uint16_t>& daemon_ports);
-  // Makes the rules again when another program removed them (`nft flush ruleset`, a restarted dockerd). Call
-  // it every few seconds; it costs next to nothing while nothing changes. Returns true if the rules were
+  // Restores the rules when another program removed them (`nft flush ruleset`, a restarted dockerd). Call it
+  // every few seconds; it costs next to nothing while nothing changes. Returns true if the rules were
   // missing.
   Result<bool> keep();
-  Result<void> set_host_ports(const HostPorts& ports);  // all of them
+  Result<void> set_host_ports(const HostPorts& ports);  // replaces the whole set
   // Limits new flows of this protocol from other machines to a rate at which keep_room() can remove them.
   Result<void> slow_down(std::uint8_t protocol);
 
@@ -76,8 +76,9 @@ class Forwarding {
 // filter (br_netfilter), a pod that reaches itself through a Service needs it. Best effort, idempotent.
 void allow_hairpin(const std::string& bridge);
 
-// Makes packets between two pods of this node pass the packet rules, too. A pod answers the clients of its
-// Service directly, and only these rules give the answer the address of the Service. Best effort, idempotent.
+// Makes packets between two pods of this node pass the packet rules, too. A pod replies directly to the
+// clients of its Service, and only these rules rewrite the reply's source to the Service's address. Best
+// effort, idempotent.
 void filter_bridge(const std::string& bridge);
 
 }  // namespace coxswain::kubelet

@@ -45,8 +45,8 @@ int remembered_for_loopback(std::uint16_t port) {
   return more;
 }
 
-// Sends `count` datagrams to a port, each from another one, and returns how many connections the node
-// remembers.
+// Sends `count` datagrams to a port, each from a different source port, and returns how many connections the
+// node remembers.
 int remembered_for_pod(const Pod& pod, const char* address, std::uint16_t port, int count) {
   sockaddr_in where{};
   where.sin_family = AF_INET;
@@ -201,7 +201,7 @@ TEST_CASE("pods reach the host ports of pods on their node, without the containe
     REQUIRE(::bind(socket, reinterpret_cast<const sockaddr*>(&any), sizeof any) == 0);
     listening[socket] = own;
   }
-  // The one that a datagram to a port of the node arrives at, and whose answer comes back; 0: none.
+  // Returns the pod port that receives and answers a datagram to a port of the node, or 0.
   const auto answer_to = [&](int asking) {
     REQUIRE(::send(asking, "x", 1, 0) == 1);
     int out = 0;

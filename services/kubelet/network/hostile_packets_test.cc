@@ -24,7 +24,7 @@ constexpr std::uint16_t kServerPort = 7002;
 
 std::string address_bytes(const char* text) { return netfilter::key_of(parse_ipv4(text).value()); }
 
-std::string checksum(const std::string& bytes) {  // of an even number of them
+std::string checksum(const std::string& bytes) {  // needs an even number of bytes
   std::uint32_t sum = 0;
   for (std::size_t i = 0; i < bytes.size(); i += 2)
     sum += static_cast<std::uint8_t>(bytes[i]) * 256u + static_cast<std::uint8_t>(bytes[i + 1]);
@@ -157,7 +157,7 @@ TEST_CASE("a neighbour cannot ask the servers of the node in the name of another
   // These are what other nodes really send: they keep the address of a pod within the cluster's range only.
   net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kVictim), true);
   net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kBridgeAddress), true);
-  // So is the answer to a datagram of the node.
+  // A reply to the node's own datagram is legitimate, too.
   const std::string answer = datagram(kRemotePod, kMachine);
   sockaddr_in pod = socket_address(kRemotePod, 0);
   answer.copy(reinterpret_cast<char*>(&pod.sin_port), 2, 20);

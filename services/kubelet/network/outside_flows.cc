@@ -111,7 +111,7 @@ Result<MadeRoom> make_room(const netfilter::Range& pods, std::size_t most) {
   COX_ASSIGN_OR_RETURN(const std::set<std::uint64_t> own, own_senders());
   const auto loopback = netfilter::Range::parse("127.0.0.0/8");
   FlowCounts outside;
-  std::size_t used = 0;  // the kernel's number includes entries whose time is over
+  std::size_t used = 0;  // the kernel's count includes expired entries
   COX_RETURN_IF_ERROR(netfilter::forget_flows_with_ipv6([&](const Flow& flow) {
     ++used;
     if (!pods.contains(flow.source) && !loopback.contains(flow.source) && !own.contains(sender_of(flow)))

@@ -34,7 +34,7 @@ bool has_ended(const Descriptor& process) {
   return ::poll(&end, 1, 0) == 1;
 }
 
-// A process gives up its namespaces as soon as it begins to end.
+// A process leaves its namespaces as soon as it starts to exit.
 bool is_in_a_network(pid_t process) {
   return ::access(("/proc/" + std::to_string(process) + "/ns/net").c_str(), F_OK) == 0;
 }
@@ -85,12 +85,12 @@ Result<void> PodNetwork::set_up(const std::string& pod_cidr) {
 void PodNetwork::keep_bridge() {
   const bool exists = ::if_nametoindex(kBridge) != 0;
   if (spec_ && seen_bridge_ && !exists) {
-    log_warning("another program removed the network of the pods: restoring it");
+    log_warning("another program removed the pod network: restoring it");
     const auto made = bridge_.make(*spec_);
     const bool is_back = ::if_nametoindex(kBridge) != 0;
-    if (!made.ok()) log_warning("cannot make the network of the pods", {{"error", made.error().message}});
+    if (!made.ok()) log_warning("cannot create the pod network", {{"error", made.error().message}});
     if (made.ok() && !is_back)
-      log_error("the container runtime has the network of the pods, but not its bridge: restart the runtime",
+      log_error("the container runtime lists the pod network, but its bridge is missing: restart the runtime",
                 {{"bridge", kBridge}});
     seen_bridge_ = is_back || !made.ok();  // the runtime would do nothing the next time, either
   }
@@ -113,7 +113,7 @@ void PodNetwork::keep() {
 }
 
 Result<void> PodNetwork::connect(const ObservedContainer& sandbox) {
-  if (sandbox.ip.empty()) return {};  // it has the network of the node
+  if (sandbox.ip.empty()) return {};  // the pod uses the host network
   allow_hairpin(kBridge);
   filter_bridge(kBridge);
   publish(sandbox);

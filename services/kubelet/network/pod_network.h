@@ -62,7 +62,7 @@ class PodNetwork {
   // Restores the bridge, routes and packet rules that another program removed. Call it every few seconds,
   // from the thread that calls set_up().
   void keep();
-  // Ties a sandbox that runs to its addresses, before programs of its pod start. Thread-safe.
+  // Binds a running sandbox to its addresses, before programs of its pod start. Thread-safe.
   Result<void> connect(const ObservedContainer& sandbox);
 
  private:

@@ -22,7 +22,7 @@
 
 namespace coxswain::kubelet {
 
-// By the number of the interface.
+// Keyed by interface index.
 using PodAddresses = std::map<std::uint32_t, netfilter::Neighbour>;
 
 // Pure: the whole table, and one row of it.
@@ -44,8 +44,8 @@ class PodPorts {
   // not here.
   Result<void> bind(pid_t process, const std::string& hardware_address, const std::string& address,
                     bool own_rules = false);
-  // Forgets the ports that are gone, and makes the rules again when another program removed them. Call it
-  // every few seconds.
+  // Forgets the ports that are gone, and restores the rules when another program removed them. Call it every
+  // few seconds.
   Result<void> keep();
 
  private:
@@ -66,7 +66,7 @@ class PodPorts {
   netfilter::Table table_;
   netfilter::Links links_;
   PodAddresses pods_;
-  std::uint32_t prepared_ = 0;  // the number of the bridge that has our settings
+  std::uint32_t prepared_ = 0;  // the interface index of the configured bridge
 };
 
 }  // namespace coxswain::kubelet

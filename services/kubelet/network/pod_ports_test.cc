@@ -62,7 +62,7 @@ TEST_CASE("a pod sends with its own addresses only") {
     thief.send(arp_answer(kMac, "0af40005"));
     CHECK(shell(neighbour("10.244.0.5") + "'02:42:0a:f4:00:05 PERMANENT'"));
     CHECK(reaches(::getpid(), victim.process(), "10.244.0.5"));
-    // Neither that of a pod that has none yet.
+    // Nor can a pod claim an address that is not assigned yet.
     thief.send(arp_answer(kOtherMac, "0af40007"));
     CHECK_FALSE(shell(neighbour("10.244.0.7") + "02:42"));
   }

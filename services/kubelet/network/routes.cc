@@ -19,7 +19,7 @@ namespace {
 
 using netfilter::Address;
 
-constexpr short kMetric = 10'244;  // tells our routes from those of others, which have lower ones
+constexpr short kMetric = 10'244;  // marks the kubelet's routes; others have lower metrics
 
 void set_address(sockaddr& out, Address address) {
   sockaddr_in in{};

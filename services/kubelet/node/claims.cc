@@ -77,7 +77,7 @@ void LocalVolumes::look(const std::string& name) {
   if (!volume.ok() || volume->find_path({"metadata", "deletionTimestamp"}) == nullptr ||
       volume->get_string_path({"spec", "csi", "volumeHandle"}) != name)
     return;
-  // With this finalizer, its claim still exists, and pods may use the files.
+  // While the volume has this finalizer, its claim still exists, and pods may use the files.
   if (json::has_string(json::list_at_path(*volume, {"metadata", "finalizers"}), api::kVolumeProtection))
     return;
   if (volume->get_string_path({"spec", "persistentVolumeReclaimPolicy"}) == "Delete") {

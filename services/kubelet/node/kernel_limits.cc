@@ -25,7 +25,7 @@ constexpr Limit kLimits[] = {
     // Connections that a program has closed while the other side has not read everything. Above this number,
     // the kernel resets such connections of all programs, and their clients lose the end of an answer.
     {"net/ipv4/tcp_max_orphans", 1'000'000'000, true},
-    // The neighbours of all pods and of the node are in one table. Usually it has 1,024 places.
+    // The node and all pods share one neighbour table, which usually has 1,024 entries.
     {"net/ipv4/neigh/default/gc_thresh3", 65'536, true},
     {"net/ipv4/neigh/default/gc_thresh2", 32'768, true},
     {"net/ipv4/neigh/default/gc_thresh1", 8'192, true},

@@ -92,7 +92,7 @@ Machine read_machine(const std::string& path, const std::string& image_path) {
   for (const char* limit : {"/proc/sys/kernel/pid_max", "/proc/sys/kernel/threads-max"})
     out.capacity.processes = std::min(out.capacity.processes, parse_int64(read_line(limit)).value_or(32'768));
   out.capacity.ipc_settings = ::access("/proc/sys/kernel/shmall", W_OK) == 0;
-  // Docker ignores all profiles without the program that loads them.
+  // Docker ignores all AppArmor profiles if the program that loads them is missing.
   out.capacity.app_armor = read_line("/sys/module/apparmor/parameters/enabled") == "Y" &&
                            ::access("/sys/kernel/security/apparmor", F_OK) == 0 &&
                            ::access("/sbin/apparmor_parser", X_OK) == 0;

@@ -28,7 +28,7 @@ struct Machine {
 // The allocatable resources of this machine, as the node status shows them.
 std::map<std::string, std::string> allocatable(const Machine& machine, int max_pods);
 
-// `image_path`: empty when it is not known; the disk of `path` then counts for both.
+// If `image_path` is empty (unknown), the disk of `path` is also used as the image disk.
 Machine read_machine(const std::string& path, const std::string& image_path = {});
 std::string go_architecture();  // "amd64", "arm64"
 

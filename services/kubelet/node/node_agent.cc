@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t kImagesReported = 50;
 constexpr std::int64_t kMostImagesRestMs = 600'000;
 constexpr std::int64_t kFastMs = 1'000;       // until the node is ready
-constexpr std::int64_t kKeepRulesMs = 5'000;  // how soon packet rules that another program removed are back
+constexpr std::int64_t kKeepRulesMs = 5'000;  // how soon externally removed packet rules are restored
 constexpr const char* kLeaseNamespace = "kube-node-lease";
 
 std::string kib(std::int64_t bytes) { return std::to_string(bytes / 1024) + "Ki"; }

@@ -33,7 +33,7 @@ struct NodeAgentOptions {
 class NodeAgent {
  public:
   using OnNetwork = std::function<void(bool ready, const std::string& why_not)>;
-  // `runtime_ok` says whether the pod side reaches the runtime.
+  // `runtime_ok` says whether the pod workers can reach the runtime.
   NodeAgent(client::ApiClient& client, Runtime& runtime, PodNetwork& network, NodeAgentOptions options,
             std::function<bool()> runtime_ok, OnNetwork on_network);
   ~NodeAgent() { stop(); }
@@ -58,7 +58,7 @@ class NodeAgent {
   void report();
   Pressure note_pressure(const Machine& machine);
   void beat();
-  const std::vector<ImageInfo>& list_images();  // may be old
+  const std::vector<ImageInfo>& list_images();  // cached, so it may be stale
   std::string image_folder(bool has_images);
   void set_up_network(const std::string& pod_cidr);
   // Waits until the next heartbeat is due, and maintains the packet rules meanwhile. Returns false on a stop

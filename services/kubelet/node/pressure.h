@@ -29,7 +29,7 @@ inline constexpr const char* kDefaultEvictionHard =
     "imagefs.available<15%,imagefs.inodesFree<5%";
 Result<EvictionHard> parse_eviction_hard(const std::string& text);
 
-// Memory comes first, because the kernel ends programs when there is none.
+// Memory is listed first, because the kernel kills processes when it runs out.
 std::vector<Shortage> shortages_of(const EvictionHard& limits, const Machine& machine);
 
 struct Pressure {
@@ -38,8 +38,7 @@ struct Pressure {
 };
 Pressure pressure_of(const EvictionHard& limits, const Machine& machine);
 
-// A condition stays for a while after the last time that it was true, so that it does not come and go with
-// each pod.
+// A pressure condition stays set for a while after the pressure ends, so that it does not flap.
 class LastingPressure {
  public:
   Pressure update(const Pressure& seen, std::int64_t now_ms);

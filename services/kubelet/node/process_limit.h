@@ -23,8 +23,9 @@ Result<void> limit_processes(pid_t process, std::int64_t most);
 // if there is none. `groups` is the same as for pods_group().
 std::string end_together_file(const std::string& groups);
 
-// Makes all processes of a container end together. Otherwise the kernel ends only one, the container goes on
-// without it, and a program that starts it again fills the kernel's log. `process`: of the container.
+// Makes the OOM killer kill all processes of a container together. Otherwise it kills only one, the container
+// keeps running, and a program that restarts the process fills the kernel log. `process` belongs to the
+// container.
 Result<void> end_together(pid_t process);
 
 }  // namespace coxswain::kubelet

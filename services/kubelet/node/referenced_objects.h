@@ -104,7 +104,7 @@ class ReferencedObjects {
     return object ? object : item->object;
   }
 
-  // After get() has returned null: whether the object may exist all the same.
+  // Whether the object may exist although get() has returned null.
   bool is_unread(const std::string& ns, const std::string& name) {
     const std::lock_guard lock(mutex_);
     const auto it = items_.find(client::object_key(ns, name));
@@ -152,7 +152,7 @@ class ReferencedObjects {
     bool fresh = false;         // no pod that names the object was added since the answer
     bool missed = false;        // get() returned null because the API had not answered
     std::int64_t read_ms = 0;
-    std::string version{};  // the last one that the API had; empty: none
+    std::string version{};  // the last resourceVersion seen, or ""
     Pointer object{};       // null: there is none
     std::size_t bytes = 0;  // of the copy
   };

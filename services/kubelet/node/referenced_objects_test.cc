@@ -63,7 +63,7 @@ TEST_CASE("referenced objects: a container gets what the API has, and the last c
   CHECK(f.api.asked["one"] == 1);
 
   f.api.versions = {{"one", 2}, {"later", 1}};
-  f.objects.add("a", {"one"}, "new pod");  // must not start with what was so a moment ago
+  f.objects.add("a", {"one"}, "new pod");  // a new pod must not get a stale copy
   CHECK(f.version("one") == "2");
   f.clock.advance_ms(f.objects.kFreshMs);
   CHECK(f.version("later") == "1");

@@ -48,7 +48,7 @@ Result<std::string> hostname_inside(const v1::Pod& pod, const std::string& clust
   return std::string(node.nodename);
 }
 
-// The container whose processes an ephemeral one is to see; "": it has no target.
+// Returns the container whose PID namespace an ephemeral container joins, or "" if it has no target.
 Result<std::string> target_of(const v1::Pod& pod, const ObservedPod& observed, const std::string& container) {
   const v1::EphemeralContainer* ephemeral = find_ephemeral(pod, container);
   if (!ephemeral || ephemeral->targetContainerName.empty()) return std::string();
@@ -121,17 +121,17 @@ bool PodActions::execute(PodEntry& entry, const Action& action) {
     case ActionKind::kStopSandbox: {
       auto stopped = runtime_.stop_sandbox(action.id);
       if (!stopped.ok()) health_.failed(stopped.error());
-      return false;  // its end comes as an event
+      return false;  // a runtime event will report the exit
     }
     case ActionKind::kRemoveContainer:
       return remove_container(entry, action);
     case ActionKind::kRemoveEmptyDirs: {
-      // The pod is over: its place on the node is free already, and another pod begins to pull.
+      // The pod has finished and its room on the node is already released, so its hooks and pulls must stop.
       hooks_.end(entry.pod->metadata.uid);
       end_pulls(entry);
       auto gone = volumes_.remove_volumes(*entry.pod);
       if (!gone.ok()) log_warning(gone.error().message);
-      entry.memory.empty_dirs_removed = true;  // what is left goes with the pod
+      entry.memory.empty_dirs_removed = true;  // any remains are removed with the pod
       return true;
     }
     case ActionKind::kTearDownVolumes: {
@@ -252,7 +252,7 @@ bool PodActions::ensure_image(PodEntry& entry, const Action& action) {
   return true;
 }
 
-// A volume keeps its files for the life of the pod, also when the name comes to mean another image.
+// A volume keeps its files for the life of the pod, even if the tag moves to another image.
 Result<void> PodActions::mount_images(PodEntry& entry, const std::string& container) {
   for (const v1::Volume* volume : image_volumes(*entry.pod, container)) {
     const std::string folder = volumes_.volume_dir(entry.pod->metadata.uid, volume->name);
@@ -267,7 +267,7 @@ Result<void> PodActions::mount_images(PodEntry& entry, const std::string& contai
   return {};
 }
 
-// A profile of the node's owner.
+// Reads a Localhost seccomp profile, which the node's administrator provides.
 Result<std::string> PodActions::seccomp_profile(const std::string& file) const {
   const std::vector<std::string> parts = split(file, '/');
   if (file.empty() || std::find(parts.begin(), parts.end(), "..") != parts.end())
@@ -415,8 +415,8 @@ void PodActions::post_start(PodEntry& entry, const v1::Container& c, const std::
   });
 }
 
-// Starts stopping: the hook runs in the background, the plan goes on to SIGTERM when it is done or out of
-// time.
+// Starts to stop a container. The preStop hook runs in the background, and SIGTERM follows when the hook
+// finishes or times out.
 bool PodActions::begin_kill(PodEntry& entry, const Action& action) {
   const v1::Container* c = find_container(*entry.pod, action.container);
   KillState& kill = entry.memory.kills[action.id];

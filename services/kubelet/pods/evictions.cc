@@ -63,7 +63,7 @@ std::int64_t Evictions::look() {
   return options_.eviction_ms;
 }
 
-// The pods that hold something on this node.
+// The pods that still hold resources on this node.
 Evictions::Subjects Evictions::subjects() const {
   Subjects out;
   for (auto& pod : entries_.pods()) {
@@ -119,7 +119,7 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
   const auto own = measurements_.find(uid);
   if (own == measurements_.end()) return;
   own->second = {std::nullopt, false, 0, processor_ms, std::move(use), shortage, subject.over};
-  // Pods with many files share their part of the processor, and do not lengthen the pauses of smaller ones.
+  // Pods with many files share one CPU budget for measurements, and do not delay those of smaller pods.
   std::int64_t shared_ms = 0;
   for (const auto& [other, last] : measurements_)
     shared_ms += last.over ? 0 : std::min(last.processor_ms, processor_ms);
@@ -148,12 +148,12 @@ bool Evictions::waits_for_counts(const Subjects& pods) {
   });
 }
 
-// For a disk shortage, wait_ must be set. A pod that was not measured is left out if that is not its fault:
-// it has come too late, or another finished pod holds up the lane.
+// For a disk shortage, wait_ must be set. A pod that was not measured is left out if it arrived too late, or
+// if another finished pod blocks the lane.
 std::vector<Candidate> Evictions::candidates(const Shortage& shortage, const Subjects& pods) {
   std::vector<Candidate> out;
   for (const auto& [uid, subject] : pods) {
-    if (victims_.contains(uid)) continue;  // it is slow to end, and must not protect the others
+    if (victims_.contains(uid)) continue;  // a slow victim must not block further evictions
     if (shortage.what == Shortage::Of::kMemory) {
       out.push_back(
           {subject.pod.get(), subject.over, measure_memory(*subject.pod, *subject.footprint, volumes_)});

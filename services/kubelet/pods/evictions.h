@@ -77,7 +77,7 @@ class Evictions {
   // Only look() uses these.
   int disk_shortages_ = 0;         // how many have begun
   int disk_shortage_ = 0;          // the number of the present one; 0: there is none
-  bool said_spared_ = false;       // during the present shortage
+  bool said_spared_ = false;       // the warning was logged during this shortage
   std::set<std::string> victims_;  // the pods evicted for a shortage, until they are cleared
   std::int64_t victims_until_ms_ = 0;
   std::optional<Wait> wait_;

@@ -121,7 +121,7 @@ class FakePodApi : public PodApi {
   std::chrono::milliseconds config_map_takes{0};
 
  private:
-  // As the api-server: a container that its policy does not restart has ended for good.
+  // Mirrors the api-server's rule: a terminated container stays terminated unless its policy restarts it.
   static bool returns_from_its_end(const std::string& policy, const v1::PodStatus& before,
                                    const v1::PodStatus& now) {
     if (policy == "Always") return false;

@@ -62,7 +62,7 @@ std::optional<std::int64_t> group_bytes(const std::string& folder, const char* u
   return std::max<std::int64_t>(bytes, 0);
 }
 
-// Calls `visit` with the path of each entry. False: there is none, or the folder has gone with its process.
+// Calls `visit` with the path of each entry. Returns false if the folder is empty, or its process has exited.
 bool for_each_entry(const std::string& folder, const std::stop_token& stop,
                     const std::function<void(const std::string&)>& visit) {
   bool any = false;

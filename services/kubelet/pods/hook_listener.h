@@ -43,7 +43,7 @@ class HookListener {
   HookListener& operator=(const HookListener&) = delete;
 
   const std::string& port() const { return port_; }
-  // TCP: a client has connected since the last question, even if it hung up at once.
+  // TCP: a client has connected since the last call, even if it hung up at once.
   bool was_called() {
     const int caller = ::accept4(fd_, nullptr, nullptr, SOCK_CLOEXEC);
     if (caller >= 0) ::close(caller);

@@ -39,8 +39,8 @@ void note_present(PodEntry& entry, const std::string& container, const std::stri
   entry.image_ids[container] = image.id;
 }
 
-// As in Kubernetes, an image is open to pods with the same credentials, and to pods with the same Secret,
-// whose password may have changed.
+// As in Kubernetes, an image is accessible to pods with the same credentials, and to pods with the same
+// Secret, whose password may have changed.
 PullRecords::Proofs proofs_of(const Credentials& credentials, const v1::Secret& secret) {
   const auto& metadata = secret.metadata;
   return {"credentials " + std::to_string(credentials.user.size()) + " " + credentials.user +
@@ -124,7 +124,7 @@ bool PodImages::may_use(const v1::Pod& pod, const std::string& name, const Image
   if (is_found_by_prefix(name, image)) return false;
   return records_.allows(name, image, [&] {
     PullRecords::Proofs all;
-    // An event would tell the pod that the image is on the node.
+    // No warning is sent, because the event would reveal that the image is on the node.
     for (const Login& login : logins_for(pod, name, /*warn=*/false))
       all.insert(all.end(), login.proofs.begin(), login.proofs.end());
     return all;
@@ -214,7 +214,7 @@ Result<std::vector<std::string>> PodImages::ids_in_repository(const std::string&
 
 Result<ImageInfo> PodImages::pull_and_record(const std::string& image, const std::vector<Login>& logins,
                                              const std::stop_token& stop) {
-  // The pods of the example run whatever has this name, and the name at Docker Hub is not ours.
+  // The guestbook example runs any image with this name, and the project does not own the name at Docker Hub.
   if (api::image_repository(image) == "docker.io/coxswain/guestbook") {
     return make_error(ErrorCode::kInvalidArgument,
                       "this image is not in a registry: ./dev up builds it on the node. Use the tag that "

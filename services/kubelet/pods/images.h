@@ -24,10 +24,9 @@ class PodImages {
             PullRecords& records, const Clock& clock);
 
   // Looks for the image, and begins to pull it if the pull policy says so. An image that the pod may not use
-  // counts as absent. The note of the container (PodMemory::notes) gets the outcome; after a pull, it gets it
-  // when the pull ends.
+  // counts as absent. The outcome is written to PodMemory::notes, either at once or when the pull ends.
   void ensure(PodEntry& entry, const v1::Container& container);
-  // Ends the pod's pulls, also those that wait. Containers that still need an image begin again.
+  // Cancels the pod's running and queued pulls. Containers that still need an image start a new pull.
   void end_pulls(PodEntry& entry);
   void forget(const std::string& pod_uid);  // the pod is gone
   bool busy(const std::string& pod_uid) { return pulling_.busy(pod_uid); }

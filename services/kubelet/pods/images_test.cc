@@ -11,7 +11,8 @@ namespace {
 
 struct Pulls {
   std::atomic<int> begun{0}, ended{0};
-  // From a registry that never answers. Declare it before the node: the pulls end with that one.
+  // Makes pulls hang, as if the registry never answered. Declare this object before the node, whose
+  // destructor ends the pulls.
   void hang(WatchedRuntime& runtime) {
     runtime.before_pull = [this](const std::stop_token& stop) {
       ++begun;

@@ -36,7 +36,7 @@ class Lanes {
 
  private:
   struct Lane {
-    std::size_t running = 0;  // or about to
+    std::size_t running = 0;  // includes tasks that are about to start
     std::deque<Task> waiting;
     std::stop_source stop;  // of the tasks that came after the last end()
   };

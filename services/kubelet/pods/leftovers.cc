@@ -53,8 +53,9 @@ bool Leftovers::must_not_run(const std::string& uid) const {
   return entry->evicted_ms && options_.clock->now_ms() - *entry->evicted_ms >= kEvictedMs;
 }
 
-// The worker of such a pod may be held up for minutes, and removes it later. A container that is not running
-// yet may be the one whose start holds up the worker, and the kill ends that start.
+// The worker of a deleted or evicted pod may be blocked for minutes, so the containers are killed here and
+// removed later. This includes containers that are not running yet: the kill aborts a start that blocks the
+// worker.
 void Leftovers::end_held_pods(const std::vector<ObservedContainer>& all) {
   std::map<std::string, std::vector<ObservedContainer>> running;  // by pod
   for (const auto& c : all) {

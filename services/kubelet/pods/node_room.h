@@ -15,7 +15,7 @@
 namespace coxswain::kubelet {
 
 // Thread-safe. A pod takes room for as long as the API, and so the scheduler, counts it: until its status
-// says that it is over, or until it is deleted.
+// says that it has finished, or until it is deleted.
 class NodeRoom {
  public:
   NodeRoom(PodApi& pod_api, PodEntries& entries, const PodManagerOptions& options)
@@ -25,7 +25,7 @@ class NodeRoom {
   Result<void> admit_known(const std::set<std::string>& running);
   // Admits or rejects a pod in its first turn. Returns false if the caller must try again later.
   bool admit(PodEntry& entry);
-  // Gives a pod the size that it asks for now, or notes in its memory why it has to wait.
+  // Allocates the resources that a pod now requests, or records in PodMemory why the resize must wait.
   void resize(PodEntry& entry);
   void release(const std::string& uid);
 
@@ -33,10 +33,10 @@ class NodeRoom {
   bool waits_for_gone_pods(const v1::Pod& pod);
   // Admits a pod that is already running, even if the node has become too small for it.
   void adopt(const v1::Pod& pod);
-  // Gives the pod its room, or says why not.
+  // Reserves resources for the pod, or returns why it is rejected.
   std::optional<Rejection> take(const v1::Pod& pod, const v1::Node& node);
   std::optional<Ended> judge(const v1::Pod& pod, const v1::Node& node);
-  // Gives a pod that has room the room for its new size, or says why not.
+  // Changes an admitted pod's reservation to its new size, or returns why the resize is pending.
   std::optional<PendingResize> change(const v1::Pod& pod, const api::Resources& allocatable);
   void wake_deferred();  // needs mutex_
   Result<v1::Node> node();

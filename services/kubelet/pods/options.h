@@ -23,7 +23,7 @@ struct PodManagerOptions {
   std::string node_name;
   std::string host_ip;
   NodeCapacity node;
-  std::map<std::string, std::string> allocatable;              // newer than what the Node in the API says
+  std::map<std::string, std::string> allocatable;              // may be newer than the Node object
   std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;  // host ports that no pod gets
   std::vector<std::string> allowed_sysctls;                    // beside the safe ones
   DnsSettings dns;

@@ -33,7 +33,7 @@ struct PodEntry {
     std::int64_t retry_at_ms = 0;
   };
 
-  // Why a container does not start now, and when the next attempt may begin.
+  // Records why a container cannot start, and when to retry.
   void start_failed(const std::string& container, const std::string& reason, const std::string& message,
                     std::int64_t retry_at_ms);
 
@@ -59,7 +59,7 @@ struct PodEntry {
   // The id of the image that the pod may use, for each note in the state ImageStep::kPresent. The tag may
   // point to another image by the time the container starts.
   std::map<std::string, std::string> image_ids;
-  std::map<std::string, Removal> removals;  // that have failed, by container id
+  std::map<std::string, Removal> removals;  // failed removals, by container id
   bool forgetting = false;                  // containers are being removed: no more statuses
   bool keeps_status = false;                // the same, but only until the API has the final status
   bool watching = false;

@@ -21,14 +21,14 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr int kMaxTurns = 64;  // rounds of plan and act in one turn; needing more is a bug
+constexpr int kMaxTurns = 64;  // plan-and-act rounds per turn; needing more is a bug
 constexpr std::int64_t kWatchRetryMs = 1000;
 constexpr int kProbesAtOnce = 8;  // of one pod
 constexpr std::int64_t kBusyMs = 500;
-constexpr std::int64_t kUnreadMs = 250;  // until a container that could not be read is looked at again
+constexpr std::int64_t kUnreadMs = 250;  // the retry delay for a container that could not be read
 constexpr std::int64_t kMostListRestMs = 300'000;
-// How long a mirror pod stays visible as failed. A controller that has made it sees that, and waits before it
-// makes the next one.
+// How long a mirror pod stays visible as failed. Its controller sees the failure, and backs off before
+// creating the next pod.
 constexpr std::int64_t kMirrorMs = 2'000;
 constexpr std::int64_t kWorkerEnded = -1;  // as Worker::since_ms
 constexpr std::int64_t kStuckMs = 1000;    // a worker that spends longer on one pod counts as stuck
@@ -250,7 +250,7 @@ void PodManager::add_worker() {
   Worker& worker = workers_.emplace_back();
   try {
     worker.thread = std::jthread([this, &worker](std::stop_token stop) { work(worker, stop); });
-  } catch (const std::system_error&) {  // no more threads for this process: the others go on
+  } catch (const std::system_error&) {  // no new thread is available; existing workers continue
     workers_.pop_back();
   }
 }
@@ -323,7 +323,7 @@ void PodManager::sync(const std::string& uid) {
 bool PodManager::carry_out(PodEntry& entry, const Plan& plan) {
   bool again = !plan.actions.empty();
   for (const Action& action : plan.actions) {
-    // Each start of a container can take minutes, so the end of a pod does not wait for the remaining ones.
+    // Each container start can take minutes, so the remaining starts are skipped if the pod must stop.
     if (action.kind == ActionKind::kStartContainer &&
         is_to_end(entry, entries_.pod(entry.pod->metadata.uid).get()))
       return false;
@@ -352,7 +352,7 @@ void PodManager::forget(const std::string& uid) {
   entries_.erase(uid);
 }
 
-// Reads what was posted, and looks at the containers that an event pointed at. Returns false if nothing is
+// Applies the pod's inbox, and inspects the containers that events have named. Returns false if nothing is
 // known yet about one of these containers, which must not be started a second time.
 bool PodManager::refresh(PodEntry& entry) {
   bool complete = true;
@@ -385,7 +385,7 @@ void PodManager::publish(PodEntry& entry) {
   // Without the containers, a new status would no longer say how they have ended.
   if (entry.forgetting || (entry.keeps_status && !is_over(entry.pod->status)))
     return show_footprint(entry, true);
-  // Containers that run and are not probed yet: fresh ones whose postStart hook is done, and adopted ones.
+  // Start probing running containers: new ones whose postStart hook has finished, and adopted ones.
   const auto* sandbox = entry.observed.sandbox();
   const std::string ip = entry.pod->spec.hostNetwork ? options_.host_ip : sandbox ? sandbox->ip : "";
   for (const auto& c : entry.observed.containers) {
@@ -449,7 +449,7 @@ void PodManager::eviction_loop(std::stop_token stop) {
   while (sleep_for_ms(pause_ms, stop)) pause_ms = evictions_.look();
 }
 
-// A pod that is over keeps its status, and only loses its containers and files.
+// A finished pod keeps its status, and only loses its containers and files.
 void PodManager::evict(const Eviction& eviction) {
   const auto pod = entries_.pod(eviction.pod_uid);
   const PodEntries::EntryPtr entry = entries_.find(eviction.pod_uid);
@@ -488,7 +488,7 @@ Result<void> PodManager::relist(bool first) {
       for (const auto& [id, state] : by_pod[uid]) entry->dirty.insert(id);
       continue;
     }
-    // Compared on the worker's turn, where `observed` may be read.
+    // The comparison runs in the pod's worker, because only that thread may read `observed`.
     entries_.post(uid, "containers", [states = by_pod[uid]](PodEntry& e) {
       std::set<std::string> look;
       for (const auto* list : {&e.observed.containers, &e.observed.sandboxes}) {

@@ -316,7 +316,7 @@ TEST_CASE("small changes do not make the kubelet read all files of a pod again a
     bool shown;  // a file of the pod shows its annotations
     milliseconds takes;
     bool objects;  // a ConfigMap of the namespace changes, and not the annotations
-    bool read;     // the files are, in the end
+    bool read;     // whether the files are eventually read
   };
   const std::string map = R"({"name":"m","configMap":{"name":"m"}})";
   const std::string shown =
@@ -350,7 +350,7 @@ TEST_CASE("small changes do not make the kubelet read all files of a pod again a
     node.runtime.end_container(node.runtime.id_of("d"), 1);
     REQUIRE(node.eventually([&] { return node.status(1).restartCount == 1; }, 1000));
     const bool early = read();
-    // They rest for 50 times as long as it took to read them.
+    // The next read waits 50 times as long as the last one took.
     if (std::chrono::steady_clock::now() - began < 50 * row.takes) CHECK_FALSE(early);
     if (row.read)
       CHECK(node.eventually(read));
@@ -434,7 +434,7 @@ TEST_CASE("a kubelet that restarts adopts what runs, whatever it did last") {
   for (std::size_t calls = 1; calls < 24; ++calls) {
     INFO(calls);
     Node node;
-    node.runtime.fail_call(calls);  // the old kubelet gets this far, then hears nothing good
+    node.runtime.fail_call(calls);  // one call of the old kubelet fails at this point
     node.run(pod_from(full()));
     node.eventually([&] { return node.runtime.calls().size() > calls; });
     node.manager.reset();

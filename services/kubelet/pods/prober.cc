@@ -8,7 +8,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kEagerPeriodMs = 1000;  // a container that was never ready yet is asked this often
+constexpr std::int64_t kEagerPeriodMs = 1000;  // the probe period until a container is first ready
 constexpr std::int64_t kReportEveryMs = 5000;
 
 const char* kind_name(ProbeKind kind) {

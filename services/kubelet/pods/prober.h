@@ -27,7 +27,7 @@ struct ProbeOutcome {
 ProbeOutcome run_probe_action(Runtime& runtime, const std::string& container_id,
                               const v1::Container& container, const v1::Probe& probe, const std::string& ip,
                               std::stop_token stop = {});
-// The same for a lifecycle hook: as upstream, any HTTP answer will do.
+// Runs a lifecycle hook once. As in Kubernetes, any HTTP response counts as success.
 ProbeOutcome run_hook(Runtime& runtime, const std::string& container_id, const v1::Container& container,
                       const v1::LifecycleHandler& hook, const std::string& ip, std::int64_t timeout_ms,
                       std::stop_token stop = {});
@@ -57,8 +57,7 @@ class Prober {
            const std::string& container, const std::string& ip, std::int64_t started_unix_ms, bool was_ready,
            bool was_started);
   void remove(const std::string& container_id);
-  // The container is being stopped: only its readiness is still of interest, because it may serve until its
-  // end.
+  // Keeps only the readiness probe of a stopping container, which may serve until it exits.
   void keep_readiness(const std::string& container_id);
 
  private:

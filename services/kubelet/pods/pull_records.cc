@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::string_view kPullPrefix = "pull-";
 constexpr const char* kEverybody = "everybody";
-constexpr std::size_t kMostRecordLines = 200;  // the oldest ones go, and their pods pull again
+constexpr std::size_t kMostRecordLines = 200;  // older lines are dropped, and their pods pull again
 constexpr std::int64_t kSettleMs = 30'000;     // by then the runtime has ended an interrupted pull
 
 std::string hex_hash(std::string_view bytes) {
@@ -93,7 +93,7 @@ Result<void> PullRecords::open() {
 }
 
 // Only the repository that the pod names counts: Docker lets any registry add a name to an image whose id it
-// knows. For a pod that names the id, one open repository is enough.
+// knows. For a pod that names the id, access to one repository is enough.
 bool PullRecords::allows(const std::string& reference, const ImageInfo& image,
                          const std::function<Proofs()>& proofs) const {
   // The pulls are read before the records, because a pull is forgotten only after its record is written.
@@ -191,7 +191,7 @@ std::string PullRecords::image_folder(const std::string& image_id) const {
   return folder_ + "/" + hex_hash(image_id);
 }
 
-// Makes the record if there is none, also without lines.
+// Creates the record if it is missing, even if there are no lines to add.
 Result<void> PullRecords::add_lines(const std::string& image_id, const std::string& repository,
                                     const std::vector<std::string>& lines) {
   const std::string folder = image_folder(image_id), path = folder + "/" + hex_hash(repository);
@@ -207,7 +207,7 @@ Result<void> PullRecords::add_lines(const std::string& image_id, const std::stri
   return write_file_atomic(path, join(all, "\n") + "\n", 0600);
 }
 
-// A file that stays is read again at the next start, and settled then.
+// If the file cannot be deleted, the next kubelet reads it and settles the pull.
 void PullRecords::forget(Ticket ticket) {
   std::error_code ignored;
   std::filesystem::remove(pull_path(ticket), ignored);

@@ -26,7 +26,7 @@ namespace coxswain::kubelet {
 class PullRecords {
  public:
   using Ticket = std::int64_t;
-  // Texts that only the pods with certain credentials can show. Only salted hashes of them are stored.
+  // Strings that prove that a pod has certain credentials. Only salted hashes of them are stored.
   using Proofs = std::vector<std::string>;
 
   PullRecords(std::string folder, const Clock& clock) : folder_(std::move(folder)), clock_(clock) {}
@@ -39,12 +39,12 @@ class PullRecords {
   bool allows(const std::string& reference, const ImageInfo& image,
               const std::function<Proofs()>& proofs) const;
 
-  // A pull may start when this has succeeded. `ids_before`: the images that its repository has now.
+  // Must succeed before a pull starts. `ids_before` lists the repository's current images.
   Result<Ticket> begin(const std::string& reference, const std::vector<std::string>& ids_before);
-  // Each pull ends with one of these three. Without `proofs`, it was anonymous. When the record cannot be
-  // written, the pull counts as interrupted.
+  // Each pull ends with one of these three calls. Empty `proofs` mean an anonymous pull. When the record
+  // cannot be written, the pull counts as interrupted.
   Result<void> succeeded(Ticket ticket, const std::string& image_id, const Proofs& proofs);
-  void refused(Ticket ticket);      // it has certainly brought nothing
+  void refused(Ticket ticket);      // the pull has certainly fetched nothing
   void interrupted(Ticket ticket);  // the runtime may have the image, or may still get it
 
   // Gives empty records to the images that interrupted pulls have brought, and forgets these pulls. Call it

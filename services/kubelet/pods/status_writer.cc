@@ -18,7 +18,7 @@ namespace {
 constexpr int kMostFailures = 5;                      // further failures do not lengthen the delay
 constexpr std::size_t kMostStatusBytes = 1536 << 10;  // no object may have more
 
-// The API will never take this status: another try does not help.
+// Whether the API has rejected the status permanently, so that a retry would not help.
 bool is_refused(const api::Status& answer) {
   return answer.code == 400 || answer.code == 413 || answer.code == 422;
 }

@@ -1,4 +1,5 @@
-// Sends pod statuses to the API from a thread of its own: the latest per pod, unchanged ones not at all.
+// Sends pod statuses to the API from a thread of its own. It sends only the latest status of each pod, and
+// only if it has changed.
 #pragma once
 
 #include <condition_variable>

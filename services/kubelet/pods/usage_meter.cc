@@ -30,7 +30,7 @@ std::optional<std::int64_t> number_in_file(const std::string& path, std::string_
   return number_behind(read_file(path).value_or(""), key);
 }
 
-// The files of the two versions have different names, so a folder itself shows which version it has.
+// cgroup v1 and v2 use different file names, so the files in the folder show the version.
 std::optional<std::int64_t> cpu_ns_in(const std::string& folder) {
   if (const auto ns = number_in_file(folder + "/cpuacct.usage")) return ns;
   if (const auto us = number_in_file(folder + "/cpu.stat", "usage_usec ")) return *us * 1000;

@@ -1,5 +1,5 @@
-// Reads the usage of the node and its containers from their control groups, of either version. It never asks
-// the container runtime, and reads nothing while no client asks.
+// Reads the usage of the node and its containers from their control groups (v1 or v2). It never asks the
+// container runtime, and reads nothing while no client asks.
 #pragma once
 
 #include <deque>

@@ -23,7 +23,7 @@ namespace {
 using api::core::v1::Pod;
 
 constexpr std::int64_t kCoalesceMs = 20;     // a burst of changes becomes one transaction
-constexpr std::int64_t kKeepMs = 5'000;      // how soon rules that another program has removed are back
+constexpr std::int64_t kKeepMs = 5'000;      // how soon externally removed rules are restored
 constexpr std::int64_t kCatchUpMs = 500;     // how long a new sandbox waits for the informers
 constexpr std::int64_t kMostRestMs = 2'000;  // between two plans of an expensive namespace
 constexpr std::size_t kMostComplaints = 10;  // for each namespace
@@ -38,7 +38,7 @@ bool has_own_address(const ObservedContainer& seen) {
   return seen.sandbox && seen.state == RunState::kRunning && parse_ipv4(seen.ip);
 }
 
-// Without this, packets between the pods of this node would pass no rule.
+// Without bridge filtering, packets between the pods of this node would pass no rule.
 Result<void> check_bridge() {
   const auto setting = read_file(std::string("/sys/class/net/") + kBridge + "/bridge/nf_call_iptables");
   std::error_code error;
@@ -92,7 +92,7 @@ class NodeEnforcer final : public Enforcer {
     controller_.start();
   }
 
-  // A cluster without policies does not pay for the watches of the peers.
+  // Peers are not watched in a cluster without policies.
   bool synced() override {
     if (!policies_.synced() || !pods_.synced()) return false;
     if (!any_policy()) return true;
@@ -134,7 +134,7 @@ class NodeEnforcer final : public Enforcer {
 
  private:
   struct Sandbox {
-    std::string id, ns, name, uid;  // all but the first are those of its pod
+    std::string id, ns, name, uid;  // the sandbox's id; the pod's namespace, name and uid
     std::int64_t started_ms = 0;
     bool admitted = false;
     EndpointPointer endpoint{};
@@ -329,7 +329,7 @@ class NodeEnforcer final : public Enforcer {
       if (const auto& pod = endpoint(address, sandbox); pod->known)
         out.namespaces[pod->ns].pods.push_back(pod);
     for (auto& [name, ns] : out.namespaces) ns.object = namespaces_.lister().get(name);
-    // The address of the bridge stands for that of a pod, for an ipBlock with the range of all pods.
+    // The bridge address serves as the name server's pod IP, so that an ipBlock for all pods matches it.
     out.name_server = {{range_.network + 1}, options_.dns_port};
     for (const std::string& text : options_.cluster_dns)
       if (const auto address = parse_ipv4(text)) out.name_server.addresses.push_back(*address);

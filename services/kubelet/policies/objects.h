@@ -42,7 +42,7 @@ struct Metadata {
 };
 
 struct PodPeer {
-  std::optional<api::LabelSelector> namespaces;  // nullopt: that of the policy
+  std::optional<api::LabelSelector> namespaces;  // nullopt: the policy's own namespace
   api::LabelSelector pods;
 };
 
@@ -69,7 +69,7 @@ struct Policy : PolicyKind {
   api::LabelSelector selected;
   std::array<bool, 2> isolates{};  // by Direction
   std::array<std::vector<Allowance>, 2> allows;
-  bool unread = false;  // it selects all pods and allows nothing, whatever it says
+  bool unread = false;  // not parsed, so it selects all pods and allows nothing
 };
 
 // A NetworkPolicy as the informer stores it. A Policy can take sixteen times as much memory, and every node

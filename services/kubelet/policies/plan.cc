@@ -62,7 +62,7 @@ class Planner {
  private:
   struct Isolation {
     bool isolated = false;
-    std::vector<std::size_t> policies;  // in chains_
+    std::vector<std::size_t> policies;  // indices into chains_
   };
 
   bool fits() const {
@@ -120,7 +120,7 @@ class Planner {
         for (const std::size_t pod : selected) pods_[direction][pod].policies.push_back(chain);
       return true;
     }
-    work_ += shared_.size() + 16 * (steps_ - steps);  // what was made in vain
+    work_ += shared_.size() + 16 * (steps_ - steps);  // discarded work counts, too
     out_.elements.resize(elements);
     chains_.resize(chains);
     std::tie(steps_, jumps_, lists_) = std::tuple(steps, jumps, lists);
@@ -128,7 +128,7 @@ class Planner {
     return false;
   }
 
-  // The kernel takes names of 255 bytes, and a policy can have 253.
+  // The kernel limits chain names to 255 bytes, and a policy name alone can have 253.
   std::string chain_of(const Policy& policy, Direction direction) const {
     constexpr std::size_t kLongest = 150;
     const std::string& name = policy.metadata.name;
@@ -179,7 +179,7 @@ class Planner {
 
   // The addresses are divided into prefixes, with one list and one look-up for each length.
   std::vector<Rule> block_matches(Direction direction, const Spans& addresses) {
-    std::map<int, std::uint32_t> lists;  // by the bits behind the prefix
+    std::map<int, std::uint32_t> lists;  // by the number of host bits
     for (const Span& span : addresses) {
       for (std::uint64_t first = span.first; first <= span.last;) {
         if (!afford(1)) return {};

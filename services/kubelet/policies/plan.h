@@ -34,7 +34,7 @@ using PolicyPointer = std::shared_ptr<const Policy>;
 // kube-system, with the label k8s-app=kube-dns, and the ports `dns` and `dns-tcp` with the number 53.
 inline constexpr const char* kNameServerNamespace = "kube-system";
 struct NameServer {
-  std::vector<Address> addresses;  // an ipBlock with one of them means the name server, too
+  std::vector<Address> addresses;  // an ipBlock that contains one also matches the name server
   std::uint16_t port = 0;          // at which it really listens
 };
 
@@ -66,14 +66,14 @@ struct Plan {
   std::vector<PolicyPointer> too_large;
 };
 
-// Reads the oldest policies of a namespace, as far as kMostBytes goes, and leaves the others unread.
-// `before`: the last result, which saves reading again what has not changed.
+// Parses the oldest policies of a namespace, up to kMostBytes, and marks the others as unread. Unchanged
+// policies are reused from `before`, the previous result.
 std::vector<PolicyPointer> read_policies(std::vector<std::shared_ptr<const StoredPolicy>> stored,
                                          const std::vector<PolicyPointer>& before);
 
 struct PlanInput {
   std::string ns;
-  std::uint16_t number = 0;  // that no other namespace has on this node
+  std::uint16_t number = 0;  // unique among the namespaces on this node
   std::vector<PolicyPointer> policies;
   std::vector<EndpointPointer> pods;  // of this namespace on this node
 };

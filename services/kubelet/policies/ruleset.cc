@@ -60,7 +60,8 @@ void drop_without_receiver(const Range& pods, const std::string& chain, Transact
 // packet must pass each of them. What the node itself sends, such as a probe, passes none.
 void add_policy_hooks(const Range& pods, Transaction& out) {
   constexpr int kAfterRejects = 10;  // kube-proxy refuses connections to Services without endpoints at 0
-  // Without the translation, a pod could send this packet to the hardware address of any other pod.
+  // Only translated packets match. Otherwise a pod could send this packet to the hardware address of any
+  // other pod.
   const Rule to_itself = destination_is_translated() + Rule{LoadField{PacketField::kSourceAddress, 0},
                                                             LoadField{PacketField::kDestinationAddress, 1},
                                                             InSet{name_of(Set::kItself), 0}};

@@ -45,7 +45,7 @@ Descriptor probe_socket(pid_t process, int protocol, const char* address, std::u
   return out;
 }
 
-// A connection of TCP arrives only if the answers pass, too. A probe that must arrive has much time.
+// A TCP connection succeeds only if the replies pass, too. A probe that must arrive gets a long timeout.
 bool arrives(const Probe& probe, bool expected) {
   const Descriptor server =
       probe_socket(probe.to, probe.protocol, "0.0.0.0", probe.listens_at ? probe.listens_at : probe.port);

@@ -58,7 +58,7 @@ struct ObservedContainer : ContainerRecord {
   std::string image;
   std::string image_id;            // as the pod's status shows it
   std::string ip;                  // sandboxes
-  int ip_prefix = 0;               // sandboxes; of their network
+  int ip_prefix = 0;               // sandboxes: the prefix length of `ip`
   std::string hardware_address;    // sandboxes; "02:42:0a:f4:00:05"
   std::vector<PortBinding> ports;  // sandboxes; only inspect() sets it
   std::int64_t process = 0;        // the PID of the first process, as the node sees it; 0: not running

@@ -28,7 +28,7 @@ class ProcessStreams {
 
   virtual ~ProcessStreams() = default;
   virtual const Wanted& wanted() const = 0;
-  virtual int fd() const = 0;  // can be read when take() has something new, and when the client has gone
+  virtual int fd() const = 0;  // readable when take() has new input, or the client is gone
   virtual Input take() = 0;    // once `ended` is true, it stays true
   virtual bool gone() const = 0;
   // Waits for a client that reads slowly. Returns false if the client is gone.

@@ -69,7 +69,8 @@ class Runtime {
   virtual Result<std::vector<std::string>> handlers() = 0;
 
   // --- Sandboxes and containers -------------------------------------------------------------------------
-  // All that this kubelet has made, dead ones too. State, not times or exit codes: inspect() those.
+  // Lists this kubelet's sandboxes and containers, including exited ones. Use inspect() for times and exit
+  // codes.
   virtual Result<std::vector<ObservedContainer>> list() = 0;
   virtual Result<ObservedContainer> inspect(const std::string& id) = 0;
   // Blocks, reporting changes of our sandboxes and containers, until `stop` or the connection ends.
@@ -87,7 +88,8 @@ class Runtime {
   virtual Result<void> remove_sandbox(const std::string& id) = 0;  // stops it first; ok when absent
 
   // --- Containers ---------------------------------------------------------------------------------------
-  // In a sandbox that runs. The id of the new container, or of the one that is there already.
+  // Creates a container in a running sandbox and returns its id. If the container exists, returns the
+  // existing id.
   virtual Result<std::string> create(const ContainerSpec& spec) = 0;
   virtual Result<void> start(const std::string& id) = 0;  // ok when running
   // Asks the program to end, by the signal that the container's spec or its image names. Does not wait.
@@ -99,13 +101,15 @@ class Runtime {
   virtual Result<void> resize(const std::string& id, const ContainerSize& size) = 0;
 
   // --- Memory -------------------------------------------------------------------------------------------
-  // Programs can fill file systems in memory with empty files, which the kernel counts for no pod. Both limit
-  // the number of files. kResourceExhausted: there are more already, and the container has to be ended.
+  // Programs can fill in-memory file systems with empty files, which the kernel charges to no pod. Both
+  // methods limit the number of files. kResourceExhausted: the limit is already exceeded, and the container
+  // must be killed.
   virtual Result<void> limit_own_files(const ObservedContainer& running) = 0;  // of one container or sandbox
   virtual Result<void> limit_shared_files(const ObservedContainer& sandbox) = 0;  // of the whole pod
 
   // --- Streams ------------------------------------------------------------------------------------------
-  // kDeadlineExceeded; kCancelled when `stop` was requested. The command is killed then, with its children.
+  // Runs a command in a container. On a timeout (kDeadlineExceeded) or a stop request (kCancelled), the
+  // command and its children are killed.
   virtual Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,
                                   std::int64_t timeout_ms, std::stop_token stop = {}) = 0;
   // The same for a command whose streams a client uses, without a limit of time. The result is the exit code.
@@ -114,8 +118,8 @@ class Runtime {
                            ProcessStreams& client) = 0;
   // Connects a client to the first process of the container, until one of them ends.
   virtual Result<void> attach(const std::string& id, ProcessStreams& client) = 0;
-  // Log bytes, demultiplexed, until the end (or the container's end when following). `sink` returns
-  // false to stop.
+  // Passes the demultiplexed log to `sink` until its end or, when following, until the container exits.
+  // `sink` returns false to stop.
   virtual Result<void> logs(const std::string& id, const LogOptions& options,
                             const std::function<bool(std::string_view)>& sink, std::stop_token stop) = 0;
 

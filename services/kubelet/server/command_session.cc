@@ -14,9 +14,9 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::size_t kMostSentBytes = 256 * 1024;  // that wait for the program
-constexpr std::size_t kMostSizeBytes = 1024;        // of the message about a terminal
-constexpr std::int64_t kOpenMs = 30'000;            // for the client's streams
+constexpr std::size_t kMostSentBytes = 256 * 1024;  // client bytes queued for the program
+constexpr std::size_t kMostSizeBytes = 1024;        // of a terminal resize message
+constexpr std::int64_t kOpenMs = 30'000;            // the time for the client to open its streams
 
 }  // namespace
 

@@ -35,7 +35,7 @@ class CommandWire {
 };
 
 struct AcceptedWire {
-  http::Headers headers;  // of the answer 101
+  http::Headers headers;  // of the 101 response
   std::unique_ptr<CommandWire> wire;
 };
 
@@ -43,8 +43,8 @@ struct AcceptedWire {
 // protocols that are not supported here (403).
 Result<AcceptedWire> accept_command(const http::Request& request, const ProcessStreams::Wanted& wanted);
 
-// Chooses the first of the client's protocols for streams over SPDY that is in `supported`; the answer's
-// headers.
+// Chooses the first of the client's protocols for streams over SPDY that is in `supported`, and returns the
+// response headers.
 Result<http::Headers> accept_spdy(const http::Request& request, std::string_view supported);
 
 }  // namespace coxswain::kubelet

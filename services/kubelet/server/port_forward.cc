@@ -248,7 +248,7 @@ void PortForward::wait() {
     unsent_bytes += connection.unsent.size();
     const bool can_write = !connection.unsent.empty() || connection.client_ended;
     const short events = can_write ? POLLIN | POLLOUT : POLLIN;
-    waits.push_back({connection.socket.get(), events, 0});  // poll() leaves out those below 0
+    waits.push_back({connection.socket.get(), events, 0});  // poll() ignores negative descriptors
   }
   const bool has_room = unsent_bytes < kMostUnsentBytes;
   waits.push_back({has_room ? sent_->fd() : -1, POLLIN, 0});

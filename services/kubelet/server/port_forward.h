@@ -62,7 +62,7 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
 
   const std::shared_ptr<http::Exchange> exchange_;
   const std::shared_ptr<http::BlockingStream> client_;
-  const http::Headers headers_;  // of the answer 101
+  const http::Headers headers_;  // of the 101 response
   const bool over_web_socket_;   // all bytes are in messages of a WebSocket
   const std::shared_ptr<ByteQueue> sent_;
   http::websocket::FrameReader frames_;

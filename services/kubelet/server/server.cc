@@ -27,16 +27,16 @@
 namespace coxswain::kubelet {
 namespace {
 
-// The one user that may ask: the api-server. Any other certificate of the cluster, such as another node's,
-// shows who a client is, and not what it may see here.
+// Only the api-server is authorized. Other certificates of the cluster, such as another node's, authenticate
+// a client but grant no access here.
 constexpr std::string_view kApiServer = "kube-apiserver-kubelet-client";
 constexpr std::size_t kMaxStreams = 256;
 constexpr std::size_t kMaxUsageReaders = 16;
 constexpr std::size_t kSearchesAtOnce = 2;  // concurrent searches of logs for a start time
 constexpr std::int64_t kMostSearchMs = 5'000;
-constexpr std::int64_t kStuckSearchMs = 120'000;  // of a log that is not followed: the runtime hangs
-constexpr std::int64_t kFirstErrorMs = 500;       // of a log that is followed
-constexpr std::size_t kMaxBodyBytes = 4096;       // of a request: nothing here takes one
+constexpr std::int64_t kStuckSearchMs = 120'000;  // how long a search without `follow` keeps its slot
+constexpr std::int64_t kFirstErrorMs = 500;       // how long a followed log waits for an early error
+constexpr std::size_t kMaxBodyBytes = 4096;       // no request here needs a body
 constexpr std::size_t kMaxQueuedBytes = 1 << 20;  // per stream, towards a slow reader
 
 void answer(http::Exchange& exchange, int status, std::string text,
@@ -157,7 +157,7 @@ class ServerImpl : public KubeletServer {
     streams_.run([session = *session, body] { body(*session); }, [session = *session] { session->leave(); });
   }
 
-  // "", "exec" or "attach", namespace, pod, container
+  // The path segments are "", "exec" or "attach", namespace, pod and container.
   void run_command(const std::shared_ptr<http::Exchange>& exchange, const std::vector<std::string>& path) {
     run_session(exchange, CommandSession::make(exchange), [this, exchange, path](CommandSession& session) {
       const Result<ObservedContainer> container = find_running(path[2], path[3], path[4]);
@@ -179,8 +179,8 @@ class ServerImpl : public KubeletServer {
     run_session(exchange, PortForward::make(exchange), [this, exchange, ns, pod](PortForward& session) {
       const Result<ObservedContainer> any = find_any_running(ns, pod);
       if (!any.ok()) return answer_error(*exchange, any.error());
-      // Asked again for each connection: when the container has ended, the kernel gives the number of its
-      // process to another one, perhaps in the network of the node.
+      // The container is looked up for each connection: after it exits, the kernel may reuse its PID, perhaps
+      // for a process in the host network.
       const auto connect = [this, ns, pod](std::uint16_t port) -> Result<Descriptor> {
         COX_ASSIGN_OR_RETURN(const ObservedContainer now, find_any_running(ns, pod));
         return connect_inside(static_cast<pid_t>(now.process), port);
@@ -251,7 +251,8 @@ class ServerImpl : public KubeletServer {
     const auto begin = [exchange, once] {
       std::call_once(*once, [&] { exchange->begin(200, {{"Content-Type", "text/plain; charset=utf-8"}}); });
     };
-    // The first bytes may never come. An error that comes at once still gets an answer that names it.
+    // The first bytes may never come, so the headers are sent after a short delay. An earlier error still
+    // gets an error response.
     if (query.options.follow) exchange->post(kFirstErrorMs, begin);
     std::int64_t left = query.limit_bytes;
     const auto sink = [&](std::string_view bytes) {

@@ -109,7 +109,7 @@ void start_container(FakeRuntime& runtime, const PodManager& pods) {
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
 }
 
-// Counts for how many logs the first line is looked for at the same time.
+// Counts the concurrent searches for the first line of a log.
 struct SlowLogs : FakeRuntime {
   using FakeRuntime::FakeRuntime;
   Result<void> logs(const std::string&, const LogOptions& options,

@@ -73,7 +73,7 @@ Result<void> write_files(const fs::path& folder, const VolumeFiles& files, std::
   return {};
 }
 
-// name -> ..data/name for every first path part; links of parts that went away are removed.
+// Links each top-level name to ..data/name, and removes obsolete links.
 Result<void> link_parts(const std::string& folder, const VolumeFiles& files) {
   std::set<std::string> wanted;
   for (const auto& [path, file] : files) wanted.insert(first_part(path));

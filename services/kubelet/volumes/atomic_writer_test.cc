@@ -78,7 +78,7 @@ TEST_CASE("a writer that died half way is finished by the next") {
   const Folder folder;
   const VolumeFiles files = {{"a", {"1", 0644}}, {"b", {"2", 0644}}};
   CHECK(folder.write(files));
-  // Died after the swap and before the links; and one died before its swap.
+  // One writer crashed between the swap and the links, and another before its swap.
   fs::remove(folder.path / "b");
   fs::create_symlink("..data/gone", folder.path / "gone");
   fs::create_directories(folder.path / "..data_dead01");

@@ -12,8 +12,8 @@
 
 namespace coxswain::kubelet {
 
-// The folder is closed to other users when we make it, or when there is nothing in it but what we made
-// ourselves. One that has other files in it stays as it is; `pods`, where Secrets are, is closed in any case.
+// Restricts access to the root folder if it is new or contains only the kubelet's files. Otherwise its mode
+// is kept. Access to `pods`, which contains Secrets, is always restricted.
 Result<std::string> open_root(const std::string& path) {
   namespace fs = std::filesystem;
   std::error_code ec;

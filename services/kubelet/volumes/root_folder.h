@@ -16,8 +16,8 @@ inline constexpr const char* kRuntimeFiles = "cri";  // in the root folder; see 
 // made. Returns its path without links.
 Result<std::string> open_root(const std::string& path);
 
-// Takes the folder `root` for the kubelet of `node`, as long as the descriptor is open. The error says what
-// to do when another kubelet has it.
+// Locks the folder `root` for the kubelet of `node` while the descriptor is open. If another kubelet holds
+// the lock, the error says what to do.
 Result<Descriptor> take_root(const std::string& root, const std::string& node);
 
 }  // namespace coxswain::kubelet

@@ -42,7 +42,7 @@ class NoUmask {
 // Makes the missing folders of `relative`. A folder is never changed after it is made, because a container
 // may have put something else in its place.
 Result<void> make_folders(int volume, const std::string& relative) {
-  // The kubelet pays for these folders: in a volume in memory, they count for no pod.
+  // In a memory volume, these folders are charged to the kubelet and not to the pod.
   constexpr std::ptrdiff_t kMostLevels = 16;
   if (std::ranges::count(relative, '/') >= kMostLevels)
     return make_error(ErrorCode::kInvalidArgument,
@@ -102,7 +102,7 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
   // host.
   const unsigned long type = propagation == "rslave" ? MS_SLAVE : MS_PRIVATE;
   if (propagation != "rshared" && ::mount(nullptr, point.c_str(), nullptr, MS_REC | type, nullptr) != 0) {
-    const Error error = io_error("cannot keep subPath " + relative + " apart from the host");
+    const Error error = io_error("cannot isolate subPath " + relative + " from the host's mounts");
     (void)unmount(point);
     return error;
   }

@@ -64,8 +64,8 @@ class Collector {
     files.insert_or_assign(path, VolumeFile(std::move(value), mode & 0777));
     return {};
   }
-  // Either all keys under their own names or the listed ones. `data` is in `object`, which the files keep
-  // alive.
+  // Adds a file for each listed key, or for all keys if none are listed. `data` is in `object`, which the
+  // files keep alive.
   Result<void> take(const std::shared_ptr<const void>& object, const std::vector<const Data*>& data,
                     const std::vector<v1::KeyToPath>& items, int mode, bool optional,
                     const std::string& what) {

@@ -20,7 +20,7 @@ bool keeps_secrets(const v1::Volume& volume);  // belongs on tmpfs
 
 bool show_metadata(const v1::Pod& pod);  // its volumes have files with its labels or annotations
 
-// How long the first token in the pod's volumes is valid; 0: it has none.
+// The shortest lifetime of the tokens in the pod's volumes, or 0 if there are none.
 std::int64_t token_seconds(const v1::Pod& pod);
 
 }  // namespace coxswain::kubelet

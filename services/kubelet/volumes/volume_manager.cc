@@ -42,8 +42,8 @@ Result<void> make_dirs(const std::string& path) {
   return {};
 }
 
-// Names of pods, volumes and containers become names of folders. The api-server has checked them; this is
-// where a wrong one would do harm.
+// Names of pods, volumes and containers become names of folders. The api-server has checked them; they are
+// checked again because an invalid name would do harm here.
 Result<void> check_name(const std::string& name) {
   if (!name.empty() && name.size() <= NAME_MAX && name != "." && name != ".." &&
       name.find_first_of(std::string_view("/\0", 2)) == std::string::npos) {
@@ -90,8 +90,8 @@ std::size_t tmpfs_bytes(const std::string& path) {
                   (seen.f_files - seen.f_ffree) * kInodeBytes);
 }
 
-// The folder has its mode and group before it gets its name, so that they are set once: later they belong to
-// the pod, whose programs may close the folder to others.
+// Sets the mode and group before renaming the folder into place, so that they are set only once. The pod may
+// change them later.
 Result<void> prepare_empty_dir(const std::string& dir, const v1::EmptyDirVolumeSource& source,
                                std::int64_t group, const MemoryLimits& memory) {
   const mode_t mode = group >= 0 ? 02777 : 0777;
@@ -237,8 +237,8 @@ Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t
   return {};
 }
 
-// The folders in volumes of Secrets and the like count for no pod. With subPathExpr and an annotation that
-// changes, each attempt to start a container would add more.
+// The folders in volumes of Secrets and the like are charged to no pod. With subPathExpr and an annotation
+// that changes, each attempt to start a container would add more.
 Result<void> VolumeManager::count_missing_sub_path(const std::string& uid) {
   constexpr std::size_t kMostMissing = 512;  // above the number of subPaths that a pod may have
   const std::lock_guard lock(mutex_);
@@ -274,14 +274,15 @@ Result<void> VolumeManager::prepare_one(const v1::Pod& pod, const v1::Volume& vo
   }
   if (volume.hostPath) return check_host_path(*volume.hostPath);
   if (volume.image) return make_dirs(dir);  // the runtime mounts it when the image is there
-  // No source at all is an emptyDir; anything else is a kind that we do not have.
+  // A volume without a source is an emptyDir. All remaining kinds are unsupported.
   if (to_json(volume).as_object().size() <= 1) return prepare_empty_dir(dir, {}, fs_group(pod), {});
   return make_error(ErrorCode::kUnimplemented,
                     "Coxswain has emptyDir, configMap, secret, downwardAPI, projected, hostPath, image and "
                     "persistentVolumeClaim volumes only");
 }
 
-// The folder of the claim appears among the pod's volumes, and nothing is deleted below a mount.
+// Mounts the claim's folder among the pod's volumes. Its files outlive the pod, because cleanup deletes
+// nothing below a mount.
 Result<void> VolumeManager::mount_claim(const v1::Pod& pod, const v1::Volume& volume,
                                         const ObjectSource& objects) {
   const std::string dir = volume_dir(pod.metadata.uid, volume.name);

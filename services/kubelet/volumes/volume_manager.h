@@ -21,8 +21,8 @@ inline constexpr const char* kPodRecords = "pod-records";  // in the root folder
 
 class VolumeManager {
  public:
-  // `most_file_bytes`: what the files of ConfigMaps, Secrets and the downward API may take on this node. A
-  // pod waits when they would take more, unless its own take 1 MiB at most.
+  // `most_file_bytes` limits the total size of ConfigMap, Secret and downward API files on this node. A pod
+  // that would exceed it waits, unless its own files take at most 1 MiB.
   explicit VolumeManager(std::string root_dir, std::size_t most_file_bytes = 1 << 30)
       : root_dir_(std::move(root_dir)), most_file_bytes_(most_file_bytes) {}
 

@@ -142,7 +142,7 @@ TEST_CASE("volumes: the volumes of a finished pod are deleted, except host paths
   }
 }
 
-// Databases close their folders, and refuse them when others may read them.
+// Databases restrict the mode of their folders, and refuse folders that other users can read.
 TEST_CASE("volumes: the mode and group of an emptyDir are set once, and then belong to the pod") {
   NEEDS_MOUNTS();
   const std::string medium = GENERATE("", "Memory");

@@ -47,7 +47,7 @@ Described read_record(const Reader& item, std::uint32_t labels_field, std::uint3
   return out;
 }
 
-// PodSandbox and PodSandboxStatus begin alike.
+// PodSandbox and PodSandboxStatus have the same first fields.
 Described read_sandbox(const Reader& item, std::uint32_t labels_field) {
   Described out = read_record(item, labels_field, labels_field + 1);
   out.sandbox = true;
@@ -135,7 +135,7 @@ Described read_container_status(const Reader& answer) {
   set_state(status.number(3), out);
   out.created_ms = status.number(4) / kNanosInMs;
   out.started_ms = status.number(5) / kNanosInMs;
-  // The runtime takes the start time after the start: a program that ends at once seems to end before it.
+  // The runtime records the start time late, so a short-lived program can appear to finish before it started.
   if (out.state == RunState::kExited)
     out.finished_ms = std::max(status.number(6) / kNanosInMs, out.started_ms);
   out.exit_code = static_cast<int>(status.number(7));

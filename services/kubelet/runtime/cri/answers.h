@@ -13,7 +13,7 @@
 
 namespace coxswain::kubelet::cri {
 
-// A sandbox or container, with what only this runtime needs to know of it.
+// A sandbox or container, with the additional fields that only the CRI code needs.
 struct Described : ObservedContainer {
   std::string owner;
   bool lost = false;       // the runtime does not know whether it runs

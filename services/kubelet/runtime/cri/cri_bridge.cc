@@ -47,7 +47,7 @@ class Card {
     std::memcpy(&request.ifr_addr, &address, sizeof address);
     return call(what);
   }
-  // A bridge without an address of its own takes that of a port, and changes it when that pod ends.
+  // A bridge without a fixed MAC address uses the address of a port, and changes it when that pod is removed.
   bool set_hardware_address(Ipv4Address gateway) {
     const std::uint32_t bytes = htonl(gateway);
     request.ifr_hwaddr = {ARPHRD_ETHER, {0x02, 0x43}};
@@ -185,7 +185,7 @@ Result<std::unique_ptr<Bridge>> make_cri_bridge(const std::string& endpoint, con
   return std::unique_ptr<Bridge>(std::make_unique<CriBridge>(std::move(client), cni_folder));
 }
 
-// A pod with NET_ADMIN can change or remove its card, so the prefix is that of the bridge.
+// A pod with NET_ADMIN can change or remove its interface, so the prefix is read from the bridge.
 Result<void> cri::read_network_card(ObservedContainer& sandbox) {
   if (sandbox.process == 0)
     return make_error(ErrorCode::kIo, "the kubelet does not see the process of the sandbox " + sandbox.id);

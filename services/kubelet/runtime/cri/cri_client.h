@@ -41,7 +41,7 @@ class Client {
   std::string socket_;
 };
 
-inline constexpr const char* kContainerdNamespace = "k8s.io";  // where it keeps what the CRI has made
+inline constexpr const char* kContainerdNamespace = "k8s.io";  // containerd's namespace for CRI objects
 inline constexpr const char* kOverlaySnapshotter = "overlayfs";
 
 template <typename T>

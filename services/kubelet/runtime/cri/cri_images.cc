@@ -42,7 +42,7 @@ class WatchedTag {
     if (failed_with(now, ErrorCode::kNotFound) || failed_with(now, ErrorCode::kUnimplemented)) return;
     if (now.ok() && before_.ok() && *now == *before_) return;
     if (!now.ok() || !client_.image_names("Delete", Writer().text(1, name_)).ok())
-      log_warning("a failed pull may have moved the name of an image", {{"image", name_}});
+      log_warning("after a failed pull, an image tag may point to a different image", {{"image", name_}});
   }
 
  private:

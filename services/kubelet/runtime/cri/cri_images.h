@@ -1,4 +1,4 @@
-// The images of a CRI runtime. The functions are those of Runtime. Thread-safe.
+// The images of a CRI runtime. The methods are documented in Runtime. Thread-safe.
 #pragma once
 
 #include <mutex>
@@ -18,7 +18,7 @@ Result<void> check_description(const DescribedImage& image);
 
 class Images {
  public:
-  // `folder` is for files that are needed for a moment.
+  // `folder` holds temporary files.
   Images(const Client& client, std::string folder) : client_(client), folder_(std::move(folder)) {}
 
   Result<std::optional<DescribedImage>> find(const std::string& reference) const;

@@ -470,12 +470,12 @@ class CriRuntime : public Runtime {
 
   Error command_error(const std::string& id, const Error& error) const {
     if (error.code == ErrorCode::kResourceExhausted)
-      return make_error(error.code, "the command has written more than 4 MiB: let it write less");
+      return make_error(error.code, "the command has written more than 4 MiB: reduce its output");
     if (error.code != ErrorCode::kIo || !has_ended(id).value_or(false)) return error;
     return make_error(ErrorCode::kConflict, "container " + id + " is not running");
   }
 
-  // With a terminal, the errors of a program are a part of its output.
+  // With a terminal, stderr is merged into stdout.
   static ProcessStreams::Wanted streams_for(const ProcessStreams& client, bool terminal) {
     const ProcessStreams::Wanted& wanted = client.wanted();
     return {wanted.input, wanted.output, wanted.errors && !terminal, terminal};

@@ -24,7 +24,7 @@ enum CommandStream : spdy::StreamId {
 
 constexpr std::size_t kInputFrameBytes = 32 << 10;
 constexpr std::size_t kMostStatusBytes = 64 << 10;
-constexpr int kGoneCheckMs = 1'000;  // whether the client is gone while its program reads nothing
+constexpr int kGoneCheckMs = 1'000;  // how often a blocked stream checks for a disconnect
 
 Result<std::unique_ptr<http::Tunnel>> connect_to_streams(const std::string& url) {
   constexpr std::string_view kScheme = "http://";
@@ -44,7 +44,7 @@ Result<std::unique_ptr<http::Tunnel>> connect_to_streams(const std::string& url)
                      {"X-Stream-Protocol-Version", "v4.channel.k8s.io"}};
   COX_ASSIGN_OR_RETURN(http::TunnelAnswer answer, http::open_tunnel(server, request));
   if (answer.tunnel) return std::move(answer.tunnel);
-  return make_error(ErrorCode::kIo, "the container runtime refuses the streams of a command with status " +
+  return make_error(ErrorCode::kIo, "the container runtime refused the exec or attach stream with status " +
                                         std::to_string(answer.response.status));
 }
 

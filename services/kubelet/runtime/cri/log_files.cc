@@ -47,7 +47,7 @@ std::vector<std::int64_t> numbers_of_full_logs(const std::string& folder) {
 struct OpenLog {
   std::int64_t number = 0;  // for the current file, the number that it gets at its rotation
   Descriptor file;
-  std::int64_t offset = 0;  // of what is read next
+  std::int64_t offset = 0;  // the next read position
   std::int64_t size = 0;    // when it was last looked at
 
   void measure() {

@@ -16,7 +16,7 @@ namespace coxswain::kubelet::cri {
 
 inline constexpr const char* kCurrentLog = "log";
 inline constexpr std::int64_t kLogFileBytes = 10 << 20;
-inline constexpr std::int64_t kLogFiles = 5;  // with the current one
+inline constexpr std::int64_t kLogFiles = 5;  // including the current file
 
 // Turns records into the text that the program has written. Pure. Damaged records are left out.
 class LogRecords {

@@ -19,8 +19,8 @@ enum ProfileType { kRuntimeDefault = 0, kUnconfined = 1, kLocalhost = 2 };
 constexpr std::int64_t kLeastMemoryLimit = 6 << 20;  // runc needs this much to start a program
 constexpr std::int64_t kSandboxUser = 65535;
 
-// In the order of their numbers. Runtimes ignore other names, and a container would keep what its owner has
-// tried to drop.
+// The capabilities, in numeric order. Runtimes ignore other names, and a container would keep what its owner
+// has tried to drop.
 constexpr std::string_view kCapabilityNames =
     "ALL CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE "
     "NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT "
@@ -278,7 +278,7 @@ Result<Writer> create_container_request(const ContainerSpec& spec, const Placeme
       .child(3, sandbox_config(spec, placement.hostname, placement, Writer().child(2, of_sandbox)));
 }
 
-// Without a limit for swap, the runtime takes that of the memory, if the kernel counts swap.
+// No swap limit is set: the runtime then uses the memory limit, if the kernel has swap accounting.
 Writer resources_message(const ContainerSize& size) {
   Writer out;
   if (size.cpu_quota_us > 0) out.number(1, size.cpu_period_us).number(2, size.cpu_quota_us);

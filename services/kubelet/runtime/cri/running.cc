@@ -14,7 +14,7 @@
 namespace coxswain::kubelet::cri {
 namespace {
 
-constexpr std::size_t kMostWaitingEvents = 10'000;  // the kubelet's next list finds what is lost
+constexpr std::size_t kMostWaitingEvents = 10'000;  // the next relist makes up for dropped events
 constexpr std::int64_t kFirstAskMs = 10, kLongestAskMs = 1'000;
 
 bool process_has_ended(const Descriptor& process) {
@@ -38,7 +38,7 @@ bool Running::follow(const ObservedContainer& container, const std::string& log_
   if (has_process(container.id)) return true;
   const auto pid = static_cast<pid_t>(container.process);
   auto process = std::make_shared<const Descriptor>(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-  // The kernel may have given the number to another process.
+  // The kernel may have reused the PID.
   if (!*process || !in_container(pid, container.id) || process_has_ended(*process)) process = nullptr;
   const std::lock_guard lock(mutex_);
   followed_[container.id] = {container.pod_uid, log_folder, process};

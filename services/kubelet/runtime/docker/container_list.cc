@@ -34,7 +34,7 @@ bool ContainerListReader::feed(std::string_view bytes) {
   return true;
 }
 
-// One character of a container.
+// Consumes one character of a container's JSON.
 bool ContainerListReader::take(char c) {
   ++bytes_;
   if (in_string_) {

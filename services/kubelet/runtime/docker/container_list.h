@@ -14,7 +14,7 @@ namespace coxswain::kubelet {
 
 class ContainerListReader {
  public:
-  // `bytes`: what the container takes in the list.
+  // `bytes` is the size of the container's entry in the list.
   using OnContainer = std::function<void(const json::Value& container, std::size_t bytes)>;
   explicit ContainerListReader(OnContainer on_container) : on_container_(std::move(on_container)) {}
 

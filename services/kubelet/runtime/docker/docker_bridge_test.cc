@@ -81,7 +81,8 @@ TEST_CASE("a node port leads to the pods of other nodes, although Docker forward
   shell("iptables -F && iptables -X && iptables -t nat -F PREROUTING");
 }
 
-// From Docker 28 on, they are dropped otherwise. Docker 27 does not know the mode, and drops nothing.
+// From Docker 28 on, packets from other nodes need a special gateway mode. Docker 27 does not know the mode,
+// and drops nothing.
 TEST_CASE("the network of pods lets packets from other nodes in") {
   for (const bool knows_mode : {true, false}) {
     std::string made;

@@ -37,7 +37,7 @@ class DockerClient {
   // `request.target` without the version.
   Result<void> stream(http::ClientRequest request, const std::function<bool(std::string_view)>& sink,
                       std::stop_token stop = {}) const;
-  // For bytes in both directions. `request.target` without the version.
+  // Opens a bidirectional stream. `request.target` omits the API version.
   Result<std::unique_ptr<http::Tunnel>> open(http::ClientRequest request) const;
 
  private:
@@ -52,7 +52,7 @@ class DockerClient {
 
   std::unique_ptr<http::Client> client_;
   std::string socket_;
-  std::unique_ptr<std::atomic<int>> version_ = std::make_unique<std::atomic<int>>(kVersion);  // behind "1."
+  std::unique_ptr<std::atomic<int>> version_ = std::make_unique<std::atomic<int>>(kVersion);  // minor version
 };
 
 }  // namespace coxswain::kubelet

@@ -58,7 +58,7 @@ TEST_CASE(
         "image app:1 has 101 volumes, and this kubelet takes at most 100: use an image with fewer");
 }
 
-// The Engine never gets the end of a very long one, and the call would wait until its time is over.
+// The Engine never gets the end of a very long request, so the call would time out.
 TEST_CASE("a request with a very long path or header is not sent to the Engine") {
   const FakeEngine engine([](const std::string&, const std::string&) {
     return FakeEngine::Answer{200, "{}"};

@@ -14,8 +14,8 @@ constexpr std::size_t kDockerIdBytes = 64;
 constexpr std::size_t kMostReportBytes = 64 << 10;  // of a line
 constexpr std::size_t kMostMessageBytes = 2'000;
 constexpr std::int64_t kLeastMemoryBytes = 6 << 20;  // Docker refuses a lower limit
-// A container that shares the processes of its pod may be able to run code in the sandbox. pause needs next
-// to nothing; these limits leave room for the program that starts it. The long period keeps that start fast.
+// A container that shares its pod's PID namespace may be able to run code in the sandbox. pause needs next to
+// nothing; these limits leave room for the program that starts it. The long period keeps that start fast.
 constexpr ContainerSize kSandboxSize{
     .cpu_shares = 2, .cpu_quota_us = 250'000, .cpu_period_us = 1'000'000, .memory_bytes = 32 << 20};
 constexpr int kSandboxProcesses = 64;
@@ -214,7 +214,8 @@ json::Value docker_create_body(const SandboxSpec& spec, const std::string& image
   json::Value body = json::Value::object(
       {{"Image", image}, {"Labels", labels_of(spec, true)}, {"Healthcheck", no_health_check()}});
   if (!spec.hostname.empty()) body.set("Hostname", spec.hostname);
-  // Without spec.runtime_handler: it only holds the namespaces, which other runtimes may not share.
+  // spec.runtime_handler is not used: the sandbox only holds the namespaces, which other runtimes may not
+  // share.
   json::Value host = json::Value::object({
       {"NetworkMode", spec.namespaces.node_network ? "host" : kPodNetwork},
       {"IpcMode", spec.namespaces.node_ipc ? "host" : "shareable"},
@@ -262,7 +263,7 @@ ObservedContainer from_docker_inspect(const json::Value& body) {
     out.oom_killed = state->get_bool("OOMKilled");
     out.started_ms = time_ms(*state, "StartedAt");
     out.finished_ms = time_ms(*state, "FinishedAt");
-    // Docker takes the start time after the start: a program that ends at once seems to end before it.
+    // Docker records the start time late, so a short-lived program can appear to finish before it started.
     if (out.state == RunState::kExited) out.finished_ms = std::max(out.finished_ms, out.started_ms);
     // Docker leaves a container that it could not start as "created" with an error.
     const std::string error = state->get_string("Error");
@@ -348,7 +349,7 @@ std::string registry_auth_header(const Credentials& credentials) {
       base64url_encode(json::write(json::Value::object({{"username", credentials.user},
                                                         {"password", credentials.password},
                                                         {"serveraddress", credentials.server}})));
-  out.append((4 - out.size() % 4) % 4, '=');  // the Engine takes an unpadded one for no credentials at all
+  out.append((4 - out.size() % 4) % 4, '=');  // the Engine ignores credentials in unpadded base64
   return out;
 }
 

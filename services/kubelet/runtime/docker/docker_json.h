@@ -24,8 +24,8 @@ bool named_by_kubelet(std::string_view name, const std::string& pod_uid);
 json::Value docker_create_body(const ContainerSpec& spec);
 json::Value docker_create_body(const SandboxSpec& spec, const std::string& image);
 json::Value docker_update_body(const ContainerSize& size);
-// The Engine keeps the whole body of a creation for as long as the container exists, but its list shows only
-// a part. So the size is noted in a label of the body, and read from an entry of the list.
+// The Engine keeps the whole body of a create request for as long as the container exists, but its list shows
+// only a part. So the size is noted in a label of the body, and read from an entry of the list.
 void note_created_bytes(json::Value& body);
 std::size_t created_bytes(const json::Value& summary);
 ObservedContainer from_docker_inspect(const json::Value& body);
@@ -38,14 +38,15 @@ struct WrittenFolder {
 // Reads the folders from the answer to an inspection. Returns only those that Docker removes with the
 // container.
 std::vector<WrittenFolder> written_folders(const json::Value& body);
-// With containerd's store, an inspection does not show where the files of a container are. While it runs, the
-// text of /proc/self/mountinfo does. "": it is not there.
+// Finds a running container's writable layer in the text of /proc/self/mountinfo, or returns "". With
+// containerd's image store, an inspection does not report this folder.
 std::string upper_folder(std::string_view mountinfo, const std::string& container);
 // Reads an item of /events. The result has no id if the event does not concern a container.
 RuntimeEvent from_docker_event(const json::Value& body);
 std::string registry_auth_header(const Credentials& credentials);  // X-Registry-Auth
 ImageInfo from_docker_image(const json::Value& body);              // inspect or an item of /images/json
-// The folders with the layers of an inspected image, the top one first. Empty: Docker does not report them.
+// The folders with the layers of an inspected image, the top one first. The list is empty if Docker does not
+// report them.
 std::vector<std::string> image_layers(const json::Value& body);
 // Parses the Engine's progress report of a pull, which has a line of JSON for each step. The HTTP status is a
 // success even when the pull has failed.
@@ -61,7 +62,7 @@ class PullReport {
 
 std::string docker_message(std::string_view body);  // {"message": ...}, on one line
 
-// Takes /containers/{id}/logs and exec streams apart: frames of 8 bytes header and payload.
+// Demultiplexes /containers/{id}/logs and exec streams. Each frame has an 8-byte header and a payload.
 class StreamDemux {
  public:
   // `raw`: the container has a tty, no frames, so its log is passed on as it is. `stamped`: each frame begins

@@ -36,15 +36,15 @@ namespace {
 constexpr std::int64_t kPullTimeoutMs = 900'000;
 constexpr std::size_t kExecOutputBytes = 10 * 1024;
 constexpr int kEndExecAttempts = 5;
-constexpr std::int64_t kEndExecTimeoutMs = 2'000;  // of each question to the Engine
+constexpr std::int64_t kEndExecTimeoutMs = 2'000;  // for each request to the Engine
 constexpr std::int64_t kEndExecPauseMs = 50;
 constexpr int kExitCodeTries = 40;
 constexpr int kBeginPauseMs = 20;
-constexpr std::int64_t kSignalTimeoutMs = 15'000;  // the Engine waits 10 s for the end of what it kills
+constexpr std::int64_t kSignalTimeoutMs = 15'000;  // after a kill, the Engine waits 10 s for the exit
 constexpr std::size_t kMostLoadBytes = 64 << 10;   // of the answer to a load
 constexpr std::size_t kMostImageBytes = 1 << 20;   // of what the Engine says about an image
 constexpr std::size_t kMostImageVolumes = 100;     // the Engine makes a folder and a mount for each
-constexpr std::size_t kMostEventBytes = 2 << 20;   // it has the labels of the image
+constexpr std::size_t kMostEventBytes = 2 << 20;   // an event includes the image's labels
 
 class DockerRuntime : public Runtime {
  public:
@@ -52,8 +52,8 @@ class DockerRuntime : public Runtime {
       : client_(std::move(client)), owner_(std::move(owner)) {}
 
   Result<RuntimeInfo> info() override {
-    // Not /info: the Engine answers that one only when no pull is looking for its registry, which takes 20 s
-    // without a name server. A node is not down because an image cannot be found.
+    // Avoid /info: it blocks while a pull resolves its registry, which takes 20 s without a name server. That
+    // must not make the node look down.
     COX_ASSIGN_OR_RETURN(const json::Value body, client_.call("GET", "/version", nullptr, 10'000));
     return RuntimeInfo{std::string(kDocker), body.get_string("Version")};
   }
@@ -243,7 +243,7 @@ class DockerRuntime : public Runtime {
     return out;
   }
 
-  // The command goes on when its client has gone, as with Kubernetes' other runtimes.
+  // The command keeps running after its client disconnects, as with Kubernetes' other runtimes.
   Result<int> exec(const std::string& id, const std::vector<std::string>& command,
                    ProcessStreams& client) override {
     COX_RETURN_IF_ERROR(cover_before_command(id));
@@ -674,7 +674,7 @@ class DockerRuntime : public Runtime {
     not_begun_.erase(container);
   }
 
-  // The Engine can start a command in a container, but cannot end it. It only says which process it is.
+  // The Engine cannot kill a command in a container. It only reports the command's PID.
   void end_exec(const std::string& container, const std::string& exec_id) {
     std::string problem;
     {
@@ -718,7 +718,7 @@ class DockerRuntime : public Runtime {
   std::mutex cover_mutex_;
   std::atomic<bool> said_uncovered_ = false;
   std::mutex mutex_;
-  std::string pause_image_;  // its id, because its name may come to mean another image; guarded by mutex_
+  std::string pause_image_;  // the id, because the tag may move to another image; guarded by mutex_
   std::map<std::string, std::string> not_begun_;  // commands by container; guarded by mutex_
   std::set<std::string> beginning_;  // containers in which a client's command begins; guarded by mutex_
   OpenCommands open_commands_;       // guarded by mutex_

@@ -13,7 +13,7 @@ namespace {
 
 constexpr int kResizeTries = 20;
 constexpr int kResizePauseMs = 50;
-constexpr int kStuckCheckMs = 1'000;  // whether the client is gone while its program reads nothing
+constexpr int kStuckCheckMs = 1'000;  // how often a blocked stream checks for a disconnect
 
 // The size of the client's terminal often arrives before the process has begun.
 class Resizing {

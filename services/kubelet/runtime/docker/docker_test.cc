@@ -415,7 +415,7 @@ TEST_CASE("crash loop, missing image, missing ConfigMap, run to completion", "[d
   node.manager->references_changed("default");
   CHECK(node.eventually([&] { return node.ready(waits->metadata.uid); }));
   CHECK(node.eventually([&] { return node.cluster.status(once->metadata.uid).phase == "Succeeded"; }));
-  // Gone from the API without a goodbye: killed and cleaned up.
+  // Pods that are force-deleted from the API are killed and cleaned up.
   for (const auto& p : {crash, never, waits, once}) node.manager->pod_gone(p->metadata.uid);
   CHECK(
       node.eventually([&] { return node.runtime->list()->empty() && node.volumes->pods_on_disk().empty(); }));
@@ -431,7 +431,7 @@ TEST_CASE("a command that runs out of time, or whose caller has given up, ends w
   REQUIRE(id.ok());
   REQUIRE(node.runtime->start(*id).ok());
   const std::vector<std::string> endless{"sh", "-c", "sleep 1000 & sh -c 'sleep 1000; true'"};
-  // Those that run: what is killed stays a zombie until the container's first process asks for it.
+  // Only live processes count: a killed one stays a zombie until the container's first process reaps it.
   const auto processes = [&] {
     const auto list = node.runtime->exec(*id, {"sh", "-c", "cat /proc/[0-9]*/stat"}, 10'000);
     std::istringstream lines(list.ok() ? list->output : "");
@@ -476,7 +476,7 @@ TEST_CASE("a container that holds up the Engine is ended all the same", "[docker
   CHECK(node.runtime->remove(*id).ok());
 }
 
-// The kernel asks the same for this link as for tracing a process.
+// Reading this link needs the same permission as tracing the process.
 TEST_CASE("a container with all usual capabilities cannot reach into its sandbox", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;

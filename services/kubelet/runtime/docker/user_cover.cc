@@ -31,14 +31,14 @@ Error failed(const std::string& what) {
                     what + ": " + std::strerror(errno));
 }
 
-// The Engine's own mount can be written, also that of a container with a read-only root.
+// A cover is read-only. The Engine's own mount is writable, even for a container with a read-only root.
 bool is_cover(const std::string& mount) {
   constexpr unsigned long kFlags = ST_RDONLY | ST_NOEXEC;
   struct statvfs seen {};
   return is_mount_point(mount) && ::statvfs(mount.c_str(), &seen) == 0 && (seen.f_flag & kFlags) == kFlags;
 }
 
-// Opens the file for reading only when it is known to be an ordinary one.
+// Opens the file for reading only when it is known to be a regular file.
 std::optional<std::string> read_ordinary(const Descriptor& root, const std::string& path) {
   const Descriptor file = open_inside(root.get(), path, O_PATH, Inside::kRoot);
   struct stat seen {};
@@ -55,19 +55,20 @@ std::optional<std::string> read_ordinary(const Descriptor& root, const std::stri
 Result<Descriptor> make_cover(const std::string& scratch, const Copies& copies) {
   if (::unshare(CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
       ::mount("tmpfs", scratch.c_str(), "tmpfs", 0, "mode=0755") != 0 || ::chdir(scratch.c_str()) != 0) {
-    return failed("cannot mount a tmpfs for the users of a container");
+    return failed("cannot mount a tmpfs for the container's /etc/passwd and /etc/group");
   }
   for (const char* folder : {"empty", "users", "users/etc"})
-    if (::mkdir(folder, 0755) != 0) return failed("cannot make a folder for the users of a container");
+    if (::mkdir(folder, 0755) != 0)
+      return failed("cannot make a folder for the container's /etc/passwd and /etc/group");
   for (const auto& [path, text] : copies)
     COX_RETURN_IF_ERROR(write_file_atomic("users/" + path, text, 0644, Durability::kRemade));
   const Descriptor overlay(::fsopen("overlay", FSOPEN_CLOEXEC));
   if (!overlay || ::fsconfig(overlay.get(), FSCONFIG_SET_STRING, "lowerdir", "users:empty", 0) != 0 ||
       ::fsconfig(overlay.get(), FSCONFIG_CMD_CREATE, nullptr, nullptr, 0) != 0) {
-    return failed("cannot make an overlay for the users of a container");
+    return failed("cannot make an overlay for the container's /etc/passwd and /etc/group");
   }
   Descriptor cover(::fsmount(overlay.get(), FSMOUNT_CLOEXEC, MOUNT_ATTR_RDONLY | MOUNT_ATTR_NOEXEC));
-  if (!cover) return failed("cannot mount an overlay for the users of a container");
+  if (!cover) return failed("cannot mount an overlay for the container's /etc/passwd and /etc/group");
   return cover;
 }
 
@@ -81,7 +82,7 @@ Result<void> cover_users(const std::string& mount) {
   if (is_cover(mount)) return {};
   const Descriptor root(::open(mount.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!root) return failed("cannot open " + mount);
-  // Otherwise the cover could reach the root of the container, too. This fails if nothing is mounted there.
+  // Keeps the cover from propagating to the container's own root. This fails if nothing is mounted there.
   mount_attr alone{};
   alone.propagation = MS_PRIVATE;
   if (::mount_setattr(root.get(), "", AT_EMPTY_PATH, &alone, sizeof alone) != 0)

@@ -14,8 +14,8 @@
 namespace coxswain::kubelet {
 
 // `mount` is where the Engine has mounted the file system of a container. Does nothing if it is covered
-// already. A file that is not an ordinary one, or is too large, is left out. The cover stays when this
-// process ends. Calls for one mount must not overlap. kUnimplemented: this machine cannot make covers.
+// already. A file that is not a regular file, or is too large, is left out. The cover stays when this process
+// ends. Calls for one mount must not overlap. kUnimplemented: this machine cannot make covers.
 Result<void> cover_users(const std::string& mount);
 
 // When a covered container ends, the Engine unmounts only the top one of these mounts. This unmounts the

@@ -72,7 +72,7 @@ bool end_container(std::string_view container_id) {
     const auto pid = static_cast<pid_t>(parse_int64(processes->path().filename().string()).value_or(0));
     if (pid <= 0 || !in_container(pid, container_id)) continue;
     const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-    // Asked again, because the kernel may have given the number to another process.
+    // Check again, because the kernel may have reused the PID.
     if (process && in_container(pid, container_id)) ended = send(process, SIGKILL) || ended;
   }
   return ended;

@@ -23,7 +23,7 @@ Result<void> mount_layers(const std::vector<std::string>& layers, const std::str
   // The kernel wants two layers at least, so the empty folder is the lowest one.
   std::vector<std::string> paths = layers;
   paths.push_back(folder);
-  // Descriptors have short names. With their paths, only about 40 layers would fit into the options.
+  // The layers are named by descriptor, because only about 40 full paths would fit into the mount options.
   std::vector<Descriptor> opened;
   std::string options = "lowerdir=";
   for (const std::string& path : paths) {

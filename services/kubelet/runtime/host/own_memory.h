@@ -1,4 +1,4 @@
-// The file systems in memory that a container runtime has made for one container alone, such as /dev.
+// The in-memory file systems, such as /dev, that a runtime creates for a single container.
 #pragma once
 
 #include <sys/types.h>
@@ -12,8 +12,8 @@
 
 namespace coxswain::kubelet {
 
-// The access lists of a folder take up to 128 KiB of memory, which the kernel counts for no pod. So these
-// files take no more than the 64 MiB of data that fit into /dev.
+// The ACLs of a folder take up to 128 KiB of memory, which the kernel charges to no pod. So these files take
+// no more than the 64 MiB of data that fit into /dev.
 inline constexpr std::uint64_t kMostOwnFiles = 512;
 
 struct OwnMemory {
@@ -25,9 +25,9 @@ struct OwnMemory {
 // format of /proc/PID/mountinfo. Mounts shared with the node (volumes, /dev/shm, host folders) are skipped.
 Result<std::vector<OwnMemory>> own_memory(std::string_view container_mounts, std::string_view node_mounts);
 
-// Limits the number of files in them. `process` is the first one of the container. kResourceExhausted: there
-// are more already or the program evades the check, and the container has to be ended. Nothing happens when
-// the container may mount file systems itself.
+// Limits the number of files in these file systems. `process` is the container's first process.
+// kResourceExhausted means that the limit is already exceeded or the program evades the check, so the
+// container must be killed. Does nothing if the container may mount file systems itself.
 Result<void> limit_own_files(pid_t process);
 
 }  // namespace coxswain::kubelet

@@ -10,10 +10,10 @@ namespace coxswain::kubelet {
 
 inline constexpr std::uint64_t kMostSharedFiles = 2048;
 
-// Runtimes limit the size of this memory, but not the number of its files. The access lists of an empty
-// folder take up to 128 KiB, which the kernel counts for no pod, and which no kill of a process frees.
-// Nothing happens when the sandbox has the node's /dev/shm (`hostIPC`), or when the runtime's mounts are not
-// visible here. `end` is how the path of the runtime's mount ends. It has the id of the sandbox.
+// Limits the number of files in /dev/shm; runtimes limit only its size. The ACLs of an empty folder take up
+// to 128 KiB, which is charged to no pod and is not freed by killing a process. Does nothing if the sandbox
+// uses the node's /dev/shm (`hostIPC`), or if the runtime's mounts are not visible here. `end` is the suffix
+// of the runtime's mount path, and contains the sandbox id.
 Result<void> limit_shared_files(const std::string& end);
 
 }  // namespace coxswain::kubelet
