@@ -31,7 +31,7 @@ class Elements {
   }
   const std::vector<std::pair<std::string, const json::Value*>>& all() const { return all_; }
   bool repeat_keys() const { return repeats_; }
-  // Null: there is none.
+  // Returns null if no element has this id.
   const json::Value* find(const std::string& id) const {
     const auto found = by_id_.find(id);
     return found == by_id_.end() ? nullptr : found->second;
@@ -104,7 +104,7 @@ void add_keyed_list(const std::string& name, const json::Value& last_list, const
   if (!order.as_array().empty()) patch.set("$setElementOrder/" + name, std::move(order));
 }
 
-// The change of one member; null when there is none.
+// Returns the patch for one field, or null if the field is unchanged.
 json::Value diff_member(const json::Value& last, const json::Value& wanted, const json::Value& live,
                         const Shape& shape) {
   if (wanted.is_object() && live.is_object()) return diff(last, wanted, live, shape);

@@ -16,7 +16,7 @@
 
 namespace coxswain::cli {
 
-// Where the value of an argument goes. It keeps the default when the argument is not given.
+// The variable that receives an argument's value. It keeps its default if the argument is not given.
 using Target = std::variant<bool*, std::int64_t*, std::uint64_t*, std::string*, std::vector<std::string>*>;
 
 // The completions that the shell offers for an argument's value.
@@ -33,13 +33,13 @@ struct Rules {
   bool positive = false;            // a number above 0
   bool one_value = false;           // for a list: each use of the flag gives one value
   bool show_default = false;        // in the help
-  std::vector<std::string> one_of;  // what is allowed; empty: everything
+  std::vector<std::string> one_of;  // the allowed values; if empty, any value is allowed
   std::string without_value;        // the value if the flag is given without one; empty: a value is required
   Offer offer = Offer::kNothing;
 };
 
 struct Argument {
-  std::string name;  // "-l,--selector"; "target" without a dash; "--wait,!--no-wait" for yes and no
+  std::string name;  // "-l,--selector"; "target" is positional; "--wait,!--no-wait" has a negation
   Target target;
   std::string help;
   Rules rules = {};
@@ -52,7 +52,7 @@ struct Command {
   std::vector<Argument> arguments;
   // Runs the command and returns the exit code. Empty: the command only has subcommands.
   std::function<int(const GlobalOptions& global)> run;
-  bool connects = true;         // to a server: takes --kubeconfig, --context and --namespace
+  bool connects = true;         // uses a server, so it takes --kubeconfig, --context and --namespace
   bool all_namespaces = false;  // takes -A
   std::vector<Command> commands = {};
   // Flags that only kubectl's command of this name has: "--watch-only -R". The message about an unknown flag

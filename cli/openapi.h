@@ -8,7 +8,7 @@
 
 namespace coxswain::cli {
 
-// Functions over one document. It must exist as long as this object and what it returns.
+// A view of one OpenAPI document. The document must outlive the view and the values that it returns.
 class OpenApi {
  public:
   explicit OpenApi(const json::Value& document) : document_(&document) {}
@@ -33,7 +33,8 @@ class OpenApi {
 class OpenApiDocuments {
  public:
   explicit OpenApiDocuments(client::ApiClient& client) : client_(client) {}
-  // The document with this kind. An error when the server does not answer, and 404 when it has no document.
+  // Returns the document that describes this kind. Fails if the server does not answer, or with 404 if it has
+  // no such document.
   const api::ApiResult<json::Value>& get(const ServedKind& kind);
 
  private:

@@ -27,7 +27,7 @@ std::size_t distance(std::string_view a, std::string_view b) {
 
 std::string suggest(std::string_view word, const std::vector<std::string>& candidates) {
   std::string best;
-  std::size_t nearest = word.size() < 4 ? 2 : 3;  // up to two mistakes, in a short word one
+  std::size_t nearest = word.size() < 4 ? 2 : 3;  // allows two typos, or one in a short word
   for (const std::string& candidate : candidates) {
     const std::size_t far = distance(word, candidate);
     if (far >= nearest || far >= candidate.size()) continue;

@@ -97,8 +97,8 @@ int find_pods(Session& session, const LogsOptions& options, std::vector<json::Va
   return 0;
 }
 
-// Prints the log of one container: its bytes as they are, or whole lines when other containers write, too, or
-// each line gets a prefix.
+// Prints the log of one container. It prints whole lines if they get a prefix or if other logs are printed at
+// the same time. Otherwise it copies the bytes as they arrive.
 int copy_log(Session& session, const Source& source, const std::string& prefix, bool by_line,
              std::mutex& printing) {
   std::string pending;

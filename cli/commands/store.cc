@@ -135,7 +135,7 @@ Command snapshot_command(const Options& o) {
                "Secrets. Back up that folder, too, and keep it in another place.",
                {file_of(o),
                 {"--local", &o->local,
-                 "Save the data of the member that is asked, even when there is no quorum"}},
+                 "Save the local data of the contacted member, even when there is no quorum"}},
                &run_snapshot_save),
           works_alone(
               o, "rescue", "Save the objects of an api-server whose files are damaged",

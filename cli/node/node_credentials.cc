@@ -154,8 +154,7 @@ Result<std::string> find_pinned_ca(const NodeOptions& options) {
                        client->send({.target = "/cacerts", .max_body_bytes = 64 * 1024}));
   const Result<pki::PinnedCa> ca = pki::pin_ca(answer.body);
   if (answer.status != 200 || !ca.ok())
-    return make_error(ErrorCode::kUnavailable, options.server +
-                                                   " does not show the CA of a cluster (status " +
+    return make_error(ErrorCode::kUnavailable, options.server + " did not return a cluster CA (status " +
                                                    std::to_string(answer.status) +
                                                    "): check the address, or try again when it is ready");
   if (ca->hash != options.ca_hash)
@@ -163,7 +162,7 @@ Result<std::string> find_pinned_ca(const NodeOptions& options) {
         ErrorCode::kUnauthenticated,
         "the CA of " + options.server +
             " does not have the hash of --ca-cert-hash, so the token was not sent. This is another "
-            "cluster, or an impostor: check the line of `coxctl node token`");
+            "cluster, or an impostor: check the output of `coxctl node token`");
   return ca->pem;
 }
 

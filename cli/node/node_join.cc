@@ -45,7 +45,7 @@ Result<void> check_machine(const NodeOptions& options) {
   const auto refuse = [](std::string why) { return make_error(ErrorCode::kUnavailable, std::move(why)); };
   if (::geteuid() != 0) return refuse("a node needs root for containers and nftables: run this with sudo");
   if (!ask_socket(options.docker_socket, "GET", "/_ping").ok())
-    return refuse("no Docker answers at " + options.docker_socket +
+    return refuse("cannot reach Docker at " + options.docker_socket +
                   ": install it (apt-get install docker.io), start it, or use --docker-socket");
   if (!can_listen_at(options.ip, 0))
     return refuse(options.ip + " is not an address of this machine: check --node-ip");

@@ -41,8 +41,8 @@ Result<void> stop_daemons(const std::string& dir) {
   return stop_supervisor(dir);
 }
 
-// The paths of the containers that the kubelet has made; `only_running`: of those whose programs run, without
-// sandboxes. Labels are not enough: `docker commit` copies them into the images of users.
+// Returns the API paths of the kubelet's containers. `only_running` omits sandboxes and stopped containers.
+// Labels alone do not identify the containers, because `docker commit` copies labels into users' images.
 Result<std::vector<std::string>> containers_of_pods(const std::string& socket, const std::string& filter,
                                                     bool only_running) {
   COX_ASSIGN_OR_RETURN(

@@ -11,7 +11,7 @@ namespace coxswain::cli {
 namespace {
 
 constexpr std::size_t kLongestNodeName = 52;  // a certificate has 64 characters for "system:node:NAME"
-constexpr std::size_t kLongestDataDir = 80;   // sockets are in it
+constexpr std::size_t kLongestDataDir = 80;   // it contains Unix sockets, whose paths must be short
 constexpr const char* kPodRange = "10.244.0.0/16";
 constexpr const char* kNameServer = "10.96.0.10";
 
@@ -79,7 +79,7 @@ Result<ServerUrl> parse_server_url(std::string_view url) {
 Result<void> check_join_options(const NodeOptions& options) {
   COX_RETURN_IF_ERROR(parse_server_url(options.server));
   if (!options.ca_hash.starts_with("sha256:") || options.ca_hash.size() != 71)
-    return wrong_option("--ca-cert-hash must be sha256: and 64 digits: copy the line of `coxctl node token`");
+    return wrong_option("--ca-cert-hash must be sha256: and 64 digits: copy it from `coxctl node token`");
   if (!api::check_dns1123_subdomain(options.name).empty() || options.name.size() > kLongestNodeName)
     return wrong_option(
         "\"" + options.name +
@@ -91,7 +91,7 @@ Result<void> check_join_options(const NodeOptions& options) {
       options.data_dir.find(',') != std::string::npos)
     return wrong_option("choose --data-dir and --docker-socket without commas and line breaks");
   if (!options.credentials_only && options.data_dir.size() > kLongestDataDir)
-    return wrong_option("choose a --data-dir with at most 80 characters, because sockets are in it");
+    return wrong_option("choose a --data-dir with at most 80 characters, because socket paths must be short");
   if (options.credentials_only && options.boot)
     return wrong_option("--credentials-only starts nothing: leave --boot out");
   for (const auto* flags : {&options.kubelet_flags, &options.proxy_flags, &options.dns_flags}) {

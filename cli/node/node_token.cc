@@ -61,7 +61,8 @@ Result<void> print_join_line(const GlobalOptions& global, const NodeOptions& opt
   const auto made = session.api->create_json(
       {"", "v1", "Secret", "secrets", true}, "kube-system",
       Value::object({{"metadata", metadata}, {"type", pki::kTokenSecretType}, {"stringData", data}}));
-  if (!made.ok()) return make_error(ErrorCode::kUnavailable, "no token was made: " + made.error().message);
+  if (!made.ok())
+    return make_error(ErrorCode::kUnavailable, "cannot create a token: " + made.error().message);
   const std::string token = id + "." + secret;
   if (options.output == "words") {
     put(token + " " + server + " " + ca->hash + "\n");

@@ -22,7 +22,7 @@ using controllers::NodeAddress;
 using Keys = std::vector<std::string>;
 
 constexpr const char* kFinalizer = "service.kubernetes.io/load-balancer-cleanup";
-constexpr const char* kAll = "all";  // the key of a round; the others are those of failed writes
+constexpr const char* kAll = "all";  // the queue key of a full round; other keys retry failed writes
 // A provider sees things that no API object shows, such as the programs of a machine.
 constexpr std::int64_t kLookAgainMs = 10'000;
 constexpr std::int64_t kRemindMs = 30 * 60'000;  // events expire after an hour
@@ -150,7 +150,7 @@ class Balancers {
     return *out;
   }
 
-  // The status goes first, because other finalizers may keep the Service for long.
+  // The status is cleared first, because other finalizers may keep the Service for a long time.
   api::ApiResult<void> release(const Service& service) {
     if (const Result<void> removed = context_.provider.remove(service); !removed.ok())
       return api::internal_error(removed.error().message);

@@ -34,9 +34,9 @@ std::set<Port> held_ports(const Service& service) {
   return out;
 }
 
-// The nodes that clients should use. When no node is suitable, less suitable ones are used: a Service without
-// an address would lose its ports. When there are too many, the oldest are named, so that new nodes cannot
-// displace them by the addresses that they claim. `nodes` has the oldest first.
+// Returns the node addresses that clients should use. It falls back to less suitable nodes, because a Service
+// without an address would lose its ports. If there are too many nodes, the oldest are used, so that new
+// nodes cannot displace them. `nodes` is sorted oldest first.
 std::set<Ipv4Address> addresses_for(const Wish& wish, const std::vector<Node>& nodes,
                                     const PortRules& rules) {
   const std::string& chosen = wish.service->spec.loadBalancerIP;
@@ -96,7 +96,7 @@ class PortSharing {
     if (addresses.empty() && service.spec.loadBalancerIP.empty())
       return {{}, "no node has an IPv4 address yet: see kubectl get nodes -o wide"};
     if (addresses.empty())
-      return {{}, "spec.loadBalancerIP is not the address of a node: remove it, or name a node's"};
+      return {{}, "spec.loadBalancerIP is not the address of a node: remove it, or use a node's address"};
     if (service.spec.ports.size() > kMostPorts)
       return {{}, "a load balancer can have " + std::to_string(kMostPorts) + " ports: split the Service"};
     Grant out;

@@ -28,7 +28,7 @@ struct Node {
   std::string name;
   Ipv4Address address = 0;
   bool balances = false;        // load balancers may send traffic to it
-  std::int64_t created_ms = 0;  // unlike the rest, a node cannot choose this
+  std::int64_t created_ms = 0;  // the only field that a node cannot choose itself
 };
 
 struct Cluster {

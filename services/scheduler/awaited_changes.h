@@ -19,7 +19,7 @@ namespace coxswain::scheduler {
 
 class AwaitedChanges {
  public:
-  static constexpr std::int64_t kComparisonUs = 10;  // so 100,000 a second
+  static constexpr std::int64_t kComparisonUs = 10;  // the time charged for one comparison
   static constexpr std::int64_t kInAdvanceUs = 1'000'000;
   static constexpr std::int64_t kRetryMs = 10'000;
 
@@ -29,17 +29,17 @@ class AwaitedChanges {
   // Calls `compare` with the keys of the pods that wait for any of these events. It must not change this
   // object.
   void for_each(unsigned events, std::int64_t now_ms, const std::function<void(const std::string&)>& compare);
-  // The pods that are to be tried again, because changes were not compared with them.
+  // Returns the pods that must be retried because their comparisons were skipped.
   std::vector<std::string> take_due(std::int64_t now_ms);
-  // When take_due() may have something; -1: never.
+  // Returns when take_due() may next return pods, or -1 for never.
   std::int64_t next_due_ms() const { return due_.empty() ? -1 : due_.begin()->first; }
 
  private:
   struct Namespace {
     std::size_t pods = 0;
-    std::int64_t busy_until_us = 0;  // with the comparisons so far
-    unsigned missed = 0;             // when the time charged for comparisons ends
-    std::int64_t due_ms = 0;         // the events that were not compared
+    std::int64_t busy_until_us = 0;  // when the time charged for comparisons ends
+    unsigned missed = 0;             // the events that were not compared
+    std::int64_t due_ms = 0;         // when the pods that missed these events are retried
   };
   bool may_compare(const std::string& ns, std::size_t pods, unsigned events, std::int64_t now_ms);
 

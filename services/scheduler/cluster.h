@@ -53,14 +53,14 @@ struct Move {
   const PodInfo* pod = nullptr;
   const NodeInfo* node = nullptr;
   int sign = 0;
-  std::uint64_t number = 0;  // no two moves have the same
+  std::uint64_t number = 0;  // unique for each move
 };
 
 class Cluster {
  public:
   Change set_node(NodeInfo node);
   Change remove_node(const std::string& name);
-  Change set_pod(PodPointer pod);  // one that has a node; it takes no room while it is unconfirmed
+  Change set_pod(PodPointer pod);  // for an assigned pod; an unconfirmed pod uses no resources
   // The pod will be bound to the node, and counts as if it were there.
   Change assume(PodPointer pod, const std::string& node);
   Change remove_pod(const std::string& key);
@@ -68,19 +68,19 @@ class Cluster {
   // Nominates `node` for a pod that has no node yet, so that room is kept there; "" nominates none. The room
   // that was kept for the pod on another node is freed.
   Change nominate(PodPointer pod, const std::string& node);
-  // Ends the nomination of this pod, if there is one. The pod gets `node`; "": none.
+  // Ends the pod's nomination, if it has one. `node` is the node that the pod gets, or "".
   Change withdraw(const std::string& key, const std::string& node = "");
-  // "" when there is none.
+  // Returns "" if the pod has no nominated node.
   std::string nominated_node(const std::string& key) const;
   // The pods for which room is being made on the node.
   const std::vector<PodPointer>& nominated_to(const std::string& node) const;
 
-  // The key is NAMESPACE/NAME, or NAME. Null: the object is deleted.
+  // The key is NAMESPACE/NAME, or NAME. A null object means that it was deleted.
   Change set_object(const std::type_info& type, const std::string& key, std::shared_ptr<const void> object);
 
   const std::vector<const NodeInfo*>& nodes() const { return order_; }
   const NodeInfo* node(const std::string& name) const;
-  PodPointer pod(const std::string& key) const;  // one that has a node; null: there is none
+  PodPointer pod(const std::string& key) const;  // returns the assigned pod, or null
   // Namespace -> its pods that are on a node.
   const TextMap<PlacedPods>& pods() const { return by_namespace_; }
   // The pods on nodes for which a plugin has kept a T in PodInfo::details.
@@ -130,7 +130,7 @@ class Cluster {
   std::map<std::string, std::unique_ptr<NodeInfo>> nodes_;
   std::vector<const NodeInfo*> order_;
   TextMap<Placed> pods_;
-  // A Trial changes these for a moment.
+  // A Trial changes these fields temporarily.
   mutable TextMap<PlacedPods> by_namespace_;
   mutable std::unordered_map<std::type_index, PlacedPods> by_detail_;
   mutable std::vector<Move> moves_;
@@ -162,7 +162,7 @@ class Trial {
   void change(const PodInfo& pod, const NodeInfo& node, int sign);
 
   const Cluster& cluster_;
-  const std::size_t first_;  // of its moves
+  const std::size_t first_;  // the index of this trial's first move
 };
 
 }  // namespace coxswain::scheduler

@@ -44,8 +44,8 @@ void follow_trials(Search& search, const std::vector<Move>& now) {
     tell(search.filters, now[known.size()], now[known.size()].sign);
 }
 
-// Whether the node fits. The first plugin that refuses ends the look at a node, as upstream: its reasons are
-// the ones shown.
+// Whether the pod fits the node. As in Kubernetes, filtering stops at the first plugin that refuses the node,
+// and that plugin's reasons are reported.
 bool fits(Search& search, const Cluster& cluster, const NodeInfo& node, Refusal& refusal) {
   follow_trials(search, cluster.moves());
   refusal.reasons.clear();

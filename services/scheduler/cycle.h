@@ -14,7 +14,7 @@ namespace coxswain::scheduler {
 struct Decision {
   std::string node;                    // "" when the pod fits nowhere
   Details reserved;                    // by plugins, on that node
-  std::string fits_nowhere;            // the pod's own reason, for which no node was looked at; or ""
+  std::string fits_nowhere;            // why the pod was refused before any node was checked, or ""
   std::map<std::string, int> reasons;  // why not -> number of nodes
   std::vector<const Plugin*> refused_by;
   std::string post_filter;          // what the plugins have added after all nodes had refused
@@ -33,7 +33,8 @@ inline constexpr std::size_t kMostReasons = 20;  // in a message; it says how ma
 // "0/3 nodes are available: 1 Insufficient memory, 2 node(s) were unschedulable."
 std::string list_reasons(std::size_t nodes, const std::map<std::string, int>& reasons);
 
-// How many feasible nodes are enough, as upstream: all of 100 or fewer, then a shrinking share.
+// Returns how many feasible nodes end the search. As in Kubernetes, this is all nodes up to 100, and a
+// decreasing percentage in larger clusters.
 std::size_t feasible_nodes_wanted(std::size_t nodes);
 
 // `start` is where the search begins, so that all nodes get their turn; `pick` chooses among the best.

@@ -59,7 +59,7 @@ class Framework {
   // Schedules pods until there is a task for the caller. After nullopt, there is no task before next_due_ms()
   // or another call.
   std::optional<Task> next(std::int64_t now_ms);
-  // When next() may have something without any other call; -1: never.
+  // Returns when next() may have a task even if nothing else changes, or -1 for never.
   std::int64_t next_due_ms(std::int64_t now_ms) const;
   // Reports the result of the task's request. A request without a response counts as failed.
   void sent(const Task& task, bool succeeded, std::int64_t now_ms);
@@ -84,7 +84,7 @@ class Framework {
     std::uint64_t attempt = 0;  // distinguishes a stale answer from the awaited answer
     std::size_t step = 0;       // in steps_; after the last one, the pod is bound
     std::int64_t since_ms = 0;  // when the step began
-    std::int64_t wait_ms = 0;   // for how long it may take, by the plugin's last answer
+    std::int64_t wait_ms = 0;   // the step's timeout, from the plugin's last answer
     bool sending = false;       // a request is under way
     bool ask_again = false;     // something changed during the request, so the step runs again afterwards
     bool bound = false;         // the pod is bound, but the API has not shown it yet

@@ -472,7 +472,7 @@ class Api {
         loses_answers_(loses_answers),
         framework_("", seeded_random(seed), with_test_plugins()) {}
 
-  // Something happens.
+  // Performs one random event.
   void step() {
     now_ += static_cast<std::int64_t>(random_->below(3'000));
     switch (random_->below(12)) {
@@ -497,7 +497,7 @@ class Api {
     }
   }
 
-  // For so long, nothing happens but what the scheduler does, and no request fails.
+  // Runs only the scheduler for this long, without failed requests.
   void settle(std::int64_t ms) {
     for (const std::int64_t end = now_ + ms; now_ < end; now_ += 500) {
       int rounds = 0;
@@ -526,7 +526,7 @@ class Api {
     pods_.clear();
   }
 
-  // What the scheduler counts for the nodes is what is there.
+  // Checks that the scheduler's accounting matches the pods on the nodes.
   void check_sums() const {
     for (const auto& [name, info] : nodes_) {
       const NodeInfo* counted = framework_.cluster().node(name);

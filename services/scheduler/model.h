@@ -87,7 +87,7 @@ struct PodInfo {
   std::map<std::string, std::string> node_selector;
   api::Box<api::core::v1::NodeAffinity> node_affinity;
   std::vector<std::string> images;
-  Details details;              // for single plugins
+  Details details;              // data that individual plugins store
   std::size_t selectors = 0;    // the total size of the pod's selectors for other pods; set by plugins
   bool never_preempts = false;  // preemptionPolicy: Never
   bool deleting = false;
@@ -121,9 +121,9 @@ struct NodeInfo {
 // The reason in the condition DisruptionTarget of pods that the scheduler deletes to make room.
 inline constexpr std::string_view kPreemptionByScheduler = "PreemptionByScheduler";
 
-// With the details that plugins need.
+// Converts a Pod, including the details that plugins need.
 PodInfo pod_info(const api::core::v1::Pod& pod);
-// Without the pods on it.
+// Converts a Node. The result has no pods yet.
 NodeInfo node_info(const api::core::v1::Node& node);
 
 }  // namespace coxswain::scheduler

@@ -71,8 +71,8 @@ struct Refusals {
   // The nodes where the pod might fit if pods of lower priority were removed.
   std::vector<const NodeInfo*> helped_by_preemption = {};
   std::size_t start = 0;  // a random number: where to begin a search that ends before all nodes are seen
-  // Asks all filters again why the pod does not fit the node. Empty: it fits. With a Trial (cluster.h), a
-  // plugin learns what they would say if some pods left the node.
+  // Runs all filters again, and returns why the pod does not fit the node, or nothing if it fits. With a
+  // Trial (cluster.h), a plugin can test the effect of removing pods.
   std::function<std::vector<std::string>(const NodeInfo&)> ask = {};
 };
 
@@ -80,7 +80,7 @@ struct Refusals {
 struct PostFilterResult {
   std::string message = {};  // what to add to the message that the pod fits no node
   // The node where the pod will fit when its victims are gone. Other pods do not get this room, unless their
-  // priority is higher. "": there is no such node any more. Without a value, it is the same as before.
+  // priority is higher. "" clears the nomination, and nullopt keeps it.
   std::optional<std::string> nominated_node = {};
   std::vector<const PodInfo*> victims = {};  // the scheduler deletes them
 };
@@ -117,8 +117,8 @@ struct Answer {
 struct Kind {
   std::string_view group, version, kind, plural;
   bool namespaced = true;
-  const std::type_info* type = nullptr;                               // of what is kept of an object
-  std::shared_ptr<const void> (*read)(const json::Value&) = nullptr;  // returns that
+  const std::type_info* type = nullptr;                               // the type in which an object is cached
+  std::shared_ptr<const void> (*read)(const json::Value&) = nullptr;  // converts an object to that type
 };
 
 // T is a type of api/types, or one with the same constants and a from_json that keeps less.
@@ -157,7 +157,7 @@ struct Plugin {
   // set, it looks at the change more closely, and may say that it does not help this pod.
   unsigned retry_on = 0;
   bool (*change_helps)(const PodInfo&, const Change&) = nullptr;
-  // Does a change of the refused pod itself help? Null: no.
+  // Returns whether an update of the refused pod may make it fit. If this is null, no update helps.
   bool (*update_helps)(const PodInfo& before, const PodInfo& now) = nullptr;
 
   Prepared (*pre_filter)(const PodInfo&, const Cluster&) = nullptr;
@@ -166,9 +166,9 @@ struct Plugin {
   // Needed if pre_filter looks at the pods on nodes. With a Trial (cluster.h), the scheduler asks filters
   // thousands of times what would happen if some pods moved, and the cluster is too large to be looked at
   // again each time. So this brings the state of the filter up to date when a pod has come to a node (`sign`
-  // 1) or has left it (-1). If pre_filter has returned a state, this holds also with `skip`.
+  // 1) or has left it (-1). If pre_filter has returned a state, this is called even when `skip` is set.
   void (*pod_moved)(Attempt&, const PodInfo& pod, const NodeInfo&, int sign) = nullptr;
-  // Might the node that the filter refused fit if pods of lower priority left it? Null: no.
+  // Returns whether preempting pods may make the refused node fit. If this is null, preemption never helps.
   bool (*preemption_may_help)(const Attempt&, const NodeInfo&) = nullptr;
   // Plugins are asked in order until one nominates a node.
   PostFilterResult (*post_filter)(const PodInfo&, const Cluster&, const Refusals&) = nullptr;

@@ -43,7 +43,7 @@ class Queue {
   void try_again(const std::string& key, std::int64_t now_ms);
   // Tries those pods again that the change of the cluster may help.
   void on_change(const Change& change, std::int64_t now_ms);
-  // When pop() may have something without any other call; -1: never.
+  // Returns when pop() may have a pod even if nothing else changes, or -1 for never.
   std::int64_t next_due_ms(std::int64_t now_ms) const;
   // Whether a plugin does not let the pod be scheduled yet (Plugin::pre_enqueue).
   bool holds_back(const std::string& key) const {

@@ -113,7 +113,7 @@ void Scheduler::on_object(const Kind& kind, const std::string& key, std::shared_
 
 void Scheduler::run(std::stop_token stop) {
   client::InformerSet informers(client_);
-  // Finished pods take no room: not even looked at.
+  // Finished pods use no resources, so they are not watched.
   auto& pods = informers.get<PodView>({.field_selector = "status.phase!=Succeeded,status.phase!=Failed"});
   auto& nodes = informers.get<api::core::v1::Node>();
   pods.add_handler([this](const auto& change) { on_pod(change); });

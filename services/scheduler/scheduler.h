@@ -38,9 +38,9 @@ struct SchedulerOptions {
 class Scheduler {
  public:
   Scheduler(client::ApiClient& client, SchedulerOptions options, Clock& clock = system_clock());
-  // Until `stop`.
+  // Runs until a stop is requested.
   void run(std::stop_token stop);
-  // Prometheus text.
+  // Appends the metrics in the Prometheus text format.
   void write_metrics(std::string& out) const;
 
  private:

@@ -7,7 +7,7 @@
 namespace coxswain::scheduler {
 namespace {
 
-// All of a selector, or enough of it to exceed kMaxSelectorsSize.
+// Copies a selector, but stops once the copy exceeds kMaxSelectorsSize.
 api::meta::v1::LabelSelector beginning_of(const api::meta::v1::LabelSelector& selector) {
   api::meta::v1::LabelSelector out;
   std::size_t size = 0;

@@ -15,7 +15,7 @@ struct Target {
   std::string host = "127.0.0.1";
   std::uint16_t port = 0;
   SSL_CTX* context = nullptr;  // shared; owned by main
-  int receive_buffer = 0;      // bytes that the kernel keeps for a reader that is slow; 0: as it likes
+  int receive_buffer = 0;      // the size of the socket's receive buffer; 0 keeps the default
 };
 
 class Connection {
@@ -31,9 +31,9 @@ class Connection {
   // Sends the request of a watch and hands over raw bytes until `on_data` returns false.
   void stream(std::string_view bytes, const std::function<bool(std::string_view)>& on_data);
 
-  // For callers that wait for many answers: sends the request of a watch and does not block from then on;
-  // gives the descriptor to wait for. Then drain(): what is there is added to `out`; false: the server has
-  // closed.
+  // For callers that poll many connections: sends a watch request, makes the socket non-blocking, and returns
+  // its descriptor. drain() then appends the available bytes to `out`, and returns false if the server has
+  // closed the connection.
   int open_stream(std::string_view bytes);
   bool drain(std::string* out);
 

@@ -69,7 +69,7 @@ class Writer(threading.Thread):
 
 
 def reversed_until(done, moment):
-    """Those that began after that, the earliest first."""
+    """The writes that began after that moment, the earliest first."""
     out = []
     for write in reversed(list(done)):
         if write[0] <= moment:
@@ -95,7 +95,7 @@ class Failover:
             writer.join(PATIENCE_S)
 
     def all_write(self):
-        """Every server takes writes, and has for a while that is a matter of chance: so a kill comes at any time."""
+        """Waits until every server accepts writes, and then for a random time, so that the moment of the kill varies."""
         since = time.monotonic()
         wait_until("every server takes writes", PATIENCE_S,
                    lambda: all(w.next_after(since) is not None for w in self.writers), 0.02)

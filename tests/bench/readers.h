@@ -22,7 +22,7 @@ std::int64_t now_ns();
 // A ConfigMap with `padding` bytes that knows when it was written.
 std::string stamped_map(const std::string& name, int padding);
 
-// Of values in ascending order.
+// The values must be in ascending order.
 double percentile(const std::vector<double>& sorted, double part);
 
 class Readers {
@@ -39,8 +39,7 @@ class Readers {
   // Milliseconds of every event since the last take(), of the watchers that are measured.
   std::vector<double> take();
   std::size_t received() const { return received_; }  // events since the last take()
-  // How long there was nothing to read, since start(). If that is hardly ever so, events wait for this thread
-  // and not for the server.
+  // The idle time since start(). If it is near zero, this thread is the bottleneck, and not the server.
   double idle_seconds() const { return static_cast<double>(idle_ns_) / 1e9; }
 
  private:

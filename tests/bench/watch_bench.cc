@@ -128,7 +128,7 @@ std::int64_t events_sent(Connection& connection) {
   return std::strtoll(body.c_str() + at + name.size(), nullptr, 10);
 }
 
-// Until the server keeps back what it has for them: what it sends is what the one that reads gets.
+// Waits until the server sends events only to the watcher that reads, and no longer to the stuck ones.
 void wait_until_stuck(const Target& target, const Options& options) {
   Connection connection(target);
   for (int tries = 0; tries < 120; ++tries) {

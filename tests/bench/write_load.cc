@@ -37,7 +37,7 @@ struct Options {
 
 double ms(Clock::duration time) { return std::chrono::duration<double, std::milli>(time).count(); }
 
-// Letters without a pattern: what cannot be compressed by much must be stored as it is.
+// Returns random letters, which the store cannot compress much.
 std::string noise(std::size_t size) {
   std::string out(size, ' ');
   std::uint64_t x = 0x9e3779b97f4a7c15ULL;

@@ -95,7 +95,7 @@ class ControlPlane:
         return json.loads(self.kubectl("get", *words, "-o", "json"))
 
     def holder(self, lease):
-        """Which container holds it: identities begin with the host name."""
+        """Returns the container that holds the lease. Holder identities begin with the host name."""
         return self.get("lease", lease, "-n", "kube-system")["spec"]["holderIdentity"].split("_")[0]
 
     def members_are_well(self):

@@ -341,7 +341,7 @@ def test_a_network_with_containers_of_the_user_stays(m):
 
 
 def test_no_second_dockerd_beside_one_that_does_not_answer(m):
-    """Two of them in one network namespace delete each other's packet rules."""
+    """Two Docker daemons in one network namespace delete each other's packet rules."""
     shutil.copy("/bin/sleep", m.dir / "dockerd")
     other = subprocess.Popen([str(m.dir / "dockerd"), "60"])
     try:
@@ -397,7 +397,7 @@ def test_the_cluster_does_not_end_with_the_session_of_its_user(m):
 
 
 def test_docker_is_asked_with_a_version_that_it_takes(m):
-    """Docker 29.0 refuses those before 1.44."""
+    """Docker 29.0 refuses API versions before 1.44."""
     oldest, is_busy = [12], []
 
     class Engine(http.server.BaseHTTPRequestHandler):
@@ -497,7 +497,7 @@ def test_only_tests_that_may_have_been_too_slow_run_again(m):
 
 
 def test_the_store_leaves_memory_to_the_daemons_of_the_machine(m):
-    """They keep copies of its objects, which can take nine times as much as in the store."""
+    """The other daemons cache objects, which can take nine times as much memory as in the store."""
     (m.home / "api-server-2").mkdir(parents=True)
     for memory_mb, quota_mb in ((2000, 256), (8000, 500), (64000, 4000)):
         for name in ("api-server", "api-server-2"):

@@ -152,7 +152,7 @@ class Cluster:
         return int(status), text
 
     def credentials(self):
-        """For curl: the administrator's."""
+        """The administrator's credentials, as arguments for curl."""
         pki = self.home / "pki"
         return ["--cacert", pki / "ca.crt", "--cert", pki / "admin-client.crt", "--key", pki / "admin-client.key"]
 
@@ -173,7 +173,7 @@ class Cluster:
                               text=True, check=True).stdout
 
     def api_ready(self):
-        """Every api-server is."""
+        """Whether every api-server is ready."""
         return all(subprocess.run(["curl", "-fsS", "--max-time", "2", "--cacert", self.home / "pki/ca.crt", f"{url}/readyz"],
                                   capture_output=True).returncode == 0 for url in self.plane.urls())
 

@@ -75,7 +75,7 @@ class Alone:
 
 
 class Three(Alone):
-    """A group of three api-servers, and two of all that is elected."""
+    """Three api-servers in one group, two schedulers and two controller-managers."""
     name = "three"
     api_servers, schedulers, managers = 3, 2, 2
 

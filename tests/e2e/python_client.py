@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What a program on the official Python client does, from nothing to nothing. Prints "ok" at the end.
+"""Uses the official Python client to create, use and delete objects. Prints "ok" at the end.
 
 Run by flows/g_clients.py with KUBECONFIG and IMAGE set; uses the distribution's python3-kubernetes.
 """

@@ -1,5 +1,5 @@
-// What an external etcd sends, and what is found in it: refused, or understood and the same after a round
-// trip. The first byte says what it is.
+// Messages and stored values of an external etcd must be refused, or survive a round trip. The first byte
+// chooses the decoder.
 #include <cstddef>
 #include <cstdint>
 

@@ -1,5 +1,4 @@
-// What clients say of where they are: revisions and continue tokens. Refused, or the same when it is written
-// again. The first byte says which of them the rest is.
+// Revisions and continue tokens must be refused, or survive a round trip. The first byte chooses the parser.
 #include <cstddef>
 #include <cstdint>
 #include <string>

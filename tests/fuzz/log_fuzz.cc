@@ -1,6 +1,6 @@
-// What a member finds as its log: refused and left as it is, or the same log at the next start. The first
-// byte says what the rest is: a segment as it lies on the disk; the same behind a good header; payloads, each
-// with its length in front, of records that are whole.
+// A log must be refused and left unchanged, or read the same at the next start. The first byte chooses how
+// the rest is used: as a raw segment, as a segment after a valid header, or as length-prefixed payloads of
+// valid records.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

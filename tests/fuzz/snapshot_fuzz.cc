@@ -56,7 +56,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (data[1] % 2 == 1) seal(&file);
   const std::string pieces = read(file, data[0] + 1u);
   const std::string whole = read(file, file.size() + 1);
-  // Being cut off is told with the number of bytes that were there: the same either way, too.
+  // The error for a truncated file names its length, which must not depend on the size of the pieces either.
   COX_CHECK(pieces == whole);
   return 0;
 }

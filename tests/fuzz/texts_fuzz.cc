@@ -47,7 +47,7 @@ void read_field(const std::string& text) {
   (void)pki::check_certificates(text);
 }
 
-// No text is a token of this cluster, and none are the claims of one.
+// No input may be accepted as a token of this cluster, or as the claims of a token.
 void read_token(const std::string& text) {
   static registry::AccountTokens tokens;
   static const bool loaded = tokens.load(**store::open_memory_store()).ok();

@@ -47,7 +47,7 @@ def test_bodies(s):
     for size, code in ((largest, 422), (largest + 1, 413)):  # a ConfigMap holds 1 MiB: what is read is refused for that
         equal(s.call("POST", MAPS, frame % ("x" * (size - len(frame) + 2)), JSON).status, code, f"{size} bytes")
     refused(s.call("POST", MAPS, "x" * 4_000_000, JSON), 413, "RequestEntityTooLarge", "4 MB")
-    # A body may have 3 MiB, what is stored of it 64 KiB less than 1.5: these are for the status.
+    # A body may have 3 MiB. A stored object may have 1.5 MiB, less 64 KiB that are reserved for the status.
     pod = {"metadata": {"name": "large"}, "spec": {"containers": [{"name": "c", "image": "i", "args": ["x" * 1_600_000]}]}}
     answer = s.call("POST", PODS, pod)
     refused(answer, 413, "RequestEntityTooLarge", "1.6 MB to store")

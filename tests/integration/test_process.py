@@ -128,7 +128,7 @@ FLAGS = {"test_events_expire": ["--event-ttl-seconds", "2"], "test_expired_revis
 
 
 def test_ports_that_another_program_keeps(s):
-    """Who starts api-servers may open their ports first: then these are never free, and clients wait for a restart."""
+    """A supervisor may open the api-servers' ports in advance. The ports then stay bound, and clients wait during a restart."""
     own, other, shared = (socket.create_server(("127.0.0.1", 0)) for _ in range(3))
     port = shared.getsockname()[1]
     a, b = (Server(s.binary, flags=["--shared-port", port]) for _ in range(2))

@@ -87,7 +87,7 @@ daemon_port() {
   esac
 }
 
-# The ports that no Service may lead away and no pod may take, one a line: where this cluster's daemons listen, and where those do that
+# Prints the ports that no Service or pod may take, one per line: the ports of this cluster's daemons, and of the daemons that
 # other machines may add to it (kube-proxy's own list).
 reserved_ports() {
   local name address

@@ -22,7 +22,7 @@ OTHER_DOCKERD='for process in /proc/[0-9]*; do [ "$(cat "$process/comm")" = dock
 '[ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] && '\
 '! tr "\0" "\n" <"$process/cmdline" | grep -qxF "$run/dockerd-own.pid" && basename "$process" && break; done 2>/dev/null'
 
-# The command that starts dockerd. Two of them in one network namespace delete each other's packet rules, so it fails beside another one,
+# The command that starts dockerd. Two dockerds in one network namespace delete each other's packet rules, so it fails beside another one,
 # unless containers of our own dockerd run. Then it waits until the containerd of an earlier dockerd has ended, and deletes the pid files of
 # both: dockerd does not start when the process ids in them belong to other processes now.
 # A registry can fill the memory of dockerd. Then the kernel ends it before smaller programs, and not last like the other daemons:
@@ -69,7 +69,7 @@ docker_start_own() {
   daemon_await dockerd
 }
 
-# docker_shims: prints the processes of containerd that care for the containers of our own dockerd, one for each. They have this
+# docker_shims: prints the containerd shim processes for the containers of our own dockerd, one for each. They have this
 # argument, and so may programs of other users, which do not count. grep reads it from standard input, so that it does not find itself.
 # shellcheck disable=SC2062
 docker_shims() {
@@ -83,7 +83,7 @@ docker_shims() {
 docker_containers_run() { [ -n "$(docker_shims)" ]; }
 docker_containers_ended() { ! docker_containers_run; }
 
-# docker_end_empty_shims: ends these processes of containerd where they have no container. Some stay when a container could not start.
+# docker_end_empty_shims: stops the containerd shims that have no container. Some stay when a container could not start.
 docker_end_empty_shims() {
   local process
   for process in $(docker_shims); do

@@ -27,7 +27,7 @@ nodes_network_up() {
   if [ ! -e /sys/class/net/$NODES_BRIDGE ]; then
     used=$(ip -4 route show root $NODES_NETWORK.0/24; ip -4 route show match $NODES_NETWORK.0/24 scope link | sed '/^default/d')
     [ -z "$used" ] || fail "extra nodes need the addresses $NODES_NETWORK.0/24, but this machine uses them: ${used%%$'\n'*}. Run ./dev up --nodes 1"
-    # Without an address of its own, a bridge changes it whenever a node starts or stops.
+    # Without a fixed MAC address, the bridge would change its address whenever a node starts or stops.
     ip link add $NODES_BRIDGE address 02:00:0a:f3:00:01 type bridge
   fi
   ip address replace $NODES_NETWORK.1/24 dev $NODES_BRIDGE

@@ -21,7 +21,7 @@ namespace {
 using scaling::HorizontalPodAutoscaler;
 
 constexpr std::int64_t kScalerPeriodMs = 15'000;
-constexpr std::int64_t kChangedScalerMs = 1'000;  // between two looks at an autoscaler whose spec changes
+constexpr std::int64_t kChangedScalerMs = 1'000;  // the interval between evaluations if the spec changes
 constexpr std::int64_t kKnownKindsMs = 10'000;
 constexpr int kScaleAttempts = 5;
 // Any number of small autoscalers can name one target. Each autoscaler keeps the target's selector, and may
@@ -196,7 +196,7 @@ class Autoscalers {
       if (!path.ok()) return path.error().message;
       if (!answers.contains(*path)) {
         if (context_.clock.now_ms() >= until_ms)
-          return std::string("the metrics before this one took too long");
+          return std::string("reading the preceding metrics took too long");
         answers.emplace(*path, context_.client.raw("GET", *path));
       }
       const api::ApiResult<json::Value>& answer = answers.at(*path);

@@ -11,7 +11,7 @@ namespace {
 using Scaler = scaling::HorizontalPodAutoscaler;
 
 constexpr std::int32_t kDownWindowSeconds = 300;      // unless the autoscaler has its own
-constexpr std::int64_t kLongestPolicyMs = 1'800'000;  // that the API allows
+constexpr std::int64_t kLongestPolicyMs = 1'800'000;  // the longest policy period that the API allows
 
 void put_condition(ScalingPlan& plan, const char* type, bool holds, const std::string& reason,
                    const std::string& message) {

@@ -67,7 +67,7 @@ Result<Proposal, std::string> propose_replicas(const scaling::MetricSpec& metric
 
 // Parses a quantity such as "250m"; nullopt: it is not valid.
 std::optional<double> thousandths_of(const std::string& quantity);
-// Rounded up, and between 0 and the most that a Scale can have.
+// Rounds up, and clamps the result to the range that a Scale allows.
 std::int32_t whole_replicas(double replicas);
 
 }  // namespace coxswain::controllers

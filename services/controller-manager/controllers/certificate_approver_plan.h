@@ -23,7 +23,8 @@ struct AskedCertificate {
 struct Approval {
   // The user must be allowed to create this subresource of certificatesigningrequests, as in Kubernetes.
   std::string right;
-  // The name of a new node, which must be free. Empty: a node asks for a certificate of its own.
+  // The name of the joining node, which must be unused. It is empty if an existing node requests a
+  // certificate for itself.
   std::string new_node;
   bool operator==(const Approval&) const = default;
 };

@@ -43,7 +43,7 @@ std::string text_of(const json::Value& rule) {
   return text;
 }
 
-constexpr const char* kAll = "all";  // the only key: each change can concern all of them
+constexpr const char* kAll = "all";  // the only queue key, because any change can affect all roles
 
 class ClusterRoles {
  public:
@@ -67,7 +67,7 @@ class ClusterRoles {
   }
 
  private:
-  // Each rule once, in the order of the names of the roles.
+  // Returns the rules without duplicates, ordered by role name.
   template <typename Roles>
   static json::Value collect(const ClusterRole& into, const Roles& all) {
     std::vector<const ClusterRole*> selected;

@@ -1,4 +1,4 @@
-// Creates the Jobs of CronJobs when their time has come.
+// Creates the Jobs of CronJobs on schedule.
 #include <algorithm>
 #include <mutex>
 

@@ -39,7 +39,7 @@ struct CronJobPlan {
 
 CronJobPlan plan_cron_job(const CronJobInput& input);
 
-// The Job for one time of the schedule. Its name follows from the time, so no time gets two Jobs.
+// Returns the Job for one scheduled time. Its name is derived from that time, which prevents duplicates.
 api::batch::v1::Job job_of(const api::batch::v1::CronJob& cron_job, std::int64_t unix_seconds,
                            const api::TimeZone& zone);
 

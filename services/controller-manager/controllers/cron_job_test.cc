@@ -14,7 +14,7 @@ json::Array jobs_in(TestCluster& cluster) {
 
 TEST_CASE("a CronJob makes one Job for each time, and forgets those that are deleted") {
   TestCluster cluster;
-  // The time before the last one is long ago, so a Job is due.
+  // The last scheduled time is long ago, so a Job is due.
   cluster.api.json("POST", kCronJobs, 201, R"({"metadata":{"name":"c"},"spec":{"schedule":"* * * * *",
     "timeZone":"Europe/Berlin","concurrencyPolicy":"Forbid","jobTemplate":{"spec":{"template":{"spec":{
     "restartPolicy":"Never","containers":[{"name":"c","image":"i"}]}}}}}})");

@@ -142,7 +142,7 @@ ReconcileResult DaemonSets::reconcile(const std::string& key) {
     history_.forget(key);
     return Requeue::none();
   }
-  if (set->metadata.deletionTimestamp) return Requeue::none();  // the garbage collector takes the pods
+  if (set->metadata.deletionTimestamp) return Requeue::none();  // the garbage collector deletes the pods
   const auto revisions = history_.update(revision_owner(*set));
   if (!revisions.ok()) {
     if (client::is_namespace_terminating(revisions.error())) return Requeue::none();

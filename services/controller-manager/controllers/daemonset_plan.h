@@ -61,7 +61,7 @@ DaemonSetPlan plan_daemonset(const DaemonSet& set, const std::vector<DaemonNode>
                              const std::vector<PodPointer>& pods, const DaemonRevision& revision,
                              const FailedPlaces& failed, std::int64_t now_unix_ms);
 
-// Where a pod runs, or will run. "" for a pod that the controller has not made.
+// Returns the node on which the pod runs or will run, or "" for a pod that the controller did not create.
 const std::string& target_node(const PodView& pod);
 
 // The template that all pods share, and the template of the pod for one node.

@@ -123,8 +123,8 @@ ReconcileResult Deployments::apply(const Deployment& d, const DeploymentPlan& pl
     body.set("metadata", json::Value::object())
         .set("annotations", json::Value::object())
         .set(kRevisionAnnotation, plan.revision);
-    // Written through the status, as upstream: an annotation changed by itself would count as a new
-    // generation.
+    // As in Kubernetes, the annotation is written through the status subresource. A normal write would
+    // increment the generation.
     auto done = context_.client.patch<Deployment>(d.metadata.namespace_, d.metadata.name, PatchType::kMerge,
                                                   body, "status");
     if (!done.ok()) return std::move(done).error();

@@ -40,7 +40,7 @@ bool older(const ReplicaSet* a, const ReplicaSet* b) {
   return at != bt ? at < bt : a->metadata.name < b->metadata.name;
 }
 
-// One planning round: what exists, and the sizes as this round leaves them.
+// One planning round: the existing ReplicaSets, and their planned sizes.
 class Round {
  public:
   Round(const Deployment& d, std::vector<OwnedSet> sets, bool old_pods_alive, std::int64_t now)
@@ -148,7 +148,7 @@ void Round::scale_to(Entry& entry, std::int32_t size) {
   mark_size(entry);
 }
 
-// The new set carries the highest revision; a set that becomes new again (a rollback) moves up.
+// Gives the new ReplicaSet the highest revision, even if a rollback has reused an old ReplicaSet.
 void Round::sync_revision() {
   std::int64_t highest_old = 0;
   for (std::size_t i = 0; i < entries_.size(); ++i) {
@@ -442,8 +442,8 @@ void Round::judge_pause(DeploymentStatus& status) const {
   set_condition(status.conditions, std::move(condition), now_);
 }
 
-// Why a ReplicaSet cannot create its pods. Users look for the reason at the Deployment. The new ReplicaSet
-// comes first.
+// Copies a ReplicaSet's failure to create pods into the Deployment's status, where users look for it. The new
+// ReplicaSet takes precedence.
 void Round::show_failure(DeploymentStatus& status) const {
   constexpr std::string_view kType = "ReplicaFailure";
   const auto* failure = has_new() ? find_condition(entries_[new_].set->status.conditions, kType) : nullptr;

@@ -24,7 +24,7 @@ using api::apps::v1::ReplicaSet;
 struct ReplicaSetChange {
   std::string name;
   std::int32_t from = 0;
-  std::int32_t replicas = 0;  // == from: only annotations
+  std::int32_t replicas = 0;  // if equal to `from`, only annotations change
   std::map<std::string, std::string> annotations;
   std::optional<std::int32_t> min_ready_seconds;
   bool scales() const { return from != replicas; }
@@ -62,7 +62,7 @@ struct RollingLimits {
 };
 RollingLimits rolling_limits(const Deployment& deployment);
 
-// Stable for a template and a collision count; in the alphabet of generated names.
+// Returns a stable hash of the template and the collision count, in the alphabet of generated names.
 std::string template_hash(const api::core::v1::PodTemplateSpec& pod_template,
                           std::optional<std::int32_t> collisions);
 // The template without the hash label, as the deployment wrote it.

@@ -25,7 +25,7 @@ struct Scale {
   std::int64_t replicas = 0;
 };
 
-// How many pods the owners of pods want.
+// Looks up the desired replica counts of the pods' owners.
 class Scales {
  public:
   explicit Scales(Context& context)
@@ -59,7 +59,7 @@ class Scales {
     return {set.metadata.uid, set.spec.replicas.value_or(1)};
   }
 
-  // Any other kind, such as ReplicationController: its subresource `scale`.
+  // Reads the `scale` subresource of an owner of any other kind, such as ReplicationController.
   Result<Scale, std::string> ask(const std::string& ns, const OwnerReference& owner) {
     const auto served = client::discover(client_);
     if (!served.ok()) return served.error().message;

@@ -249,7 +249,8 @@ ReconcileResult ServiceEndpoints::reconcile(const std::string& key) {
   if (key == kApiService) return slices_.remove_all(key);
   const auto service = services_.get(key);
   if (!service) {
-    // The object's name is the Service's; a user's own Endpoints of a selector-less Service stay.
+    // The Endpoints object has the Service's name. Endpoints that a user wrote for a Service without a
+    // selector are kept.
     const auto legacy = endpoints_.get(key);
     if (legacy && legacy->metadata.labels.count("endpoints.kubernetes.io/managed-by")) {
       auto removed = context_.client.remove<Endpoints>(legacy->metadata.namespace_, legacy->metadata.name);

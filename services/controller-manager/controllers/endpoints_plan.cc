@@ -17,8 +17,8 @@ namespace {
 using api::discovery::v1::Endpoint;
 using api::discovery::v1::EndpointPort;
 
-// Slices get the labels of their Service, as in Kubernetes, unless these have more bytes. One object can
-// become a hundred slices.
+// As in Kubernetes, slices get the labels of their Service, but only if the labels fit in this many bytes,
+// because one object can become a hundred slices.
 constexpr std::size_t kMaxCopiedLabels = 16 * 1024;
 
 // The ports of a Service. A named target port can have a different number in each pod.

@@ -34,7 +34,7 @@ class WritePace {
   void forget_past(std::int64_t now_us);
 
   TextMap<std::int64_t> until_us_;                           // by key
-  std::set<std::pair<std::int64_t, std::string>> in_order_;  // the same
+  std::set<std::pair<std::int64_t, std::string>> in_order_;  // the same entries, ordered by time
   TextMap<std::int64_t> busy_until_us_;  // by namespace: the latest time of its keys, or later
 };
 

@@ -6,7 +6,7 @@
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::size_t kMaxRounds = 10;  // then the wait is the longest one
+constexpr std::size_t kMaxRounds = 10;  // the back-off has reached its maximum by this round
 
 bool failed(const PodView& pod) { return pod.phase == "Failed" || (pod.metadata.deleting && pod.disrupted); }
 

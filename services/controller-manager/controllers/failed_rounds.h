@@ -29,8 +29,8 @@ FailedRounds remember_failures(FailedRounds before, const std::vector<PodPointer
 // When pods may be made again, in Unix time; 0: now.
 std::int64_t no_pods_before(const FailedRounds& rounds);
 
-// The rounds for each place of an owner's pods: a node, or an ordinal. The pods of one place may fail while
-// those of the other places run.
+// The failed rounds of one owner, by node (DaemonSet) or by pod name (StatefulSet). Each place has its own
+// back-off, because pods may fail in one place and run in the others.
 using FailedPlaces = std::map<std::string, FailedRounds>;
 
 // Remembers the rounds of all owners. Thread-safe.

@@ -5,7 +5,7 @@
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::size_t kMostLinks = 1'000;  // that cycle detection follows
+constexpr std::size_t kMostLinks = 1'000;  // cycle detection follows at most this many links
 
 // Whether two versions of an object have the same relations, so that nothing has to be judged again.
 bool same_relations(const GraphObject& a, const GraphObject& b) {

@@ -62,8 +62,8 @@ class GarbageGraph {
 
  private:
   void unlink(const GraphObject& object);
-  // Owners, and their owners, that are being deleted in the foreground and wait for `object`. Not all of
-  // them if there are very many: users could make the search take hours.
+  // Returns the direct and indirect owners whose foreground deletion waits for `object`. The search is
+  // limited, because users could otherwise make it take hours.
   TextSet waiting_for(const GraphObject& object) const;
   Verdict judge_deleting(const GraphObject& object) const;
   bool is_owner_of(const GraphObject& owner, const GraphObject& object) const;

@@ -276,7 +276,7 @@ void Planner::find_failure_of_pods() {
   }
 }
 
-// How often containers have been restarted in their pods. With restartPolicy Never, they are not.
+// Returns the number of container restarts. There are none with restartPolicy Never.
 std::int64_t Planner::restarts() const {
   std::int64_t count = 0;
   if (job_.spec.template_.spec.restartPolicy != "OnFailure") return count;

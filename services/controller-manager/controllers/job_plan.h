@@ -22,7 +22,7 @@
 
 namespace coxswain::controllers {
 
-// Failures since the last success. New pods wait for longer after each.
+// The failures since the last success. Each one increases the back-off for new pods.
 struct JobFailures {
   std::int32_t count = 0;
   std::int64_t last_unix_ms = 0;

@@ -10,7 +10,7 @@ namespace {
 using api::batch::v1::Job;
 
 constexpr const char* kIndexVariable = "JOB_COMPLETION_INDEX";
-constexpr std::size_t kMostNameBytes = 58;  // of generateName: the api-server adds five
+constexpr std::size_t kMostNameBytes = 58;  // for generateName; the api-server appends five characters
 
 bool is_indexed(const Job& job) { return job.spec.completionMode.value_or("") == "Indexed"; }
 
@@ -19,7 +19,7 @@ json::Value& member(json::Value& object, std::string_view name, json::Value miss
   return found != nullptr ? *found : object.set(name, std::move(missing));
 }
 
-// A variable of this name that the user has set stays.
+// Adds the environment variable with the index, unless the user has set it.
 void add_index_variable(json::Value& container) {
   json::Value& variables = member(container, "env", json::Value::array());
   for (const json::Value& variable : variables.as_array()) {

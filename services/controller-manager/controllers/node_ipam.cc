@@ -1,4 +1,4 @@
-// Gives every node its own range of pod addresses out of the cluster's.
+// Allocates a pod CIDR to every node from the cluster CIDR.
 #include <set>
 
 #include "api/types/core_v1.h"

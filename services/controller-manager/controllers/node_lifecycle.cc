@@ -127,8 +127,8 @@ ReconcileResult NodeLifecycle::write(const Node& node, const NodePlan& plan) {
     auto done =
         context_.client.patch<Node>("", node.metadata.name, PatchType::kStrategicMerge, body, "status");
     if (!done.ok()) return std::move(done).error();
-    // The planned taints replace all others. If someone has changed these meanwhile, the old version makes
-    // that fail.
+    // The planned taints replace the whole list. If another client has changed the taints meanwhile, the old
+    // resourceVersion makes the write fail.
     if (same_taints(done->spec.taints, node.spec.taints)) version = done->metadata.resourceVersion;
     log_warning("node stopped reporting", {{"node", node.metadata.name}});
   }

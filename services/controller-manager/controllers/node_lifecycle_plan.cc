@@ -56,7 +56,7 @@ std::optional<std::vector<Taint>> plan_taints(const Node& node,
   std::vector<Taint> out;
   bool changed = false;
   for (const auto& taint : node.spec.taints) {
-    // The registration taint with NoSchedule only is replaced as soon as the node is ready.
+    // The NoSchedule taint that a node gets at registration is removed as soon as the node is ready.
     const auto it = std::find_if(wanted.begin(), wanted.end(), [&](const Taint& w) {
       return w.key == taint.key && w.effect == taint.effect;
     });

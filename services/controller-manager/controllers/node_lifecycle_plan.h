@@ -28,7 +28,7 @@ struct NodePlan {
 NodePlan plan_node(const Node& node, const std::string& sign, NodeHeartbeat& heartbeat, std::int64_t grace_ms,
                    std::int64_t now_ms, std::int64_t now_unix_ms);
 
-// Times count only as present or missing.
+// Compares taints. For timeAdded, it compares only whether the field is set.
 bool same_taints(const std::vector<Taint>& some, const std::vector<Taint>& others);
 // Whether changing the taints from `now` to `wanted` starts the eviction of a lost node's pods.
 bool wants_eviction_turn(const std::vector<Taint>& now, const std::vector<Taint>& wanted);

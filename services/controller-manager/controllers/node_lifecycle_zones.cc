@@ -33,7 +33,7 @@ void NodeZones::set(const std::string& node, const std::string& zone, bool ready
   ++(ready ? zones_[zone].ready : zones_[zone].not_ready);
 }
 
-// A zone without nodes stays known if it has had a turn, which still counts when a node comes back.
+// An empty zone is kept if it has had an eviction, so that its rate limit still applies when a node returns.
 void NodeZones::remove(const std::string& node) {
   const auto at = nodes_.find(node);
   if (at == nodes_.end()) return;

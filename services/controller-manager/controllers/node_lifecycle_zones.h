@@ -1,6 +1,6 @@
 // Limits the rate of evictions from lost nodes, so that a broken network or a broken control plane does not
 // empty the cluster; pure. The rules and numbers are those of Kubernetes' node lifecycle controller:
-//   all zones have no ready node   the trouble is more likely ours: no pods are evicted
+//   all zones have no ready node   the control plane is probably at fault: no pods are evicted
 //   a zone has no ready node       as in a healthy one: one node in 10 s
 //   55 % not ready, at least 3     one node in 100 s where the zone has more than 50, else none
 #pragma once

@@ -14,7 +14,7 @@
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::int64_t kLookAgainMs = 5'000;  // whether a pod still uses a claim that is deleted
+constexpr std::int64_t kLookAgainMs = 5'000;  // how often to check whether pods still use a deleted claim
 
 json::Value reference_to(const ClaimView& claim) {
   return json::Value::object({{"kind", "PersistentVolumeClaim"},
@@ -107,7 +107,8 @@ class Claims {
   }
 
  private:
-  // Only the volume that the claim names, if it names one: most claims are bound.
+  // Returns the candidate volumes. Most claims are bound and name their volume, which is then the only
+  // candidate.
   std::vector<std::shared_ptr<const VolumeView>> volumes_for(const ClaimView& claim) const {
     if (claim.volume.empty()) return volumes_.list();
     const std::shared_ptr<const VolumeView> named = volumes_.get(claim.volume);

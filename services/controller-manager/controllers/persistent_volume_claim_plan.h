@@ -22,7 +22,7 @@ struct ClaimStep {
   std::shared_ptr<const VolumeView> volume = nullptr;
 };
 
-// `storage_class` null: the claim has none, or it does not exist.
+// `storage_class` is null if the claim has no StorageClass, or if that class does not exist.
 ClaimStep next_step(const ClaimView& claim, const StorageClassView* storage_class,
                     const std::vector<std::shared_ptr<const VolumeView>>& volumes);
 

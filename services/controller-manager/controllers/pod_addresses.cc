@@ -179,9 +179,8 @@ class PodAddresses {
     return !owner || owner->metadata.name == node.metadata.name;
   }
 
-  // A node writes the addresses of its pods, so only those of its own range are believed. This also leaves
-  // out pods with the network of their node. The status of a pod that is ending can still have an address
-  // that a new pod has got.
+  // A node reports the addresses of its pods, so only addresses in its own pod CIDR are trusted. This also
+  // excludes hostNetwork pods. The status of a terminating pod can still show an address that a new pod uses.
   PodPointer holder_of(const std::string& address) const {
     const auto rank = [](const PodView& pod) {
       return std::tuple(!pod.metadata.deleting, pod.ready, pod.bound_ms, pod.metadata.uid);

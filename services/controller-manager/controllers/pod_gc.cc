@@ -128,7 +128,7 @@ class PodCollector {
   const client::Lister<PodView>& pods_;
   // Used only by the single worker.
   std::map<std::string, std::int64_t> missing_since_ms_;
-  std::map<std::string, bool> gone_;  // nodes that were asked for since the last look
+  std::map<std::string, bool> gone_;  // results of node lookups since the last look()
   Turns<Due> due_;
   std::int64_t looked_ms_ = 0;
 };

@@ -80,7 +80,7 @@ ReplicaSetPlan plan_replicaset(const api::apps::v1::ReplicaSet& set, const std::
       look_again(plan, pod->ready_since_ms + set.spec.minReadySeconds * 1000LL - now_unix_ms);
     }
   }
-  if (set.metadata.deletionTimestamp) return plan;  // the garbage collector takes the pods
+  if (set.metadata.deletionTimestamp) return plan;  // the garbage collector deletes the pods
   const int wanted = std::max(0, set.spec.replicas.value_or(1));
   const int missing = wanted - static_cast<int>(active.size());
   if (missing > 0) {

@@ -103,7 +103,7 @@ TEST_CASE("pods that fail soon after they were made are replaced more and more s
   }
 }
 
-// As the report that led to this: 20 pods that the kubelet refuses within a moment.
+// The case from the bug report: the kubelet refuses 20 pods almost at once.
 TEST_CASE("a ReplicaSet whose pods are all refused makes a few hundred of them in an hour") {
   ReplicaSet set;
   set.spec.replicas = 20;

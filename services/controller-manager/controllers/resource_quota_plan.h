@@ -25,7 +25,7 @@ class QuotaSum {
   // Whether the quota limits the number of objects of a kind for which begin() was not called.
   bool has_others() const;
 
-  // Whether it limits the number of objects of a kind that has never been counted.
+  // Whether the quota limits the object count of a kind that has never been counted.
   bool lacks_count() const;
 
   // The new status of the quota. Resources that were not counted keep their values.

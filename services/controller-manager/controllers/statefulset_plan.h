@@ -15,11 +15,11 @@ namespace coxswain::controllers {
 
 using api::apps::v1::StatefulSet;
 
-// The number at the end of a pod's name; -1: the StatefulSet has no pod with this name.
+// Returns the ordinal at the end of a pod's name, or -1 if the name does not belong to the StatefulSet.
 std::int64_t ordinal_of(std::string_view set, std::string_view pod);
 std::string pod_name(const StatefulSet& set, std::int64_t ordinal);
 
-// The names of the revisions before and after the rollout that is under way; the same one when there is none.
+// The names of the current and the update revision. They are equal if no rollout is in progress.
 struct StatefulRevisions {
   std::string current;
   std::string update;

@@ -37,7 +37,7 @@ struct VolumeView {
   std::string storage_class, mode, reclaim_policy, driver;
   std::vector<std::string> access_modes;
   std::string size;
-  std::vector<std::string> nodes;  // that can use it; empty: all
+  std::vector<std::string> nodes;  // the nodes that can use the volume; if empty, all can
   bool is_protected = false;       // its finalizer keeps it
 };
 void from_json(const json::Value& value, VolumeView& volume);

@@ -1,5 +1,5 @@
-// Makes room for a pod that fits no node: pods of lower priority have to leave one. The rules are those of
-// Kubernetes: PodDisruptionBudgets are violated only if there is no other way.
+// Makes room for a pod that fits no node: it preempts pods of lower priority on one node. The rules are those
+// of Kubernetes: PodDisruptionBudgets are violated only if there is no other way.
 #include <algorithm>
 #include <cstdint>
 #include <limits>
@@ -12,7 +12,8 @@
 namespace coxswain::scheduler {
 namespace {
 
-// How many nodes with victims are compared, at least. With more than 1,000 nodes it is a tenth of them.
+// The minimum number of candidate nodes that preemption compares. Above 1,000 nodes, it compares a tenth of
+// all nodes.
 constexpr std::size_t kCandidates = 100;
 // No other pod is scheduled meanwhile, so an attempt ends after some milliseconds: after this many filter
 // calls and comparisons of pods that leave or come back. The node that is being looked at is finished in any
@@ -63,8 +64,8 @@ class Search {
   std::map<std::string, int>& why_not() { return why_not_; }
 
  private:
-  // Violated budgets count first, then pods of higher priority, then how many there are, then how long they
-  // have run.
+  // Candidates are ranked by violated budgets, then by the victims' priorities, their number, and how long
+  // they have run.
   static std::tuple<std::size_t, std::int32_t, std::int64_t, std::size_t, std::int64_t> cost(
       const Candidate& candidate) {
     const std::int32_t highest = candidate.victims.front()->priority;

@@ -34,7 +34,7 @@ struct Term {
   std::set<std::string> namespaces;
   std::optional<LabelSelector> namespace_selector;
   LabelSelector selector;
-  std::int64_t weight = 0;  // negative: away from the pods
+  std::int64_t weight = 0;  // negative for anti-affinity
 
   bool covers(const std::string& ns, const Cluster& cluster) const {
     return namespaces.contains(ns) ||
@@ -59,7 +59,7 @@ struct Affinity {
   bool too_large = false;  // if true, the lists of terms are empty
 };
 
-// A label of a node. The text belongs to terms and nodes.
+// The key and value of a node label. The terms and nodes own the strings.
 using TopologyPair = std::pair<std::string_view, std::string_view>;
 
 Term read_term(const PodAffinityTerm& from, const PodInfo& pod, std::int64_t weight) {

@@ -77,8 +77,7 @@ struct Spread {
   bool too_large = false;  // if true, the lists of constraints are empty
 };
 
-// How many matching pods the domains of one constraint have, by the value of the label. The text belongs to
-// the nodes.
+// The number of matching pods in each domain of one constraint, by label value. The nodes own the strings.
 using Domains = TextViewMap<std::int64_t>;
 
 bool has_all_labels(const NodeInfo& node, const Constraints& constraints) {

@@ -57,7 +57,7 @@ def test_security_context(c):
     wait_until("a root image is refused", 20,
                lambda: status(c, "root")["state"]["waiting"]["reason"] == "CreateContainerConfigError")
     check("runAsNonRoot" in status(c, "root")["state"]["waiting"]["message"], "with the reason")
-    # Whether it may then start is the machine's business; some grant their own root less than all.
+    # Whether the container then starts depends on the machine: on some, even root lacks capabilities.
     wait_until("privileged", 20, lambda: privileged(c))
 
 
@@ -92,7 +92,7 @@ def test_resources_and_qos(c):
     check(2 <= int(inspect(c, "burstable", "OomScoreAdj")) < 1000, "burstable OOM score")
 
     def killed():
-        # The engine may hear of the end before it hears of the reason, and then never tells it: another life will.
+        # The runtime may see the exit before its reason, and then never reports the reason. A later restart will show it.
         ends = [state.get("terminated", {}) for state in (status(c, "hog")["state"], status(c, "hog").get("lastState", {}))]
         return next((end for end in ends if end.get("reason") == "OOMKilled"), None)
     over = wait_until("the hog is killed", 60, killed)
