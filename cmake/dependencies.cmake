@@ -8,7 +8,6 @@ find_package(yaml-cpp REQUIRED)            # yaml-cpp
 find_package(fmt REQUIRED)                 # fmt::fmt
 find_package(CURL REQUIRED)                # CURL::libcurl
 find_package(ZLIB REQUIRED)                # ZLIB::ZLIB
-find_package(CLI11 REQUIRED)               # CLI11::CLI11
 find_package(prometheus-cpp CONFIG REQUIRED) # prometheus-cpp::core
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)    # PkgConfig::NGHTTP2

@@ -5,7 +5,7 @@
 namespace coxswain::client {
 
 void add_daemon_flags(CommandLine& line, DaemonFlags& flags, DaemonOptions& options) {
-  line.set_version_flag("--version", options.name + " " + kVersion);
+  line.set_version(options.name + " " + kVersion);
   line.add_option(
       "--kubeconfig", flags.kubeconfig,
       "Kubeconfig with the address and the CA of the api-server, and the certificate of this daemon");

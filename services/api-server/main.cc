@@ -93,8 +93,8 @@ int main(int argc, char** argv) {
   std::string node_name;
   std::vector<std::string> node_ips;
   coxswain::CommandLine line("The Coxswain API server: the cluster's REST API and its store.");
-  line.set_version_flag("--version", std::string("api-server ") + coxswain::kVersion + " (Kubernetes API v" +
-                                         std::string(coxswain::kKubernetesRelease) + ")");
+  line.set_version(std::string("api-server ") + coxswain::kVersion + " (Kubernetes API v" +
+                   std::string(coxswain::kKubernetesRelease) + ")");
   line.add_option("--data-dir", options.data_dir, "Where the store, certificates and kubeconfigs live")
       .capture_default_str();
   line.add_option("--bind-address", options.bind_address, "Address to listen on").capture_default_str();

@@ -139,7 +139,7 @@ int main(int argc, char** argv) {
   bool verbose = false;
   line.add_option("--seeds", seeds, "how many runs").capture_default_str();
   line.add_option("--from", from, "the first seed").capture_default_str();
-  line.add_option("--jobs", jobs, "processes").capture_default_str().range<std::uint64_t>(1, 256);
+  line.add_option("--jobs", jobs, "processes").capture_default_str().range(1, 256);
   line.add_flag("--verbose", verbose, "print what happens");
   line.add_flag("--stories", only_stories, "run only the stories of operators, which every eighth seed has");
 #ifdef COXSWAIN_MUTANTS

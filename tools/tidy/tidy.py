@@ -45,8 +45,6 @@ HEAVY = {
     r"curl/": r"libs/http/.*\.cc",
     r"linux/netfilter": r"libs/netfilter/.*\.cc",
     r"spdlog/": r"libs/common/log/log\.cc",
-    r"CLI/": r"libs/common/flags/cli11\.h",
-    r"libs/common/flags/cli11\.h": r"(libs/common/flags/command_line\.cc|cli/main\.cc)",
 }
 
 BANNED = [

@@ -1,67 +1,93 @@
 #include "libs/common/flags/command_line.h"
 
-#include <cstdint>
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
 
-#include "libs/common/flags/cli11.h"
+#include "libs/common/base/check.h"
 
 namespace coxswain {
 
 using Option = CommandLine::Option;
 
-Option Option::required() { return Option(option_->required()); }
-Option Option::capture_default_str() { return Option(option_->capture_default_str()); }
-Option Option::delimiter(char between_values) { return Option(option_->delimiter(between_values)); }
-Option Option::positive() { return Option(option_->check(CLI::PositiveNumber)); }
+Option Option::required() {
+  flag_.required = true;
+  return *this;
+}
+
+Option Option::capture_default_str() {
+  flag_.shown_default = flags::value_text(flag_.target);
+  return *this;
+}
+
+Option Option::delimiter(char between_values) {
+  flag_.delimiter = between_values;
+  return *this;
+}
+
+Option Option::positive() {
+  flag_.positive = true;
+  return *this;
+}
+
 Option Option::one_of(const std::vector<std::string>& values) {
-  return Option(option_->check(CLI::IsMember(values)));
+  flag_.one_of = values;
+  return *this;
 }
-template <typename T>
-Option Option::range(T least, T most) {
-  return Option(option_->check(CLI::Range(least, most)));
+
+Option Option::range(std::int64_t least, std::int64_t most) {
+  flag_.range = {least, most};
+  return *this;
 }
-template Option Option::range(int, int);
-template Option Option::range(std::uint64_t, std::uint64_t);
+
+struct CommandLine::Program {
+  flags::Syntax syntax;
+  const flags::Syntax* chosen = nullptr;
+};
 
 CommandLine::CommandLine(const std::string& description, const std::string& program)
-    : app_(std::make_shared<CLI::App>(description, program)) {}
-CommandLine::CommandLine(std::shared_ptr<CLI::App> app) : app_(std::move(app)) {}
-
-Option CommandLine::add_flag(const std::string& name, bool& target, const std::string& help) {
-  return Option(app_->add_flag(name, target, help));
+    : program_(std::make_shared<Program>()), syntax_(&program_->syntax) {
+  syntax_->name = program.empty() ? program_invocation_short_name : program;
+  syntax_->summary = description;
 }
 
-Option CommandLine::get_option(const std::string& name) { return Option(app_->get_option(name)); }
-
-void CommandLine::set_version_flag(const std::string& name, const std::string& version) {
-  app_->set_version_flag(name, version);
+Option CommandLine::add(const std::string& name, flags::Target target, const std::string& help) {
+  return Option(syntax_->flags.emplace_back(flags::Flag{name, target, help}));
 }
+
+Option CommandLine::get_option(const std::string& name) {
+  const auto flag = std::ranges::find(syntax_->flags, name, &flags::Flag::name);
+  COX_CHECK(flag != syntax_->flags.end());
+  return Option(*flag);
+}
+
+void CommandLine::set_version(const std::string& version) { syntax_->version = version; }
 
 CommandLine CommandLine::add_subcommand(const std::string& name, const std::string& help) {
-  return CommandLine(std::shared_ptr<CLI::App>(app_, app_->add_subcommand(name, help)->fallthrough()));
+  CommandLine below = *this;
+  below.syntax_ = &syntax_->commands.emplace_back(flags::Syntax{name, help});
+  return below;
 }
 
 std::optional<int> CommandLine::parse(int argc, char** argv) {
-  try {
-    app_->parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app_->exit(error);
+  using Outcome = flags::Parsed::Outcome;
+  const flags::Parsed parsed = flags::parse(*syntax_, {argv + std::min(argc, 1), argv + argc});
+  program_->chosen = parsed.path.back();
+  if (parsed.outcome == Outcome::kRun) return std::nullopt;
+  if (parsed.outcome == Outcome::kHelp || parsed.outcome == Outcome::kVersion) {
+    std::fputs((parsed.outcome == Outcome::kHelp ? help_text(parsed) : syntax_->version + "\n").c_str(),
+               stdout);
+    return 0;
   }
-  return std::nullopt;
+  std::string problem = parsed.problem;
+  if (parsed.outcome == Outcome::kUnknownWord)
+    problem =
+        problem.starts_with('-') ? "unknown flag " + problem : "unexpected argument \"" + problem + "\"";
+  std::fprintf(stderr, "%s: %s; see `%s --help`\n", syntax_->name.c_str(), problem.c_str(),
+               parsed.command().c_str());
+  return 2;
 }
 
-bool CommandLine::parsed() const { return app_->parsed(); }
-
-template <typename T>
-Option CommandLine::add_option(const std::string& name, T& target, const std::string& help) {
-  return Option(app_->add_option(name, target, help));
-}
-template Option CommandLine::add_option(const std::string&, int&, const std::string&);
-template Option CommandLine::add_option(const std::string&, double&, const std::string&);
-template Option CommandLine::add_option(const std::string&, std::int64_t&, const std::string&);
-template Option CommandLine::add_option(const std::string&, std::uint16_t&, const std::string&);
-template Option CommandLine::add_option(const std::string&, std::uint64_t&, const std::string&);
-template Option CommandLine::add_option(const std::string&, std::string&, const std::string&);
-template Option CommandLine::add_option(const std::string&, std::vector<std::string>&, const std::string&);
-template Option CommandLine::add_option(const std::string&, std::vector<std::uint16_t>&, const std::string&);
+bool CommandLine::parsed() const { return program_->chosen == syntax_; }
 
 }  // namespace coxswain

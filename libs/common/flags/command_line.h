@@ -3,20 +3,15 @@
 //   CommandLine line("Chooses a node for every pod.");
 //   line.add_option("--binders", options.binders, "Pods that are bound at once").range(1, 64);
 //   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;
-//
-// It is CLI11 with the same names. Only command_line.cc includes CLI11 itself, which takes the compiler
-// several seconds.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-namespace CLI {
-class App;
-class Option;
-}  // namespace CLI
+#include "libs/common/flags/syntax.h"
 
 namespace coxswain {
 
@@ -24,29 +19,32 @@ class CommandLine {
  public:
   class Option {
    public:
-    explicit Option(CLI::Option* option) : option_(option) {}
+    explicit Option(flags::Flag& flag) : flag_(flag) {}
     Option required();
     Option capture_default_str();  // the help shows the default
     Option delimiter(char between_values);
     Option positive();
     Option one_of(const std::vector<std::string>& values);
-    template <typename T>  // int or std::uint64_t
-    Option range(T least, T most);
+    Option range(std::int64_t least, std::int64_t most);
 
    private:
-    CLI::Option* option_;
+    flags::Flag& flag_;
   };
 
   explicit CommandLine(const std::string& description, const std::string& program = {});
 
   // "-n,--name" is a flag with a value, "NAME" is an argument. The value goes to `target`, which keeps its
-  // default otherwise. The end of command_line.cc lists the types that it may have.
+  // default otherwise. flags::Target lists the types that it may have.
   template <typename T>
-  Option add_option(const std::string& name, T& target, const std::string& help);
-  // Without a value: "--wait,!--no-wait" for yes and no.
-  Option add_flag(const std::string& name, bool& target, const std::string& help);
+  Option add_option(const std::string& name, T& target, const std::string& help) {
+    return add(name, &target, help);
+  }
+  // Adds a flag that needs no value. "--wait,!--no-wait" also adds its opposite.
+  Option add_flag(const std::string& name, bool& target, const std::string& help) {
+    return add(name, &target, help);
+  }
   Option get_option(const std::string& name);
-  void set_version_flag(const std::string& name, const std::string& version);
+  void set_version(const std::string& version);  // what --version prints
   // The flags of the program may follow the name of the subcommand, too.
   CommandLine add_subcommand(const std::string& name, const std::string& help);
 
@@ -55,8 +53,11 @@ class CommandLine {
   bool parsed() const;  // whether this subcommand was given
 
  private:
-  explicit CommandLine(std::shared_ptr<CLI::App> app);
-  std::shared_ptr<CLI::App> app_;
+  Option add(const std::string& name, flags::Target target, const std::string& help);
+
+  struct Program;
+  std::shared_ptr<Program> program_;
+  flags::Syntax* syntax_;  // that of the program, or of one of its subcommands
 };
 
 }  // namespace coxswain
