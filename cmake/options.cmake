@@ -29,6 +29,14 @@ endif()
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer -fno-plt)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-maybe-uninitialized)  # GCC 12 is wrong about std::optional at -O2
+  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>)  # also with -O0, std::move is not a function to compile
+  # GCC collects its garbage from 128 MiB on, which costs 5 % of its time. It may keep more if the machine has the memory.
+  cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+  cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+  math(EXPR mib_per_job "${memory_mib} / (${cores} + 2)")
+  if(mib_per_job GREATER 2048)
+    add_compile_options(--param=ggc-min-heapsize=1048576)
+  endif()
   if(COXSWAIN_UNITS)
     add_compile_options(-Wno-subobject-linkage)  # GCC takes the source files of a unit for headers
   endif()
