@@ -13,7 +13,6 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)    # PkgConfig::NGHTTP2
 pkg_check_modules(LIBYAML REQUIRED IMPORTED_TARGET yaml-0.1)    # PkgConfig::LIBYAML
 pkg_check_modules(RE2 REQUIRED re2)        # RE2_LINK_LIBRARIES; its -pthread would not fit the precompiled headers
-find_package(spdlog REQUIRED)              # spdlog::spdlog (compiled library)
 
 # RocksDB is linked statically, without the parts that we do not use (decision 0040). Its own target would add gflags.
 add_library(cox_rocksdb INTERFACE)

@@ -44,7 +44,7 @@ HEAVY = {
     r"yaml-cpp/": r"(libs/common/kubeconfig/.*\.cc|tools/apigen/.*)",
     r"curl/": r"libs/http/.*\.cc",
     r"linux/netfilter": r"libs/netfilter/.*\.cc",
-    r"spdlog/": r"libs/common/log/log\.cc",
+    r"fmt/": r"libs/common/log/log\.cc",
 }
 
 BANNED = [

@@ -1,33 +1,25 @@
 #include "libs/common/log/log.h"
 
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
+#include <fmt/core.h>
+
+#include <atomic>
+#include <cstdio>
+#include <ctime>
 
 namespace coxswain {
 namespace {
 
-spdlog::logger& logger() {
-  static const auto instance = [] {
-    auto created = spdlog::stderr_logger_mt("coxswain");
-    created->set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %L %v", spdlog::pattern_time_type::utc);
-    created->flush_on(spdlog::level::trace);
-    return created;
-  }();
-  return *instance;
-}
+std::atomic<LogLevel> lowest_level{LogLevel::kInfo};
 
-spdlog::level::level_enum to_spdlog(LogLevel level) {
-  switch (level) {
-    case LogLevel::kDebug:
-      return spdlog::level::debug;
-    case LogLevel::kInfo:
-      return spdlog::level::info;
-    case LogLevel::kWarning:
-      return spdlog::level::warn;
-    case LogLevel::kError:
-      return spdlog::level::err;
-  }
-  return spdlog::level::info;
+// "2026-12-29T05:26:57.123Z I message"
+std::string line_start(LogLevel level, std::string_view message) {
+  timespec now{};
+  ::clock_gettime(CLOCK_REALTIME, &now);
+  std::tm utc{};
+  ::gmtime_r(&now.tv_sec, &utc);
+  return fmt::format("{}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z {} {}", utc.tm_year + 1900, utc.tm_mon + 1,
+                     utc.tm_mday, utc.tm_hour, utc.tm_min, utc.tm_sec, now.tv_nsec / 1'000'000,
+                     "DIWE"[static_cast<int>(level)], message);
 }
 
 // Quotes and control characters are escaped, so that one event is always one line.
@@ -50,7 +42,7 @@ void append_quoted(std::string& line, std::string_view value) {
 
 }  // namespace
 
-void set_log_level(LogLevel level) { logger().set_level(to_spdlog(level)); }
+void set_log_level(LogLevel level) { lowest_level = level; }
 
 bool parse_log_level(std::string_view text, LogLevel* level) {
   if (text == "debug")
@@ -67,16 +59,17 @@ bool parse_log_level(std::string_view text, LogLevel* level) {
 }
 
 void log_at(LogLevel level, std::string_view message, std::initializer_list<LogField> fields) {
-  spdlog::logger& sink = logger();
-  if (!sink.should_log(to_spdlog(level))) return;
-  std::string line(message);
+  if (level < lowest_level) return;
+  std::string line = line_start(level, message);
   for (const auto& [key, value] : fields) {
     line += ' ';
     line += key;
     line += '=';
     append_quoted(line, value);
   }
-  sink.log(to_spdlog(level), line);
+  line += '\n';
+  std::fwrite(line.data(), 1, line.size(), stderr);  // one call, so that the lines of two threads never mix
+  std::fflush(stderr);
 }
 
 }  // namespace coxswain
