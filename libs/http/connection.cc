@@ -137,7 +137,8 @@ void Connection::on_started() {
 
 void Connection::check(std::int64_t now_ms) {
   if (closed_) {
-    self_.reset();  // close() lacked the memory to post its last task
+    on_bytes_ = nullptr;  // close() may have lacked the memory to post this
+    self_.reset();
     return;
   }
   if (exchange_ != nullptr && exchange_->cut_off()) return close();
