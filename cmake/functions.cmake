@@ -104,8 +104,12 @@ function(coxswain_executable name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} Threads::Threads)
   coxswain_precompile(${name})
-  # Exported symbols give the stack of a crash its names, in stripped programs, too.
-  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin ENABLE_EXPORTS ON)
+  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+  # Exported symbols give the stack of a crash its names, in stripped programs, too. Those of the standard library's templates
+  # would double the table, which the loader brings into memory.
+  target_link_options(${name} PRIVATE "LINKER:--export-dynamic-symbol=_ZN8coxswain*,--export-dynamic-symbol=_ZNK8coxswain*"
+    LINKER:--export-dynamic-symbol=main,--gc-sections
+    LINKER:--export-dynamic-symbol=_gnutls_global_init_skip)  # see libs/http/curl_server.cc
 endfunction()
 
 function(coxswain_test name)
