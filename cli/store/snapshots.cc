@@ -216,9 +216,9 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
   progress.clear();
   if (!outcome.ok()) return fail(outcome.error());
   if (!response.ok()) {
-    return fail(
-        make_error(response.error().code, "the snapshot was not saved: " + response.error().message +
-                                              "; try again, or ask another member with --kubeconfig"));
+    return fail(make_error(response.error().code, "the snapshot was not saved: " + response.error().message +
+                                                      "; look for an alarm in `coxctl store status`, then "
+                                                      "try again, or ask another member with --kubeconfig"));
   }
   if (response->status != 200) return fail_store(status_of(*response));
   const auto summary = finish_saving(decoder, **part, options.file);

@@ -3,7 +3,7 @@
 writes, and must not stop the members that have them."""
 from server import *
 from test_store_accidents import copy_of, put_back, says, swap
-from test_store_admin import Group, coxctl, maps, put_maps
+from test_store_admin import Group, coxctl, maps, put_maps, restored_server
 
 
 def with_members(*ids):
@@ -27,11 +27,15 @@ def launch(*members):
         wait_until(f"member {member.id} is ready", 30, member.well)
 
 
-def add(first, *members):
+def announce(first, *members):
     cluster = first.call("GET", "/store/v1/status").json()["clusterId"]
     for member in members:
         coxctl(first, "store", "member", "add", f"added-{member.id}", "--peer-address", member.peer)
         member.flags += ["--initial-cluster-state", "existing", "--cluster-id", cluster]
+
+
+def add(first, *members):
+    announce(first, *members)
     launch(*members)
 
 
@@ -47,6 +51,63 @@ def count(s, prefix):
 def serves_nothing(member):
     equal(member.call("GET", MAPS).status, 503, f"a list at member {member.id}")
     equal(member.put_map("lost", {}).status, 503, f"a write at member {member.id}")
+
+
+def spoil_table(member):
+    """Writes 30 objects, and damages the file of RocksDB that has them while the api-server runs."""
+    for n in range(30):
+        equal(member.put_map(f"big-{n}", {"v": os.urandom(150_000).hex()}).status, 201, "a write")
+    member.stop()
+    launch(member)
+    table = max((member.data / "store/state").glob("*.sst"), key=lambda f: f.stat().st_size)
+    with open(table, "r+b") as file:
+        file.seek(table.stat().st_size // 10)
+        file.write(b"ROT!")
+
+
+def alarm(member):
+    return member.call("GET", "/store/v1/status").json().get("alarm", "")
+
+
+def saves_its_memory(member):
+    wait_until("an alarm", 20, lambda: "do not restart it" in alarm(member) and "cannot be read" in member.log.read_text())
+    put_maps(member, "later", 5)
+    equal(member.call("GET", "/livez").status, 200, "no supervisor restarts it")
+    coxctl(member, "store", "snapshot", "save", member.home / "a.snap")
+    restored = restored_server(member, member.home / "a.snap")
+    try:
+        restored.start()
+        check(maps(restored) == maps(member), "the snapshot has all writes")
+    finally:
+        restored.remove()
+
+
+@with_members(1)
+def test_a_snapshot_meets_damage_on_the_only_disk(one):
+    launch(one)
+    spoil_table(one)
+    coxctl(one, "store", "snapshot", "save", one.home / "a.snap", code=1)
+    saves_its_memory(one)
+
+
+@with_members(1, 2)
+def test_a_copy_for_a_learner_meets_damage_on_the_only_disk(one, two):
+    one.flags[-1] = f"1={one.peer}"
+    launch(one)
+    spoil_table(one)
+    announce(one, two)
+    two.launch()
+    saves_its_memory(one)
+
+
+@with_members(1, 2, 3)
+def test_a_leader_that_cannot_read_its_state_hands_over(one, two, three):
+    launch(one, two, three)
+    spoil_table(one)
+    coxctl(one, "store", "transfer-leader", 1)
+    coxctl(one, "store", "snapshot", "save", one.home / "a.snap", code=1)
+    wait_until("another member leads", 20, lambda: one.call("GET", "/store/v1/status").json()["leader"] in ("2", "3"))
+    check("replace this member" in alarm(one), alarm(one))
 
 
 @with_members(1, 2, 3)

@@ -6,6 +6,7 @@
 #include "libs/common/base/strings.h"
 #include "libs/common/base/version.h"
 #include "libs/common/log/contain.h"
+#include "libs/common/log/log.h"
 #include "libs/http/blocking_stream.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/store_admin/store_admin.h"
@@ -114,7 +115,7 @@ void send_snapshot(const TaskPtr& task) {
   bool wanted = task->push(encoder.begin(header_of(*task, **live)));
   while (wanted) {
     const auto entries = (*live)->next(kPieceBytes);
-    if (!entries.ok()) return;
+    if (!entries.ok()) return log_error("a snapshot has failed", {{"error", entries.error().message}});
     if (entries->empty()) break;
     wanted = task->push(encoder.entries(*entries));
   }

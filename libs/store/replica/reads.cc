@@ -75,13 +75,15 @@ Stats Replica::stats() const {
   stats.not_serving_reason = why_not_serving();
   stats.serving = stats.not_serving_reason.empty();
   stats.alarm = checks_.alarm();
+  if (stats.alarm.empty()) stats.alarm = disk_damage_->alarm();
   if (stats.alarm.empty() && roster_ != nullptr) stats.alarm = roster_->alarm(clock_.now_ms());
   return stats;
 }
 
 StoreHealth Replica::health() const {
   const std::lock_guard lock(mutex_);
-  return {state_.data_bytes(), max_data_bytes_, needs_restart_ ? reason_ : std::string()};
+  const bool has_last_copy = disk_damage_->found() && group_.members.voters.size() < 2;
+  return {state_.data_bytes(), max_data_bytes_, needs_restart_ && !has_last_copy ? reason_ : std::string()};
 }
 
 }  // namespace coxswain::store

@@ -6,7 +6,6 @@
 #include <random>
 
 #include "libs/common/base/check.h"
-#include "libs/store/mvcc/checked_image.h"
 
 namespace coxswain::store {
 namespace {
@@ -309,6 +308,7 @@ void Replica::run() {
     if (transport_ != nullptr && clock_.now_ms() >= tick_at_ms_) tick();
     member_.upkeep();
     look_at_room();
+    look_at_disk_damage();
     publish_status();
     if (transport_ == nullptr) continue;
     answer_members();
@@ -354,8 +354,6 @@ Replica::Batch Replica::take_proposals() {
 
 void Replica::work(Mail mail) {
   if (mail.flushed.has_value()) member_.flushed(*std::move(mail.flushed));
-  if (bad_image_->load())
-    member_.report_corruption("the data on the disk of this member differs from what it has applied");
   for (Incoming& state : mail.states) member_.install(std::move(state.message), std::move(state.copy));
   if (!mail.messages.empty()) member_.step(std::move(mail.messages));
   // Handle reports after the messages, so that the last messages of a dead leader do not count as a sign of
@@ -468,16 +466,7 @@ void Replica::publish_match(const std::map<raft::MemberId, raft::Progress>& prog
 void Replica::send(raft::Message message) {
   COX_CHECK(transport_ != nullptr);  // a group of one has no connections
   if (!message.snapshot.has_value()) return transport_->send(std::move(message));
-  const raft::MemberId to = message.to;
-  // The engine's current rows match the snapshot message, because entries that were applied later are not
-  // stored yet.
-  Result<std::unique_ptr<EngineImage>> image = engine_->image();
-  if (image.ok()) {
-    const raft::Snapshot& about = *message.snapshot;
-    auto checked = std::make_unique<CheckedImage>(*std::move(image), about.index, about.term, bad_image_);
-    return transport_->send_state(std::move(message), std::move(checked));
-  }
-  state_sent(to, false);
+  send_state(std::move(message));
 }
 
 void Replica::flush_engine() {

@@ -18,6 +18,7 @@
 #include "libs/store/membership/member_care.h"
 #include "libs/store/membership/members.h"
 #include "libs/store/membership/roster.h"
+#include "libs/store/replica/disk_damage.h"
 #include "libs/store/replica/room_keeper.h"
 #include "libs/store/replica/transport.h"
 
@@ -75,7 +76,7 @@ class Replica : public Store,
   void replace_member(std::uint64_t id, MemberDone done) override;
   void transfer_leader(std::uint64_t id, LeaderDone done) override;
   void check_states(CheckDone done) override;
-  Result<std::unique_ptr<EngineImage>> image() const override { return engine_->image(); }
+  Result<std::unique_ptr<EngineImage>> image() const override;
 
   struct Group {
     raft::MemberId leader = raft::kNoMember;  // as far as this member knows
@@ -159,6 +160,10 @@ class Replica : public Store,
   void answer_leaders();
   void refuse_admin();
 
+  // disk_care.cc: the replica's thread
+  void send_state(raft::Message message);
+  void look_at_disk_damage();
+
   // room_care.cc: the replica's thread
   static RoomKeeper::Options room_options(const ReplicaOptions& options);
   void look_at_room();
@@ -214,6 +219,8 @@ class Replica : public Store,
   const std::shared_ptr<Hub> hub_;
   const std::shared_ptr<const History> history_;
   const std::shared_ptr<std::atomic<bool>> bad_image_ = std::make_shared<std::atomic<bool>>(false);
+  const std::shared_ptr<DiskDamage> disk_damage_ = std::make_shared<DiskDamage>();
+  std::int64_t send_state_at_ms_ = 0;  // the earliest next transfer from a damaged disk; the replica's thread
 
   mutable std::mutex mutex_;  // guards the rest
   std::condition_variable arrived_;

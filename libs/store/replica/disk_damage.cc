@@ -1,0 +1,86 @@
+#include "libs/store/replica/disk_damage.h"
+
+#include <utility>
+
+namespace coxswain::store {
+namespace {
+
+// Its metadata has the hash of the entries, so a reader notices damage in the memory, too.
+class ImageOfIndex : public EngineImage {
+ public:
+  ImageOfIndex(Applied applied, Index entries) : entries_(std::move(entries)) {
+    applied.compacted = applied.swept = applied.revision;
+    History::record_applied(applied, &metadata_);
+  }
+
+  Result<EngineBatch> next(std::size_t max_bytes) override {
+    EngineBatch rows = std::exchange(metadata_, {});
+    std::size_t bytes = 0;
+    EntryPtr last;
+    entries_.scan(from_, [&](const EntryPtr& entry) {
+      last = entry;
+      rows.push_back(History::version_row(*entry));
+      bytes += entry->key.size() + entry->value.size();
+      return bytes < max_bytes;
+    });
+    if (last != nullptr) from_ = std::string(last->key) + '\0';
+    return rows;
+  }
+
+ private:
+  const Index entries_;
+  EngineBatch metadata_;
+  std::string from_;
+};
+
+}  // namespace
+
+class DiskDamage::WatchedImage : public EngineImage {
+ public:
+  WatchedImage(std::unique_ptr<EngineImage> image, std::shared_ptr<DiskDamage> damage)
+      : image_(std::move(image)), damage_(std::move(damage)) {}
+
+  Result<EngineBatch> next(std::size_t max_bytes) override {
+    Result<EngineBatch> rows = image_->next(max_bytes);
+    if (rows.ok() || (rows.error().code != ErrorCode::kCorruption && rows.error().code != ErrorCode::kIo))
+      return rows;
+    {
+      const std::lock_guard lock(damage_->mutex_);
+      damage_->error_ = rows.error().message;
+      damage_->new_error_ = true;
+      damage_->found_.store(true, std::memory_order_release);
+    }
+    return make_error(rows.error().code, damage_->alarm());
+  }
+
+ private:
+  const std::unique_ptr<EngineImage> image_;
+  const std::shared_ptr<DiskDamage> damage_;
+};
+
+std::unique_ptr<EngineImage> DiskDamage::watch(std::unique_ptr<EngineImage> image) {
+  return std::make_unique<WatchedImage>(std::move(image), shared_from_this());
+}
+
+std::string DiskDamage::alarm() const {
+  if (!found()) return "";
+  const std::lock_guard lock(mutex_);
+  return "the state on this member's disk cannot be read (" + error_ +
+         "), so its next start may fail. If there are other voters, replace this member. Otherwise, do not "
+         "restart it: "
+         "stop its clients, run `coxctl store snapshot save --local`, which now reads the memory, and "
+         "restore that snapshot on a good disk";
+}
+
+void DiskDamage::keep(const Applied& applied, Index entries) {
+  const std::lock_guard lock(mutex_);
+  applied_ = applied;
+  entries_ = std::move(entries);
+}
+
+std::unique_ptr<EngineImage> DiskDamage::image_from_memory() const {
+  const std::lock_guard lock(mutex_);
+  return applied_.has_value() ? std::make_unique<ImageOfIndex>(*applied_, entries_) : nullptr;
+}
+
+}  // namespace coxswain::store
