@@ -181,6 +181,19 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
       registry::payer_of_request);
 }
 
+// With a new CA, a member that has lost its whole disk would not hear the members that still have the data.
+Result<void> check_member_has_ca(const ServerOptions& options) {
+  const auto has = [&](const char* file) { return ::access((options.data_dir + file).c_str(), F_OK) == 0; };
+  const bool is_member = !options.initial_cluster.empty() && !options.store_backend.starts_with("etcd");
+  if (!is_member || has("/pki/ca.crt") || has("/store/FORMAT")) return {};
+  return make_error(ErrorCode::kInvalidArgument,
+                    options.data_dir +
+                        " has neither a store nor the CA of the cluster. If this member has lost its disk, "
+                        "copy the folder pki from "
+                        "another member, and run `coxctl store member replace`. For a new cluster, run "
+                        "`api-server issue-cluster` first");
+}
+
 }  // namespace
 
 Result<void> issue_cluster(const ServerOptions& options) {
@@ -205,6 +218,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
   COX_ASSIGN_OR_RETURN(const auto lock, store::posix_env().lock(options.data_dir + "/LOCK"));
   COX_ASSIGN_OR_RETURN(const CertificateOptions wanted, certificate_options(options, advertise));
+  COX_RETURN_IF_ERROR(check_member_has_ca(options));
   COX_ASSIGN_OR_RETURN(ServerCertificates certificates, ensure_server_certificates(wanted));
   COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Store> store, open_store(options, certificates, advertise));
 

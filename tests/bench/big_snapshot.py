@@ -85,6 +85,7 @@ def start_alone(api_server, home):
     """A group of one, so that another one can join."""
     server = Member(api_server, home)
     home.mkdir()
+    subprocess.run([api_server, "issue-cluster", "--data-dir", server.data], check=True)
     server.flags = [*FLAGS, "--member-id", "1", "--initial-cluster", f"1=127.0.0.1:{free_port()}"]
     server.port = free_port()
     server.spawn().wait_started()

@@ -2,7 +2,7 @@
 """Old copies of a store, and of its files, come back. The api-server that has one must not serve without acknowledged
 writes, and must not stop the members that have them."""
 from server import *
-from test_store_accidents import copy_of, put_back, says, swap
+from test_store_accidents import copy_of, put_back, says, swap, is_refused
 from test_store_admin import Group, coxctl, maps, put_maps, restored_server
 
 
@@ -51,6 +51,13 @@ def count(s, prefix):
 def serves_nothing(member):
     equal(member.call("GET", MAPS).status, 503, f"a list at member {member.id}")
     equal(member.put_map("lost", {}).status, 503, f"a write at member {member.id}")
+
+
+@with_members(1)
+def test_a_founder_that_lost_its_whole_disk_makes_no_new_cluster(one):
+    shutil.rmtree(one.data)
+    is_refused(one, "has neither a store nor the CA")
+    check(not (one.data / "pki/ca.crt").exists(), "the next start is refused, too")
 
 
 def spoil_table(member):
