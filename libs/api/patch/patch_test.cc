@@ -250,6 +250,8 @@ TEST_CASE("strategic merge patch") {
       {"type change", R"({"labels":"text"})", R"({"labels":{"a":"1"}})", R"({"labels":{"a":"1"}})"},
       {"missing key", R"({"items":[{"name":"a"}]})", R"({"items":[{"value":1}]})",
        "422 does not contain declared merge key: name"},
+      {"a stored element without a key blocks nothing", R"({"items":[{"name":"a"},{}]})",
+       R"({"items":[{"name":"a","value":1}]})", R"({"items":[{"name":"a","value":1},{}]})"},
       {"unknown directive", R"({"labels":{}})", R"({"labels":{"$patch":"frob"}})", "422 unknown patch type"},
       {"bad retainKeys", R"({"strategy":{}})", R"({"strategy":{"$retainKeys":["name"],"value":1}})",
        "400 retainKeys"},

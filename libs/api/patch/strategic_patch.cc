@@ -122,6 +122,11 @@ ApiResult<void> require_keys(const json::Array& items, std::string_view key) {
   return {};
 }
 
+std::ptrdiff_t count_without_key(const json::Array& items, std::string_view key) {
+  return std::count_if(items.begin(), items.end(),
+                       [&](const json::Value& item) { return item.find(key) == nullptr; });
+}
+
 // An element and its position in the order of the patch and in that of the server.
 struct Placed {
   json::Value value;
@@ -260,12 +265,13 @@ ApiResult<void> merge_list(json::Value& original, const json::Value& patch, cons
   json::Array& items = original.as_array();
   const bool objects = holds_objects(original, patch);
   if (objects && meta.key.empty()) return unprocessable("cannot merge lists without merge key");
-  if (objects) COX_RETURN_IF_ERROR(require_keys(items, meta.key));
   const std::string_view key = objects ? meta.key : std::string_view();
   const Positions server_order(items, key);
   if (objects) {
+    // Stored elements without a key stay. Otherwise their writer could block all patches of the list.
+    const std::ptrdiff_t stored_without_key = count_without_key(items, key);
     COX_RETURN_IF_ERROR(merge_elements(items, patch.as_array(), meta, repetitions));
-    COX_RETURN_IF_ERROR(require_keys(items, meta.key));
+    if (count_without_key(items, key) > stored_without_key) return require_keys(items, key);
   } else {
     merge_primitives(items, patch.as_array());
   }
@@ -308,7 +314,6 @@ ApiResult<void> apply_order(json::Value& original, const json::Value& patch, con
   if (list == nullptr && change == nullptr) return {};
   done.insert(name);
   if (change == nullptr) {
-    COX_RETURN_IF_ERROR(require_keys(list->as_array(), meta.key));
     const Positions server_order(list->as_array(), meta.key);
     list->as_array() =
         ordered(std::move(list->as_array()), Positions(order, meta.key), server_order, meta.key);
