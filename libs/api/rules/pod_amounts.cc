@@ -42,12 +42,11 @@ Needs needs_of(const json::Value& container, std::string_view list, const Status
   return out;
 }
 
-// Whether this resource can have pod-level requests and limits.
-bool is_of_pods(std::string_view name) {
+}  // namespace
+
+bool is_pod_level_resource(std::string_view name) {
   return name == "cpu" || name == "memory" || name.starts_with("hugepages-");
 }
-
-}  // namespace
 
 Amounts amounts_of(const json::Value* list) {
   Amounts out;
@@ -68,7 +67,7 @@ json::Value to_json(const Amounts& amounts) {
   return out;
 }
 
-Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status) {
+Amounts container_amounts(const json::Value& spec, std::string_view list, const json::Value* status) {
   const Statuses statuses = statuses_in(status);
   PodSum<Needs> sum;
   for (const json::Value& container : json::list_at(spec, "containers"))
@@ -76,9 +75,16 @@ Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::
   for (const json::Value& container : json::list_at(spec, "initContainers"))
     sum.add_init_container(needs_of(container, list, statuses),
                            container.get_string("restartPolicy") == "Always");
-  Amounts out = sum.total().amounts;
+  return sum.total().amounts;
+}
+
+Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status) {
+  Amounts out = container_amounts(spec, list, status);
   for (const auto& [name, amount] : amounts_of(spec.find_path({"resources", list}))) {
-    if (is_of_pods(name)) out[name] = amount;
+    if (!is_pod_level_resource(name)) continue;
+    // Containers keep their requests during a resize, and a limit of 0 limits nothing.
+    Quantity& total = out[name];
+    if (amount > (list == "requests" ? total : Quantity())) total = amount;
   }
   return out;
 }

@@ -22,6 +22,9 @@ TEST_CASE("the amounts of a pod are those of its containers, or its own") {
       {R"({"resources":{"requests":{"cpu":"2","a/b":"7"},"limits":{"memory":"1Gi"}},
            "containers":[{"resources":{"requests":{"cpu":"1"},"limits":{"memory":"2Gi"}}}]})",
        R"({"cpu":"2"})", R"({"memory":"1Gi"})"},
+      {R"({"resources":{"requests":{"cpu":"0"},"limits":{"cpu":"-1"}},
+           "containers":[{"resources":{"requests":{"cpu":"1"},"limits":{"cpu":"2"}}}]})",
+       R"({"cpu":"1"})", R"({"cpu":"2"})"},
       {R"({"overhead":{"cpu":"1","memory":"1Gi"},"containers":[{"resources":{"limits":{"cpu":"1"}}}]})",
        R"({"cpu":"1","memory":"1Gi"})", R"({"cpu":"2"})"},
   };

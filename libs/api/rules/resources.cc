@@ -53,6 +53,14 @@ Needs sum_of(const core::v1::PodSpec& spec, List core::v1::ResourceRequirements:
   return sum.total();
 }
 
+// Completes the sum of the containers with the pod-level requests and the overhead.
+Resources requests_of_pod(Needs containers, const core::v1::PodSpec& spec) {
+  if (spec.resources) containers.raise_to_sum({}, parse_resources(spec.resources->requests));
+  containers.add(parse_resources(spec.overhead));
+  containers.pods = 1;
+  return containers;
+}
+
 }  // namespace
 
 void Resources::add(const Resources& other) {
@@ -100,10 +108,7 @@ bool is_sidecar(const core::v1::Container& container) {
 }
 
 Resources pod_requests(const core::v1::PodSpec& spec) {
-  Needs out = sum_of(spec, &core::v1::ResourceRequirements::requests);
-  out.add(parse_resources(spec.overhead));
-  out.pods = 1;
-  return out;
+  return requests_of_pod(sum_of(spec, &core::v1::ResourceRequirements::requests), spec);
 }
 
 Resources held_requests(const core::v1::Pod& pod) {
@@ -132,10 +137,7 @@ Resources held_requests(const core::v1::Pod& pod) {
   for (const auto& container : pod.spec.containers) sum.add_container(held(container));
   for (const auto& container : pod.spec.initContainers)
     sum.add_init_container(held(container), is_sidecar(container));
-  Needs out = sum.total();
-  out.add(parse_resources(pod.spec.overhead));
-  out.pods = 1;
-  return out;
+  return requests_of_pod(sum.total(), pod.spec);
 }
 
 Resources pod_limits(const core::v1::PodSpec& spec) {

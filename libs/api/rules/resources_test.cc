@@ -40,6 +40,13 @@ TEST_CASE("a pod needs what runs together, or what an init container needs, if t
   }
 }
 
+TEST_CASE("the requests of a whole pod count, but never for less than those of its containers") {
+  const auto pod =
+      spec(R"({"resources":{"requests":{"cpu":"-1","memory":"1Ki"}},"containers":[)" + container("1") + "]}");
+  CHECK(pod_requests(pod).cpu_milli == 1000);
+  CHECK(pod_requests(pod).memory_bytes == 1024);
+}
+
 TEST_CASE("overhead is added to requests, and to the limits that there are") {
   const auto pod = spec(R"({"overhead":{"cpu":"1","memory":"1Ki"},"containers":[)" + container("1") + "]}");
   CHECK(pod_requests(pod).cpu_milli == 2000);

@@ -3,6 +3,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/registry/validation/pod_parts.h"
+#include "libs/registry/validation/pod_resources.h"
 
 namespace coxswain::registry {
 namespace {
@@ -249,6 +250,7 @@ void validate_pod(const json::Value& pod, FieldErrors& errors) {
 void validate_new_pod(const json::Value& pod, FieldErrors& errors) {
   validate_pod(pod, errors);
   const json::Value& spec = spec_of(pod);
+  validate_pod_resources(spec, errors);
   if (!list_at(spec, "ephemeralContainers").empty())
     errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
   if (!spec.get_string("nodeName").empty() && !list_at(spec, "schedulingGates").empty())

@@ -5,6 +5,7 @@
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/subresources/own_rules.h"
 #include "libs/registry/subresources/subresource.h"
+#include "libs/registry/validation/pod_resources.h"
 #include "libs/registry/validation/validation.h"
 
 namespace coxswain::registry {
@@ -20,6 +21,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   if (old.get_string_path({"spec", "os", "name"}) == "windows")
     return errors.forbidden("", "windows pods cannot be resized");
   validate_pod(object, errors);
+  validate_pod_resources(*object.find("spec"), errors);
   validate_pod_resize(*old.find("spec"), *object.find("spec"), errors);
 }
 

@@ -1,0 +1,12 @@
+// The rules for the requests and limits of a whole pod (spec.resources). ResourceQuotas charge these amounts
+// instead of those of the containers. Other updates than a resize are not checked, so that stored pods can
+// still lose their finalizers.
+#pragma once
+
+#include "libs/registry/validation/field_errors.h"
+
+namespace coxswain::registry {
+
+void validate_pod_resources(const json::Value& spec, FieldErrors& errors);
+
+}  // namespace coxswain::registry
