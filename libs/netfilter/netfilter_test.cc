@@ -205,6 +205,26 @@ TEST_CASE("a large table is checked in parts, and a loss in any part is noticed"
   CHECK(table.remove().ok());
 }
 
+TEST_CASE("many rules in few chains, and a huge set, are not read in one call") {
+  if (!own_network()) return;
+  Table table = open_table();
+  Transaction many = udp_service();
+  for (std::uint32_t i = 0; i < 40'000; ++i) {
+    if (i < 100) many.push_back(AddChain{"c" + std::to_string(i), {}});
+    many.push_back(AddRule{"c" + std::to_string(i % 100), {Verdict{Verdict::kDrop, ""}}});
+  }
+  for (std::uint32_t i = 100; i < 60'000; ++i)
+    many.push_back(AddElement{"endpoints", host_order_32(i), key_of(kNode), ""});
+  commit(table, many);
+  for (int call = 0; call < 4; ++call) CHECK(table.intact().value());
+  const std::string command =
+      GENERATE("flush chain ip coxswain_test web", "flush map ip coxswain_test endpoints");
+  REQUIRE(std::system(("nft '" + command + "'").c_str()) == 0);
+  CHECK(table.intact().value());
+  CHECK_FALSE(table.intact().value());
+  CHECK(table.remove().ok());
+}
+
 TEST_CASE("conntrack forgets the flows that are asked for, and the client's next packet follows the rules") {
   if (!own_network()) return;
   UdpSocket client(kNode, 7000), first(kNode, 7001), second(kNode, 7002);

@@ -11,9 +11,12 @@
 namespace coxswain::netfilter {
 namespace {
 
-// The time that the kernel needs to list all rules grows with the square of their number: 14 s for 160,000.
-// So the chains of a large table are read one by one, and only some of them in each call.
-constexpr std::size_t kMostChainsAtOnce = 20'000, kChainsInTurn = 10'000;
+// The time that the kernel needs to list the rules of a table, or the elements of a set, grows with the
+// square of their number: 14 s for 160,000 rules. So chains and sets are read one by one, and only some of
+// them in each call.
+constexpr std::size_t kWorkOfCall = 30'000;               // each rule and each element counts as one
+constexpr std::size_t kWorkOfChain = 2, kWorkOfSet = 20;  // the kernel searches all sets for a name
+constexpr std::size_t kMostCountedElements = 50'000;
 
 constexpr std::uint16_t message_type(int message) { return (NFNL_SUBSYS_NFTABLES << 8) | message; }
 
@@ -45,6 +48,13 @@ std::string dump_request(Family family, int message, Attributes&& attributes) {
   attributes(out);
   out.end();
   return out.take();
+}
+
+std::string elements_request(Family family, const std::string& table, const std::string& set) {
+  return dump_request(family, NFT_MSG_GETSETELEM, [&](MessageWriter& out) {
+    out.text(NFTA_SET_ELEM_LIST_TABLE, table);
+    out.text(NFTA_SET_ELEM_LIST_SET, set);
+  });
 }
 
 }  // namespace
@@ -83,111 +93,87 @@ Result<std::uint32_t> Table::generation() {
 
 Result<bool> Table::intact() {
   COX_ASSIGN_OR_RETURN(const std::uint32_t now, generation());
-  const bool changed = !checked_ || now != checked_generation_;
-  if (changed) unchecked_chains_ = rules_.size();
-  if (!changed && unchecked_chains_ == 0) return true;
+  if (!checked_ || now != checked_generation_) check_until_ = {cursor_.first + 1, cursor_.second};
   checked_ = false;
-  COX_ASSIGN_OR_RETURN(checked_,
-                       rules_.size() > kMostChainsAtOnce ? holds_next_chains() : holds_everything());
+  for (std::size_t work = 0; work < kWorkOfCall && cursor_ < check_until_;) {
+    const auto next = sizes_.upper_bound(cursor_.second);
+    if (next == sizes_.end()) {
+      cursor_ = {cursor_.first + 1, {}};
+      continue;
+    }
+    const auto& [object, size] = *next;
+    const Result<bool> holds =
+        object.is_set ? holds_elements(object.name, size) : holds_rules(object.name, size);
+    if (!holds.ok() && holds.error().code != ErrorCode::kNotFound) return holds;
+    if (!holds.value_or(false)) return false;
+    cursor_.second = object;
+    work += size + (object.is_set ? kWorkOfSet : kWorkOfChain);
+  }
+  checked_ = true;
   checked_generation_ = now;
-  return checked_;
-}
-
-// Goes on where the last call has ended. The sets come after the last chain.
-Result<bool> Table::holds_next_chains() {
-  auto chain = rules_.upper_bound(last_checked_chain_);
-  for (std::size_t i = 0; i < kChainsInTurn && chain != rules_.end(); ++i, ++chain) {
-    std::size_t found = 0;
-    const auto of_chain = [&](MessageWriter& out) {
-      out.text(NFTA_RULE_TABLE, name_);
-      out.text(NFTA_RULE_CHAIN, chain->first);
-    };
-    const auto listed =
-        socket_.dump(dump_request(family_, NFT_MSG_GETRULE, of_chain), [&](std::string_view) { ++found; });
-    if (!listed.ok() && listed.error().code != ErrorCode::kNotFound) return listed.error();
-    if (found != chain->second) return false;
-    last_checked_chain_ = chain->first;
-    if (unchecked_chains_ > 0) --unchecked_chains_;
-  }
-  if (chain != rules_.end()) return true;
-  last_checked_chain_.clear();
-  return holds_elements();
-}
-
-Result<bool> Table::holds_everything() {
-  unchecked_chains_ = 0;
-  std::map<std::string, std::size_t> rules;
-  const auto listed = socket_.dump(
-      dump_request(family_, NFT_MSG_GETRULE, [&](MessageWriter& out) { out.text(NFTA_RULE_TABLE, name_); }),
-      [&](std::string_view body) {
-        const auto chain = AttributeReader(body).find(NFTA_RULE_CHAIN);
-        if (chain) ++rules[std::string(chain->substr(0, chain->find('\0')))];
-      });
-  if (!listed.ok() && listed.error().code == ErrorCode::kNotFound) return false;
-  COX_RETURN_IF_ERROR(listed);
-  for (const auto& [chain, count] : rules_) {
-    const auto found = rules.find(chain);
-    if ((found == rules.end() ? 0 : found->second) != count) return false;
-  }
-  return holds_elements();
-}
-
-Result<bool> Table::holds_elements() {
-  for (const auto& [set, count] : elements_) {
-    std::size_t found = 0;
-    const auto counted = elements(set, [&](const Element&) { ++found; });
-    if (!counted.ok() && counted.error().code == ErrorCode::kNotFound) return false;
-    COX_RETURN_IF_ERROR(counted);
-    if (found != count) return false;
-  }
   return true;
 }
 
+Result<bool> Table::holds_rules(const std::string& chain, std::size_t count) {
+  std::size_t found = 0;
+  const auto of_chain = [&](MessageWriter& out) {
+    out.text(NFTA_RULE_TABLE, name_);
+    out.text(NFTA_RULE_CHAIN, chain);
+  };
+  COX_RETURN_IF_ERROR(
+      socket_.dump(dump_request(family_, NFT_MSG_GETRULE, of_chain), [&](std::string_view) { ++found; }));
+  return found == count;
+}
+
+Result<bool> Table::holds_elements(const std::string& set, std::size_t count) {
+  if (count > kMostCountedElements) {
+    COX_ASSIGN_OR_RETURN(const std::string body, Socket::first_answer(elements_request(family_, name_, set)));
+    return !AttributeReader(body).find(NFTA_SET_ELEM_LIST_ELEMENTS).value_or("").empty();
+  }
+  std::size_t found = 0;
+  COX_RETURN_IF_ERROR(elements(set, [&](const Element&) { ++found; }));
+  return found == count;
+}
+
 Result<void> Table::elements(const std::string& set, const std::function<void(const Element&)>& visit) {
-  return socket_.dump(dump_request(family_, NFT_MSG_GETSETELEM,
-                                   [&](MessageWriter& out) {
-                                     out.text(NFTA_SET_ELEM_LIST_TABLE, name_);
-                                     out.text(NFTA_SET_ELEM_LIST_SET, set);
-                                   }),
-                      [&](std::string_view body) {
-                        const auto list = AttributeReader(body).find(NFTA_SET_ELEM_LIST_ELEMENTS);
-                        if (!list) return;
-                        AttributeReader(*list).each([&](std::uint16_t, std::string_view element) {
-                          const AttributeReader parts(element);
-                          const auto key = parts.find(NFTA_SET_ELEM_KEY);
-                          const auto data = parts.find(NFTA_SET_ELEM_DATA);
-                          const auto value = [](const std::optional<std::string_view>& part) {
-                            return part ? AttributeReader(*part).find(NFTA_DATA_VALUE).value_or("") : "";
-                          };
-                          Element out{value(key), value(data)};
-                          for (const char byte : parts.find(NFTA_SET_ELEM_EXPIRATION).value_or(""))
-                            out.left_ms = out.left_ms << 8 | static_cast<unsigned char>(byte);
-                          visit(out);
-                        });
-                      });
+  return socket_.dump(elements_request(family_, name_, set), [&](std::string_view body) {
+    const auto list = AttributeReader(body).find(NFTA_SET_ELEM_LIST_ELEMENTS);
+    if (!list) return;
+    AttributeReader(*list).each([&](std::uint16_t, std::string_view element) {
+      const AttributeReader parts(element);
+      const auto key = parts.find(NFTA_SET_ELEM_KEY);
+      const auto data = parts.find(NFTA_SET_ELEM_DATA);
+      const auto value = [](const std::optional<std::string_view>& part) {
+        return part ? AttributeReader(*part).find(NFTA_DATA_VALUE).value_or("") : "";
+      };
+      Element out{value(key), value(data)};
+      for (const char byte : parts.find(NFTA_SET_ELEM_EXPIRATION).value_or(""))
+        out.left_ms = out.left_ms << 8 | static_cast<unsigned char>(byte);
+      visit(out);
+    });
+  });
 }
 
 void Table::count(const Transaction& commands) {
   for (const Command& command : commands) {
     if (std::holds_alternative<DeleteTable>(command)) {
-      rules_.clear();
-      elements_.clear();
+      sizes_.clear();
     } else if (const auto* chain = std::get_if<AddChain>(&command)) {
-      rules_.try_emplace(chain->name);
+      sizes_.try_emplace({false, chain->name});
     } else if (const auto* flushed = std::get_if<FlushChain>(&command)) {
-      rules_[flushed->name] = 0;
+      sizes_[{false, flushed->name}] = 0;
     } else if (const auto* deleted = std::get_if<DeleteChain>(&command)) {
-      rules_.erase(deleted->name);
+      sizes_.erase({false, deleted->name});
     } else if (const auto* rule = std::get_if<AddRule>(&command)) {
-      ++rules_[rule->chain];
+      ++sizes_[{false, rule->chain}];
     } else if (const auto* set = std::get_if<AddSet>(&command)) {
-      if (!set->dynamic) elements_.try_emplace(set->name);
+      if (!set->dynamic) sizes_.try_emplace({true, set->name});
     } else if (const auto* gone = std::get_if<DeleteSet>(&command)) {
-      elements_.erase(gone->name);
+      sizes_.erase({true, gone->name});
     } else if (const auto* added = std::get_if<AddElement>(&command)) {
-      if (const auto found = elements_.find(added->set); found != elements_.end()) ++found->second;
+      if (const auto found = sizes_.find({true, added->set}); found != sizes_.end()) ++found->second;
     } else if (const auto* removed = std::get_if<DeleteElement>(&command)) {
-      if (const auto found = elements_.find(removed->set); found != elements_.end()) --found->second;
+      if (const auto found = sizes_.find({true, removed->set}); found != sizes_.end()) --found->second;
     }
   }
 }

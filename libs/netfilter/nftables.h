@@ -35,7 +35,8 @@ class Table {
 
   // False when the table does not hold what commit() has put there: another program has deleted something.
   // Costs next to nothing while no other program changes nftables. Elements of dynamic sets do not count.
-  // A table with more than 20,000 chains is checked in parts, so it may take several calls to find a loss.
+  // A large table is checked in parts, so it may take several calls to find a loss. A set with more than
+  // 50,000 elements is only checked for being empty.
   Result<bool> intact();
 
   struct Element {
@@ -45,22 +46,28 @@ class Table {
   Result<void> elements(const std::string& set, const std::function<void(const Element&)>& visit);
 
  private:
+  struct ChainOrSet {
+    bool is_set;
+    std::string name;
+    auto operator<=>(const ChainOrSet&) const = default;
+  };
+  using Cursor = std::pair<std::uint64_t, ChainOrSet>;  // a pass over the table, and what it has checked last
+
   Table(std::string name, Family family, Socket socket)
       : name_(std::move(name)), family_(family), socket_(std::move(socket)) {}
   Result<std::uint32_t> generation();
-  Result<bool> holds_everything();
-  Result<bool> holds_next_chains();
-  Result<bool> holds_elements();
+  Result<bool> holds_rules(const std::string& chain, std::size_t count);
+  Result<bool> holds_elements(const std::string& set, std::size_t count);
   void count(const Transaction& commands);
 
   const std::string name_;
   const Family family_;
   Socket socket_;
-  std::map<std::string, std::size_t> rules_;     // by chain, as committed
-  std::map<std::string, std::size_t> elements_;  // by set, without dynamic ones
-  std::uint32_t checked_generation_ = 0;         // of the kernel's nftables, when everything was there
-  std::size_t unchecked_chains_ = 0;             // since another program has changed nftables
-  std::string last_checked_chain_;
+  std::map<ChainOrSet, std::size_t>
+      sizes_;                             // the rules or elements that were committed, without dynamic sets
+  std::uint32_t checked_generation_ = 0;  // of the kernel's nftables, when everything was there
+  Cursor cursor_;
+  Cursor check_until_;  // one whole pass after the last change by another program
   bool checked_ = false;
 };
 

@@ -126,6 +126,23 @@ Result<std::vector<Refusal>> Socket::send(std::string_view messages) {
 }
 
 Result<void> Socket::dump(std::string_view request, const std::function<void(std::string_view)>& visit) {
+  return dump_while(request, [&](std::string_view body) {
+    visit(body);
+    return true;
+  });
+}
+
+Result<std::string> Socket::first_answer(std::string_view request) {
+  COX_ASSIGN_OR_RETURN(Socket socket, open());
+  std::string first;
+  COX_RETURN_IF_ERROR(socket.dump_while(request, [&](std::string_view body) {
+    first = body;
+    return false;
+  }));
+  return first;
+}
+
+Result<void> Socket::dump_while(std::string_view request, const std::function<bool(std::string_view)>& more) {
   COX_RETURN_IF_ERROR(write(request));
   std::string buffer(kAnswerBytes, '\0');
   int error = 0;
@@ -144,8 +161,8 @@ Result<void> Socket::dump(std::string_view request, const std::function<void(std
                      done = true;
                      return false;
                    }
-                   if (body.size() >= sizeof(nfgenmsg)) visit(body.substr(sizeof(nfgenmsg)));
-                   return true;
+                   done = body.size() >= sizeof(nfgenmsg) && !more(body.substr(sizeof(nfgenmsg)));
+                   return !done;
                  });
   }
   if (error != 0) {

@@ -33,8 +33,12 @@ class Socket {
   // Sends one dump request and gives the body (behind the first 4 bytes: the nfgenmsg) of every answer to
   // `visit`. kUnavailable: the kernel's table changed meanwhile, or the answer did not fit; try again.
   Result<void> dump(std::string_view request, const std::function<void(std::string_view)>& visit);
+  // Returns the first body of a netfilter dump. It uses a new socket, because a dump ends early only with its
+  // socket.
+  static Result<std::string> first_answer(std::string_view request);
 
  private:
+  Result<void> dump_while(std::string_view request, const std::function<bool(std::string_view)>& more);
   explicit Socket(int descriptor) : descriptor_(descriptor) {}
   Result<void> write(std::string_view messages);
   void drain();  // discards leftover replies to an earlier request

@@ -75,7 +75,7 @@ std::function<bool(const Client&)> stale_clients(const ServicePlan& plan, Client
 }
 
 std::size_t size_of(const ServicePlan& plan) {
-  std::size_t out = plan.ports.size();
+  std::size_t out = plan.ports.size() + (plan.sources ? plan.sources->size() : 0);
   for (const auto& list : plan.lists) out += list.size();
   return out;
 }
