@@ -11,6 +11,7 @@
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/authorization/node_access.h"
 #include "libs/registry/authorization/pod_references.h"
+#include "libs/registry/documents/entry_limit.h"
 
 namespace coxswain::registry {
 namespace {
@@ -124,6 +125,14 @@ std::string refuse_for_pod(Surroundings& surroundings, const Operation& operatio
                                                                        : "";
 }
 
+std::size_t count_entries(const json::Value& node) {
+  std::size_t count = json::list_at_path(node, {"metadata", "finalizers"}).size();
+  for (const char* name : {"labels", "annotations"})
+    if (const json::Value* map = node.find_path({"metadata", name}); map != nullptr && map->is_object())
+      count += map->as_object().size();
+  return count;
+}
+
 std::string refuse_for_node(const Operation& operation, const std::string& node, const std::string& self) {
   if (operation.name != node) return self + "is not allowed to modify node \"" + operation.name + "\"";
   if (operation.action == Action::kDelete) return {};
@@ -144,6 +153,11 @@ std::string refuse_for_node(const Operation& operation, const std::string& node,
     return self + "is not allowed to modify podCIDRs";
   if (changes_list(operation, {"metadata", "ownerReferences"}))
     return self + "is not allowed to modify ownerReferences";
+  // The node must leave room for the labels and annotations of administrators (documents/entry_limit.h).
+  const std::size_t had = operation.old == nullptr ? 0 : count_entries(*operation.old);
+  if (count_entries(operation.object) > std::max(had, kMostEntries / 2))
+    return self + "is not allowed to give its Node more than " + std::to_string(kMostEntries / 2) +
+           " labels, annotations and finalizers";
   // A Node that is as large as the store allows could not be tainted or cordoned.
   constexpr std::size_t kMostBytes = 1 << 20;
   if (json::write_start(operation.object, kMostBytes + 1).size() > kMostBytes)

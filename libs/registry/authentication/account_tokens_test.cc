@@ -138,6 +138,7 @@ TEST_CASE("nodes get tokens for their own pods only") {
   const std::string to = R"("boundObjectRef":{"kind":"Pod","apiVersion":"v1","name":)";
   CHECK(ask(to + R"("mine"})") == 201);
   CHECK(ask(to + R"("other"})") == 403);
+  CHECK(ask(to + R"("missing"})") == 403);
   CHECK(ask("") == 403);
 }
 

@@ -267,6 +267,9 @@ TEST_CASE("kubelets write the objects of their own node") {
   std::string tainted = R"({"metadata":{"name":"n1"},"spec":{"taints":[{"key":"k","effect":"NoExecute"})";
   for (int i = 0; i < 100; ++i) tainted += R"(,{"key":"k)" + std::to_string(i) + R"(","effect":"NoExecute"})";
   CHECK(as_node("POST", "/api/v1/nodes", tainted + "]}}") == "403");
+  std::string labelled = R"({"metadata":{"name":"n1","labels":{"k":"")";
+  for (int i = 0; i < 1000; ++i) labelled += ",\"k" + std::to_string(i) + "\":\"\"";
+  CHECK(as_node("POST", "/api/v1/nodes", labelled + "}}}") == "403");
   CHECK(as_node("POST", "/api/v1/nodes", R"({"metadata":{"name":"n1"}})") == "201");
   CHECK(as_node("POST", "/api/v1/nodes", R"({"metadata":{"name":"n3"}})") == "403");
   json::Value node = cluster.json("GET", "/api/v1/nodes/n1", 200);

@@ -43,14 +43,27 @@ std::string refuse_audiences(const Call& call, const json::Value& request, const
          " is not authorized to request tokens for this audience";
 }
 
+// This comes before all other checks, so that a node cannot find out which accounts and pods exist elsewhere.
+api::ApiResult<void> check_pod_is_on_node(const Call& call, const json::Value& request,
+                                          std::string_view node) {
+  const auto refuse = [&](const char* why) {
+    return api::forbidden({"", "serviceaccounts"}, call.info.name, why);
+  };
+  const std::string name = request.get_string_path({"spec", "boundObjectRef", "name"});
+  if (name.empty()) return refuse("node requested token not bound to a pod");
+  const api::ApiResult<json::Value> pod = find_object(call, "pods", name);
+  if (!pod.ok() && pod.error().code != 404) return pod.error();
+  if (pod.ok() && pod->get_string_path({"spec", "nodeName"}) == node &&
+      pod->get_string_path({"spec", "serviceAccountName"}) == call.info.name)
+    return {};
+  return refuse("the node has no such pod with this service account");
+}
+
 // The pod to which the token belongs, if the client names one.
 api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenClaims& claims) {
   const json::Value* to = request.find_path({"spec", "boundObjectRef"});
   const std::optional<std::string_view> node = node_of(call.user);
-  if (to == nullptr) {
-    if (!node) return {};
-    return api::forbidden({"", "serviceaccounts"}, call.info.name, "node requested token not bound to a pod");
-  }
+  if (to == nullptr) return {};
   if (to->get_string("kind") != "Pod" || to->get_string("name").empty())
     return api::bad_request("cannot bind token to object of type " + json::write(to->get_string("kind")) +
                             ": only to a Pod that has a name");
@@ -79,6 +92,7 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
 api::ApiResult<json::Value> make(const Call& call) {
   COX_ASSIGN_OR_RETURN(json::Value request,
                        read_subresource_body(call, "io.k8s.api.authentication.v1.TokenRequest"));
+  if (const auto node = node_of(call.user)) COX_RETURN_IF_ERROR(check_pod_is_on_node(call, request, *node));
   COX_ASSIGN_OR_RETURN(const json::Value account, find_object(call, "serviceaccounts", call.info.name));
   TokenClaims claims;
   claims.id = make_uuid(call.core.random);
