@@ -121,8 +121,9 @@ void read_range(const Index& index, const Overlay& overlay, const RangeRequest& 
     const bool is_there = index.find(key) != nullptr;
     total += (entry != nullptr ? 1 : 0) - (is_there ? 1 : 0);
   }
-  const std::size_t limit = request.limit == 0 ? static_cast<std::size_t>(-1) : request.limit;
-  result->entries.reserve(std::min(limit, static_cast<std::size_t>(std::max<std::int64_t>(total, 0))));
+  const auto all = static_cast<std::size_t>(std::max<std::int64_t>(total, 0));
+  const std::size_t limit = request.limit == 0 ? all : std::min(all, request.limit);
+  result->entries.reserve(limit);
 
   const auto full = [&] { return result->entries.size() >= limit; };
   auto next = overlay.begin();
@@ -132,7 +133,7 @@ void read_range(const Index& index, const Overlay& overlay, const RangeRequest& 
     ++next;
   };
   index.scan(from, [&](const EntryPtr& entry) {
-    if (!has_prefix(entry->key, request.prefix)) return false;
+    // The ranks have counted the keys, so the limit ends the scan before the first key without the prefix.
     while (next != overlay.end() && next->first < entry->key && !full()) emit_overlay();
     if (full()) return false;
     if (next != overlay.end() && next->first == entry->key) {
