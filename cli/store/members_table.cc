@@ -77,9 +77,13 @@ struct Health {
 Health health_of(const MemberReport& report) {
   if (!report.reachable()) return {report.other_cluster ? "other-cluster" : "unreachable", report.error};
   const json::Value& status = report.status;
-  if (status.get_bool("readOnly")) return {"read-only", status.get_string("readOnlyReason")};
-  if (!status.get_bool("serving")) return {"not-serving", status.get_string("notServingReason")};
-  if (const std::string alarm = status.get_string("alarm"); !alarm.empty()) return {"alarm", alarm};
+  const std::string alarm = status.get_string("alarm");
+  const auto with_alarm = [&](const std::string& reason) {
+    return reason.find(alarm) == std::string::npos ? reason + "\n  alarm: " + alarm : reason;
+  };
+  if (status.get_bool("readOnly")) return {"read-only", with_alarm(status.get_string("readOnlyReason"))};
+  if (!status.get_bool("serving")) return {"not-serving", with_alarm(status.get_string("notServingReason"))};
+  if (!alarm.empty()) return {"alarm", alarm};
   if (status.get_string("leader") == "0")
     return {"no-leader", "it knows no leader: check whether most members are running"};
   return {"ok", ""};

@@ -78,7 +78,8 @@ def alarm(member):
 
 def saves_its_memory(member):
     wait_until("an alarm", 20, lambda: "do not restart it" in alarm(member) and "cannot be read" in member.log.read_text())
-    put_maps(member, "later", 5)
+    check("do not restart it" in coxctl(member, "store", "status"), "coxctl shows the alarm")
+    member.put_map("later", {})  # after a failed merge, the store refuses this
     equal(member.call("GET", "/livez").status, 200, "no supervisor restarts it")
     coxctl(member, "store", "snapshot", "save", member.home / "a.snap")
     restored = restored_server(member, member.home / "a.snap")
@@ -97,6 +98,17 @@ def test_a_snapshot_meets_damage_on_the_only_disk(one):
     saves_its_memory(one)
 
 
+@with_members(1)
+def test_a_merge_meets_damage_on_the_only_disk(one):
+    launch(one)
+    spoil_table(one)
+    for n in range(600):  # RocksDB merges when it has several files with the same keys
+        name = f"big-{n % 3}"
+        if one.call("PUT", f"{MAPS}/{name}", {"metadata": {"name": name}, "data": {"v": os.urandom(400_000).hex()}}).status != 200:
+            break
+    saves_its_memory(one)
+
+
 @with_members(1, 2)
 def test_a_copy_for_a_learner_meets_damage_on_the_only_disk(one, two):
     one.flags[-1] = f"1={one.peer}"
@@ -112,8 +124,11 @@ def test_a_leader_that_cannot_read_its_state_hands_over(one, two, three):
     launch(one, two, three)
     spoil_table(one)
     coxctl(one, "store", "transfer-leader", 1)
-    coxctl(one, "store", "snapshot", "save", one.home / "a.snap", code=1)
-    wait_until("another member leads", 20, lambda: one.call("GET", "/store/v1/status").json()["leader"] in ("2", "3"))
+    three.stop()
+    coxctl(one, "store", "member", "replace", 3, "--data-dir", three.data, "--yes")
+    launch(three)
+    equal(count(three, "big-"), 30, "the new member has got the state from the other voter")
+    equal(one.call("GET", "/livez").status, 200, "no supervisor restarts the damaged one")
     check("replace this member" in alarm(one), alarm(one))
 
 

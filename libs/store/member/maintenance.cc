@@ -103,9 +103,11 @@ Result<void> Member::rebuild_engine() {
   // The completion of a running flush would be mistaken for a flush of the replayed entries.
   if (writer_.flushing()) return make_error(ErrorCode::kUnavailable, "a checkpoint is running");
   if (!raft::planted(raft::Mutant::kHistoryWhileRebuilt)) history_->set_whole(false);
-  COX_RETURN_IF_ERROR(options_.engine->reopen());
   State state;
-  COX_ASSIGN_OR_RETURN(Applied applied, history_->load(&state));
+  const Result<void> reopened = options_.engine->reopen();
+  Result<Applied> loaded = reopened.ok() ? history_->load(&state) : Result<Applied>(reopened.error());
+  if (!loaded.ok()) host_.state_unreadable(loaded.error());
+  COX_ASSIGN_OR_RETURN(Applied applied, std::move(loaded));
   if (applied.configuration.voters.empty()) applied.configuration = options_.initial;  // never flushed
   COX_ASSIGN_OR_RETURN(const bool copied, history_->copied());
   if (applied.index > applied_.index) {  // the engine adopted a copy, although it reported an error
@@ -174,6 +176,7 @@ void Member::sweep() {
   const auto reached = history_->sweep(applied_.swept, applied_.compacted, kSweepEvents, &writer_.rows());
   if (!reached.ok()) {
     writer_.rows().clear();
+    host_.state_unreadable(reached.error());
     set_health(Health::kReadOnly, "the state cannot be read: " + reached.error().message);
     return;
   }

@@ -100,6 +100,9 @@ class MemberHost {
   // The history of this member's data. Called before any message that depends on it is sent.
   virtual void history_changed(HistoryMark history) { (void)history; }
   virtual void noticed(const std::string& what) { (void)what; }  // one line for the operator
+  virtual void state_unreadable(const Error& error) {
+    (void)error;
+  }  // the engine could not be opened or read
 
   // For tests and status: entries are durable; an entry was applied; a state was copied; the Raft core has
   // changed.
@@ -182,6 +185,7 @@ class Member : private raft::LogReader {
   Health health() const { return health_; }
   // This member has stopped, and a restart of the process may help.
   bool needs_restart() const { return needs_restart_; }
+  bool engine_is_behind() const { return writer_.behind(); }
   Level level() const { return level_; }  // the group's level, which all members support
   HistoryMark history_mark() const { return own_history_.mark(); }
   std::int64_t log_bytes() const { return static_cast<std::int64_t>(log_->disk_bytes()); }

@@ -31,7 +31,7 @@ class StateSum {
 class CheckedImage : public EngineImage {
  public:
   CheckedImage(std::unique_ptr<EngineImage> image, std::uint64_t index, std::uint64_t term,
-               std::shared_ptr<std::atomic<bool>> damaged)
+               std::shared_ptr<std::atomic<bool>> damaged = nullptr)
       : image_(std::move(image)), index_(index), term_(term), damaged_(std::move(damaged)) {}
   Result<EngineBatch> next(std::size_t max_bytes) override;
 

@@ -24,20 +24,20 @@ void Replica::send_state(raft::Message message) {
   Result<std::unique_ptr<EngineImage>> image = engine_->image();
   if (!image.ok()) return state_sent(message.to, false);
   const raft::Snapshot& about = *message.snapshot;
-  auto checked = std::make_unique<CheckedImage>(*std::move(image), about.index, about.term, bad_image_);
+  auto checked = std::make_unique<CheckedImage>(*std::move(image), about.index, about.term);
   transport_->send_state(std::move(message), disk_damage_->watch(std::move(checked)));
 }
 
+// The member keeps serving and voting: its log and its memory are good, and may have the last copy of a
+// write.
 void Replica::look_at_disk_damage() {
-  if (!disk_damage_->found()) return;
+  if (!disk_damage_->found() && !member_.engine_is_behind()) return disk_damage_->drop_kept();
   disk_damage_->keep(member_.applied(), state_.snapshot().index);
-  if (!disk_damage_->take_new_error()) return;
+  if (clock_.now_ms() < send_state_at_ms_ || !disk_damage_->take_new_error()) return;
   noticed(disk_damage_->alarm());
-  send_state_at_ms_ = clock_.now_ms() + kDamagedDiskPauseMs;     // a read error may be temporary
-  if (member_.raft().configuration().voters.size() < 2) return;  // a restart would destroy the last good copy
-  if (bad_image_->load())
-    member_.report_corruption("the data on the disk of this member differs from what it has applied");
-  else if (member_.raft().role() == raft::Role::kLeader)
+  send_state_at_ms_ = clock_.now_ms() + kDamagedDiskPauseMs;  // a read error may be temporary
+  const raft::Raft& raft = member_.raft();
+  if (raft.role() == raft::Role::kLeader && raft.configuration().voters.size() > 1)
     member_.hand_over(raft::kNoMember);  // another voter can send its state
 }
 

@@ -42,14 +42,7 @@ class DiskDamage::WatchedImage : public EngineImage {
 
   Result<EngineBatch> next(std::size_t max_bytes) override {
     Result<EngineBatch> rows = image_->next(max_bytes);
-    if (rows.ok() || (rows.error().code != ErrorCode::kCorruption && rows.error().code != ErrorCode::kIo))
-      return rows;
-    {
-      const std::lock_guard lock(damage_->mutex_);
-      damage_->error_ = rows.error().message;
-      damage_->new_error_ = true;
-      damage_->found_.store(true, std::memory_order_release);
-    }
+    if (rows.ok() || !damage_->record(rows.error())) return rows;
     return make_error(rows.error().code, damage_->alarm());
   }
 
@@ -62,20 +55,35 @@ std::unique_ptr<EngineImage> DiskDamage::watch(std::unique_ptr<EngineImage> imag
   return std::make_unique<WatchedImage>(std::move(image), shared_from_this());
 }
 
+bool DiskDamage::record(const Error& error) {
+  if (error.code != ErrorCode::kCorruption && error.code != ErrorCode::kIo) return false;
+  const std::lock_guard lock(mutex_);
+  error_ = error.message;
+  found_ = true;
+  new_error_ = true;
+  return true;
+}
+
 std::string DiskDamage::alarm() const {
   if (!found()) return "";
   const std::lock_guard lock(mutex_);
   return "the state on this member's disk cannot be read (" + error_ +
-         "), so its next start may fail. If there are other voters, replace this member. Otherwise, do not "
-         "restart it: "
-         "stop its clients, run `coxctl store snapshot save --local`, which now reads the memory, and "
-         "restore that snapshot on a good disk";
+         "), so its next start may fail: do not restart it. Run `coxctl store snapshot save --local`, "
+         "which now reads its memory. If a majority of the voters is healthy without it, "
+         "replace this member. Otherwise stop the clients, save again, and restore that on a good disk";
 }
 
 void DiskDamage::keep(const Applied& applied, Index entries) {
   const std::lock_guard lock(mutex_);
   applied_ = applied;
   entries_ = std::move(entries);
+}
+
+void DiskDamage::drop_kept() {
+  const std::lock_guard lock(mutex_);
+  if (!applied_.has_value()) return;
+  applied_.reset();
+  entries_ = Index();
 }
 
 std::unique_ptr<EngineImage> DiskDamage::image_from_memory() const {

@@ -1,5 +1,5 @@
-// Notices that the state on the disk cannot be read, and then makes snapshots from the state in memory. For
-// the only voter, that state is the last good copy. Thread-safe.
+// Notices that the state on the disk cannot be read, and then makes snapshots from the state in memory, which
+// may be the last good copy. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -19,6 +19,9 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
   // Returns an image with the same rows, whose read errors this object records.
   std::unique_ptr<EngineImage> watch(std::unique_ptr<EngineImage> image);
 
+  // Returns false, and records nothing, if the error does not mean damage, such as a full disk.
+  bool record(const Error& error);
+
   bool found() const { return found_.load(std::memory_order_acquire); }
   bool take_new_error() {
     return new_error_.exchange(false);
@@ -26,9 +29,10 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
   // What has happened, and what to do; empty if no read has failed. It stays until the process ends.
   std::string alarm() const;
 
-  // Call it after each change of the state, once found() is true.
+  // Call it after each change of the state, while the disk cannot give that state.
   void keep(const Applied& applied, Index entries);
-  // An image of the state that keep() was last given, without old versions. Null before the first call.
+  void drop_kept();
+  // An image of the state that keep() was last given, without old versions. Null if none is kept.
   std::unique_ptr<EngineImage> image_from_memory() const;
 
  private:

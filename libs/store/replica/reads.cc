@@ -82,8 +82,8 @@ Stats Replica::stats() const {
 
 StoreHealth Replica::health() const {
   const std::lock_guard lock(mutex_);
-  const bool has_last_copy = disk_damage_->found() && group_.members.voters.size() < 2;
-  return {state_.data_bytes(), max_data_bytes_, needs_restart_ && !has_last_copy ? reason_ : std::string()};
+  const bool restart_helps = needs_restart_ && !disk_damage_->found();
+  return {state_.data_bytes(), max_data_bytes_, restart_helps ? reason_ : std::string()};
 }
 
 }  // namespace coxswain::store

@@ -129,6 +129,7 @@ class Replica : public Store,
   void installed(const Applied& applied) override;
   void history_changed(HistoryMark history) override;
   void noticed(const std::string& what) override;
+  void state_unreadable(const Error& error) override { disk_damage_->record(error); }
 
   // Transport::Receiver: the transport's threads.
   void receive(raft::Message message) override;
@@ -218,7 +219,6 @@ class Replica : public Store,
   const State& state_;
   const std::shared_ptr<Hub> hub_;
   const std::shared_ptr<const History> history_;
-  const std::shared_ptr<std::atomic<bool>> bad_image_ = std::make_shared<std::atomic<bool>>(false);
   const std::shared_ptr<DiskDamage> disk_damage_ = std::make_shared<DiskDamage>();
   std::int64_t send_state_at_ms_ = 0;  // the earliest next transfer from a damaged disk; the replica's thread
 
