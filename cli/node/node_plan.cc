@@ -30,7 +30,7 @@ std::string command_lines(const std::vector<std::string>& defaults, const std::v
   for (const std::string& flag : given) replaced.insert(name_of(flag));
   std::string out;
   const auto add = [&out](const std::string& flag) {
-    // "--name=" would take the next word as its value.
+    // Daemons of earlier builds take the word after "--name=" as its value.
     out +=
         "command=--" + (flag.ends_with('=') ? flag.substr(0, flag.size() - 1) + "\ncommand=" : flag) + "\n";
   };
