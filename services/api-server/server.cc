@@ -181,17 +181,29 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
       registry::payer_of_request);
 }
 
-// With a new CA, a member that has lost its whole disk would not hear the members that still have the data.
-Result<void> check_member_has_ca(const ServerOptions& options) {
+// `issue-cluster` writes this file, and the next start deletes it.
+constexpr const char* kNewClusterFile = "/NEW-CLUSTER";
+
+// An empty member may have lost its disk. It finds that out from the other members, but only if it has their
+// CA, and if its flags make it wait for them.
+Result<void> check_empty_member(const ServerOptions& options) {
   const auto has = [&](const char* file) { return ::access((options.data_dir + file).c_str(), F_OK) == 0; };
   const bool is_member = !options.initial_cluster.empty() && !options.store_backend.starts_with("etcd");
-  if (!is_member || has("/pki/ca.crt") || has("/store/FORMAT")) return {};
-  return make_error(ErrorCode::kInvalidArgument,
-                    options.data_dir +
-                        " has neither a store nor the CA of the cluster. If this member has lost its disk, "
-                        "copy the folder pki from "
-                        "another member, and run `coxctl store member replace`. For a new cluster, run "
-                        "`api-server issue-cluster` first");
+  if (!is_member || has("/store/FORMAT")) return {};
+  const auto refuse = [&](const char* why) {
+    return make_error(ErrorCode::kInvalidArgument,
+                      options.data_dir + why +
+                          ". If this member has lost its disk, it needs the folder pki of another member, "
+                          "and `coxctl store member replace`. For a new cluster, first run "
+                          "`api-server issue-cluster --data-dir " +
+                          options.data_dir + "`");
+  };
+  if (!has("/pki/ca.crt")) return refuse(" has neither a store nor the CA of the cluster");
+  const bool waits_for_others =
+      std::ranges::count(options.initial_cluster, '=') != 1 || options.initial_cluster_state != "new";
+  // `member replace` writes the file MEMBER, and open_store() explains a file STORE without its store.
+  if (waits_for_others || has(kNewClusterFile) || has("/store/MEMBER") || has("/STORE")) return {};
+  return refuse(" has no store, and --initial-cluster names no other member that could have the data");
 }
 
 }  // namespace
@@ -201,7 +213,9 @@ Result<void> issue_cluster(const ServerOptions& options) {
   COX_ASSIGN_OR_RETURN(const CertificateOptions certificates,
                        certificate_options(options, advertised(options)));
   COX_RETURN_IF_ERROR(ensure_server_certificates(certificates));
-  return ensure_users(certificates);
+  COX_RETURN_IF_ERROR(ensure_users(certificates));
+  return write_file_atomic(options.data_dir + kNewClusterFile,
+                           "The next start may begin a new cluster here.\n", 0600);
 }
 
 Result<void> issue_node(const ServerOptions& options, const std::string& name, std::vector<std::string> ips) {
@@ -218,9 +232,10 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   COX_RETURN_IF_ERROR(make_data_dir(options.data_dir));
   COX_ASSIGN_OR_RETURN(const auto lock, store::posix_env().lock(options.data_dir + "/LOCK"));
   COX_ASSIGN_OR_RETURN(const CertificateOptions wanted, certificate_options(options, advertise));
-  COX_RETURN_IF_ERROR(check_member_has_ca(options));
+  COX_RETURN_IF_ERROR(check_empty_member(options));
   COX_ASSIGN_OR_RETURN(ServerCertificates certificates, ensure_server_certificates(wanted));
   COX_ASSIGN_OR_RETURN(std::unique_ptr<store::Store> store, open_store(options, certificates, advertise));
+  ::unlink((options.data_dir + kNewClusterFile).c_str());
 
   registry::Options registry_options;
   registry_options.settings = settings;

@@ -331,6 +331,7 @@ class Member(Server):
         (self.data / "pki").mkdir(parents=True, exist_ok=True, mode=0o700)
         for name in ("ca.crt", "ca.key"):
             shutil.copy(s.data / "pki" / name, self.data / "pki" / name)
+        (self.data / "NEW-CLUSTER").touch()  # as `api-server issue-cluster` does
 
     def launch(self):
         with open(self.log, "ab") as log:

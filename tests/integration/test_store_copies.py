@@ -55,6 +55,11 @@ def serves_nothing(member):
 
 @with_members(1)
 def test_a_founder_that_lost_its_whole_disk_makes_no_new_cluster(one):
+    launch(one)
+    one.stop()
+    shutil.rmtree(one.data / "store")
+    (one.data / "STORE").unlink()
+    is_refused(one, "names no other member")
     shutil.rmtree(one.data)
     is_refused(one, "has neither a store nor the CA")
     check(not (one.data / "pki/ca.crt").exists(), "the next start is refused, too")

@@ -227,7 +227,7 @@ cluster_up() {
       continue
     fi
     case "$name" in
-      api-server) ! in_group || node_credentials ;; # this makes the CA, which an empty member does not make itself
+      api-server) group_found ;;
       api-server-*) group_join "$name" ;;
       kubelet | coxswain-dns) node_credentials ;;
     esac

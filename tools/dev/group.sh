@@ -42,6 +42,15 @@ is_member() { [ -f "$(api_server_dir "$1")/store/MEMBER" ]; }
 
 member_id() { coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name && $3 !~ /^remov/ { print $1 }'; }
 
+# group_found: lets the first api-server of a new group begin a cluster. It must not do that while another one has data.
+group_found() {
+  local arguments
+  in_group && [ ! -e "$COXSWAIN_HOME/store/FORMAT" ] || return 0
+  ! compgen -G "$COXSWAIN_HOME/api-server-[2-9]/store" >/dev/null || return 0
+  mapfile -t arguments < <(api_server_arguments api-server)
+  "$BUILD_DIR/bin/api-server" issue-cluster "${arguments[@]}" >/dev/null
+}
+
 # group_join NAME: adds an api-server to the group before its first start, and saves its flags.
 group_join() {
   local name=$1 dir id list cluster
