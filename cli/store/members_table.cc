@@ -9,6 +9,7 @@
 #include "cli/session.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/members.h"
+#include "libs/store/replica/disk_damage.h"
 
 namespace coxswain::cli {
 namespace {
@@ -214,7 +215,9 @@ std::string doubt_about_removal(const StoreMembers& group, std::uint64_t id) {
   for (const MemberReport& report : group.members) {
     if (&report == target || is_leaving(report) || !report.record.get_bool("votes")) continue;
     ++remaining;
-    if (report.reachable() && report.status.get_bool("serving"))
+    if (report.status.get_string("alarm").starts_with(store::kDiskDamageAlarm))
+      down += "; member " + report.record.get_string("id") + " has a damaged disk";
+    else if (report.reachable() && report.status.get_bool("serving"))
       ++serving;
     else
       down += "; member " + report.record.get_string("id") + " is " + health_of(report).word;

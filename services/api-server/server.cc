@@ -214,6 +214,7 @@ Result<void> issue_cluster(const ServerOptions& options) {
                        certificate_options(options, advertised(options)));
   COX_RETURN_IF_ERROR(ensure_server_certificates(certificates));
   COX_RETURN_IF_ERROR(ensure_users(certificates));
+  if (::access((options.data_dir + "/store/FORMAT").c_str(), F_OK) == 0) return {};
   return write_file_atomic(options.data_dir + kNewClusterFile,
                            "The next start may begin a new cluster here.\n", 0600);
 }

@@ -134,6 +134,7 @@ def test_a_leader_that_cannot_read_its_state_hands_over(one, two, three):
     launch(three)
     equal(count(three, "big-"), 30, "the new member has got the state from the other voter")
     equal(one.call("GET", "/livez").status, 200, "no supervisor restarts the damaged one")
+    check("member 1 has a damaged disk" in coxctl(two, "store", "member", "remove", 2, code=1), "the good voter stays")
     check("replace this member" in alarm(one), alarm(one))
 
 

@@ -67,10 +67,11 @@ bool DiskDamage::record(const Error& error) {
 std::string DiskDamage::alarm() const {
   if (!found()) return "";
   const std::lock_guard lock(mutex_);
-  return "the state on this member's disk cannot be read (" + error_ +
+  return kDiskDamageAlarm + (" (" + error_) +
          "), so its next start may fail: do not restart it. Run `coxctl store snapshot save --local`, "
-         "which now reads its memory. If a majority of the voters is healthy without it, "
-         "replace this member. Otherwise stop the clients, save again, and restore that on a good disk";
+         "which now reads its memory. If there are other voters, start them and replace this member: they "
+         "may have later writes. Only if none of them has its data, stop the clients, save again, and "
+         "restore that on a good disk";
 }
 
 void DiskDamage::keep(const Applied& applied, Index entries) {

@@ -14,6 +14,9 @@
 
 namespace coxswain::store {
 
+// The alarm begins with these words. coxctl recognises it by them.
+inline constexpr const char* kDiskDamageAlarm = "the state on this member's disk cannot be read";
+
 class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
  public:
   // Returns an image with the same rows, whose read errors this object records.
