@@ -106,10 +106,10 @@ TEST_CASE("the problems of a member are reported as text and as JSON") {
   CHECK(health() == "alarm: members have different states");
   ill.set("serving", false);
   ill.set("notServingReason", "no quorum");
-  CHECK(health() == "not-serving: no quorum");
+  CHECK(health() == "not-serving: no quorum\n  alarm: members have different states");
   ill.set("readOnly", true);
   ill.set("readOnlyReason", "no space");
-  CHECK(health() == "read-only: no space");
+  CHECK(health() == "read-only: no space\n  alarm: members have different states");
   CHECK(cli::status_table(group).find("member 2: read-only: no space\n") != std::string::npos);
   const json::Value document = cli::status_document(group);
   CHECK(document.get_string("clusterId") == "c");
