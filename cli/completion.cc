@@ -1,6 +1,7 @@
 #include "cli/completion.h"
 
 #include "libs/common/base/strings.h"
+#include "libs/common/flags/syntax.h"
 
 namespace coxswain::cli {
 namespace {
@@ -13,13 +14,7 @@ struct Following {
 };
 
 // "-l,--selector" gives -l and --selector; "--wait,!--no-wait" gives --wait and --no-wait.
-std::vector<std::string> names_of(const Argument& argument) {
-  std::vector<std::string> names = split(argument.name, ',');
-  for (std::string& name : names) {
-    if (name.starts_with('!')) name.erase(0, 1);
-  }
-  return names;
-}
+std::vector<std::string> names_of(const Argument& argument) { return flags::Flag{argument.name}.spellings(); }
 
 std::string offer_of(const Rules& rules) {
   switch (rules.offer) {

@@ -4,7 +4,8 @@
 
 #include <atomic>
 #include <cstdio>
-#include <ctime>
+
+#include "libs/common/base/clock.h"
 
 namespace coxswain {
 namespace {
@@ -13,12 +14,7 @@ std::atomic<LogLevel> lowest_level{LogLevel::kInfo};
 
 // "2026-12-29T05:26:57.123Z I message"
 std::string line_start(LogLevel level, std::string_view message) {
-  timespec now{};
-  ::clock_gettime(CLOCK_REALTIME, &now);
-  std::tm utc{};
-  ::gmtime_r(&now.tv_sec, &utc);
-  return fmt::format("{}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z {} {}", utc.tm_year + 1900, utc.tm_mon + 1,
-                     utc.tm_mday, utc.tm_hour, utc.tm_min, utc.tm_sec, now.tv_nsec / 1'000'000,
+  return fmt::format("{:.23}Z {} {}", format_rfc3339_micro(system_clock().unix_ms()),
                      "DIWE"[static_cast<int>(level)], message);
 }
 
