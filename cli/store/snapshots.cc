@@ -158,7 +158,8 @@ void warn_of_unapplied(std::uint64_t last_index, const store::SnapshotHeader& he
       "Warning: the snapshot ends at entry " + std::to_string(header.index) + ", but the log of member " +
       std::to_string(header.member) + " ends at entry " + std::to_string(last_index) +
       ". The snapshot may lack acknowledged writes. If the majority is lost permanently, do not restore it: "
-      "coxctl store member force-alone keeps these writes.\n");
+      "coxctl store member force-alone keeps these writes. But if this member has an alarm about its disk, "
+      "force-alone may fail: keep this snapshot, and do not stop the member yet.\n");
 }
 
 // ---- restore ----

@@ -74,8 +74,9 @@ Stats Replica::stats() const {
   stats.read_only_reason = health_ != Health::kServing ? reason_ : room_reason_;
   stats.not_serving_reason = why_not_serving();
   stats.serving = stats.not_serving_reason.empty();
-  stats.alarm = checks_.alarm();
-  if (stats.alarm.empty()) stats.alarm = disk_damage_->alarm();
+  stats.alarm = disk_damage_->alarm();  // first, because coxctl looks for it before a removal
+  if (const std::string differs = checks_.alarm(); !differs.empty())
+    stats.alarm += (stats.alarm.empty() ? "" : "; ") + differs;
   if (stats.alarm.empty() && roster_ != nullptr) stats.alarm = roster_->alarm(clock_.now_ms());
   return stats;
 }
