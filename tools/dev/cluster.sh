@@ -227,7 +227,7 @@ cluster_up() {
       continue
     fi
     case "$name" in
-      api-server) group_found ;;
+      api-server) group_allow_first_start ;;
       api-server-*) group_join "$name" ;;
       kubelet | coxswain-dns) node_credentials ;;
     esac

@@ -42,8 +42,8 @@ is_member() { [ -f "$(api_server_dir "$1")/store/MEMBER" ]; }
 
 member_id() { coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name && $3 !~ /^remov/ { print $1 }'; }
 
-# group_found: lets the first api-server of a new group begin a cluster. It must not do that while another one has data.
-group_found() {
+# group_allow_first_start: lets the first api-server of a new group begin a cluster. It must not do that while another one has data.
+group_allow_first_start() {
   local arguments
   in_group && [ ! -e "$COXSWAIN_HOME/store/FORMAT" ] || return 0
   ! compgen -G "$COXSWAIN_HOME/api-server-[2-9]/store" >/dev/null || return 0

@@ -100,9 +100,8 @@ class MemberHost {
   // The history of this member's data. Called before any message that depends on it is sent.
   virtual void history_changed(HistoryMark history) { (void)history; }
   virtual void noticed(const std::string& what) { (void)what; }  // one line for the operator
-  virtual void state_unreadable(const Error& error) {
-    (void)error;
-  }  // the engine could not be opened or read
+  // The engine could not be opened or read.
+  virtual void state_unreadable(const Error& error) { (void)error; }
 
   // For tests and status: entries are durable; an entry was applied; a state was copied; the Raft core has
   // changed.

@@ -26,9 +26,8 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
   bool record(const Error& error);
 
   bool found() const { return found_.load(std::memory_order_acquire); }
-  bool take_new_error() {
-    return new_error_.exchange(false);
-  }  // whether a read has failed since the last call
+  // Whether a read has failed since the last call.
+  bool take_new_error() { return new_error_.exchange(false); }
   // What has happened, and what to do; empty if no read has failed. It stays until the process ends.
   std::string alarm() const;
 

@@ -77,6 +77,7 @@ api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenCla
   if (pod.get_string_path({"spec", "serviceAccountName"}) != call.info.name)
     return api::bad_request("cannot bind token for serviceaccount " + json::write(call.info.name) +
                             " to pod running with different serviceaccount name");
+  // The pod may have been replaced since check_pod_is_on_node().
   if (node && pod.get_string_path({"spec", "nodeName"}) != *node)
     return api::forbidden({"", "serviceaccounts"}, call.info.name,
                           "node requested token bound to a pod scheduled on a different node");
