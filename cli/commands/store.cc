@@ -140,7 +140,7 @@ Command snapshot_command(const Options& o) {
           works_alone(
               o, "rescue", "Save the objects of an api-server whose files are damaged",
               "Example:\n  coxctl store snapshot rescue cluster.snap --data-dir /var/lib/coxswain\n\n"
-              "It reads the state, and the part of the log that is not damaged. It warns if it knows\n"
+              "It reads the parts of the state and of the log that are intact. It warns if it knows\n"
               "that writes are missing. In a group with a quorum, replace the member instead.",
               {file_of(o), data_dir_of(o, "The data directory of the api-server, which must not run")},
               &run_snapshot_rescue),

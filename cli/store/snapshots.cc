@@ -145,21 +145,21 @@ Result<store::SnapshotSummary> finish_saving(store::SnapshotDecoder& decoder, Pa
   return summary;
 }
 
-// Returns the index of the last entry in the member's log, or 0 if the member does not report it.
-std::uint64_t last_index_of(const Session& session) {
-  const auto status = session.api->raw("GET", "/store/v1/status");
-  return status.ok() ? static_cast<std::uint64_t>(status->get_int("lastIndex", 0)) : 0;
-}
-
-// After a crash, a member without a quorum does not know whether the end of its log is committed.
-void warn_of_unapplied(std::uint64_t last_index, const store::SnapshotHeader& header) {
+// `status` is that of the member, from before the snapshot. After a crash, a member without a quorum does not
+// know whether the end of its log is committed.
+void warn_of_missing_writes(const json::Value& status, const store::SnapshotHeader& header) {
+  if (!status.get_bool("serving"))
+    complain(
+        "Warning: this member does not serve. If it is one of a group, another member may have later "
+        "writes.\n");
+  const auto last_index = static_cast<std::uint64_t>(status.get_int("lastIndex", 0));
   if (last_index <= header.index) return;
   complain(
       "Warning: the snapshot ends at entry " + std::to_string(header.index) + ", but the log of member " +
       std::to_string(header.member) + " ends at entry " + std::to_string(last_index) +
       ". The snapshot may lack acknowledged writes. If the majority is lost permanently, do not restore it: "
-      "coxctl store member force-alone keeps these writes. But if this member has an alarm about its disk, "
-      "force-alone may fail: keep this snapshot, and do not stop the member yet.\n");
+      "coxctl store member force-alone keeps these writes. But if an alarm says that its state cannot be "
+      "read, force-alone fails: keep this snapshot, and do not stop the member yet.\n");
 }
 
 // ---- restore ----
@@ -199,7 +199,8 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
   if (!session.ok()) return fail(session.error());
   const auto part = PartFile::create(options.file);
   if (!part.ok()) return fail(part.error());
-  const std::uint64_t last_index = options.local ? last_index_of(*session) : 0;
+  json::Value status;
+  if (options.local) status = session->api->raw("GET", "/store/v1/status").value_or(json::Value());
   store::SnapshotDecoder decoder({});
   Progress progress("saving");
   Result<void> outcome;
@@ -224,7 +225,7 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
   if (response->status != 200) return fail_store(status_of(*response));
   const auto summary = finish_saving(decoder, **part, options.file);
   if (!summary.ok()) return fail(summary.error());
-  warn_of_unapplied(last_index, summary->header);
+  if (status.is_object()) warn_of_missing_writes(status, summary->header);
   return 0;
 }
 

@@ -12,13 +12,13 @@ set(MEMBER_SRCS release.cc store.cc
   backup/restored_state.cc backup/survivor.cc engine/engine_memory.cc
   log/raft_log.cc log/record.cc log/wal.cc
   mvcc/checked_image.cc mvcc/checks.cc mvcc/command.cc mvcc/descent.cc mvcc/history.cc mvcc/index.cc mvcc/scrub.cc
-  mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
+  mvcc/memory_image.cc mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
   peer/greeting.cc peer/handshake.cc replica/format.cc
   watch/hub.cc watch/recent.cc
   membership/admission.cc member/apply.cc member/changes.cc membership/copy_check.cc member/damage.cc membership/group_history.cc membership/levels.cc
   member/member.cc membership/member_care.cc membership/members.cc member/old_versions.cc member/own_history.cc member/proposals.cc
   membership/confirmed.cc member/read_barriers.cc member/replica_check.cc membership/roster.cc membership/standing.cc membership/starts.cc
-  member/maintenance.cc member/state_writer.cc member/term_starts.cc member/upkeep.cc member/writes.cc)
+  member/maintenance.cc member/repair.cc member/state_writer.cc member/term_starts.cc member/upkeep.cc member/writes.cc)
 coxswain_library(store_member SRCS ${MEMBER_SRCS} DEPS cox_raft cox_base)
 coxswain_library(store_member_mutants SRCS ${MEMBER_SRCS} DEPS cox_raft_mutants cox_base)
 
@@ -31,9 +31,9 @@ coxswain_library(store_peer
 coxswain_library(store
   SRCS open.cc
        env/ballast.cc env/env_posix.cc
-       engine/adoption.cc engine/engine_rocksdb.cc engine/manifest.cc engine/rocksdb_files.cc
+       engine/adoption.cc engine/engine_rocksdb.cc engine/manifest.cc engine/rocksdb_files.cc engine/tables.cc
        replica/admin.cc note.cc membership/identity.cc replica/replica.cc replica/reads.cc membership/replace.cc
-       replica/disk_care.cc replica/disk_damage.cc replica/room.cc replica/room_care.cc replica/room_keeper.cc
+       replica/disk_care.cc replica/disk_check.cc replica/disk_damage.cc replica/room.cc replica/room_care.cc replica/room_keeper.cc
   DEPS cox_store_member cox_store_peer cox_base
   PRIVATE_DEPS cox_files cox_rocksdb)
 
@@ -49,7 +49,7 @@ coxswain_library(store_backup
   SRCS backup/live_entries.cc backup/sha256.cc backup/snapshot_file.cc
   DEPS cox_store_member cox_base
   PRIVATE_DEPS OpenSSL::Crypto)
-coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc backup/stopped_store.cc log/remains.cc
+coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc backup/salvage.cc backup/stopped_store.cc log/remains.cc
   DEPS cox_store cox_store_backup PRIVATE_DEPS cox_files)
 
 # Shared by the tests: the model store, the disk with fault injection, and the list of stores.
@@ -84,7 +84,7 @@ coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc eng
   engine/engine_test.cc env/env_posix_test.cc note_test.cc replica/local_test.cc
   DEPS cox_store_testing cox_rocksdb TIMEOUT 300)
 
-coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc log/remains_test.cc membership/replace_test.cc
+coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc backup/salvage_test.cc log/remains_test.cc membership/replace_test.cc
   DEPS cox_files cox_store_restore cox_store_testing)
 
 coxswain_executable(store_bench

@@ -309,9 +309,15 @@ Error with_room(Error error, const std::string& dir) {
   return error;
 }
 
+// A disk reports a bad block as an I/O error. Checksums find the damage that it does not report.
+bool means_damage(const Error& error) {
+  return error.code == ErrorCode::kCorruption ||
+         error.message.find(".sst: Input/output error") != std::string::npos;
+}
+
 // Adds the advice to restore a backup, for a store that has no other members to copy the data from.
 Error with_backup(Error error, const std::string& dir) {
-  if (error.code != ErrorCode::kCorruption) return with_room(std::move(error), dir);
+  if (!means_damage(error)) return with_room(std::move(error), dir);
   std::error_code ignored;
   const std::string uncut = uncut_state(dir + "/state");
   if (std::filesystem::exists(uncut, ignored))
@@ -326,7 +332,7 @@ Error with_backup(Error error, const std::string& dir) {
 // Adds the advice to replace the member, which then copies all data from the others. Deleting only the
 // damaged files would leave a member that has forgotten acknowledged writes.
 Error with_way_out(Error error, const GroupStoreOptions& options) {
-  if (error.code == ErrorCode::kCorruption) {
+  if (means_damage(error)) {
     error.message +=
         ". Do not delete or move parts of it. While a majority of the other members runs: coxctl store "
         "member replace " +

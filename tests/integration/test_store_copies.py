@@ -3,7 +3,7 @@
 writes, and must not stop the members that have them."""
 from server import *
 from test_store_accidents import copy_of, put_back, says, swap, is_refused
-from test_store_admin import Group, coxctl, maps, put_maps, restored_server
+from test_store_admin import Group, coxctl, maps, put_maps
 
 
 def with_members(*ids):
@@ -63,79 +63,6 @@ def test_a_founder_that_lost_its_whole_disk_makes_no_new_cluster(one):
     shutil.rmtree(one.data)
     is_refused(one, "has neither a store nor the CA")
     check(not (one.data / "pki/ca.crt").exists(), "the next start is refused, too")
-
-
-def spoil_table(member):
-    """Writes 30 objects, and damages the file of RocksDB that has them while the api-server runs."""
-    for n in range(30):
-        equal(member.put_map(f"big-{n}", {"v": os.urandom(150_000).hex()}).status, 201, "a write")
-    member.stop()
-    launch(member)
-    table = max((member.data / "store/state").glob("*.sst"), key=lambda f: f.stat().st_size)
-    with open(table, "r+b") as file:
-        file.seek(table.stat().st_size // 10)
-        file.write(b"ROT!")
-
-
-def alarm(member):
-    return member.call("GET", "/store/v1/status").json().get("alarm", "")
-
-
-def saves_its_memory(member):
-    wait_until("an alarm", 20, lambda: "do not restart it" in alarm(member) and "cannot be read" in member.log.read_text())
-    check("do not restart it" in coxctl(member, "store", "status"), "coxctl shows the alarm")
-    member.put_map("later", {})  # after a failed merge, the store refuses this
-    equal(member.call("GET", "/livez").status, 200, "no supervisor restarts it")
-    coxctl(member, "store", "snapshot", "save", member.home / "a.snap")
-    restored = restored_server(member, member.home / "a.snap")
-    try:
-        restored.start()
-        check(maps(restored) == maps(member), "the snapshot has all writes")
-    finally:
-        restored.remove()
-
-
-@with_members(1)
-def test_a_snapshot_meets_damage_on_the_only_disk(one):
-    launch(one)
-    spoil_table(one)
-    coxctl(one, "store", "snapshot", "save", one.home / "a.snap", code=1)
-    saves_its_memory(one)
-
-
-@with_members(1)
-def test_a_merge_meets_damage_on_the_only_disk(one):
-    launch(one)
-    spoil_table(one)
-    for n in range(600):  # RocksDB merges when it has several files with the same keys
-        name = f"big-{n % 3}"
-        if one.call("PUT", f"{MAPS}/{name}", {"metadata": {"name": name}, "data": {"v": os.urandom(400_000).hex()}}).status != 200:
-            break
-    saves_its_memory(one)
-
-
-@with_members(1, 2)
-def test_a_copy_for_a_learner_meets_damage_on_the_only_disk(one, two):
-    one.flags[-1] = f"1={one.peer}"
-    launch(one)
-    spoil_table(one)
-    announce(one, two)
-    two.launch()
-    saves_its_memory(one)
-
-
-@with_members(1, 2, 3)
-def test_a_leader_that_cannot_read_its_state_hands_over(one, two, three):
-    launch(one, two, three)
-    spoil_table(one)
-    coxctl(one, "store", "transfer-leader", 1)
-    three.stop()
-    coxctl(one, "store", "member", "replace", 3, "--data-dir", three.data, "--yes")
-    launch(three)
-    equal(count(three, "big-"), 30, "the new member has got the state from the other voter")
-    equal(one.call("GET", "/livez").status, 200, "no supervisor restarts the damaged one")
-    check("member 1 has a damaged disk" in coxctl(two, "store", "member", "remove", 2, code=1), "the good voter stays")
-    check("replace this member" in alarm(one), alarm(one))
 
 
 @with_members(1, 2, 3)

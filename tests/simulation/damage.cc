@@ -58,7 +58,8 @@ store::EngineWrite* choose_row(std::vector<store::EngineBatch>* batches, Random&
 }
 
 bool Member::plant(Damage damage) {
-  if (!up() || working_ || engine_->broken()) return false;
+  if (!up() || working_ || engine_->broken() || engine_->has_bad_block() || member_->needs_repair())
+    return false;
   bool done = false;
   switch (damage) {
     case Damage::kNone:

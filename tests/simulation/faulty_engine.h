@@ -17,7 +17,9 @@ class FaultyEngine : public store::Engine {
   void fail_writes(std::uint64_t next) { failing_writes_ = next; }
   void fail_flushes(std::uint64_t next) { failing_flushes_ = next; }
   void fail_reads(std::uint64_t next) { failing_reads_ = next; }
-  void break_disk() { broken_ = true; }  // every call fails from now on
+  void break_disk() { broken_ = true; }      // every call fails from now on
+  void spoil_block() { bad_block_ = true; }  // scans and images fail until the rows are replaced
+  bool has_bad_block() const { return bad_block_; }
   bool broken() const { return broken_; }
   // The next scan pauses after its last row while `others` runs.
   void after_next_scan(std::function<void()> others) { after_scan_ = std::move(others); }
@@ -37,7 +39,7 @@ class FaultyEngine : public store::Engine {
     return engine_->get(family, key);
   }
   Result<void> scan(store::Family family, std::string_view from, const Visitor& visit) const override {
-    if (!broken_ && !fails(&failing_reads_)) {
+    if (!broken_ && !bad_block_ && !fails(&failing_reads_)) {
       const std::function<void()> others = std::exchange(after_scan_, nullptr);
       Result<void> scanned = engine_->scan(family, from, visit);
       if (others) others();
@@ -52,7 +54,7 @@ class FaultyEngine : public store::Engine {
   Result<void> reopen() override { return broken_ ? Result<void>(unreadable()) : engine_->reopen(); }
   std::int64_t disk_bytes() const override { return engine_->disk_bytes(); }
   Result<std::unique_ptr<store::EngineImage>> image() const override {
-    if (broken_ || fails(&failing_reads_)) return unreadable();
+    if (broken_ || bad_block_ || fails(&failing_reads_)) return unreadable();
     return engine_->image();
   }
   Result<std::unique_ptr<store::EngineCopy>> start_copy() override {
@@ -62,6 +64,7 @@ class FaultyEngine : public store::Engine {
   Result<void> adopt(std::unique_ptr<store::EngineCopy> copy) override {
     if (broken_) return unreadable();
     if (fails(&failing_writes_)) return full();
+    bad_block_ = false;
     return engine_->adopt(std::move(copy));
   }
 
@@ -75,6 +78,7 @@ class FaultyEngine : public store::Engine {
   std::uint64_t failing_flushes_ = 0;
   mutable std::uint64_t failing_reads_ = 0;
   bool broken_ = false;
+  bool bad_block_ = false;
   mutable std::function<void()> after_scan_;
 };
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "libs/common/base/check.h"
-#include "libs/store/mvcc/checked_image.h"
+#include "libs/store/raft/mutants.h"
 
 namespace coxswain::simulation {
 namespace {
@@ -40,6 +40,15 @@ std::uint64_t hash_of(const raft::Configuration& members) {
 bool loses_voter(const raft::Configuration& before, const raft::Configuration& after) {
   return std::ranges::any_of(before.members(),
                              [&](raft::MemberId id) { return before.is_voter(id) && !after.is_voter(id); });
+}
+
+// With other planted bugs, repairs would change the runs that mutants.txt names.
+bool has_bad_blocks() {
+#ifdef COXSWAIN_MUTANTS
+  return planted(raft::Mutant::kRepairClaimsHistory) || planted(raft::Mutant::kRepairKeepsWatchers);
+#else
+  return true;
+#endif
 }
 
 }  // namespace
@@ -210,6 +219,19 @@ void Member::fail_reads(std::uint64_t next) {
   env_.fail_read_after(of_log ? static_cast<std::int64_t>(next) : -1);
   if (up()) engine_->fail_reads(of_log ? 0 : next);
   failing_reads_ = up() || of_log ? 0 : next;
+  if (up() && next != 0 && !of_log && life_ % 2 == 1 && has_bad_blocks()) engine_->spoil_block();
+}
+
+void Member::state_unreadable(const Error&) {
+  if (has_bad_blocks()) read_failed_ = true;
+}
+
+void Member::report_read_error() {
+  if (!std::exchange(read_failed_, false)) return;
+  // This damage changes the memory and its hash alike, as no accident does. A repair would trust the memory.
+  if (planted_ == Damage::kOtherState)
+    return member_->report_corruption("what is stored is not what was applied");
+  member_->report_unreadable_state();
 }
 
 void Member::pause(bool on) {
@@ -225,7 +247,7 @@ void Member::work(const std::function<void()>& what) {
   working_ = true;
   written_us_ = 0;
   what();
-  if (bad_image_->exchange(false)) member_->report_corruption("what is stored is not what was applied");
+  report_read_error();
   if (!member_->damage().empty()) checker_->on_distrust(id_, member_->damage());
   if (member_->raft().group_forgot()) outside_.found_forgetful_group(id_, "it has others than its leader");
   if (env_.crashed() || member_->health() == store::Health::kStopped) {
@@ -268,6 +290,8 @@ void Member::tick() {
     tick_once();
     if (outside_.room_is_scarce() && random_.below(10) == 0) member_->set_needs_room(random_.below(3) == 0);
     if (member_->health() != store::Health::kStopped) member_->upkeep();
+    // The delay lets members send their states from memory, too.
+    if (member_->needs_repair() && random_.below(20) == 0) (void)member_->repair_state();
   });
 }
 
@@ -313,13 +337,17 @@ void Member::send(raft::Message message) {
   Envelope envelope{std::move(message), nullptr, life_};
   if (envelope.message.snapshot.has_value()) {
     auto rows = std::make_shared<std::vector<store::EngineBatch>>();
-    auto image = engine_->image();
-    if (!image.ok()) return outside_.state_not_sent(id_, envelope.message.to);
-    store::CheckedImage checked(*std::move(image), envelope.message.snapshot->index,
-                                envelope.message.snapshot->term, bad_image_);
+    const auto image = member_->image();
+    if (!image.ok()) {
+      state_unreadable(image.error());
+      return outside_.state_not_sent(id_, envelope.message.to);
+    }
     for (;;) {
-      Result<store::EngineBatch> batch = checked.next(200);
-      if (!batch.ok()) return outside_.state_not_sent(id_, envelope.message.to);
+      Result<store::EngineBatch> batch = (*image)->next(200);
+      if (!batch.ok()) {
+        read_failed_ = true;
+        return outside_.state_not_sent(id_, envelope.message.to);
+      }
       if (batch->empty()) break;
       rows->push_back(*std::move(batch));
     }

@@ -190,6 +190,7 @@ class Member : private store::MemberHost {
   // MemberHost
   void send(raft::Message message) override;
   void flush_engine() override;
+  void state_unreadable(const Error& error) override;
   void health_changed(store::Health health, const std::string& reason) override;
   void noticed(const std::string& what) override;
   void stored(const std::vector<raft::Entry>& entries) override;
@@ -233,6 +234,7 @@ class Member : private store::MemberHost {
   void note(const std::string& what) const;
 
   // damage.cc
+  void report_read_error();
   bool damage_value();
   bool add_key();
   bool damage_row(store::Engine& engine);
@@ -258,8 +260,8 @@ class Member : private store::MemberHost {
   Damage planted_ = Damage::kNone;
   bool lost_ = false;
   std::uint64_t failing_reads_ = 0;  // of the engine, when it starts
-  const std::shared_ptr<std::atomic<bool>> bad_image_ = std::make_shared<std::atomic<bool>>(false);
-  bool clean_ = true;  // the member did not crash in the middle of a write
+  bool read_failed_ = false;         // of the engine, during the current work
+  bool clean_ = true;                // the member did not crash in the middle of a write
   bool busy_ = false;
   bool paused_ = false;
   bool working_ = false;

@@ -67,7 +67,9 @@ void World::read_history() {
   const Result<store::EntryPtr> found = m.store().history()->get(key, revision);
   const bool refused = !found.ok() && (found.error().code == ErrorCode::kUnavailable ||
                                        found.error().code == ErrorCode::kIo);  // the disk cannot be read
-  if (refused) return;
+  const bool lost_in_repair =
+      !found.ok() && found.error().code == ErrorCode::kCompacted && revision < m.store().applied().swept;
+  if (refused || lost_in_repair) return;
   if (!found.ok()) fail("history", found.error().message);
   checker_->check_history_read(key, revision, *found);
 }

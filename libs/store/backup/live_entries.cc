@@ -1,5 +1,7 @@
 #include "libs/store/backup/live_entries.h"
 
+#include <algorithm>
+
 namespace coxswain::store {
 namespace {
 
@@ -17,11 +19,8 @@ Result<std::unique_ptr<LiveEntries>> LiveEntries::open(std::unique_ptr<EngineIma
                                                   " is in the future; the store is at " +
                                                   std::to_string(applied.revision));
   }
-  if (revision != 0 && revision < applied.compacted) {
-    return make_error(ErrorCode::kCompacted, "revision " + std::to_string(revision) +
-                                                 " has been compacted; the oldest available is " +
-                                                 std::to_string(applied.compacted));
-  }
+  const Revision oldest = std::max(applied.compacted, applied.swept);
+  if (revision != 0 && revision < oldest) return compacted_error(revision, oldest);
   live->revision_ = revision == 0 ? applied.revision : revision;
   return live;
 }

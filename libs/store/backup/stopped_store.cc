@@ -6,6 +6,7 @@
 #include "libs/common/base/clock.h"
 #include "libs/common/files/owner.h"
 #include "libs/common/files/whole_file.h"
+#include "libs/store/backup/salvage.h"
 #include "libs/store/backup/snapshot_file.h"
 #include "libs/store/backup/survivor.h"
 #include "libs/store/engine/rocksdb.h"
@@ -111,13 +112,28 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
                                                "): free some space, or copy the data directory to another "
                                                "disk and rescue the copy");
   }
+  if (applied.revision != 0 && !loaded.ok())
+    doubts.push_back("only the log was used, because " + loaded.error().message);
+  if (applied.revision == 0 && !loaded.ok()) {
+    if (const Result<Salvaged> salvaged = salvage_state(dir + "/state", &state); salvaged.ok()) {
+      applied = salvaged->applied;
+      remains = LogRemains(applied.index, applied.term);
+      COX_RETURN_IF_ERROR(read_remains(env, dir, &remains));
+      COX_RETURN_IF_ERROR(salvaged->complete ? Member::replay(remains.entries(), &state, &applied)
+                                             : replay_over_gaps(remains.entries(), &state, &applied));
+      if (!salvaged->complete)
+        doubts.push_back(
+            "parts of the state cannot be read, so some objects may be missing, have an earlier "
+            "version, or exist although they were deleted (" +
+            loaded.error().message + ")");
+    }
+  }
   if (applied.revision == 0) {
     const std::string why = loaded.ok() ? "its state is empty" : loaded.error().message;
     return make_error(ErrorCode::kCorruption,
                       "nothing can be rescued from " + dir +
                           ", so restore a backup. Its log lacks the first entries, and " + why);
   }
-  if (!loaded.ok()) doubts.push_back("only the log was used, because " + loaded.error().message);
   add_doubts_of_log(remains, &doubts);
   if (std::string why = why_old_copy(dir, applied.revision); !why.empty()) doubts.push_back(std::move(why));
   COX_RETURN_IF_ERROR(encode_state(identify(env, dir, applied, &doubts), applied, state, sink));

@@ -2,8 +2,10 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
+#include <fstream>
 
 #include "libs/store/conformance/etcd_server.h"
 #include "libs/store/conformance/group_store.h"
@@ -83,6 +85,21 @@ TestStore make_store(const std::string& kind) {
     out.store = open_local_store(options).value();
   }
   return out;
+}
+
+std::vector<std::string> tables_by_size(const std::string& state_dir) {
+  std::vector<std::string> paths;
+  for (const auto& file : std::filesystem::directory_iterator(state_dir))
+    if (file.path().extension() == ".sst") paths.push_back(file.path());
+  std::ranges::sort(paths, std::greater(),
+                    [](const std::string& path) { return std::filesystem::file_size(path); });
+  return paths;
+}
+
+void spoil_file(const std::string& path, int percent) {
+  std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
+  file.seekp(static_cast<std::streamoff>(std::filesystem::file_size(path)) * percent / 100);
+  file << "ROT!";
 }
 
 Op put(std::string key, std::string value) {

@@ -22,6 +22,11 @@ class TempDir {
   std::string path_;
 };
 
+// The table files of RocksDB in `state_dir`, the largest first.
+std::vector<std::string> tables_by_size(const std::string& state_dir);
+// Overwrites four bytes of a file, after `percent` of its length.
+void spoil_file(const std::string& path, int percent);
+
 struct TestStore {
   std::unique_ptr<TempDir> dir;  // local stores only; outlives the store
   std::unique_ptr<Store> store;

@@ -11,15 +11,18 @@
 #include <atomic>
 #include <chrono>
 #include <cstdarg>
+#include <filesystem>
 #include <mutex>
 #include <set>
 #include <shared_mutex>
 #include <thread>
 
+#include "libs/common/files/mounts.h"
 #include "libs/store/engine/adoption.h"
 #include "libs/store/engine/engine.h"
 #include "libs/store/engine/manifest.h"
 #include "libs/store/engine/rocksdb.h"
+#include "libs/store/engine/tables.h"
 
 namespace coxswain::store {
 namespace {
@@ -109,6 +112,14 @@ rocksdb::ColumnFamilyOptions family_options(Family family, const std::shared_ptr
   return options;
 }
 
+std::vector<rocksdb::ColumnFamilyDescriptor> family_descriptors() {
+  const auto cache = rocksdb::NewLRUCache(8u << 20, 2);
+  std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
+  for (std::size_t i = 0; i < kFamilyNames.size(); ++i)
+    descriptors.emplace_back(kFamilyNames[i], family_options(static_cast<Family>(i), cache));
+  return descriptors;
+}
+
 // Merges all files of a family into its deepest level, which drops the deleted rows. It flushes nothing.
 rocksdb::Status merge_files(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
   rocksdb::ColumnFamilyMetaData found;
@@ -161,6 +172,15 @@ class RocksEngine : public Engine {
   Result<void> start() {
     COX_RETURN_IF_ERROR(reopen());
     return adoption_.drop_copy();  // left by an earlier process
+  }
+  Result<void> start_damaged() {
+    rocksdb::DBOptions options = db_options(env_.get(), /*create=*/false);
+    options.paranoid_checks = false;
+    rocksdb::DB* db = nullptr;
+    COX_RETURN_IF_ERROR(
+        rocksdb_result(rocksdb::DB::OpenForReadOnly(options, dir_, family_descriptors(), &families_, &db)));
+    db_.reset(db);
+    return {};
   }
   Result<void> reopen() override {
     const std::unique_lock lock = lock_all();
@@ -236,6 +256,8 @@ class RocksEngine : public Engine {
     end_compactions();
   }
 
+  Result<void> verify(const std::function<bool()>& cancelled) const override;
+  Result<void> salvage(Family family, const Visitor& visit) const override;
   Result<std::unique_ptr<EngineImage>> image() const override;
   Result<std::unique_ptr<EngineCopy>> start_copy() override;
   bool has_copy() const override { return slot_.taken(); }
@@ -281,12 +303,7 @@ class RocksEngine : public Engine {
   // `mutex_` must be held. Creates an empty database only the first time, never in place of one that existed.
   Result<void> open() {
     COX_RETURN_IF_ERROR(check_current_file());
-    const auto cache = rocksdb::NewLRUCache(8u << 20, 2);
-    std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
-    for (int i = 0; i < kFamilies; ++i) {
-      descriptors.emplace_back(kFamilyNames[static_cast<std::size_t>(i)],
-                               family_options(static_cast<Family>(i), cache));
-    }
+    const auto descriptors = family_descriptors();
     rocksdb::DB* db = nullptr;
     const rocksdb::DBOptions options = db_options(env_.get(), !existed_);
     rocksdb::Status opened = rocksdb::DB::Open(options, dir_, descriptors, &families_, &db);
@@ -304,6 +321,7 @@ class RocksEngine : public Engine {
     return families_[static_cast<std::size_t>(family)];
   }
   void close();
+  std::set<std::string> tables() const;
 
   const std::string dir_;
   const MakeSpace make_space_;
@@ -316,6 +334,8 @@ class RocksEngine : public Engine {
   mutable std::shared_mutex mutex_;  // held exclusively to replace the fields below
   std::unique_ptr<rocksdb::DB> db_;  // null: the last reopen failed
   std::vector<rocksdb::ColumnFamilyHandle*> families_;
+  std::uint64_t closings_ = 0;
+  std::set<std::string> tables_when_closed_;
   const std::shared_ptr<Readers> readers_ = std::make_shared<Readers>();
 };
 
@@ -402,10 +422,55 @@ void RocksEngine::close() {
     const std::lock_guard lock(readers_->mutex);
     for (RocksImage* image : readers_->images) image->release();
   }
+  ++closings_;
+  tables_when_closed_ = tables();
   for (auto* family : families_) db_->DestroyColumnFamilyHandle(family);
   families_.clear();
   db_->Close();
   db_ = nullptr;
+}
+
+// Returns the paths of the tables that are in use. `mutex_` must be held.
+std::set<std::string> RocksEngine::tables() const {
+  if (db_ == nullptr) return tables_when_closed_;
+  std::vector<rocksdb::LiveFileMetaData> files;
+  db_->GetLiveFilesMetaData(&files);
+  std::set<std::string> paths;
+  for (const rocksdb::LiveFileMetaData& file : files) paths.insert(dir_ + "/" + file.relative_filename);
+  return paths;
+}
+
+Result<void> RocksEngine::verify(const std::function<bool()>& cancelled) const {
+  std::shared_lock lock(mutex_);
+  std::vector<std::string> families;
+  const auto read_manifest = [&] {
+    return rocksdb_result(rocksdb::DB::ListColumnFamilies(db_options(env_.get(), false), dir_, &families));
+  };
+  if (!read_manifest().ok()) COX_RETURN_IF_ERROR(read_manifest());  // a flush may have changed it meanwhile
+  const std::uint64_t began = closings_;
+  for (const std::string& path : tables()) {
+    lock.unlock();
+    const Result<void> read = verify_table(*env_, path);
+    lock.lock();
+    if (closings_ != began || cancelled())
+      return make_error(ErrorCode::kCancelled, "the check has ended early");
+    if (!read.ok() && tables().contains(path)) return read;  // otherwise a merge has deleted the file
+  }
+  return {};
+}
+
+Result<void> RocksEngine::salvage(Family family, const Visitor& visit) const {
+  const std::shared_lock lock(mutex_);
+  if (db_ == nullptr) return closed();
+  for (const std::string& path : tables()) {
+    salvage_table(path, handle(family)->GetName(), [&](std::string_view key, std::string_view value) {
+      // A newer table may have deleted the row. The filters keep most of these reads away from bad blocks.
+      std::string current;
+      const rocksdb::Status found = db_->Get({}, handle(family), slice(key), &current);
+      return found.IsNotFound() || visit(key, found.ok() ? current : value);
+    });
+  }
+  return {};
 }
 
 Result<std::unique_ptr<EngineImage>> RocksEngine::image() const {
@@ -415,6 +480,9 @@ Result<std::unique_ptr<EngineImage>> RocksEngine::image() const {
 }
 
 Result<std::unique_ptr<EngineCopy>> RocksEngine::start_copy() {
+  if (std::error_code ignored; is_mount_point(dir_) || std::filesystem::is_symlink(dir_, ignored))
+    return make_error(ErrorCode::kInvalidArgument,
+                      dir_ + " is a mount point or a link, so it cannot be replaced");
   COX_ASSIGN_OR_RETURN(CopySlot::Hold slot, slot_.take());
   COX_RETURN_IF_ERROR(adoption_.make_room());
   auto copy = std::make_unique<RocksCopy>(std::move(slot), adoption_, make_space_, files_);
@@ -447,6 +515,12 @@ Error rocksdb_error(const rocksdb::Status& status) {
 Result<void> rocksdb_result(const rocksdb::Status& status) {
   if (!status.ok()) return rocksdb_error(status);
   return {};
+}
+
+Result<std::unique_ptr<Engine>> open_damaged_rocksdb_engine(const std::string& dir) {
+  auto engine = std::make_unique<RocksEngine>(dir, no_more_space, nullptr);
+  COX_RETURN_IF_ERROR(engine->start_damaged());
+  return std::unique_ptr<Engine>(std::move(engine));
 }
 
 Result<std::unique_ptr<Engine>> open_rocksdb_engine(const std::string& dir) {

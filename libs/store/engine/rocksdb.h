@@ -24,6 +24,9 @@ using MakeSpace = std::function<bool(std::uint64_t bytes)>;
 Result<std::unique_ptr<Engine>> open_rocksdb_engine(const std::string& dir, MakeSpace make_space,
                                                     std::shared_ptr<rocksdb::FileSystem> files = nullptr);
 
+// Opens an engine for reading only, also if some of its tables are missing or cannot be opened.
+Result<std::unique_ptr<Engine>> open_damaged_rocksdb_engine(const std::string& dir);
+
 // Converts a status of RocksDB to an Error.
 Error rocksdb_error(const rocksdb::Status& status);
 Result<void> rocksdb_result(const rocksdb::Status& status);

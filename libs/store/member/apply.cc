@@ -104,16 +104,21 @@ void Member::record_planned(const Planned& planned, EngineBatch* batch) {
 // When a write to the engine fails, rebuild_engine() repeats it from the log.
 void Member::write_state() {
   const Result<bool> written = writer_.write(applied_);
-  if (!written.ok())
-    set_health(Health::kReadOnly, "the state cannot be stored: " + written.error().message);
-  else if (*written)
-    hub_->trim();
+  if (!written.ok()) return engine_failed("the state cannot be stored", written.error());
+  if (*written) hub_->trim();
+}
+
+// When a merge of RocksDB meets a bad block, the next write or flush reports it.
+void Member::engine_failed(const std::string& what, const Error& error) {
+  if (error.code == ErrorCode::kCorruption) host_.state_unreadable(error);
+  set_health(Health::kReadOnly, what + ": " + error.message);
 }
 
 // ---- a copy of the state ----
 
 std::optional<raft::Snapshot> Member::snapshot() const {
-  if (damaged() || writer_.index() != applied_.index || writer_.behind()) return std::nullopt;
+  const bool stored = writer_.index() == applied_.index && !writer_.behind();
+  if (damaged() || !(stored || needs_repair_)) return std::nullopt;
   return raft::Snapshot{applied_.index, applied_.term, applied_.configuration};
 }
 
@@ -170,6 +175,8 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   }
   applied_ = *std::move(loaded);
   writer_.start(applied_.index, /*copied=*/true);
+  needs_repair_ = false;
+  if (!raft::planted(raft::Mutant::kHistoryBeforeItsState)) history_->set_oldest(applied_.swept);
   check_.restart();
   restored_ = restored;
   if (raft::planted(raft::Mutant::kHistoryBeforeItsState)) history_->set_whole(true);

@@ -36,7 +36,7 @@ bool Member::busy() const {
   if (health_ == Health::kStopped) return false;
   if (deleting_up_to_) return true;
   return health_ == Health::kServing && !damaged() && applied_.swept < applied_.compacted &&
-         !writer_.behind();
+         !writer_.behind() && !needs_repair_;
 }
 
 void Member::recover_space() {
@@ -138,6 +138,7 @@ Result<void> Member::rebuild_engine() {
   if (applied.content != applied_.content)
     report_corruption("replaying the log gives a state that differs from the one in memory");
   applied_.swept = applied.swept;
+  history_->set_oldest(applied_.swept);
   writer_.start(applied.index, copied);
   history_->set_whole(true);
   hub_->trim();
@@ -172,7 +173,7 @@ void Member::compact() {
 }
 
 void Member::sweep() {
-  if (applied_.swept >= applied_.compacted || writer_.behind()) return;
+  if (applied_.swept >= applied_.compacted || writer_.behind() || needs_repair_) return;
   const auto reached = history_->sweep(applied_.swept, applied_.compacted, kSweepEvents, &writer_.rows());
   if (!reached.ok()) {
     writer_.rows().clear();
@@ -241,8 +242,7 @@ void Member::flushed(Result<void> outcome) {
     return delete_old_segments(last_unneeded());
   }
   writer_.set_behind();
-  if (health_ == Health::kServing)
-    set_health(Health::kReadOnly, "the state cannot be written: " + outcome.error().message);
+  if (health_ == Health::kServing) engine_failed("the state cannot be written", outcome.error());
 }
 
 }  // namespace coxswain::store

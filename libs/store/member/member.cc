@@ -60,6 +60,7 @@ Result<void> Member::start() {
   if (raft::planted(raft::Mutant::kSessionsForgotten)) applied_.sessions = {};
   level_ = group_level(state_.snapshot().index, options_.first_level);
   if (level_ > options_.level) return newer_level_error(level_, options_.level);
+  history_->set_oldest(applied_.swept);
   hub_->start(history_, applied_.revision, applied_.compacted);
   if (applied_.configuration.voters.empty() || raft::planted(raft::Mutant::kConfigurationLostOnRestart))
     applied_.configuration = options_.initial;

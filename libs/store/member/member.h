@@ -100,7 +100,7 @@ class MemberHost {
   // The history of this member's data. Called before any message that depends on it is sent.
   virtual void history_changed(HistoryMark history) { (void)history; }
   virtual void noticed(const std::string& what) { (void)what; }  // one line for the operator
-  // The engine could not be opened or read.
+  // The engine could not be opened or read. If that means damage, call report_unreadable_state() later.
   virtual void state_unreadable(const Error& error) { (void)error; }
 
   // For tests and status: entries are durable; an entry was applied; a state was copied; the Raft core has
@@ -163,9 +163,16 @@ class Member : private raft::LogReader {
   // Applies the entries of `log` up to `to`, committed or not, to a state that has no readers yet.
   static Result<void> replay(const raft::LogReader& log, raft::Index to, State* state, Applied* applied);
   static Result<void> replay(const std::vector<raft::Entry>& entries, State* state, Applied* applied);
-  // A reader has found damaged data in the engine: this member stops, and checks everything at its next
-  // start.
+  // The memory is damaged, or the files are no longer those of this member: it stops, and checks everything
+  // at its next start.
   void report_corruption(const std::string& what);
+  // The state on the disk is damaged. Until it is repaired or replaced, image() reads the memory.
+  void report_unreadable_state() { needs_repair_ = true; }
+  bool needs_repair() const { return needs_repair_; }
+  // Replaces a damaged state by the one in memory, which has no history. After an error, call it again later.
+  Result<void> repair_state();
+  // The state after applied(), for the kSnapshot message that is being sent. Its rows are verified.
+  Result<std::unique_ptr<EngineImage>> image() const;
   // Some member is short of room: history is kept for a few seconds only.
   void set_short(bool is_short) { upkeep_.set_short(is_short); }
   // Set while the disk is nearly full or a snapshot is being copied. The member then keeps no log for other
@@ -261,6 +268,7 @@ class Member : private raft::LogReader {
                                     Applied* applied);
   static void record_planned(const Planned& planned, EngineBatch* batch);
   void write_state();
+  void engine_failed(const std::string& what, const Error& error);
 
   // own_history.cc
   Result<void> read_own_history();
@@ -303,6 +311,7 @@ class Member : private raft::LogReader {
   State state_;
   Applied applied_;
   StateWriter writer_;
+  bool needs_repair_ = false;
   std::unique_ptr<RaftLog> log_;
   std::unique_ptr<raft::Raft> raft_;  // reads log_ through this object
   std::unique_ptr<EngineCopy> incoming_;

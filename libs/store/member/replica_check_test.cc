@@ -271,15 +271,14 @@ TEST_CASE("the sender of a state detects rows that differ from what it applied")
     REQUIRE(engine->write({row}).ok());
   }
   const Applied& applied = trio.member(1).applied();
-  const auto damaged = std::make_shared<std::atomic<bool>>(false);
-  CheckedImage image(engine->image().value(), applied.index, applied.term, damaged);
+  CheckedImage image(engine->image().value(), applied.index, applied.term);
   Result<EngineBatch> rows = image.next(1 << 20);
   REQUIRE(rows.ok());
   if (!rows->empty()) rows = image.next(1 << 20);
   CHECK(rows.ok() == !wrong);
-  CHECK(*damaged == wrong);
-  if (wrong) trio.member(1).report_corruption("what is stored is not what was applied");
-  CHECK((trio.member(1).health() == Health::kStopped) == wrong);
+  trio.member(1).report_unreadable_state();
+  REQUIRE(trio.member(1).repair_state().ok());
+  CHECK(row_of(*engine, Family::kVersions, "k").value->back() == 'v');
 }
 
 TEST_CASE("a copied state that is not whole is refused when it is read") {

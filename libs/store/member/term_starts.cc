@@ -25,6 +25,16 @@ void record_term_start(raft::Term before, const raft::Entry& entry, EngineBatch*
                     encode_start(entry.index, entry.term, before)});
 }
 
+EngineBatch readable_term_starts(const Engine& state) {
+  EngineBatch rows;
+  (void)state.scan(Family::kMeta, kTermStartPrefix, [&](std::string_view key, std::string_view row) {
+    if (!key.starts_with(kTermStartPrefix)) return false;
+    rows.push_back({Family::kMeta, std::string(key), std::string(row)});
+    return true;
+  });
+  return rows;
+}
+
 Result<bool> lacks_entry(const Engine& state, raft::Index index, raft::Term term) {
   bool lacks = false;
   const auto compare = [&](std::string_view key, std::string_view row) {

@@ -30,7 +30,6 @@ Result<EngineBatch> CheckedImage::next(std::size_t max_bytes) {
     const Result<void> right = rows->empty() ? sum_.check(index_, term_) : sum_.add(*rows);
     if (!right.ok()) rows = right.error();
   }
-  if (damaged_ != nullptr && !rows.ok() && rows.error().code == ErrorCode::kCorruption) damaged_->store(true);
   return rows;
 }
 

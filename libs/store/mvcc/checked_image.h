@@ -3,7 +3,6 @@
 // (Member::adopt).
 #pragma once
 
-#include <atomic>
 #include <memory>
 #include <string>
 
@@ -26,20 +25,18 @@ class StateSum {
   StateHash content_;
 };
 
-// An image that verifies its rows. next() fails with kCorruption and sets `damaged` if the rows cannot be
+// An image that verifies its rows. next() fails with kCorruption if the rows cannot be
 // read, or do not match their stored hash. One thread.
 class CheckedImage : public EngineImage {
  public:
-  CheckedImage(std::unique_ptr<EngineImage> image, std::uint64_t index, std::uint64_t term,
-               std::shared_ptr<std::atomic<bool>> damaged = nullptr)
-      : image_(std::move(image)), index_(index), term_(term), damaged_(std::move(damaged)) {}
+  CheckedImage(std::unique_ptr<EngineImage> image, std::uint64_t index, std::uint64_t term)
+      : image_(std::move(image)), index_(index), term_(term) {}
   Result<EngineBatch> next(std::size_t max_bytes) override;
 
  private:
   const std::unique_ptr<EngineImage> image_;
   const std::uint64_t index_;
   const std::uint64_t term_;
-  const std::shared_ptr<std::atomic<bool>> damaged_;
   StateSum sum_;
 };
 

@@ -97,6 +97,8 @@ StateHash seal_of(const Applied& applied) {
   for (const std::uint64_t number : {digest.low, digest.high, static_cast<std::uint64_t>(applied.swept)})
     put_big64(&bytes, number);
   put_bytes(&bytes, raft::encode_configuration(applied.configuration));
+  // Earlier releases must refuse such a state, because their watches would skip the missing events.
+  if (applied.swept > applied.compacted) bytes += "without history";
   return hash_bytes(bytes + applied.checks.encode());
 }
 
@@ -121,6 +123,12 @@ Result<Seal> decode_seal(std::string_view row) {
 }
 
 }  // namespace
+
+Error compacted_error(Revision asked, Revision oldest) {
+  return make_error(ErrorCode::kCompacted, "revision " + std::to_string(asked) +
+                                               " has been compacted; the oldest available is " +
+                                               std::to_string(oldest));
+}
 
 StateHash Applied::digest() const {
   std::string bytes;
@@ -293,7 +301,10 @@ void History::set_whole(bool whole) {
   if ((rebuilds_ % 2 == 0) != whole) ++rebuilds_;
 }
 
-Error History::not_whole() {
+Result<void> History::check_read(Revision revision, std::uint64_t began) const {
+  if (const Revision oldest = oldest_; revision < oldest) return compacted_error(revision, oldest);
+  // A read that overlaps with a rebuild of the engine may have seen incomplete data.
+  if (began % 2 == 0 && rebuilds_ == began) return {};
   return make_error(ErrorCode::kUnavailable, "the history is being rebuilt from the log; try again");
 }
 
@@ -307,7 +318,7 @@ Result<EntryPtr> History::get(std::string_view key, Revision revision) const {
                                         found = parse_version(at, value);
                                       return false;
                                     }));
-  if (!is_whole(began)) return not_whole();
+  COX_RETURN_IF_ERROR(check_read(revision, began));
   return found;
 }
 
@@ -345,7 +356,7 @@ Result<void> History::range(const RangeRequest& request, RangeResult* result, st
         result->entries.push_back(std::move(entry).value());
         return true;
       }));
-  if (!is_whole(began)) return not_whole();
+  COX_RETURN_IF_ERROR(check_read(request.revision, began));
   if (!counted) result->remaining = 0;
   return outcome;
 }
@@ -354,7 +365,7 @@ Result<History::Page> History::events(Revision after, std::string_view prefix, s
                                       std::size_t max_scan) const {
   const std::uint64_t began = rebuilds_;
   Result<Page> page = read_events(after, prefix, max_events, max_scan);
-  if (!is_whole(began)) return not_whole();  // even if `page` is an error
+  COX_RETURN_IF_ERROR(check_read(after, began));  // even if `page` is an error
   return page;
 }
 

@@ -25,12 +25,16 @@ struct Applied {
   // The hash of all current entries. nullopt: the entries were changed directly, and have not been hashed
   // since.
   std::optional<StateHash> content;
-  Revision swept = 0;  // superseded rows up to this revision are deleted; <= compacted
+  // Events and superseded versions up to this revision are deleted. It is above `compacted` only in a state
+  // that was written from memory (memory_image.h).
+  Revision swept = 0;
 
   // The hash of everything that is the same on every member. It leaves out the configuration and the checks,
   // because a member that replays the whole log learns them late. `content` must be known.
   StateHash digest() const;
 };
+
+Error compacted_error(Revision asked, Revision oldest);
 
 class History {
  public:
@@ -70,6 +74,8 @@ class History {
   // Sets whether the engine has all its rows. While it is being rebuilt, reads of old revisions get
   // kUnavailable. Call it on the replica's thread.
   void set_whole(bool whole);
+  // Reads of earlier revisions get kCompacted. Call it with Applied::swept whenever the rows are replaced.
+  void set_oldest(Revision revision) { oldest_ = revision; }
 
   // `revision` must not be compacted. The caller checks that before and after, because a sweep may run.
   Result<EntryPtr> get(std::string_view key, Revision revision) const;  // null: absent at `revision`
@@ -92,12 +98,12 @@ class History {
   Result<Page> read_events(Revision after, std::string_view prefix, std::size_t max_events,
                            std::size_t max_scan) const;
 
-  // A read that overlaps with a rebuild of the engine may have seen incomplete data.
-  bool is_whole(std::uint64_t began) const { return began % 2 == 0 && rebuilds_ == began; }
-  static Error not_whole();
+  // Call it after a read of `revision`, with the value that `rebuilds_` had before.
+  Result<void> check_read(Revision revision, std::uint64_t began) const;
 
   const std::shared_ptr<Engine> engine_;
   std::atomic<std::uint64_t> rebuilds_{0};  // odd: a rebuild is running
+  std::atomic<Revision> oldest_{0};
 };
 
 }  // namespace coxswain::store

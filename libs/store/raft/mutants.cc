@@ -96,6 +96,8 @@ constexpr std::array<const char*, static_cast<std::size_t>(Mutant::kCount)> kNam
     "unflushed-log-given-up",
     "record-not-sent",
     "unapplied-record-ignored",
+    "repair-claims-history",
+    "repair-keeps-watchers",
 };
 static_assert(kNames.back() != nullptr);
 

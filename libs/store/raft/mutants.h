@@ -105,6 +105,9 @@ enum class Mutant : std::uint8_t {
   // Bugs in the use of the records of what members have confirmed.
   kRecordNotSent,           // a candidate does not tell a voter what that voter has confirmed
   kUnappliedRecordIgnored,  // a candidate uses only the record in its state, not those in its log
+  // Bugs that need a bad block.
+  kRepairClaimsHistory,  // a state from memory does not say that it lacks events
+  kRepairKeepsWatchers,  // after a repair, late watchers go on without the lost events
   kCount,
 };
 

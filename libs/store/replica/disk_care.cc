@@ -1,13 +1,21 @@
-// Reads the whole state from the disk, for snapshots and for other members, and reacts when that fails.
+// Reads the whole state from the disk, for snapshots, for other members and as a check. When that fails, the
+// member repairs its state from memory.
+#include <algorithm>
 #include <utility>
 
-#include "libs/store/mvcc/checked_image.h"
+#include "libs/store/replica/disk_check.h"
 #include "libs/store/replica/replica.h"
 
 namespace coxswain::store {
 namespace {
 
-constexpr std::int64_t kDamagedDiskPauseMs = 10'000;
+constexpr std::int64_t kDiskRetryMs = 1000;
+constexpr std::chrono::seconds kLastCheckPatience(3);  // supervisors kill a process that is slow to stop
+
+// A disk that keeps failing may take a tenth of the time.
+std::int64_t next_attempt_ms(std::int64_t began_ms, std::int64_t ended_ms) {
+  return ended_ms + std::max(kDiskRetryMs, 9 * (ended_ms - began_ms));
+}
 
 }  // namespace
 
@@ -17,28 +25,63 @@ Result<std::unique_ptr<EngineImage>> Replica::image() const {
   return disk_damage_->watch(std::move(stored));
 }
 
+// The image matches the snapshot message, because a member sends its messages before it applies more entries.
 void Replica::send_state(raft::Message message) {
-  if (clock_.now_ms() < send_state_at_ms_) return state_sent(message.to, false);
-  // The engine's current rows match the snapshot message, because entries that were applied later are not
-  // stored yet.
-  Result<std::unique_ptr<EngineImage>> image = engine_->image();
+  Result<std::unique_ptr<EngineImage>> image = member_.image();
   if (!image.ok()) return state_sent(message.to, false);
-  const raft::Snapshot& about = *message.snapshot;
-  auto checked = std::make_unique<CheckedImage>(*std::move(image), about.index, about.term);
-  transport_->send_state(std::move(message), disk_damage_->watch(std::move(checked)));
+  transport_->send_state(std::move(message), disk_damage_->watch(*std::move(image)));
 }
 
-// The member keeps serving and voting: its log and its memory are good, and may have the last copy of a
-// write.
-void Replica::look_at_disk_damage() {
-  if (!disk_damage_->found() && !member_.engine_is_behind()) return disk_damage_->drop_kept();
+void Replica::care_for_disk() {
+  check_disk();
+  const bool log_failed = member_.needs_restart() && member_.damage().empty();
+  if (!disk_damage_->found() && !member_.engine_is_behind() && !log_failed) return disk_damage_->drop_kept();
   disk_damage_->keep(member_.applied(), state_.snapshot().index);
-  if (clock_.now_ms() < send_state_at_ms_ || !disk_damage_->take_new_error()) return;
-  noticed(disk_damage_->alarm());
-  send_state_at_ms_ = clock_.now_ms() + kDamagedDiskPauseMs;  // a read error may be temporary
-  const raft::Raft& raft = member_.raft();
-  if (raft.role() == raft::Role::kLeader && raft.configuration().voters.size() > 1)
-    member_.hand_over(raft::kNoMember);  // another voter can send its state
+  if (!disk_damage_->found()) return;
+  member_.report_unreadable_state();
+  if (clock_.now_ms() >= repair_at_ms_) repair_disk();
+}
+
+// A member whose log has failed checks its state until it can be read. Until then, a restart would not help,
+// and would destroy the copy in memory.
+void Replica::check_disk() {
+  if (!durable_) return;
+  const std::int64_t now_ms = clock_.now_ms();
+  if (member_.needs_restart() && !std::exchange(checks_for_restart_, true)) {
+    disk_check_.reset();
+    disk_check_at_ms_ = now_ms;
+  }
+  if (disk_check_ == nullptr) {
+    if (now_ms >= disk_check_at_ms_) disk_check_ = std::make_unique<DiskCheck>(engine_);
+    return;
+  }
+  const std::optional<Result<void>> outcome = disk_check_->take_outcome();
+  if (!outcome.has_value()) return;
+  disk_check_.reset();
+  const bool readable = outcome->ok() || !disk_damage_->record(outcome->error());
+  const bool again = checks_for_restart_ && !readable;
+  disk_check_at_ms_ = again ? next_attempt_ms(disk_check_at_ms_, now_ms) : now_ms + DiskCheck::kIntervalMs;
+  restart_is_safe_ = checks_for_restart_ && readable;
+}
+
+void Replica::repair_disk() {
+  if (lock_ != nullptr && !lock_->in_place()) return;  // the path may lead to another store now
+  const std::int64_t began_ms = clock_.now_ms();
+  const Result<void> repaired = member_.repair_state();
+  repair_at_ms_ = next_attempt_ms(began_ms, clock_.now_ms());
+  if (repaired.ok()) disk_damage_->repaired();
+  if (repaired.ok() || disk_damage_->repair_failed(repaired.error())) noticed(disk_damage_->alarm());
+}
+
+// The replica's thread has ended.
+void Replica::check_disk_before_exit() {
+  disk_check_.reset();
+  if (!durable_ || member_.health() == Health::kStopped) return;
+  const std::optional<Result<void>> outcome = DiskCheck(engine_).take_outcome(kLastCheckPatience);
+  if (outcome.has_value() && !outcome->ok()) disk_damage_->record(outcome->error());
+  if (!disk_damage_->found()) return;
+  member_.report_unreadable_state();
+  repair_disk();
 }
 
 }  // namespace coxswain::store

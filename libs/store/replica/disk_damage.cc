@@ -2,38 +2,9 @@
 
 #include <utility>
 
+#include "libs/store/mvcc/memory_image.h"
+
 namespace coxswain::store {
-namespace {
-
-// Its metadata has the hash of the entries, so a reader notices damage in the memory, too.
-class ImageOfIndex : public EngineImage {
- public:
-  ImageOfIndex(Applied applied, Index entries) : entries_(std::move(entries)) {
-    applied.compacted = applied.swept = applied.revision;
-    History::record_applied(applied, &metadata_);
-  }
-
-  Result<EngineBatch> next(std::size_t max_bytes) override {
-    EngineBatch rows = std::exchange(metadata_, {});
-    std::size_t bytes = 0;
-    EntryPtr last;
-    entries_.scan(from_, [&](const EntryPtr& entry) {
-      last = entry;
-      rows.push_back(History::version_row(*entry));
-      bytes += entry->key.size() + entry->value.size();
-      return bytes < max_bytes;
-    });
-    if (last != nullptr) from_ = std::string(last->key) + '\0';
-    return rows;
-  }
-
- private:
-  const Index entries_;
-  EngineBatch metadata_;
-  std::string from_;
-};
-
-}  // namespace
 
 class DiskDamage::WatchedImage : public EngineImage {
  public:
@@ -60,15 +31,31 @@ bool DiskDamage::record(const Error& error) {
   const std::lock_guard lock(mutex_);
   error_ = error.message;
   found_ = true;
-  new_error_ = true;
   return true;
 }
 
-std::string DiskDamage::alarm() const {
-  if (!found()) return "";
+bool DiskDamage::repair_failed(const Error& error) {
   const std::lock_guard lock(mutex_);
-  return kDiskDamageAlarm + (" (" + error_) +
-         "), so its next start may fail: do not restart it. Run `coxctl store snapshot save --local`, "
+  return std::exchange(repair_error_, error.message).empty();
+}
+
+void DiskDamage::repaired() {
+  const std::lock_guard lock(mutex_);
+  found_ = false;
+  repair_error_.clear();
+}
+
+std::string DiskDamage::alarm() const {
+  const std::lock_guard lock(mutex_);
+  if (error_.empty()) return "";
+  if (!found()) {
+    return "this member has repaired the state on its disk (" + error_ +
+           "). No object was lost. Check the disk; a restart ends this alarm";
+  }
+  const std::string what = kDiskDamageAlarm + (" (" + error_ + ")");
+  if (repair_error_.empty()) return what + ", and is being repaired from memory: try again in a moment";
+  return what + ", and the repair from memory has failed so far (" + repair_error_ +
+         "). Its next start may fail: do not restart it. Run `coxctl store snapshot save --local`, "
          "which now reads its memory. If there are other voters, start them and replace this member: they "
          "may have later writes. Only if none of them has its data, stop the clients, save again, and "
          "restore that on a good disk";
@@ -89,7 +76,7 @@ void DiskDamage::drop_kept() {
 
 std::unique_ptr<EngineImage> DiskDamage::image_from_memory() const {
   const std::lock_guard lock(mutex_);
-  return applied_.has_value() ? std::make_unique<ImageOfIndex>(*applied_, entries_) : nullptr;
+  return applied_.has_value() ? image_of_memory(*applied_, entries_) : nullptr;
 }
 
 }  // namespace coxswain::store

@@ -1,5 +1,5 @@
-// Notices that the state on the disk cannot be read, and then makes snapshots from the state in memory, which
-// may be the last good copy. Thread-safe.
+// Collects the errors that show damage to the state on the disk, from all threads, until the member has
+// repaired it. Meanwhile snapshots read the state in memory, which may be the last good copy. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,7 @@
 
 namespace coxswain::store {
 
-// The alarm begins with these words. coxctl recognises it by them.
+// The alarm begins with these words while the damage is not repaired. coxctl recognises it by them.
 inline constexpr const char* kDiskDamageAlarm = "the state on this member's disk cannot be read";
 
 class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
@@ -24,11 +24,14 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
 
   // Returns false, and records nothing, if the error does not mean damage, such as a full disk.
   bool record(const Error& error);
-
   bool found() const { return found_.load(std::memory_order_acquire); }
-  // Whether a read has failed since the last call.
-  bool take_new_error() { return new_error_.exchange(false); }
-  // What has happened, and what to do; empty if no read has failed. It stays until the process ends.
+
+  // Returns true for the first failure since the damage was found.
+  bool repair_failed(const Error& error);
+  // The damaged files have been replaced.
+  void repaired();
+
+  // What has happened, and what to do; empty if no read has failed since the process began.
   std::string alarm() const;
 
   // Call it after each change of the state, while the disk cannot give that state.
@@ -41,9 +44,9 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
   class WatchedImage;
 
   std::atomic<bool> found_{false};
-  std::atomic<bool> new_error_{false};
   mutable std::mutex mutex_;  // guards the rest
   std::string error_;
+  std::string repair_error_;
   std::optional<Applied> applied_;
   Index entries_;
 };

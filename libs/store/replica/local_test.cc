@@ -47,6 +47,46 @@ bool eventually(const std::function<bool()>& done) {
   return true;
 }
 
+TEST_CASE("damage to the files of the state is repaired from memory") {
+  const std::string damage = GENERATE("a bad block", "a deleted table", "a bad manifest", "a deleted folder");
+  const bool hourly = GENERATE(false, true);  // otherwise the check before the exit must find it
+  CAPTURE(damage, hourly);
+  const TempDir dir;
+  StepClock clock;
+  auto options = options_in(dir.path());
+  options.clock = &clock;
+  options.limits.retention_ms = 0;
+  auto store = open_local_store(options).value();
+  for (int i = 0; i < 300; ++i)
+    REQUIRE(store->txn_wait({{}, {put("k" + std::to_string(i % 50), std::string(2000, 'v'))}}).ok());
+  store.reset();
+  store = open_local_store(options).value();
+  const Revision last = store->txn_wait({{}, {remove("k7")}}).value().revision;
+  const std::string state = options.dir + "/state";
+  if (damage == "a bad block") spoil_file(tables_by_size(state).front(), 10);
+  if (damage == "a deleted table") std::filesystem::remove(tables_by_size(state).front());
+  for (const auto& file : std::filesystem::directory_iterator(state))
+    if (damage == "a bad manifest" && file.path().filename().string().starts_with("MANIFEST"))
+      spoil_file(file.path(), 10);
+  if (damage == "a deleted folder") std::filesystem::remove_all(state);
+  if (hourly) {
+    clock.now += 3'600'000;
+    REQUIRE(eventually([&] { return store->stats().alarm.find("has repaired") != std::string::npos; }));
+    CHECK(store->get("k1", 100).error().code == ErrorCode::kCompacted);
+  }
+  const std::string before = show(store->range({}).value().entries);
+  store.reset();
+
+  store = open_local_store(options).value();
+  CHECK(show(store->range({}).value().entries) == before);
+  REQUIRE(store->txn_wait({{}, {put("k1", "later")}}).ok());
+  store.reset();
+  store = open_local_store(options).value();
+  Revision progress = 0;
+  CHECK(drain(store->watch("k", last - 1).value().get(), 9, &progress).error().code == ErrorCode::kCompacted);
+  CHECK(drain(store->watch("k", last).value().get(), 9, &progress).value().size() == 1);
+}
+
 TEST_CASE("everything is there after a restart, and watches resume") {
   const TempDir dir;
   const auto options = options_in(dir.path());

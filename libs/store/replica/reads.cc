@@ -74,16 +74,16 @@ Stats Replica::stats() const {
   stats.read_only_reason = health_ != Health::kServing ? reason_ : room_reason_;
   stats.not_serving_reason = why_not_serving();
   stats.serving = stats.not_serving_reason.empty();
+  std::string other = checks_.alarm();
+  if (other.empty() && roster_ != nullptr) other = roster_->alarm(clock_.now_ms());
   stats.alarm = disk_damage_->alarm();  // first, because coxctl looks for it before a removal
-  if (const std::string differs = checks_.alarm(); !differs.empty())
-    stats.alarm += (stats.alarm.empty() ? "" : "; ") + differs;
-  if (stats.alarm.empty() && roster_ != nullptr) stats.alarm = roster_->alarm(clock_.now_ms());
+  stats.alarm += (stats.alarm.empty() || other.empty() ? "" : "; ") + other;
   return stats;
 }
 
 StoreHealth Replica::health() const {
   const std::lock_guard lock(mutex_);
-  const bool restart_helps = needs_restart_ && !disk_damage_->found();
+  const bool restart_helps = needs_restart_ && (restart_is_safe_ || !durable_);
   return {state_.data_bytes(), max_data_bytes_, restart_helps ? reason_ : std::string()};
 }
 

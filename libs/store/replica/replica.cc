@@ -6,6 +6,7 @@
 #include <random>
 
 #include "libs/common/base/check.h"
+#include "libs/store/replica/disk_check.h"
 
 namespace coxswain::store {
 namespace {
@@ -111,11 +112,14 @@ Replica::~Replica() {
   }
   arrived_.notify_all();
   flush_wanted_.notify_all();
-  if (thread_.joinable()) thread_.join();
+  const bool started = thread_.joinable();
+  if (started) thread_.join();
   if (flush_thread_.joinable()) flush_thread_.join();
   const Error closing = make_error(ErrorCode::kUnavailable, "the store is closing");
   for (Member::Proposal& proposal : refused.proposals) proposal.done(closing);
   for (BarrierDone& done : refused.barriers) done(closing);
+  refused.states.clear();  // a repair needs their folder
+  if (started) check_disk_before_exit();
   member_.close();
   refuse_admin();
 }
@@ -137,6 +141,7 @@ Result<void> Replica::start() {
   look_at_room();
   publish_status();
   tick_at_ms_ = clock_.now_ms() + tick_ms_;
+  disk_check_at_ms_ = clock_.now_ms() + DiskCheck::kIntervalMs;
   if (care_ != nullptr) care_->start();
   publish_standing();
   if (transport_ != nullptr) COX_RETURN_IF_ERROR(transport_->start(*this));
@@ -308,7 +313,7 @@ void Replica::run() {
     if (transport_ != nullptr && clock_.now_ms() >= tick_at_ms_) tick();
     member_.upkeep();
     look_at_room();
-    look_at_disk_damage();
+    care_for_disk();
     publish_status();
     if (transport_ == nullptr) continue;
     answer_members();
@@ -416,6 +421,7 @@ void Replica::publish_standing() {
 }
 
 void Replica::installed(const Applied& applied) {
+  disk_damage_->repaired();
   noticed("took over the state of another member, as of entry " + std::to_string(applied.index));
 }
 

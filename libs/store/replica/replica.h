@@ -24,6 +24,8 @@
 
 namespace coxswain::store {
 
+class DiskCheck;
+
 struct ReplicaOptions {
   MemberOptions member;
   std::unique_ptr<Transport> transport;  // null: a group of one
@@ -163,7 +165,10 @@ class Replica : public Store,
 
   // disk_care.cc: the replica's thread
   void send_state(raft::Message message);
-  void look_at_disk_damage();
+  void care_for_disk();
+  void check_disk();
+  void repair_disk();
+  void check_disk_before_exit();
 
   // room_care.cc: the replica's thread
   static RoomKeeper::Options room_options(const ReplicaOptions& options);
@@ -220,7 +225,11 @@ class Replica : public Store,
   const std::shared_ptr<Hub> hub_;
   const std::shared_ptr<const History> history_;
   const std::shared_ptr<DiskDamage> disk_damage_ = std::make_shared<DiskDamage>();
-  std::int64_t send_state_at_ms_ = 0;  // the earliest next transfer from a damaged disk; the replica's thread
+  std::atomic<bool> restart_is_safe_{false};  // the state could be read after the member had stopped
+  std::unique_ptr<DiskCheck> disk_check_;     // This and the following fields belong to the replica's thread.
+  std::int64_t disk_check_at_ms_ = 0;
+  bool checks_for_restart_ = false;
+  std::int64_t repair_at_ms_ = 0;  // the earliest time of the next repair
 
   mutable std::mutex mutex_;  // guards the rest
   std::condition_variable arrived_;

@@ -98,7 +98,8 @@ void Replica::tell_room(const std::string& reason) {
   const bool refuses = full || (member_.health() == Health::kReadOnly && member_.damage().empty());
   if (refuses) refused_at_ms_ = now_ms;
   if (refuses && !std::exchange(told_full_, true)) {
-    noticed("new data is refused: " + (full ? reason : reason_) + kWayOut);
+    const bool room_helps = full || !disk_damage_->found();
+    noticed("new data is refused: " + (full ? reason : reason_) + (room_helps ? kWayOut : ""));
   } else if (!refuses && told_full_ && now_ms - refused_at_ms_ >= kCalmMs) {
     told_full_ = false;
     noticed("there is room again, and all writes are accepted");

@@ -20,12 +20,6 @@ std::size_t cost_of(const Event& event) {
   return cost;
 }
 
-Error compacted_error(Revision after, Revision compacted) {
-  return make_error(ErrorCode::kCompacted, "revision " + std::to_string(after) +
-                                               " has been compacted; the oldest available is " +
-                                               std::to_string(compacted));
-}
-
 }  // namespace
 
 class HubWatcher : public Watcher {

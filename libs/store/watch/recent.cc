@@ -11,11 +11,7 @@ Result<void> check_revision(Revision asked, Revision current, Revision compacted
                                                   " is in the future; the store is at " +
                                                   std::to_string(current));
   }
-  if (asked != 0 && asked < compacted) {
-    return make_error(ErrorCode::kCompacted, "revision " + std::to_string(asked) +
-                                                 " has been compacted; the oldest available is " +
-                                                 std::to_string(compacted));
-  }
+  if (asked != 0 && asked < compacted) return compacted_error(asked, compacted);
   return {};
 }
 

@@ -1,0 +1,89 @@
+// Tests that a rescue loses only what was in the bad blocks of a state.
+#include "libs/store/backup/salvage.h"
+
+#include <filesystem>
+#include <map>
+
+#include <catch2/catch.hpp>
+
+#include "libs/store/backup/snapshot_file.h"
+#include "libs/store/backup/stopped_store.h"
+#include "libs/store/conformance/stores.h"
+
+namespace coxswain::store::testing {
+namespace {
+
+// Each value fills one block of RocksDB.
+struct RottingStore {
+  static constexpr int kKeys = 200;
+
+  RottingStore() {
+    options.dir = dir.path() + "/store";
+    options.log_segment_bytes = 256 << 10;
+    store = open_local_store(options).value();
+    for (int i = 0; i < kKeys; ++i)
+      REQUIRE(store->txn_wait({{}, {put(key(i), std::string(20'000, 'v'))}}).ok());
+    restart();
+    first_table = tables_by_size(options.dir + "/state").front();
+  }
+  static std::string key(int i) { return "key-" + std::to_string(i); }
+  void restart() {
+    store.reset();
+    store = open_local_store(options).value();
+  }
+  void update(int i) {
+    const Revision has = store->get(key(i), 0).value()->mod_revision;
+    REQUIRE(
+        store->txn_wait({{{key(i), has}}, {put(key(i), "after " + std::to_string(has))}}).value().succeeded);
+  }
+  // Rescues a copy of the running store, as after a crash. Returns the keys whose entries differ.
+  std::vector<std::string> rescue(const std::vector<int>& bad_percents) {
+    const std::string copy = dir.path() + "/crashed";
+    std::filesystem::copy(options.dir, copy, std::filesystem::copy_options::recursive);
+    for (const int percent : bad_percents) spoil_file(copy + first_table.substr(options.dir.size()), percent);
+    std::map<std::string, std::string> saved;
+    const auto take = [&](const EntryPtr& entry) -> Result<void> {
+      saved[std::string(entry->key)] = entry->value;
+      return {};
+    };
+    SnapshotDecoder decoder({nullptr, take});
+    doubts = rescue_store(copy, [&](std::string_view bytes) { return decoder.feed(bytes); }).value();
+    CHECK(decoder.finish().value().header.revision == store->revision());
+    std::vector<std::string> differing;
+    for (int i = 0; i < kKeys; ++i) {
+      const Result<EntryPtr> entry = store->get(key(i), 0);
+      if (saved[key(i)] != (entry.ok() ? (*entry)->value : "")) differing.push_back(key(i));
+    }
+    return differing;
+  }
+
+  const TempDir dir;
+  LocalStoreOptions options;
+  std::unique_ptr<Store> store;
+  std::string first_table;
+  std::vector<std::string> doubts;
+};
+
+TEST_CASE_METHOD(RottingStore, "a rescue loses one block for each bad block, and says so") {
+  CHECK(rescue({0, 30, 60}).size() == 3);
+  REQUIRE(doubts.size() == 1);
+  CHECK_THAT(doubts.front(), Catch::Contains("some objects may be missing"));
+}
+
+TEST_CASE_METHOD(RottingStore, "a rescue loses nothing if the bad blocks have only old versions") {
+  for (int i = 0; i < kKeys; ++i) update(i);
+  REQUIRE(store->txn_wait({{}, {remove(key(199))}}).ok());
+  if (GENERATE(false, true)) REQUIRE(store->compact(store->revision()).ok());
+  restart();
+  CHECK(rescue({GENERATE(20, 99)}).empty());  // a block of rows, and the end of the file
+  CHECK(doubts.empty());
+}
+
+TEST_CASE_METHOD(RottingStore,
+                 "a rescue applies the updates in the log although their old versions are lost") {
+  for (int i = 0; i < 2 * kKeys; ++i) update(i % kKeys);
+  CHECK(rescue({30}).empty());
+}
+
+}  // namespace
+}  // namespace coxswain::store::testing

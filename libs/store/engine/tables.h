@@ -1,0 +1,23 @@
+// Reads the table files of RocksDB one by one: to check them, and to save the rows around a bad block.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "libs/store/engine/engine.h"
+
+namespace rocksdb {
+class Env;
+}
+
+namespace coxswain::store {
+
+// Reads the whole file from the disk, not from the page cache, and compares its checksums.
+Result<void> verify_table(rocksdb::Env& env, const std::string& path);
+
+// Visits the rows in all readable blocks of the file, if it belongs to the column family of that name. Other
+// files may have deleted these rows.
+void salvage_table(const std::string& path, std::string_view family, const Engine::Visitor& visit);
+
+}  // namespace coxswain::store
