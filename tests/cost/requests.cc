@@ -435,6 +435,9 @@ void add_pods(std::vector<Row>& rows) {
       "pod: limits", container + R"("resources":{"limits":{)",
       [](std::size_t i) { return "\"example.com/r" + number(i) + "\":\"1\""; }, "}}}]}");
   add(
+      "pod: pod-level limits", container + R"("tty":true}],"resources":{"limits":{)",
+      [](std::size_t i) { return "\"hugepages-" + number(i) + "\":\"0\""; }, "}}}");
+  add(
       "pod: long quantities", container + R"("resources":{"limits":{)",
       [](std::size_t i) { return "\"example.com/r" + number(i) + "\":\"" + std::string(500, '0') + "1\""; },
       "}}}]}");

@@ -80,11 +80,18 @@ Amounts container_amounts(const json::Value& spec, std::string_view list, const 
 
 Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status) {
   Amounts out = container_amounts(spec, list, status);
-  for (const auto& [name, amount] : amounts_of(spec.find_path({"resources", list}))) {
+  const Amounts wanted = amounts_of(spec.find_path({"resources", list}));
+  if (wanted.empty()) return out;
+  Amounts held = amounts_of(status == nullptr ? nullptr : status->find_path({"resources", list}));
+  Amounts after_resize = status == nullptr ? out : container_amounts(spec, list);
+  for (const auto& [name, amount] : wanted) {
     if (!is_pod_level_resource(name)) continue;
-    // Containers keep their requests during a resize, and a limit of 0 limits nothing.
     Quantity& total = out[name];
-    if (amount > (list == "requests" ? total : Quantity())) total = amount;
+    // A limit of 0 limits nothing, and a limit that a resize has just added is not in force yet.
+    const bool is_new = !held.contains(name) && total > after_resize[name];
+    const bool caps_containers = list == "limits" && amount.sign() > 0 && !is_new;
+    if (caps_containers || amount > total) total = amount;
+    if (held[name] > total) total = held[name];
   }
   return out;
 }

@@ -37,3 +37,20 @@ TEST_CASE("the amounts of a pod are those of its containers, or its own") {
   const json::Value spec = json::parse(R"({"overhead":{"cpu":"1"},"containers":[]})").value();
   CHECK(api::pod_amounts(spec, "requests").empty());
 }
+
+TEST_CASE("a pod that is being made smaller counts with its old limit") {
+  const json::Value spec = json::parse(R"({"resources":{"limits":{"cpu":"1"}},
+      "containers":[{"name":"a","resources":{"limits":{"cpu":"1"}}},{"resources":{"limits":{"cpu":"1"}}}]})")
+                               .value();
+  const std::pair<const char*, const char*> rows[] = {
+      {"{}", "1"},
+      {R"({"resources":{"limits":{"cpu":"1"}}})", "1"},
+      {R"({"resources":{"limits":{"cpu":"8"}}})", "8"},
+      {R"({"containerStatuses":[{"name":"a","resources":{"limits":{"cpu":"5"}}}]})", "6"},
+  };
+  for (const auto& [text, limit] : rows) {
+    INFO(text);
+    const json::Value status = json::parse(text).value();
+    CHECK(api::pod_amounts(spec, "limits", &status)["cpu"].to_string() == limit);
+  }
+}

@@ -6,14 +6,14 @@
 namespace coxswain::registry {
 namespace {
 
-void validate_container_limits(const json::Value& spec, const api::Amounts& limits, FieldErrors& errors) {
+void validate_container_limits(const json::Value& spec, const std::string& path, const api::Amounts& limits,
+                               FieldErrors& errors) {
   std::size_t index = 0;
   for (const json::Value& container : list_at(spec, "containers")) {
     for (const auto& [name, amount] : api::amounts_of(container.find_path({"resources", "limits"}))) {
       const auto of_pod = limits.find(name);
       if (of_pod != limits.end() && amount > of_pod->second)
-        errors.invalid(indexed("spec.resources.containers", index) + "[" + name + "].limits",
-                       amount.to_string(),
+        errors.invalid(indexed(path + ".containers", index) + "[" + name + "].limits", amount.to_string(),
                        "must be less than or equal to pod limits of " + of_pod->second.to_string());
     }
     ++index;
@@ -22,28 +22,29 @@ void validate_container_limits(const json::Value& spec, const api::Amounts& limi
 
 }  // namespace
 
-void validate_pod_resources(const json::Value& spec, FieldErrors& errors) {
+void validate_pod_resources(const json::Value& spec, const std::string& spec_path, FieldErrors& errors) {
   const json::Value* resources = object_at(spec, "resources");
   if (resources == nullptr) return;
+  const std::string path = spec_path + ".resources";
   if (spec.get_string_path({"os", "name"}) == "windows")
-    return errors.forbidden("spec.resources", "may not be set for a windows pod");
+    return errors.forbidden(path, "may not be set for a windows pod");
   if (!list_at(*resources, "claims").empty())
-    return errors.forbidden("spec.resources.claims", "claims may not be set for Resources at pod-level");
-  validate_resources(*resources, "spec.resources", {}, errors);
+    return errors.forbidden(path + ".claims", "claims may not be set for Resources at pod-level");
+  validate_resources(*resources, path, {}, errors);
   const api::Amounts requested = api::container_amounts(spec, "requests");
   for (const std::string list : {"requests", "limits"}) {
     for (const auto& [name, amount] : api::amounts_of(resources->find(list))) {
-      const std::string path = "spec.resources." + list + "[" + name + "]";
+      const std::string at = keyed(path + "." + list, name);
       const auto sum = requested.find(name);
       if (!api::is_pod_level_resource(name))
-        errors.not_supported(path, name, {"cpu", "hugepages-", "memory"});
+        errors.not_supported(at, name, {"cpu", "hugepages-", "memory"});
       else if (sum != requested.end() && sum->second > amount)
         errors.invalid(
-            path, amount.to_string(),
+            at, amount.to_string(),
             "must be greater than or equal to aggregate container requests of " + sum->second.to_string());
     }
   }
-  validate_container_limits(spec, api::amounts_of(resources->find("limits")), errors);
+  validate_container_limits(spec, path, api::amounts_of(resources->find("limits")), errors);
 }
 
 }  // namespace coxswain::registry

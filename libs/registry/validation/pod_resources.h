@@ -7,6 +7,6 @@
 
 namespace coxswain::registry {
 
-void validate_pod_resources(const json::Value& spec, FieldErrors& errors);
+void validate_pod_resources(const json::Value& spec, const std::string& spec_path, FieldErrors& errors);
 
 }  // namespace coxswain::registry

@@ -225,6 +225,32 @@ void validate_spec(const json::Value& spec, const std::string& path, const std::
   validate_rest(spec, path, errors);
 }
 
+void validate_hostname_override(const json::Value& spec, const std::string& path, FieldErrors& errors) {
+  constexpr std::size_t kMostBytes = 64;
+  const json::Value* name = spec.find("hostnameOverride");
+  if (name == nullptr || !name->is_string()) return;
+  const std::string at = path + ".hostnameOverride";
+  for (const std::string other : {"setHostnameAsFQDN", "hostNetwork"})
+    if (spec.get_bool(other)) errors.forbidden(at, "may not be specified when " + other + " is true");
+  if (name->as_string().size() > kMostBytes) errors.too_long(at, kMostBytes);
+  errors.invalid_each(at, *name, api::check_dns1123_subdomain(name->as_string()));
+}
+
+// Earlier releases have stored pods that break these rules. Their updates must still pass.
+void validate_new_spec(const json::Value& spec, const std::string& path, FieldErrors& errors) {
+  validate_pod_resources(spec, path, errors);
+  validate_hostname_override(spec, path, errors);
+  for (const char* list : {"containers", "initContainers"}) {
+    std::size_t index = 0;
+    for (const json::Value& container : list_at(spec, list)) {
+      if (!list_at(container, "restartPolicyRules").empty())
+        errors.forbidden(indexed(path + "." + list, index) + ".restartPolicyRules",
+                         "Coxswain does not support restart rules yet; remove them");
+      ++index;
+    }
+  }
+}
+
 const json::Value& spec_of(const json::Value& object) {
   static const json::Value empty = json::Value::object();
   const json::Value* spec = object_at(object, "spec");
@@ -250,7 +276,7 @@ void validate_pod(const json::Value& pod, FieldErrors& errors) {
 void validate_new_pod(const json::Value& pod, FieldErrors& errors) {
   validate_pod(pod, errors);
   const json::Value& spec = spec_of(pod);
-  validate_pod_resources(spec, errors);
+  validate_new_spec(spec, "spec", errors);
   if (!list_at(spec, "ephemeralContainers").empty())
     errors.forbidden("spec.ephemeralContainers", "cannot be set on create");
   if (!spec.get_string("nodeName").empty() && !list_at(spec, "schedulingGates").empty())
@@ -264,6 +290,7 @@ void validate_pod_template(const json::Value& pod_template, const std::string& p
   }
   const json::Value& spec = spec_of(pod_template);
   validate_spec(spec, path + ".spec", {}, false, errors);
+  validate_new_spec(spec, path + ".spec", errors);
   if (!list_at(spec, "ephemeralContainers").empty())
     errors.forbidden(path + ".spec.ephemeralContainers", "ephemeral containers not allowed in pod template");
 }

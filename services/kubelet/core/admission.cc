@@ -41,8 +41,7 @@ std::optional<Rejection> under_pressure(const v1::Pod& pod, const v1::Node& node
     v1::Taint taint;
     taint.key = "node.kubernetes.io/memory-pressure";
     taint.effect = "NoSchedule";
-    if (api::qos_class(pod.spec) != std::string_view("BestEffort") ||
-        api::Tolerations(pod.spec.tolerations).tolerate(taint))
+    if (api::qos_class_of(pod) != "BestEffort" || api::Tolerations(pod.spec.tolerations).tolerate(taint))
       return std::nullopt;
   }
   return Rejection{"Evicted", "The node had condition: [" + join(conditions, " ") + "]. "};

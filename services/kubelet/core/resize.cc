@@ -52,6 +52,7 @@ v1::Pod with_reported_size(v1::Pod pod) {
       if (status && status->resources) c.resources = *status->resources;
     }
   }
+  if (pod.spec.resources && pod.status.resources) pod.spec.resources = pod.status.resources;
   return pod;
 }
 

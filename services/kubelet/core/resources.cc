@@ -92,7 +92,7 @@ std::int64_t enforced_limit(const v1::Pod& pod, const v1::Container& c, const st
 }
 
 int oom_score(const v1::Pod& pod, const v1::Container& c, const NodeCapacity& node) {
-  const std::string_view qos = api::qos_class(pod.spec);
+  const std::string_view qos = api::qos_class_of(pod);
   if (pod.spec.priorityClassName == "system-node-critical" || qos == "Guaranteed") return -997;
   if (qos == "BestEffort") return 1000;
   const std::int64_t memory = std::max<std::int64_t>(node.memory_bytes, 1);

@@ -37,7 +37,7 @@ class StatusBuilder {
 
   v1::PodStatus run() {
     out_.observedGeneration = in_.pod.metadata.generation;
-    out_.qosClass = api::qos_class(in_.pod.spec);
+    out_.qosClass = api::qos_class_of(in_.pod);
     out_.startTime = api::Time{start_time_ms(in_.pod, in_.memory)};
     out_.hostIP = in_.host_ip;
     out_.hostIPs = {v1::HostIP{in_.host_ip}};
@@ -47,6 +47,8 @@ class StatusBuilder {
         out_.initContainerStatuses.push_back(container(c, true));
       for (const auto& c : in_.pod.spec.containers) out_.containerStatuses.push_back(container(c, false));
       ephemeral_containers();
+      // ResourceQuotas charge the old amounts until all containers have their new limits.
+      out_.resources = in_.memory.old_sizes.empty() ? in_.pod.spec.resources : old().resources;
     }
     addresses();
     phase();

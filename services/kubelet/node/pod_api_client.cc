@@ -34,7 +34,8 @@ constexpr const char* kOwned[] = {"observedGeneration",
                                   "initContainerStatuses",
                                   "containerStatuses",
                                   "ephemeralContainerStatuses",
-                                  "qosClass"};
+                                  "qosClass",
+                                  "resources"};
 
 }  // namespace
 

@@ -111,3 +111,25 @@ TEST_CASE("resize: what one container gets of the limits of the pod, the others 
   node.run(sharing("600m"));
   CHECK(node.eventually([&] { return in_runtime(node).cpu_quota_us == 20'000; }));
 }
+
+TEST_CASE("resize: the status has the old limits of the pod until the new ones are in force") {
+  const auto limited = [](const std::string& cpu) {
+    return pod_from(R"({"resources":{"limits":{"cpu":")" + cpu + R"("}},"containers":[)" +
+                    container("c", kServe) + "]}");
+  };
+  Node node;
+  const auto reported = [&]() -> std::string {
+    const v1::PodStatus status = node.cluster.status("uid-1");
+    return status.resources ? status.resources->limits.at("cpu") : "";
+  };
+  node.run(limited("2"));
+  REQUIRE(node.eventually([&] { return node.ready() && reported() == "2"; }));
+  node.runtime.fail_next("resize");
+  const auto smaller = limited("1");
+  smaller->status = node.cluster.status("uid-1");
+  node.run(smaller);
+  REQUIRE(node.eventually([&] { return reason_of(node, "PodResizeInProgress") == "Error"; }));
+  CHECK(reported() == "2");
+  node.clock.advance_ms(10'000);
+  CHECK(node.eventually([&] { return reported() == "1"; }));
+}

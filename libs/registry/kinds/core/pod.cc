@@ -5,6 +5,7 @@
 
 #include "libs/api/meta/human_duration.h"
 #include "libs/api/rules/mirror_pod.h"
+#include "libs/api/rules/pod_amounts.h"
 #include "libs/api/rules/qos.h"
 #include "libs/common/base/clock.h"
 #include "libs/registry/documents/table.h"
@@ -61,8 +62,22 @@ void default_object(json::Value& object) {
   }
 }
 
+// A pod with limits of its own requests what its containers request, and otherwise its limits.
+void default_pod_requests(json::Value& spec) {
+  const json::Value* limits = spec.find_path({"resources", "limits"});
+  if (limits == nullptr || !limits->is_object() || limits->as_object().empty()) return;
+  const api::Amounts sum = api::container_amounts(spec, "requests");
+  for (const char* name : {"cpu", "memory"}) {
+    const auto found = sum.find(name);
+    if (found != sum.end() && spec.find_path({"resources", "requests", name}) == nullptr)
+      spec["resources"]["requests"].set(name, found->second.to_string());
+  }
+  default_requests(spec);
+}
+
 void prepare_create(const Context& context, json::Value& object) {
   if (object.find("spec") == nullptr) object.set("spec", json::Value::object());
+  default_pod_requests(*object.find("spec"));
   const char* qos = api::qos_class(*object.find("spec"));
   object.set("status", json::Value::object({{"phase", "Pending"}, {"qosClass", qos}}));
   json::Value& spec = object["spec"];  // taken last: new members invalidate references

@@ -21,7 +21,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   if (old.get_string_path({"spec", "os", "name"}) == "windows")
     return errors.forbidden("", "windows pods cannot be resized");
   validate_pod(object, errors);
-  validate_pod_resources(*object.find("spec"), errors);
+  validate_pod_resources(*object.find("spec"), "spec", errors);
   validate_pod_resize(*old.find("spec"), *object.find("spec"), errors);
 }
 
