@@ -318,10 +318,6 @@ bool means_damage(const Error& error) {
 // Adds the advice to restore a backup, for a store that has no other members to copy the data from.
 Error with_backup(Error error, const std::string& dir) {
   if (!means_damage(error)) return with_room(std::move(error), dir);
-  std::error_code ignored;
-  const std::string uncut = uncut_state(dir + "/state");
-  if (std::filesystem::exists(uncut, ignored))
-    error.message += "; the state files from before the repair are in " + uncut;
   if (error.message.find("backup") == std::string::npos)
     error.message += "; save what can be read with `coxctl store snapshot rescue FILE --data-dir " +
                      dir.substr(0, dir.rfind('/')) + "`, then move " + dir +

@@ -10,13 +10,13 @@ WRITERS = 8
 BUMP = 1_000_000_000
 
 
-def coxctl(s, *arguments, code=0, kubeconfig=None, timeout=60):
-    """What it says on stdout; with another `code`, on stderr."""
+def coxctl(s, *arguments, code=0, kubeconfig=None, timeout=60, warns=False):
+    """Returns what coxctl prints on stdout; with another `code` or with `warns`, on stderr."""
     binary = pathlib.Path(s.binary).with_name("coxctl")
     done = subprocess.run([str(a) for a in (binary, "--kubeconfig", kubeconfig or s.data / "kubeconfig/admin.conf", *arguments)],
                           capture_output=True, text=True, timeout=timeout)
     equal(done.returncode, code, f"coxctl {' '.join(map(str, arguments))}: {done.stdout}{done.stderr}: the exit code")
-    return done.stdout if code == 0 else done.stderr
+    return done.stdout if code == 0 and not warns else done.stderr
 
 
 def revision(s):

@@ -74,6 +74,26 @@ def test_a_merge_meets_damage_on_the_only_disk(one):
     check("Make room" not in one.log.read_text(), "the log does not blame a full disk")
 
 
+@with_members(1)
+def test_a_late_watch_meets_damage(one):
+    launch(one)
+    old = one.put_map("first", {}).json()["metadata"]["resourceVersion"]
+    spoil_table(one)
+    one.call("GET", f"{MAPS}?watch=1&timeoutSeconds=2&resourceVersion={old}")
+    check_repaired(one)
+
+
+@with_members(1)
+def test_a_deleted_store_is_saved_from_memory(one):
+    launch(one)
+    equal(one.put_map("first", {}).status, 201, "a write")
+    shutil.rmtree(one.data / "store")
+    wait_until("an alarm", 20, lambda: "snapshot save --local" in alarm(one))
+    saved = coxctl(one, "store", "snapshot", "save", "--local", one.home / "a.snap", warns=True)
+    check("this member does not serve" in saved, saved)
+    check("first" in restored_maps(one), "the snapshot has the write")
+
+
 @with_members(1, 2)
 def test_a_learner_gets_the_state_from_the_memory_of_the_only_voter(one, two):
     one.flags[-1] = f"1={one.peer}"

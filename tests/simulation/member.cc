@@ -248,6 +248,8 @@ void Member::work(const std::function<void()>& what) {
   written_us_ = 0;
   what();
   report_read_error();
+  if (member_->health() == store::Health::kServing && member_->engine_is_behind())
+    fail("stored states", "member " + std::to_string(id_) + " serves, but no longer writes its state");
   if (!member_->damage().empty()) checker_->on_distrust(id_, member_->damage());
   if (member_->raft().group_forgot()) outside_.found_forgetful_group(id_, "it has others than its leader");
   if (env_.crashed() || member_->health() == store::Health::kStopped) {

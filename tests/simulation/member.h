@@ -228,13 +228,13 @@ class Member : private store::MemberHost {
   void handle(Envelope envelope);
   bool receive_state(const Envelope& envelope);
   void recount();
+  void report_read_error();
   void check_disk();
   void take_state();
   void watch_leader();
   void note(const std::string& what) const;
 
   // damage.cc
-  void report_read_error();
   bool damage_value();
   bool add_key();
   bool damage_row(store::Engine& engine);

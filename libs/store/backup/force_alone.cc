@@ -62,6 +62,12 @@ Result<std::unique_ptr<ForceAlone>> ForceAlone::open(std::string dir) {
   const Result<void> read = alone->read();
   // Also after a failure: RocksDB has made files, and the api-server may not run as root.
   COX_RETURN_IF_ERROR(give_to_owner_of(alone->dir_, alone->dir_));
+  if (!read.ok() && (read.error().code == ErrorCode::kCorruption || read.error().code == ErrorCode::kIo)) {
+    return make_error(
+        read.error().code,
+        read.error().message +
+            ". If no other member has the data, `coxctl store snapshot rescue` saves what can be read here");
+  }
   COX_RETURN_IF_ERROR(read);
   return alone;
 }

@@ -1,6 +1,9 @@
 #include "libs/store/backup/salvage.h"
 
-#include <set>
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <map>
 #include <utility>
 
 #include "libs/store/engine/rocksdb.h"
@@ -31,34 +34,49 @@ Result<Salvaged> salvage_state(const std::string& dir, State* state) {
   });
   state->load_revisions(applied.revision, applied.compacted);
   const bool complete = std::exchange(applied.content, content) == content;
-  return Salvaged{std::move(applied), complete};
+  return Salvaged{std::move(applied), complete, refusal};
+}
+
+Result<Salvaged> salvage_tables(const std::string& dir, State* state) {
+  std::error_code ignored;
+  std::string links = std::filesystem::temp_directory_path(ignored) / "coxswain-rescue-XXXXXX";
+  if (::mkdtemp(links.data()) == nullptr)
+    return make_error(ErrorCode::kIo, "cannot make " + links + ": set TMPDIR");
+  const Result<void> listed = list_tables_again(dir, links);
+  Result<Salvaged> salvaged = listed.ok() ? salvage_state(links, state) : listed.error();
+  std::filesystem::remove_all(links, ignored);
+  return salvaged;
 }
 
 Result<void> replay_over_gaps(const std::vector<raft::Entry>& entries, State* state, Applied* applied) {
   const Revision stored = applied->revision;
-  std::set<std::string, std::less<>> written;  // by the log, so the state has their newest versions
-  for (const raft::Entry& entry : entries) {
-    Txn txn;
+  std::map<std::string, Revision> replaced;  // for each key that the log has written: older versions end here
+  const auto holds = [&](const Compare& compare) {
+    const EntryPtr found = state->snapshot().index.find(compare.key);
+    if (compare.mod_revision == 0) return found == nullptr;
+    if (const auto old = replaced.find(compare.key); old != replaced.end())
+      return found != nullptr && compare.mod_revision > old->second;
+    return found == nullptr || compare.mod_revision >= found->mod_revision;
+  };
+  for (raft::Entry entry : entries) {
+    Command command;
     if (entry.kind == raft::EntryKind::kData && entry.data != nullptr) {
-      COX_ASSIGN_OR_RETURN(Command command, decode_command(*entry.data));
-      txn = std::move(command.txn);
+      COX_ASSIGN_OR_RETURN(command, decode_command(*entry.data));
     }
-    std::vector<std::pair<EntryPtr, EntryPtr>> stand_ins;  // each with the entry that it hides
-    for (const Compare& compare : txn.compares) {
-      const EntryPtr found = state->snapshot().index.find(compare.key);
-      const Revision has = found == nullptr ? 0 : found->mod_revision, wanted = compare.mod_revision;
-      if (wanted <= has || wanted > stored || written.contains(compare.key)) continue;
-      stand_ins.emplace_back(make_entry(compare.key, "", wanted, wanted, 1), found);
-      state->load(stand_ins.back().first);
+    const std::vector<Compare> compares = std::exchange(command.txn.compares, {});
+    if (!compares.empty()) {
+      if (!std::ranges::all_of(compares, holds)) command.txn.ops.clear();
+      const std::string decided = encode_txn(command.txn);
+      entry.data = std::make_shared<const std::string>(
+          command.origin ? encode_with_origin(*command.origin, decided) : decided);
     }
     const Revision before = applied->revision;
     COX_RETURN_IF_ERROR(Member::replay({entry}, state, applied));
-    if (applied->revision != before)
-      for (const Op& op : txn.ops) written.insert(op.key);
-    for (const auto& [stand_in, hidden] : stand_ins) {
-      if (written.contains(stand_in->key)) continue;
-      state->unload(*stand_in);
-      if (hidden != nullptr) state->load(hidden);
+    if (applied->revision == before) continue;
+    for (const Op& op : command.txn.ops) {
+      const auto compare = std::ranges::find(compares, op.key, &Compare::key);
+      replaced[op.key] =
+          std::max({replaced[op.key], stored, compare == compares.end() ? 0 : compare->mod_revision});
     }
   }
   return {};

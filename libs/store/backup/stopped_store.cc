@@ -9,6 +9,7 @@
 #include "libs/store/backup/salvage.h"
 #include "libs/store/backup/snapshot_file.h"
 #include "libs/store/backup/survivor.h"
+#include "libs/store/engine/manifest.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
 #include "libs/store/log/remains.h"
@@ -69,6 +70,49 @@ void add_doubts_of_log(const LogRemains& remains, std::vector<std::string>* doub
         "the end of the log is damaged or missing, or a crash has interrupted its last write");
 }
 
+struct Rescued {
+  State state;
+  Applied applied;
+  std::vector<std::string> doubts;
+  bool complete = true;  // the state that the log was applied to
+};
+
+// Applies the readable entries of the log that follow the state.
+Result<void> apply_log(const std::string& dir, Rescued* out) {
+  LogRemains remains(out->applied.index, out->applied.term);
+  COX_RETURN_IF_ERROR(read_remains(posix_env(), dir, &remains));
+  add_doubts_of_log(remains, &out->doubts);
+  if (!out->complete) return replay_over_gaps(remains.entries(), &out->state, &out->applied);
+  return Member::replay(remains.entries(), &out->state, &out->applied);
+}
+
+// Tries the other ways to read the state, and keeps the result that reaches furthest in the log.
+Result<void> salvage_more(const std::string& dir, std::unique_ptr<Rescued>& best) {
+  const std::string state = dir + "/state";
+  std::vector ways = {std::pair(&salvage_state, state), std::pair(&salvage_tables, state),
+                      std::pair(&salvage_tables, uncut_state(state))};
+  // A copy with this marker was verified, but has not replaced the state yet (engine/adoption.h).
+  if (std::error_code ignored; std::filesystem::exists(state + ".adopt", ignored))
+    ways.emplace_back(&salvage_state, state + ".copy");
+  for (const auto& [salvage, folder] : ways) {
+    if (best->doubts.empty()) break;
+    auto next = std::make_unique<Rescued>();
+    const Result<Salvaged> salvaged = salvage(folder, &next->state);
+    if (!salvaged.ok()) continue;
+    next->applied = salvaged->applied;
+    next->complete = salvaged->complete;
+    if (!next->complete)
+      next->doubts.emplace_back(
+          "parts of the state cannot be read, so some objects may be missing, have an earlier "
+          "version, or exist although they were deleted");
+    if (!salvaged->old_copy.empty()) next->doubts.push_back(salvaged->old_copy);
+    COX_RETURN_IF_ERROR(apply_log(dir, next.get()));
+    if (std::pair(next->applied.index, next->complete) > std::pair(best->applied.index, best->complete))
+      best = std::move(next);
+  }
+  return {};
+}
+
 // Returns the identity for the header of the snapshot.
 Identity identify(Env& env, const std::string& dir, const Applied& applied,
                   std::vector<std::string>* doubts) {
@@ -96,37 +140,23 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
                                              ": copy the data directory to a disk that "
                                              "can be written, and rescue the copy");
   COX_RETURN_IF_ERROR(check_format(env, dir));
-  std::vector<std::string> doubts;
-  State stored, empty;
-  const Result<Applied> loaded = load_stopped_state(dir, &stored, &doubts);
-  // Also after a failure: RocksDB has made files, and the api-server may not run as root.
-  COX_RETURN_IF_ERROR(give_to_owner_of(dir, dir));
-  // A log that still begins with its first entry needs no state.
-  State& state = loaded.ok() ? stored : empty;
-  Applied applied = loaded.value_or(Applied());
-  LogRemains remains(applied.index, applied.term);
-  COX_RETURN_IF_ERROR(read_remains(env, dir, &remains));
-  COX_RETURN_IF_ERROR(Member::replay(remains.entries(), &state, &applied));
+  auto rescued = std::make_unique<Rescued>();
+  const Result<Applied> loaded = load_stopped_state(dir, &rescued->state, &rescued->doubts);
+  // Also after a failure: RocksDB has made files, and the api-server may not run as root. A damaged
+  // file may refuse this, which must not prevent the rescue.
+  (void)give_to_owner_of(dir, dir);
+  if (!loaded.ok()) {  // a log that still begins with its first entry needs no state
+    rescued = std::make_unique<Rescued>();
+    rescued->doubts.push_back("only the log was used, because " + loaded.error().message);
+  }
+  rescued->applied = loaded.value_or(Applied());
+  COX_RETURN_IF_ERROR(apply_log(dir, rescued.get()));
+  COX_RETURN_IF_ERROR(salvage_more(dir, rescued));
+  auto& [state, applied, doubts, complete] = *rescued;
   if (applied.revision == 0 && !loaded.ok() && loaded.error().code == ErrorCode::kResourceExhausted) {
     return make_error(loaded.error().code, "the state cannot be opened (" + loaded.error().message +
                                                "): free some space, or copy the data directory to another "
                                                "disk and rescue the copy");
-  }
-  if (applied.revision != 0 && !loaded.ok())
-    doubts.push_back("only the log was used, because " + loaded.error().message);
-  if (applied.revision == 0 && !loaded.ok()) {
-    if (const Result<Salvaged> salvaged = salvage_state(dir + "/state", &state); salvaged.ok()) {
-      applied = salvaged->applied;
-      remains = LogRemains(applied.index, applied.term);
-      COX_RETURN_IF_ERROR(read_remains(env, dir, &remains));
-      COX_RETURN_IF_ERROR(salvaged->complete ? Member::replay(remains.entries(), &state, &applied)
-                                             : replay_over_gaps(remains.entries(), &state, &applied));
-      if (!salvaged->complete)
-        doubts.push_back(
-            "parts of the state cannot be read, so some objects may be missing, have an earlier "
-            "version, or exist although they were deleted (" +
-            loaded.error().message + ")");
-    }
   }
   if (applied.revision == 0) {
     const std::string why = loaded.ok() ? "its state is empty" : loaded.error().message;
@@ -134,7 +164,6 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
                       "nothing can be rescued from " + dir +
                           ", so restore a backup. Its log lacks the first entries, and " + why);
   }
-  add_doubts_of_log(remains, &doubts);
   if (std::string why = why_old_copy(dir, applied.revision); !why.empty()) doubts.push_back(std::move(why));
   COX_RETURN_IF_ERROR(encode_state(identify(env, dir, applied, &doubts), applied, state, sink));
   return doubts;

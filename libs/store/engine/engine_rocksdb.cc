@@ -170,15 +170,20 @@ class RocksEngine : public Engine {
   ~RocksEngine() override { close(); }
 
   Result<void> start() {
+    // Without the links, only a rescue is harder. So a full disk does not prevent the start.
+    if (env_->FileExists(dir_ + "/CURRENT").ok()) (void)keep_uncut_state(*env_, dir_);
     COX_RETURN_IF_ERROR(reopen());
     return adoption_.drop_copy();  // left by an earlier process
   }
   Result<void> start_damaged() {
     rocksdb::DBOptions options = db_options(env_.get(), /*create=*/false);
     options.paranoid_checks = false;
+    // A state that was restored or repaired has no table of events, so a new list may lack that family.
+    auto families = family_descriptors();
+    families.pop_back();
     rocksdb::DB* db = nullptr;
     COX_RETURN_IF_ERROR(
-        rocksdb_result(rocksdb::DB::OpenForReadOnly(options, dir_, family_descriptors(), &families_, &db)));
+        rocksdb_result(rocksdb::DB::OpenForReadOnly(options, dir_, families, &families_, &db)));
     db_.reset(db);
     return {};
   }
@@ -442,18 +447,14 @@ std::set<std::string> RocksEngine::tables() const {
 
 Result<void> RocksEngine::verify(const std::function<bool()>& cancelled) const {
   std::shared_lock lock(mutex_);
-  std::vector<std::string> families;
-  const auto read_manifest = [&] {
-    return rocksdb_result(rocksdb::DB::ListColumnFamilies(db_options(env_.get(), false), dir_, &families));
-  };
-  if (!read_manifest().ok()) COX_RETURN_IF_ERROR(read_manifest());  // a flush may have changed it meanwhile
+  COX_RETURN_IF_ERROR(verify_manifest(*env_, dir_));
   const std::uint64_t began = closings_;
   for (const std::string& path : tables()) {
     lock.unlock();
-    const Result<void> read = verify_table(*env_, path);
+    const Result<void> read = verify_table(*env_, path, cancelled);
     lock.lock();
-    if (closings_ != began || cancelled())
-      return make_error(ErrorCode::kCancelled, "the check has ended early");
+    if (closings_ != began)
+      return make_error(ErrorCode::kCancelled, "the state was replaced during the check");
     if (!read.ok() && tables().contains(path)) return read;  // otherwise a merge has deleted the file
   }
   return {};
@@ -515,6 +516,20 @@ Error rocksdb_error(const rocksdb::Status& status) {
 Result<void> rocksdb_result(const rocksdb::Status& status) {
   if (!status.ok()) return rocksdb_error(status);
   return {};
+}
+
+Result<void> list_tables_again(const std::string& dir, const std::string& to) {
+  namespace fs = std::filesystem;
+  rocksdb::Env& env = *rocksdb::Env::Default();
+  std::vector<std::string> names;
+  COX_RETURN_IF_ERROR(rocksdb_result(env.GetChildren(dir, &names)));
+  for (const std::string& name : names) {
+    std::error_code failed;
+    if (name.ends_with(".sst"))
+      fs::create_symlink(fs::absolute(dir, failed) / name, fs::path(to) / name, failed);
+    if (failed) return make_error(ErrorCode::kIo, "cannot make a link in " + to + ": " + failed.message());
+  }
+  return rocksdb_result(rocksdb::RepairDB(to, db_options(&env, /*create=*/false), family_descriptors()));
 }
 
 Result<std::unique_ptr<Engine>> open_damaged_rocksdb_engine(const std::string& dir) {

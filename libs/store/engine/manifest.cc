@@ -10,6 +10,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/store/engine/rocksdb.h"
+#include "libs/store/engine/tables.h"
 
 namespace coxswain::store {
 namespace {
@@ -35,6 +36,19 @@ std::size_t part_at(std::string_view manifest, std::size_t at) {
   if (part < kFull || part > kLast || length > kBlock - at % kBlock || at + length > manifest.size())
     return 0;
   return masked(crc32c(manifest.substr(at + 6, length - 6))) == number(manifest.substr(at, 4)) ? length : 0;
+}
+
+Result<std::string> read_from_disk(rocksdb::Env& env, const std::string& path) {
+  COX_RETURN_IF_ERROR(drop_from_cache(env, path));
+  std::string bytes;
+  COX_RETURN_IF_ERROR(rocksdb_result(rocksdb::ReadFileToString(&env, path, &bytes)));
+  return bytes;
+}
+
+Result<std::string> manifest_path(rocksdb::Env& env, const std::string& dir) {
+  COX_ASSIGN_OR_RETURN(const std::string name, read_from_disk(env, dir + "/CURRENT"));
+  if (!name.ends_with('\n')) return make_error(ErrorCode::kCorruption, dir + "/CURRENT is damaged");
+  return dir + "/" + name.substr(0, name.size() - 1);
 }
 
 }  // namespace
@@ -66,9 +80,6 @@ void remove_uncut_state(const std::string& dir) {
   std::filesystem::remove_all(uncut_state(dir), ignored);
 }
 
-namespace {
-
-// Does nothing on file systems without hard links.
 Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
   const std::string kept = uncut_state(dir);
   if (env.FileExists(kept + "/CURRENT").ok()) return {};  // kept by an earlier attempt to start
@@ -87,14 +98,23 @@ Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
   return {};
 }
 
-}  // namespace
+Result<void> verify_manifest(rocksdb::Env& env, const std::string& dir) {
+  constexpr int kAttempts = 4;  // a flush may be appending a record, or beginning a new file
+  const auto check = [&]() -> Result<void> {
+    COX_ASSIGN_OR_RETURN(const std::string path, manifest_path(env, dir));
+    COX_ASSIGN_OR_RETURN(const std::string bytes, read_from_disk(env, path));
+    if (!bytes.empty() && whole_records(bytes) == bytes.size()) return {};
+    return make_error(ErrorCode::kCorruption, path + " is damaged");
+  };
+  for (int attempt = 1;; ++attempt) {
+    if (Result<void> checked = check(); checked.ok() || attempt == kAttempts) return checked;
+    env.SleepForMicroseconds(50'000);
+  }
+}
 
 Result<bool> cut_torn_manifest(rocksdb::Env& env, const std::string& dir) {
-  std::string name, bytes;
-  COX_RETURN_IF_ERROR(rocksdb_result(rocksdb::ReadFileToString(&env, dir + "/CURRENT", &name)));
-  while (!name.empty() && name.back() == '\n') name.pop_back();
-  const std::string path = dir + "/" + name;
-  COX_RETURN_IF_ERROR(rocksdb_result(rocksdb::ReadFileToString(&env, path, &bytes)));
+  COX_ASSIGN_OR_RETURN(const std::string path, manifest_path(env, dir));
+  COX_ASSIGN_OR_RETURN(std::string bytes, read_from_disk(env, path));
   const std::size_t whole = whole_records(bytes);
   if (whole == 0 || whole == bytes.size()) return false;
   COX_RETURN_IF_ERROR(keep_uncut_state(env, dir));

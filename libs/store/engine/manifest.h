@@ -21,11 +21,17 @@ std::size_t whole_records(std::string_view manifest);
 
 // Durably cuts off what follows the complete records. Returns false if nothing follows them, or if the damage
 // is not a torn last write.
-//
-// A torn end cannot be told from a damaged last record. RocksDB deletes the tables that are not in the list,
-// so before the cut, all files get a hard link in the directory `dir`.uncut. When the state that is left is
-// older than the start of the log, the store does not start, and nothing is lost.
 Result<bool> cut_torn_manifest(rocksdb::Env& env, const std::string& dir);
+
+// Reads the list from the disk, not from the page cache. kCorruption: it does not consist of complete
+// records.
+Result<void> verify_manifest(rocksdb::Env& env, const std::string& dir);
+
+// A damaged record can look like a torn end. RocksDB then ignores the rest of the list, and deletes the
+// tables that are named there. So before a store is opened, all files get a hard link in the directory
+// `dir`.uncut. When the state that is left does not fit the log, the store does not start, and a rescue reads
+// these files. Does nothing on file systems without hard links.
+Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir);
 std::string uncut_state(const std::string& dir);
 // Removes `dir`.uncut. Call it when the store has started successfully.
 void remove_uncut_state(const std::string& dir);

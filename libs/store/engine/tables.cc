@@ -1,6 +1,7 @@
 #include "libs/store/engine/tables.h"
 
 #include <rocksdb/env.h>
+#include <rocksdb/file_system.h>
 #include <rocksdb/sst_file_reader.h>
 
 #include <memory>
@@ -9,6 +10,36 @@
 
 namespace coxswain::store {
 namespace {
+
+// A table can have gigabytes, and RocksDB verifies it in one call. Only a failed read ends that call.
+class CancellableFiles : public rocksdb::FileSystemWrapper {
+ public:
+  CancellableFiles(const std::shared_ptr<rocksdb::FileSystem>& files, std::function<bool()> cancelled)
+      : FileSystemWrapper(files), cancelled_(std::move(cancelled)) {}
+  const char* Name() const override { return "CancellableFiles"; }
+
+  rocksdb::IOStatus NewRandomAccessFile(const std::string& path, const rocksdb::FileOptions& options,
+                                        std::unique_ptr<rocksdb::FSRandomAccessFile>* file,
+                                        rocksdb::IODebugContext* debug) override {
+    rocksdb::IOStatus opened = target()->NewRandomAccessFile(path, options, file, debug);
+    if (opened.ok()) *file = std::make_unique<File>(std::move(*file), cancelled_);
+    return opened;
+  }
+
+ private:
+  struct File : rocksdb::FSRandomAccessFileOwnerWrapper {
+    File(std::unique_ptr<rocksdb::FSRandomAccessFile> file, std::function<bool()> is_cancelled)
+        : FSRandomAccessFileOwnerWrapper(std::move(file)), cancelled(std::move(is_cancelled)) {}
+    rocksdb::IOStatus Read(std::uint64_t offset, std::size_t bytes, const rocksdb::IOOptions& options,
+                           rocksdb::Slice* result, char* buffer,
+                           rocksdb::IODebugContext* debug) const override {
+      if (cancelled()) return rocksdb::IOStatus::TimedOut();
+      return target()->Read(offset, bytes, options, result, buffer, debug);
+    }
+    const std::function<bool()> cancelled;
+  };
+  const std::function<bool()> cancelled_;
+};
 
 // Moves `rows` past the bad blocks that follow the key `last`. A seek fails for all keys up to the end of
 // these blocks. RocksDB does not tell where that is, so this function finds the greatest such key, byte by
@@ -32,15 +63,25 @@ bool seek_past_damage(rocksdb::Iterator& rows, const std::string& last) {
 
 }  // namespace
 
-Result<void> verify_table(rocksdb::Env& env, const std::string& path) {
+Result<void> drop_from_cache(rocksdb::Env& env, const std::string& path) {
   std::unique_ptr<rocksdb::RandomAccessFile> file;
   COX_RETURN_IF_ERROR(rocksdb_result(env.NewRandomAccessFile(path, &file, rocksdb::EnvOptions())));
   (void)file->InvalidateCache(0, 0);
+  return {};
+}
+
+Result<void> verify_table(rocksdb::Env& env, const std::string& path,
+                          const std::function<bool()>& cancelled) {
+  COX_RETURN_IF_ERROR(drop_from_cache(env, path));
+  const auto cancellable =
+      rocksdb::NewCompositeEnv(std::make_shared<CancellableFiles>(env.GetFileSystem(), cancelled));
   rocksdb::Options options;
-  options.env = &env;
+  options.env = cancellable.get();
   rocksdb::SstFileReader table(options);
-  COX_RETURN_IF_ERROR(rocksdb_result(table.Open(path)));
-  return rocksdb_result(table.VerifyChecksum());
+  rocksdb::Status status = table.Open(path);
+  if (status.ok()) status = table.VerifyChecksum();
+  if (cancelled()) return make_error(ErrorCode::kCancelled, "the check was cancelled");
+  return rocksdb_result(status);
 }
 
 void salvage_table(const std::string& path, std::string_view family, const Engine::Visitor& visit) {

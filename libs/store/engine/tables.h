@@ -13,8 +13,12 @@ class Env;
 
 namespace coxswain::store {
 
-// Reads the whole file from the disk, not from the page cache, and compares its checksums.
-Result<void> verify_table(rocksdb::Env& env, const std::string& path);
+// Makes the next read of the file go to the disk.
+Result<void> drop_from_cache(rocksdb::Env& env, const std::string& path);
+
+// Reads the whole file from the disk, not from the page cache, and compares its checksums. kCancelled: it has
+// ended early.
+Result<void> verify_table(rocksdb::Env& env, const std::string& path, const std::function<bool()>& cancelled);
 
 // Visits the rows in all readable blocks of the file, if it belongs to the column family of that name. Other
 // files may have deleted these rows.

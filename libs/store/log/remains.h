@@ -31,8 +31,8 @@ class LogRemains {
   void take_payload(std::string_view payload);
   void take_entry(raft::Entry entry);
 
-  raft::Index index_;
-  raft::Term term_;
+  const raft::Index index_;
+  const raft::Term term_;
   std::vector<raft::Entry> entries_;
   std::uint64_t record_ = 0;  // the number of the last readable record
   raft::Index last_named_ = 0;

@@ -76,9 +76,9 @@ void Member::leave_when_marked() {
 // The log is good, and the next start checks everything else. So nothing is recorded on disk.
 void Member::report_corruption(const std::string& what) {
   if (damaged() || health_ == Health::kStopped) return;
-  set_damage(
-      what +
-      ": check the memory and the disk of this machine, then restart this member, which checks all data");
+  set_damage(what +
+             ": check the memory and the disk of this machine, then restart this member, which checks all "
+             "data. If no other member has the data, first run `coxctl store snapshot save --local`");
   needs_restart_ = true;
   set_health(Health::kStopped, damage_);
 }

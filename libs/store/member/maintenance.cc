@@ -48,7 +48,7 @@ void Member::recover_space() {
     return;
   }
   if (sole_voter() && !lead_alone()) return;
-  if (!damaged()) set_health(Health::kServing, "");
+  if (!damaged() && !writer_.behind()) set_health(Health::kServing, "");  // the election writes, too
 }
 
 // The first command of a restored state raises its revision. The same snapshot may have been restored before,
@@ -114,6 +114,11 @@ Result<void> Member::rebuild_engine() {
     const Error newer = make_error(ErrorCode::kIo, "the state is newer than the log");
     stop(newer);
     return newer;
+  }
+  if (applied.index + 1 < log_->first_index()) {
+    const Error older = make_error(ErrorCode::kCorruption, "the state has lost its last flush");
+    host_.state_unreadable(older);
+    return older;
   }
   EngineBatch batch;
   const auto store = [&]() -> Result<void> {

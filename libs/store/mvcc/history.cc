@@ -1,6 +1,7 @@
 #include "libs/store/mvcc/history.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "libs/common/base/wire.h"
 #include "libs/store/raft/mutants.h"
@@ -290,11 +291,27 @@ Result<Applied> History::load(State* state) const {
   return applied;
 }
 
+Error History::read_failed(Error error) const {
+  const std::lock_guard lock(error_mutex_);
+  read_error_ = error;
+  return error;
+}
+
+std::optional<Error> History::take_read_error() const {
+  const std::lock_guard lock(error_mutex_);
+  return std::exchange(read_error_, std::nullopt);
+}
+
+Result<void> History::scan(Family family, std::string_view from, const Engine::Visitor& visit) const {
+  const Result<void> read = engine_->scan(family, from, visit);
+  return read.ok() ? read : read_failed(read.error());
+}
+
 Result<EntryPtr> History::version(std::string_view key, Revision revision) const {
-  COX_ASSIGN_OR_RETURN(const std::optional<std::string> row,
-                       engine_->get(Family::kVersions, version_key(key, revision)));
-  if (!row.has_value()) return damaged("a version named by an event is missing");
-  return parse_version({key, revision}, *row);
+  const Result<std::optional<std::string>> row = engine_->get(Family::kVersions, version_key(key, revision));
+  if (!row.ok()) return read_failed(row.error());
+  if (!row->has_value()) return damaged("a version named by an event is missing");
+  return parse_version({key, revision}, **row);
 }
 
 void History::set_whole(bool whole) {
@@ -311,13 +328,12 @@ Result<void> History::check_read(Revision revision, std::uint64_t began) const {
 Result<EntryPtr> History::get(std::string_view key, Revision revision) const {
   const std::uint64_t began = rebuilds_;
   Result<EntryPtr> found = EntryPtr();
-  COX_RETURN_IF_ERROR(engine_->scan(Family::kVersions, version_key(key, revision),
-                                    [&](std::string_view row, std::string_view value) {
-                                      const VersionKey at = parse_version_key(row);
-                                      if (at.key == key && !is_tombstone(value))
-                                        found = parse_version(at, value);
-                                      return false;
-                                    }));
+  COX_RETURN_IF_ERROR(
+      scan(Family::kVersions, version_key(key, revision), [&](std::string_view row, std::string_view value) {
+        const VersionKey at = parse_version_key(row);
+        if (at.key == key && !is_tombstone(value)) found = parse_version(at, value);
+        return false;
+      }));
   COX_RETURN_IF_ERROR(check_read(revision, began));
   return found;
 }
@@ -329,8 +345,8 @@ Result<void> History::range(const RangeRequest& request, RangeResult* result, st
   bool counted = true;
   std::string last;
   Result<void> outcome;
-  COX_RETURN_IF_ERROR(engine_->scan(
-      Family::kVersions, range_start(request), [&](std::string_view row, std::string_view value) {
+  COX_RETURN_IF_ERROR(
+      scan(Family::kVersions, range_start(request), [&](std::string_view row, std::string_view value) {
         const VersionKey at = parse_version_key(row);
         if (!has_prefix(at.key, request.prefix)) return false;
         if (at.key == request.after || at.revision > request.revision || at.key == last) return true;
@@ -381,7 +397,7 @@ Result<History::Page> History::read_events(Revision after, std::string_view pref
   Page page;
   page.upto = after;
   COX_RETURN_IF_ERROR(
-      engine_->scan(Family::kEvents, event_key(after + 1), [&](std::string_view key, std::string_view value) {
+      scan(Family::kEvents, event_key(after + 1), [&](std::string_view key, std::string_view value) {
         WireReader in(value);
         const auto revision = static_cast<Revision>(get_big64(key));
         for (EventRow row; next_event(&in, &row);) {

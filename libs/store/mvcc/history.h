@@ -4,6 +4,8 @@
 
 #include <atomic>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <vector>
 
 #include "libs/store/engine/engine.h"
@@ -93,7 +95,12 @@ class History {
   // most, and returns the last revision that it has swept.
   Result<Revision> sweep(Revision from, Revision to, std::size_t max_events, EngineBatch* batch) const;
 
+  // The last error of the engine in get(), range() or events(). Each error is returned once.
+  std::optional<Error> take_read_error() const;
+
  private:
+  Result<void> scan(Family family, std::string_view from, const Engine::Visitor& visit) const;
+  Error read_failed(Error error) const;
   Result<EntryPtr> version(std::string_view key, Revision revision) const;
   Result<Page> read_events(Revision after, std::string_view prefix, std::size_t max_events,
                            std::size_t max_scan) const;
@@ -104,6 +111,8 @@ class History {
   const std::shared_ptr<Engine> engine_;
   std::atomic<std::uint64_t> rebuilds_{0};  // odd: a rebuild is running
   std::atomic<Revision> oldest_{0};
+  mutable std::mutex error_mutex_;
+  mutable std::optional<Error> read_error_;
 };
 
 }  // namespace coxswain::store

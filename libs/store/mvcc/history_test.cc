@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
+#include "libs/common/base/wire.h"
+
 using namespace coxswain::store;
 
 namespace {
@@ -99,4 +101,23 @@ TEST_CASE("a page of events ends between transactions when their objects are lar
     after = page->upto;
   }
   CHECK(seen == std::vector<Revision>{1, 1, 2, 2, 3, 3, 4, 4, 5, 5, 6, 6});
+}
+
+TEST_CASE("earlier releases accept the seal of a state only if it has its history") {
+  Applied applied;
+  applied.content = StateHash();
+  applied.revision = 9;
+  applied.compacted = 5;
+  applied.swept = GENERATE(4, 5, 9);
+  std::string covered;  // as they compute it
+  for (const std::uint64_t number :
+       {applied.digest().low, applied.digest().high, static_cast<std::uint64_t>(applied.swept)})
+    coxswain::put_big64(&covered, number);
+  coxswain::put_bytes(&covered, raft::encode_configuration(applied.configuration));
+  const StateHash expected = hash_bytes(covered + applied.checks.encode());
+  EngineBatch rows;
+  History::record_applied(applied, &rows);
+  REQUIRE(rows.back().key == "seal");
+  const bool accepted = coxswain::get_big64(rows.back().value->substr(32)) == expected.low;
+  CHECK(accepted == (applied.swept <= applied.compacted));
 }

@@ -46,10 +46,6 @@ class State {
     data_bytes_ += bytes_in_memory(*entry);
     index_.put(std::move(entry));
   }
-  void unload(const Entry& entry) {
-    data_bytes_ -= bytes_in_memory(entry);
-    index_.erase(entry.key);
-  }
   void load_revisions(Revision revision, Revision compacted);
 
   // Replaces the whole state by another one; writer only.

@@ -34,6 +34,7 @@ void Replica::send_state(raft::Message message) {
 
 void Replica::care_for_disk() {
   check_disk();
+  if (const std::optional<Error> error = history_->take_read_error()) disk_damage_->record(*error);
   const bool log_failed = member_.needs_restart() && member_.damage().empty();
   if (!disk_damage_->found() && !member_.engine_is_behind() && !log_failed) return disk_damage_->drop_kept();
   disk_damage_->keep(member_.applied(), state_.snapshot().index);
@@ -65,9 +66,12 @@ void Replica::check_disk() {
 }
 
 void Replica::repair_disk() {
-  if (lock_ != nullptr && !lock_->in_place()) return;  // the path may lead to another store now
   const std::int64_t began_ms = clock_.now_ms();
-  const Result<void> repaired = member_.repair_state();
+  // After a move, the path may lead to another store.
+  const bool moved = lock_ != nullptr && !lock_->in_place();
+  const Result<void> repaired =
+      moved ? make_error(ErrorCode::kIo, "the data directory was moved or deleted") : member_.repair_state();
+  (void)history_->take_read_error();  // it concerns the old files
   repair_at_ms_ = next_attempt_ms(began_ms, clock_.now_ms());
   if (repaired.ok()) disk_damage_->repaired();
   if (repaired.ok() || disk_damage_->repair_failed(repaired.error())) noticed(disk_damage_->alarm());
@@ -78,6 +82,7 @@ void Replica::check_disk_before_exit() {
   disk_check_.reset();
   if (!durable_ || member_.health() == Health::kStopped) return;
   const std::optional<Result<void>> outcome = DiskCheck(engine_).take_outcome(kLastCheckPatience);
+  if (!outcome.has_value()) noticed("there was no time to check all files of the state before the exit");
   if (outcome.has_value() && !outcome->ok()) disk_damage_->record(outcome->error());
   if (!disk_damage_->found()) return;
   member_.report_unreadable_state();

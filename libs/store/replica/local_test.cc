@@ -48,7 +48,8 @@ bool eventually(const std::function<bool()>& done) {
 }
 
 TEST_CASE("damage to the files of the state is repaired from memory") {
-  const std::string damage = GENERATE("a bad block", "a deleted table", "a bad manifest", "a deleted folder");
+  const std::string damage =
+      GENERATE("a bad block", "a deleted table", "a bad manifest", "a cut manifest", "a deleted folder");
   const bool hourly = GENERATE(false, true);  // otherwise the check before the exit must find it
   CAPTURE(damage, hourly);
   const TempDir dir;
@@ -65,9 +66,11 @@ TEST_CASE("damage to the files of the state is repaired from memory") {
   const std::string state = options.dir + "/state";
   if (damage == "a bad block") spoil_file(tables_by_size(state).front(), 10);
   if (damage == "a deleted table") std::filesystem::remove(tables_by_size(state).front());
-  for (const auto& file : std::filesystem::directory_iterator(state))
-    if (damage == "a bad manifest" && file.path().filename().string().starts_with("MANIFEST"))
-      spoil_file(file.path(), 10);
+  for (const auto& file : std::filesystem::directory_iterator(state)) {
+    if (!file.path().filename().string().starts_with("MANIFEST")) continue;
+    if (damage == "a bad manifest") spoil_file(file.path(), 10);
+    if (damage == "a cut manifest") std::filesystem::resize_file(file, file.file_size() - 3);
+  }
   if (damage == "a deleted folder") std::filesystem::remove_all(state);
   if (hourly) {
     clock.now += 3'600'000;
