@@ -7,18 +7,21 @@
 #include <utility>
 
 #include "libs/store/engine/rocksdb.h"
+#include "libs/store/engine/tables.h"
 #include "libs/store/member/member.h"
 
 namespace coxswain::store {
+namespace {
 
-Result<Salvaged> salvage_state(const std::string& dir, State* state) {
-  COX_ASSIGN_OR_RETURN(const std::shared_ptr<Engine> engine, open_damaged_rocksdb_engine(dir));
-  const History history(engine);
+using VisitVersions = std::function<Result<void>(const Engine::Visitor&)>;
+
+// Only the metadata of `history` is read.
+Result<Salvaged> collect_versions(const History& history, const VisitVersions& visit_versions, State* state) {
   COX_ASSIGN_OR_RETURN(const std::string refusal, history.refusal());
   if (!refusal.empty() && refusal != kOldCopyRefusal) return make_error(ErrorCode::kCorruption, refusal);
   COX_ASSIGN_OR_RETURN(Applied applied, history.applied());
   Index newest;  // with tombstones
-  COX_RETURN_IF_ERROR(engine->salvage(Family::kVersions, [&](std::string_view key, std::string_view value) {
+  COX_RETURN_IF_ERROR(visit_versions([&](std::string_view key, std::string_view value) {
     const EntryPtr entry = History::read_version_row(key, value).value_or(nullptr);
     if (entry == nullptr || entry->mod_revision > applied.revision) return true;
     const EntryPtr known = newest.find(entry->key);
@@ -37,6 +40,42 @@ Result<Salvaged> salvage_state(const std::string& dir, State* state) {
   return Salvaged{std::move(applied), complete, refusal};
 }
 
+}  // namespace
+
+Result<Salvaged> salvage_each_table(const std::string& dir, State* state) {
+  std::error_code failed;
+  std::vector<std::string> tables;
+  for (std::filesystem::directory_iterator at(dir, failed), end; !failed && at != end; at.increment(failed))
+    if (at->path().extension() == ".sst") tables.push_back(at->path());
+  if (tables.empty()) return make_error(ErrorCode::kNotFound, dir + " has no tables");
+  std::multimap<std::uint64_t, EngineBatch> by_index;
+  for (const std::string& table : tables) {
+    EngineBatch rows;
+    salvage_table(table, "default", [&](std::string_view key, std::string_view value) {
+      rows.push_back({Family::kMeta, std::string(key), std::string(value)});
+      return true;
+    });
+    const std::shared_ptr<Engine> own = open_memory_engine();
+    COX_RETURN_IF_ERROR(own->write(rows));
+    by_index.emplace(History(own).applied().value_or(Applied()).index, std::move(rows));
+  }
+  const std::shared_ptr<Engine> metadata = open_memory_engine();
+  for (const auto& [index, rows] : by_index) COX_RETURN_IF_ERROR(metadata->write(rows));
+  const auto visit_versions = [&](const Engine::Visitor& visit) -> Result<void> {
+    for (const std::string& table : tables) salvage_table(table, "versions", visit);
+    return {};
+  };
+  return collect_versions(History(metadata), visit_versions, state);
+}
+
+Result<Salvaged> salvage_state(const std::string& dir, State* state) {
+  COX_ASSIGN_OR_RETURN(const std::shared_ptr<Engine> engine, open_damaged_rocksdb_engine(dir));
+  const auto visit_versions = [&](const Engine::Visitor& visit) {
+    return engine->salvage(Family::kVersions, visit);
+  };
+  return collect_versions(History(engine), visit_versions, state);
+}
+
 Result<Salvaged> salvage_tables(const std::string& dir, State* state) {
   std::error_code ignored;
   std::string links = std::filesystem::temp_directory_path(ignored) / "coxswain-rescue-XXXXXX";
@@ -45,7 +84,7 @@ Result<Salvaged> salvage_tables(const std::string& dir, State* state) {
   const Result<void> listed = list_tables_again(dir, links);
   Result<Salvaged> salvaged = listed.ok() ? salvage_state(links, state) : listed.error();
   std::filesystem::remove_all(links, ignored);
-  return salvaged;
+  return salvaged.ok() ? salvaged : salvage_each_table(dir, state);
 }
 
 Result<void> replay_over_gaps(const std::vector<raft::Entry>& entries, State* state, Applied* applied) {

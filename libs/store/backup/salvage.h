@@ -19,6 +19,10 @@ struct Salvaged {
 Result<Salvaged> salvage_state(const std::string& dir, State* state);
 // The same without the MANIFEST, from all tables in `dir`.
 Result<Salvaged> salvage_tables(const std::string& dir, State* state);
+// What salvage_tables() does when RocksDB cannot list the tables again, as after a large merge. Single tables
+// do not show which rows were swept. That can bring a deleted object back, and the result is then not
+// complete.
+Result<Salvaged> salvage_each_table(const std::string& dir, State* state);
 
 // Applies the log to a state that is not complete. One transaction with another outcome shifts all later
 // revisions, so comparisons cannot be exact. A comparison holds here unless it names a version that is known

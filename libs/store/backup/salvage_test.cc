@@ -118,6 +118,16 @@ TEST_CASE_METHOD(RottingStore, "a rescue loses nothing without the MANIFEST, als
   CHECK(doubts.empty());
 }
 
+TEST_CASE_METHOD(RottingStore, "tables that are read one by one give the newest state") {
+  for (int i = 0; i < 20; ++i) update(i);
+  const Revision last = store->txn_wait({{}, {remove(key(50))}}).value().revision;
+  store.reset();
+  State state;
+  const Salvaged salvaged = salvage_each_table(options.dir + "/state", &state).value();
+  CHECK(salvaged.complete);
+  CHECK(salvaged.applied.revision == last);
+}
+
 TEST_CASE("a rescue takes the log alone only if it reaches as far as the damaged state") {
   RottingStore rotting(16 << 20);  // the log keeps its first entry
   const bool spoils_log = GENERATE(false, true);
