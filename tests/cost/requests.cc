@@ -435,9 +435,6 @@ void add_pods(std::vector<Row>& rows) {
       "pod: limits", container + R"("resources":{"limits":{)",
       [](std::size_t i) { return "\"example.com/r" + number(i) + "\":\"1\""; }, "}}}]}");
   add(
-      "pod: pod-level limits", container + R"("tty":true}],"resources":{"limits":{)",
-      [](std::size_t i) { return "\"hugepages-" + number(i) + "\":\"0\""; }, "}}}");
-  add(
       "pod: long quantities", container + R"("resources":{"limits":{)",
       [](std::size_t i) { return "\"example.com/r" + number(i) + "\":\"" + std::string(500, '0') + "1\""; },
       "}}}]}");
@@ -579,6 +576,10 @@ void add_newer_kinds(std::vector<Row>& rows) {
       R"({"metadata":{"name":"x","namespace":"d","annotations":{"autoscaling.alpha.kubernetes.io/behavior":)"
       R"("{\"ScaleUp\":{\"Policies\":[)",
       always("{}"), R"(]}}"}}})"));
+  add(
+      "pod: pod-level limits", {"", "v1", "pods"},
+      R"("spec":{"containers":[{"name":"a","image":"i"}],"resources":{"limits":{)",
+      [](std::size_t i) { return "\"hugepages-" + number(i) + "\":\"0\""; }, "}}}");
   add("LimitRange: resources", {"", "v1", "limitranges"}, R"("spec":{"limits":[{"type":"Container","max":{)",
       numbered("\"example.com/r", "\":\"1\""), "}}]}");
   add("LimitRange: items for containers", {"", "v1", "limitranges"}, R"("spec":{"limits":[)",

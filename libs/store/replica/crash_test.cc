@@ -252,6 +252,9 @@ TEST_CASE("a failed fsync stops the member for good; a restart has everything ac
     const auto next = store->txn_wait({{}, {put("a", "3")}});
     CHECK(next.error().code == ErrorCode::kUnavailable);
     CHECK(next.error().message.find("restart") != std::string::npos);
+    // The member asks for the restart once it has checked that its state can be read.
+    for (int i = 0; i < 1000 && health_of(*store).needs_restart.empty(); ++i)
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
     CHECK(health_of(*store).needs_restart.find("restart") != std::string::npos);
     CHECK(store->stats().read_only);
     CHECK(store->get("a").value()->value == "1");
