@@ -6,6 +6,8 @@
 namespace coxswain::registry {
 namespace {
 
+constexpr std::size_t kMostPodResources = 100;  // real pods have cpu, memory, and a few sizes of huge pages
+
 void validate_container_limits(const json::Value& spec, const std::string& path, const api::Amounts& limits,
                                FieldErrors& errors) {
   std::size_t index = 0;
@@ -30,6 +32,11 @@ void validate_pod_resources(const json::Value& spec, const std::string& spec_pat
     return errors.forbidden(path, "may not be set for a windows pod");
   if (!list_at(*resources, "claims").empty())
     return errors.forbidden(path + ".claims", "claims may not be set for Resources at pod-level");
+  for (const char* list : {"limits", "requests"}) {
+    const json::Value* amounts = object_at(*resources, list);
+    if (amounts != nullptr && amounts->as_object().size() > kMostPodResources)
+      return errors.too_many(path + "." + list, amounts->as_object().size(), kMostPodResources);
+  }
   validate_resources(*resources, path, {}, errors);
   const api::Amounts requested = api::container_amounts(spec, "requests");
   for (const std::string list : {"requests", "limits"}) {
