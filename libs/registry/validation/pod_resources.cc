@@ -6,8 +6,6 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kMostPodResources = 100;  // real pods have cpu, memory, and a few sizes of huge pages
-
 void validate_container_limits(const json::Value& spec, const std::string& path, const api::Amounts& limits,
                                FieldErrors& errors) {
   std::size_t index = 0;

@@ -7,6 +7,9 @@
 
 namespace coxswain::registry {
 
+// Real pods have cpu, memory, and a few sizes of huge pages.
+inline constexpr std::size_t kMostPodResources = 100;
+
 void validate_pod_resources(const json::Value& spec, const std::string& spec_path, FieldErrors& errors);
 
 }  // namespace coxswain::registry

@@ -12,6 +12,7 @@
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/kinds/kind.h"
 #include "libs/registry/kinds/pod_template.h"
+#include "libs/registry/validation/pod_resources.h"
 #include "libs/registry/validation/validation.h"
 
 namespace coxswain::registry {
@@ -66,6 +67,7 @@ void default_object(json::Value& object) {
 void default_pod_requests(json::Value& spec) {
   const json::Value* limits = spec.find_path({"resources", "limits"});
   if (limits == nullptr || !limits->is_object() || limits->as_object().empty()) return;
+  if (limits->as_object().size() > kMostPodResources) return;  // the validation refuses this pod
   const api::Amounts sum = api::container_amounts(spec, "requests");
   for (const char* name : {"cpu", "memory"}) {
     const auto found = sum.find(name);
