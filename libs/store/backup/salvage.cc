@@ -51,7 +51,7 @@ Result<Salvaged> salvage_each_table(const std::string& dir, State* state) {
   std::multimap<std::uint64_t, EngineBatch> by_index;
   for (const std::string& table : tables) {
     EngineBatch rows;
-    salvage_table(table, "default", [&](std::string_view key, std::string_view value) {
+    salvage_table(table, Family::kMeta, [&](std::string_view key, std::string_view value) {
       rows.push_back({Family::kMeta, std::string(key), std::string(value)});
       return true;
     });
@@ -62,7 +62,7 @@ Result<Salvaged> salvage_each_table(const std::string& dir, State* state) {
   const std::shared_ptr<Engine> metadata = open_memory_engine();
   for (const auto& [index, rows] : by_index) COX_RETURN_IF_ERROR(metadata->write(rows));
   const auto visit_versions = [&](const Engine::Visitor& visit) -> Result<void> {
-    for (const std::string& table : tables) salvage_table(table, "versions", visit);
+    for (const std::string& table : tables) salvage_table(table, Family::kVersions, visit);
     return {};
   };
   return collect_versions(History(metadata), visit_versions, state);
@@ -79,8 +79,7 @@ Result<Salvaged> salvage_state(const std::string& dir, State* state) {
 Result<Salvaged> salvage_tables(const std::string& dir, State* state) {
   std::error_code ignored;
   std::string links = std::filesystem::temp_directory_path(ignored) / "coxswain-rescue-XXXXXX";
-  if (::mkdtemp(links.data()) == nullptr)
-    return make_error(ErrorCode::kIo, "cannot make " + links + ": set TMPDIR");
+  if (::mkdtemp(links.data()) == nullptr) return salvage_each_table(dir, state);
   const Result<void> listed = list_tables_again(dir, links);
   Result<Salvaged> salvaged = listed.ok() ? salvage_state(links, state) : listed.error();
   std::filesystem::remove_all(links, ignored);
@@ -89,7 +88,8 @@ Result<Salvaged> salvage_tables(const std::string& dir, State* state) {
 
 Result<void> replay_over_gaps(const std::vector<raft::Entry>& entries, State* state, Applied* applied) {
   const Revision stored = applied->revision;
-  std::map<std::string, Revision> replaced;  // for each key that the log has written: older versions end here
+  // For each key that the log has written, all versions up to this revision are replaced.
+  std::map<std::string, Revision> replaced;
   const auto holds = [&](const Compare& compare) {
     const EntryPtr found = state->snapshot().index.find(compare.key);
     if (compare.mod_revision == 0) return found == nullptr;

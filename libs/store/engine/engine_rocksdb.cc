@@ -7,7 +7,6 @@
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdarg>
@@ -26,8 +25,6 @@
 
 namespace coxswain::store {
 namespace {
-
-constexpr std::array<const char*, kFamilies> kFamilyNames = {"default", "versions", "events"};
 
 constexpr std::size_t kRowOverhead = 16;  // of a WriteBatch: tag, family, two lengths
 
@@ -464,7 +461,7 @@ Result<void> RocksEngine::salvage(Family family, const Visitor& visit) const {
   const std::shared_lock lock(mutex_);
   if (db_ == nullptr) return closed();
   for (const std::string& path : tables()) {
-    salvage_table(path, handle(family)->GetName(), [&](std::string_view key, std::string_view value) {
+    salvage_table(path, family, [&](std::string_view key, std::string_view value) {
       // A newer table may have deleted the row. The filters keep most of these reads away from bad blocks.
       std::string current;
       const rocksdb::Status found = db_->Get({}, handle(family), slice(key), &current);

@@ -84,9 +84,11 @@ Result<void> verify_table(rocksdb::Env& env, const std::string& path,
   return rocksdb_result(status);
 }
 
-void salvage_table(const std::string& path, std::string_view family, const Engine::Visitor& visit) {
+void salvage_table(const std::string& path, Family family, const Engine::Visitor& visit) {
   rocksdb::SstFileReader table({});
-  if (!table.Open(path).ok() || table.GetTableProperties()->column_family_name != family) return;
+  if (!table.Open(path).ok() ||
+      table.GetTableProperties()->column_family_name != kFamilyNames[static_cast<std::size_t>(family)])
+    return;
   const std::unique_ptr<rocksdb::Iterator> rows(table.NewIterator({}));
   std::string last;
   rows->SeekToFirst();

@@ -1,9 +1,9 @@
 // Reads the table files of RocksDB one by one: to check them, and to save the rows around a bad block.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <string>
-#include <string_view>
 
 #include "libs/store/engine/engine.h"
 
@@ -13,6 +13,8 @@ class Env;
 
 namespace coxswain::store {
 
+inline constexpr std::array<const char*, kFamilies> kFamilyNames = {"default", "versions", "events"};
+
 // Makes the next read of the file go to the disk.
 Result<void> drop_from_cache(rocksdb::Env& env, const std::string& path);
 
@@ -20,8 +22,8 @@ Result<void> drop_from_cache(rocksdb::Env& env, const std::string& path);
 // ended early.
 Result<void> verify_table(rocksdb::Env& env, const std::string& path, const std::function<bool()>& cancelled);
 
-// Visits the rows in all readable blocks of the file, if it belongs to the column family of that name. Other
+// Visits the rows in all readable blocks of the file, if it belongs to that family. Other
 // files may have deleted these rows.
-void salvage_table(const std::string& path, std::string_view family, const Engine::Visitor& visit);
+void salvage_table(const std::string& path, Family family, const Engine::Visitor& visit);
 
 }  // namespace coxswain::store
