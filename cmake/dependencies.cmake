@@ -12,6 +12,7 @@ find_package(prometheus-cpp CONFIG REQUIRED) # prometheus-cpp::core
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)    # PkgConfig::NGHTTP2
 pkg_check_modules(LIBYAML REQUIRED IMPORTED_TARGET yaml-0.1)    # PkgConfig::LIBYAML
+pkg_check_modules(XXHASH REQUIRED libxxhash)    # only its header
 pkg_check_modules(RE2 REQUIRED re2)        # RE2_LINK_LIBRARIES; its -pthread would not fit the precompiled headers
 
 # RocksDB is linked statically, without the parts that we do not use (decision 0040). Its own target would add gflags.

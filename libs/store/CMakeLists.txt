@@ -49,8 +49,10 @@ coxswain_library(store_backup
   SRCS backup/live_entries.cc backup/sha256.cc backup/snapshot_file.cc
   DEPS cox_store_member cox_base
   PRIVATE_DEPS OpenSSL::Crypto)
-coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc backup/salvage.cc backup/stopped_store.cc log/remains.cc
-  DEPS cox_store cox_store_backup PRIVATE_DEPS cox_files)
+coxswain_library(store_remains SRCS backup/gap_replay.cc backup/salvage.cc engine/table_rows.cc log/remains.cc
+  DEPS cox_store_member cox_base PRIVATE_DEPS lz4)
+coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc backup/stopped_store.cc
+  DEPS cox_store cox_store_backup cox_store_remains PRIVATE_DEPS cox_files)
 
 # Shared by the tests: the model store, the disk with fault injection, and the list of stores.
 coxswain_library(store_faults SRCS env/fault_env.cc DEPS cox_base)
@@ -84,7 +86,8 @@ coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc eng
   engine/engine_test.cc env/env_posix_test.cc note_test.cc replica/local_test.cc
   DEPS cox_store_testing cox_rocksdb TIMEOUT 300)
 
-coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc backup/salvage_test.cc log/remains_test.cc membership/replace_test.cc
+coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc backup/salvage_test.cc
+  backup/gap_replay_test.cc log/remains_test.cc membership/replace_test.cc
   DEPS cox_files cox_store_restore cox_store_testing)
 
 coxswain_executable(store_bench

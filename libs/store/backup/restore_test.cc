@@ -153,14 +153,15 @@ TEST_CASE("the data of a store whose log is damaged can be rescued") {
   CHECK(doubts->empty() == complete);
   REQUIRE(restore(file, into(home.path + "/new")).ok());
   const auto store = open(home.path + "/new");
-  for (const char* key : {"in the state", "second"}) CHECK(store->get(key).ok());
-  for (const char* key : {"third", "fourth"}) CHECK(store->get(key).ok() == complete);
+  for (const char* key : {"in the state", "second", "fourth"}) CHECK(store->get(key).ok());
+  CHECK(store->get("third").ok() == complete);
 }
 
 TEST_CASE("a young store whose state is damaged can be rescued from its log") {
   Directory home;
   put(*open(home.path + "/old"), "key", "value@");
-  std::ofstream(home.path + "/old/state/CURRENT") << "damage";
+  for (const auto& file : std::filesystem::directory_iterator(home.path + "/old/state"))
+    std::ofstream(file.path()) << "damage";
   std::string file;
   const auto doubts = rescue_store(home.path + "/old", [&file](std::string_view bytes) {
     file += bytes;

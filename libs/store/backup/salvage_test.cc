@@ -3,12 +3,15 @@
 
 #include <filesystem>
 #include <map>
+#include <random>
 
 #include <catch2/catch.hpp>
 
+#include "libs/common/files/whole_file.h"
 #include "libs/store/backup/snapshot_file.h"
 #include "libs/store/backup/stopped_store.h"
 #include "libs/store/conformance/stores.h"
+#include "libs/store/engine/table_rows.h"
 
 namespace coxswain::store::testing {
 namespace {
@@ -94,13 +97,13 @@ TEST_CASE_METHOD(RottingStore,
   CHECK(doubts.size() == 1);
 }
 
-TEST_CASE_METHOD(RottingStore, "a lost deletion does not cost the later updates of other keys") {
+TEST_CASE_METHOD(RottingStore, "a deletion in a bad block is taken from the log") {
   REQUIRE(store->txn_wait({{}, {remove(key(0), std::string(1'000'000, 'x'))}}).ok());
   restart();
   bad_table = tables_by_size(options.dir + "/state")[1];
   REQUIRE(store->txn_wait({{{key(0), 0}}, {put(key(0), "again")}}).value().succeeded);
   for (int i = 0; i < 40; ++i) update(1 + i % 20);
-  CHECK(rescue({10}) == std::vector{key(0)});
+  CHECK(rescue({10}).empty());
 }
 
 TEST_CASE_METHOD(RottingStore, "a rescue loses nothing without the MANIFEST, also after a failed start") {
@@ -118,14 +121,51 @@ TEST_CASE_METHOD(RottingStore, "a rescue loses nothing without the MANIFEST, als
   CHECK(doubts.empty());
 }
 
-TEST_CASE_METHOD(RottingStore, "tables that are read one by one give the newest state") {
+TEST_CASE_METHOD(RottingStore, "damage to anything but the objects costs no write") {
   for (int i = 0; i < 20; ++i) update(i);
-  const Revision last = store->txn_wait({{}, {remove(key(50))}}).value().revision;
-  store.reset();
-  State state;
-  const Salvaged salvaged = salvage_each_table(options.dir + "/state", &state).value();
-  CHECK(salvaged.complete);
-  CHECK(salvaged.applied.revision == last);
+  const std::string damage = GENERATE("index and footer", "metadata", "FORMAT");
+  CAPTURE(damage);
+  spoil_more = [&](const std::string& copy) {
+    const std::vector<std::string> tables = tables_by_size(copy + "/state");
+    if (damage == "index and footer")
+      std::filesystem::resize_file(tables[0], std::filesystem::file_size(tables[0]) - 2000);
+    if (damage == "metadata") spoil_file(tables.back(), 1);
+    if (damage == "FORMAT") spoil_file(copy + "/FORMAT", 0);
+  };
+  CHECK(rescue({}).empty());
+  CHECK(doubts.size() == (damage == "metadata" ? 1 : 0));
+}
+
+TEST_CASE("the rows of a table are found around damage at any place") {
+  const bool compressible = GENERATE(false, true);
+  const TempDir dir;
+  const auto engine = open_rocksdb_engine(dir.path() + "/state").value();
+  std::mt19937 random(1);
+  std::map<std::string, std::optional<std::string>, std::less<>> written;
+  for (int i = 0; i < 1000; ++i) {
+    std::string value(300, 'v');
+    std::generate_n(value.begin(), compressible ? 30 : 300, std::ref(random));
+    written["key-" + std::to_string(i)] = i % 10 == 0 ? std::nullopt : std::optional(value);
+  }
+  for (const auto& [key, value] : written) REQUIRE(engine->write({{Family::kVersions, key, value}}).ok());
+  REQUIRE(engine->flush().ok());
+  const std::string whole = read_file(tables_by_size(dir.path() + "/state").front()).value();
+  const auto count_rows = [&](std::string_view file) {
+    int rows = 0;
+    find_table_rows(file, [&](std::string_view key, std::optional<std::string_view> value) {
+      if (!written.contains(key) || written.find(key)->second != value)
+        FAIL("a row was not written: " << key);
+      ++rows;
+    });
+    return rows;
+  };
+  REQUIRE(count_rows(whole) == 1000);
+  constexpr int kRowsInBlock = 62;
+  for (std::size_t at = 0; at < whole.size(); at += whole.size() / 300) {
+    std::string file = whole;
+    file[at] ^= 0x10;
+    CHECK(count_rows(file) >= 1000 - kRowsInBlock);
+  }
 }
 
 TEST_CASE("a rescue takes the log alone only if it reaches as far as the damaged state") {
@@ -135,7 +175,7 @@ TEST_CASE("a rescue takes the log alone only if it reaches as far as the damaged
     for (const auto& file : std::filesystem::directory_iterator(copy + "/raft"))
       if (spoils_log && file.path().extension() == ".wal") spoil_file(file.path(), 1);
   };
-  CHECK(rotting.rescue({30}).size() == (spoils_log ? 1 : 0));
+  CHECK(rotting.rescue({30}).empty());
   CHECK_THAT(rotting.doubts.at(0), Catch::Contains(spoils_log ? "parts of the state" : "only the log"));
 }
 

@@ -14,10 +14,9 @@ namespace coxswain::store {
 
 using SnapshotSink = std::function<Result<void>(std::string_view bytes)>;
 
-// Gives `sink` a snapshot of the state in `dir` (DATA_DIR/store), with the entries that follow it in the log,
-// as far as they can be read. The log may be damaged or missing, and is not changed. A damaged state is left
-// out if the log has all entries. Returns the known reasons why the snapshot may lack acknowledged writes.
-// kUnavailable: the api-server is running.
+// Gives `sink` a snapshot of all that can be read of the state and the log in `dir` (DATA_DIR/store). Both
+// may be damaged or missing. The log is not changed. Returns the known reasons why the snapshot may lack
+// acknowledged writes. kUnavailable: the api-server is running.
 Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink);
 
 // Opens the state in `dir`. On a full disk, it uses the space that the store has reserved.

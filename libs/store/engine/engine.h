@@ -72,8 +72,6 @@ class Engine {
   virtual Result<void> verify(const std::function<bool()>& cancelled) const {
     return (void)cancelled, Result<void>();
   }
-  // Like a scan of the whole family, but it skips bad blocks. Rows come in any order, and may be repeated.
-  virtual Result<void> salvage(Family family, const Visitor& visit) const { return scan(family, "", visit); }
 
   virtual Result<std::unique_ptr<EngineImage>> image() const = 0;
   // Only one copy can exist at a time. While it exists, this returns kUnavailable. Any thread.

@@ -7,6 +7,7 @@
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdarg>
@@ -26,6 +27,7 @@
 namespace coxswain::store {
 namespace {
 
+constexpr std::array<const char*, kFamilies> kFamilyNames = {"default", "versions", "events"};
 constexpr std::size_t kRowOverhead = 16;  // of a WriteBatch: tag, family, two lengths
 
 rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
@@ -102,7 +104,10 @@ rocksdb::ColumnFamilyOptions family_options(Family family, const std::shared_ptr
   table.block_cache = cache;
   table.cache_index_and_filter_blocks = true;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
+  // table_rows.cc depends on these three options, and on the compression.
   table.format_version = 5;
+  table.checksum = rocksdb::kXXH3;
+  table.block_restart_interval = 16;
   table.block_size = 16u << 10;  // compresses better than 4 KiB, and single rows are rarely read
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   if (family == Family::kVersions) keep_many_runs(&options);
@@ -171,18 +176,6 @@ class RocksEngine : public Engine {
     if (env_->FileExists(dir_ + "/CURRENT").ok()) (void)keep_uncut_state(*env_, dir_);
     COX_RETURN_IF_ERROR(reopen());
     return adoption_.drop_copy();  // left by an earlier process
-  }
-  Result<void> start_damaged() {
-    rocksdb::DBOptions options = db_options(env_.get(), /*create=*/false);
-    options.paranoid_checks = false;
-    // A state that was restored or repaired has no table of events, so a new list may lack that family.
-    auto families = family_descriptors();
-    families.pop_back();
-    rocksdb::DB* db = nullptr;
-    COX_RETURN_IF_ERROR(
-        rocksdb_result(rocksdb::DB::OpenForReadOnly(options, dir_, families, &families_, &db)));
-    db_.reset(db);
-    return {};
   }
   Result<void> reopen() override {
     const std::unique_lock lock = lock_all();
@@ -259,7 +252,6 @@ class RocksEngine : public Engine {
   }
 
   Result<void> verify(const std::function<bool()>& cancelled) const override;
-  Result<void> salvage(Family family, const Visitor& visit) const override;
   Result<std::unique_ptr<EngineImage>> image() const override;
   Result<std::unique_ptr<EngineCopy>> start_copy() override;
   bool has_copy() const override { return slot_.taken(); }
@@ -457,20 +449,6 @@ Result<void> RocksEngine::verify(const std::function<bool()>& cancelled) const {
   return {};
 }
 
-Result<void> RocksEngine::salvage(Family family, const Visitor& visit) const {
-  const std::shared_lock lock(mutex_);
-  if (db_ == nullptr) return closed();
-  for (const std::string& path : tables()) {
-    salvage_table(path, family, [&](std::string_view key, std::string_view value) {
-      // A newer table may have deleted the row. The filters keep most of these reads away from bad blocks.
-      std::string current;
-      const rocksdb::Status found = db_->Get({}, handle(family), slice(key), &current);
-      return found.IsNotFound() || visit(key, found.ok() ? current : value);
-    });
-  }
-  return {};
-}
-
 Result<std::unique_ptr<EngineImage>> RocksEngine::image() const {
   const std::shared_lock lock(mutex_);
   if (db_ == nullptr) return closed();
@@ -513,26 +491,6 @@ Error rocksdb_error(const rocksdb::Status& status) {
 Result<void> rocksdb_result(const rocksdb::Status& status) {
   if (!status.ok()) return rocksdb_error(status);
   return {};
-}
-
-Result<void> list_tables_again(const std::string& dir, const std::string& to) {
-  namespace fs = std::filesystem;
-  rocksdb::Env& env = *rocksdb::Env::Default();
-  std::vector<std::string> names;
-  COX_RETURN_IF_ERROR(rocksdb_result(env.GetChildren(dir, &names)));
-  for (const std::string& name : names) {
-    std::error_code failed;
-    if (name.ends_with(".sst"))
-      fs::create_symlink(fs::absolute(dir, failed) / name, fs::path(to) / name, failed);
-    if (failed) return make_error(ErrorCode::kIo, "cannot make a link in " + to + ": " + failed.message());
-  }
-  return rocksdb_result(rocksdb::RepairDB(to, db_options(&env, /*create=*/false), family_descriptors()));
-}
-
-Result<std::unique_ptr<Engine>> open_damaged_rocksdb_engine(const std::string& dir) {
-  auto engine = std::make_unique<RocksEngine>(dir, no_more_space, nullptr);
-  COX_RETURN_IF_ERROR(engine->start_damaged());
-  return std::unique_ptr<Engine>(std::move(engine));
 }
 
 Result<std::unique_ptr<Engine>> open_rocksdb_engine(const std::string& dir) {

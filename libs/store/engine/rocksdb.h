@@ -24,13 +24,6 @@ using MakeSpace = std::function<bool(std::uint64_t bytes)>;
 Result<std::unique_ptr<Engine>> open_rocksdb_engine(const std::string& dir, MakeSpace make_space,
                                                     std::shared_ptr<rocksdb::FileSystem> files = nullptr);
 
-// Opens an engine for reading only, also if some of its tables are missing or cannot be opened.
-// Family::kEvents must not be used.
-Result<std::unique_ptr<Engine>> open_damaged_rocksdb_engine(const std::string& dir);
-
-// Makes a database in the empty directory `to`, of links to all tables in `dir`. It needs no MANIFEST.
-Result<void> list_tables_again(const std::string& dir, const std::string& to);
-
 // Converts a status of RocksDB to an Error.
 Error rocksdb_error(const rocksdb::Status& status);
 Result<void> rocksdb_result(const rocksdb::Status& status);

@@ -41,26 +41,6 @@ class CancellableFiles : public rocksdb::FileSystemWrapper {
   const std::function<bool()> cancelled_;
 };
 
-// Moves `rows` past the bad blocks that follow the key `last`. A seek fails for all keys up to the end of
-// these blocks. RocksDB does not tell where that is, so this function finds the greatest such key, byte by
-// byte.
-bool seek_past_damage(rocksdb::Iterator& rows, const std::string& last) {
-  constexpr std::size_t kLongestKey = 4096;
-  const auto is_past = [&](const std::string& key) {
-    if (key <= last) return false;
-    rows.Seek(key);
-    return rows.status().ok();
-  };
-  if (!is_past(std::string(kLongestKey, '\xff'))) return false;  // the index of the file is damaged
-  for (std::string key; key.size() < kLongestKey;) {
-    int byte = 0;
-    while (byte <= 0xff && !is_past(key + static_cast<char>(byte))) ++byte;
-    if (byte == 0) return true;
-    key += static_cast<char>(byte - 1);
-  }
-  return false;
-}
-
 }  // namespace
 
 Result<void> drop_from_cache(rocksdb::Env& env, const std::string& path) {
@@ -82,22 +62,6 @@ Result<void> verify_table(rocksdb::Env& env, const std::string& path,
   if (status.ok()) status = table.VerifyChecksum();
   if (cancelled()) return make_error(ErrorCode::kCancelled, "the check was cancelled");
   return rocksdb_result(status);
-}
-
-void salvage_table(const std::string& path, Family family, const Engine::Visitor& visit) {
-  rocksdb::SstFileReader table({});
-  if (!table.Open(path).ok() ||
-      table.GetTableProperties()->column_family_name != kFamilyNames[static_cast<std::size_t>(family)])
-    return;
-  const std::unique_ptr<rocksdb::Iterator> rows(table.NewIterator({}));
-  std::string last;
-  rows->SeekToFirst();
-  do {
-    for (; rows->Valid(); rows->Next()) {
-      last = rows->key().ToString();
-      if (!visit(last, {rows->value().data(), rows->value().size()})) return;
-    }
-  } while (!rows->status().ok() && seek_past_damage(*rows, last));
 }
 
 }  // namespace coxswain::store

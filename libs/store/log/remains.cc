@@ -35,11 +35,15 @@ void LogRemains::take_payload(std::string_view payload) {
   last_named_ = reader.varint();
   const raft::Term term = reader.varint();
   if (last_named_ == index_) follows_ = term == term_;
-  if (kind == PayloadKind::kBegin) entries_.clear();
+  if (kind != PayloadKind::kBegin) return;
+  entries_.clear();
+  readable_.clear();
 }
 
 void LogRemains::take_entry(raft::Entry entry) {
   last_named_ = entry.index;
+  while (!readable_.empty() && readable_.back().index >= entry.index) readable_.pop_back();
+  if (entry.index <= index_ || entry.term >= term_) readable_.push_back(entry);
   if (entry.index <= index_) {
     entries_.clear();
     follows_ = entry.index < index_ || entry.term == term_;

@@ -21,6 +21,8 @@ class LogRemains {
   // The entries that follow the state, up to the first one that is missing or in doubt.
   const std::vector<raft::Entry>& entries() const { return entries_; }
   raft::Index last() const { return index_ + entries_.size(); }
+  // All entries that are not known to be replaced, also those that the state has, and those after a gap.
+  std::vector<raft::Entry> readable() const { return follows_ ? readable_ : std::vector<raft::Entry>(); }
   // The last entry that a readable record names. If it is above last(), entries are lost. If it is below
   // the state, the log has lost its end, or is an old copy.
   raft::Index last_named() const { return last_named_; }
@@ -33,7 +35,7 @@ class LogRemains {
 
   const raft::Index index_;
   const raft::Term term_;
-  std::vector<raft::Entry> entries_;
+  std::vector<raft::Entry> entries_, readable_;
   std::uint64_t record_ = 0;  // the number of the last readable record
   raft::Index last_named_ = 0;
   bool unreadable_end_ = false;

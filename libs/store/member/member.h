@@ -181,6 +181,7 @@ class Member : private raft::LogReader {
   // Limits the size of old versions; 0 means no limit.
   void set_most_old_bytes(std::uint64_t bytes) { upkeep_.set_most_old_bytes(bytes); }
   void set_met_levels(MetLevels met) { met_levels_ = std::move(met); }
+  void flush_soon() { writer_.flush_at(0); }
   void flushed(Result<void> outcome);
   void process_ready();  // does everything that the Raft core has ready
 

@@ -160,6 +160,11 @@ Result<EntryPtr> History::read_version_row(std::string_view key, std::string_vie
   return parse_version(parse_version_key(key), value);
 }
 
+Family History::family_of(std::string_view key) {
+  if (key.size() > kSuffix && key[key.size() - kSuffix] == '\0') return Family::kVersions;
+  return key.empty() || key.front() < 'a' ? Family::kEvents : Family::kMeta;
+}
+
 void History::record_applied(const Applied& applied, EngineBatch* batch) {
   std::string row;
   put_big64(&row, applied.index);

@@ -60,6 +60,8 @@ void Replica::check_disk() {
   if (!outcome.has_value()) return;
   disk_check_.reset();
   const bool readable = outcome->ok() || !disk_damage_->record(outcome->error());
+  // The check does not read the log. After a flush, a rescue needs none of its present records.
+  if (outcome->ok()) member_.flush_soon();
   const bool again = checks_for_restart_ && !readable;
   disk_check_at_ms_ = again ? next_attempt_ms(disk_check_at_ms_, now_ms) : now_ms + DiskCheck::kIntervalMs;
   restart_is_safe_ = checks_for_restart_ && readable;

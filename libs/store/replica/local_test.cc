@@ -90,6 +90,18 @@ TEST_CASE("damage to the files of the state is repaired from memory") {
   CHECK(drain(store->watch("k", last).value().get(), 9, &progress).value().size() == 1);
 }
 
+TEST_CASE("a quiet store flushes its state once an hour") {
+  const TempDir dir;
+  StepClock clock;
+  auto options = options_in(dir.path());
+  options.clock = &clock;
+  const auto store = open_local_store(options).value();
+  REQUIRE(store->txn_wait({{}, {put("key", "value")}}).ok());
+  REQUIRE(tables_by_size(options.dir + "/state").empty());
+  clock.now += 3'600'000;
+  CHECK(eventually([&] { return !tables_by_size(options.dir + "/state").empty(); }));
+}
+
 TEST_CASE("everything is there after a restart, and watches resume") {
   const TempDir dir;
   const auto options = options_in(dir.path());

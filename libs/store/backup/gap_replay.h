@@ -1,0 +1,21 @@
+// Combines the remains of a state with the remains of a log (decision 0050). Pure.
+//
+// The log has transactions, but not their outcomes. An exact replay is useless after a gap: one missing write
+// shifts all later revisions, so later comparisons fail. But the api-server compares only revisions that it
+// has read. So here, a comparison holds unless it names a version that is known to be replaced, and a gap
+// affects only the transactions that compare one of its keys.
+#pragma once
+
+#include <vector>
+
+#include "libs/store/backup/salvage.h"
+#include "libs/store/raft/types.h"
+
+namespace coxswain::store {
+
+// Fills the empty `state`, and returns its position. `entries` are in order, and may have gaps. Those that
+// the state had applied bring back versions that it has lost.
+Result<Applied> replay_over_gaps(const StateRemains& stored, const std::vector<raft::Entry>& entries,
+                                 State* state);
+
+}  // namespace coxswain::store

@@ -1,0 +1,15 @@
+// Table files of a damaged state. The input also gets the right checksums, so that its rows are read.
+#include <cstddef>
+#include <cstdint>
+
+#include "libs/store/backup/salvage.h"
+#include "libs/store/engine/table_rows.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string block(reinterpret_cast<const char*>(data), size);
+  coxswain::store::StateRemains remains;
+  for (const bool compressed : {false, true})
+    remains.take_table(block + coxswain::store::block_trailer(block, compressed));
+  (void)remains.complete();
+  return 0;
+}
