@@ -53,9 +53,13 @@ Needs sum_of(const core::v1::PodSpec& spec, List core::v1::ResourceRequirements:
   return sum.total();
 }
 
+Needs pod_level_requests(const core::v1::PodSpec& spec) {
+  return spec.resources ? parse_resources(spec.resources->requests) : Resources();
+}
+
 // Completes the sum of the containers with the pod-level requests and the overhead.
-Resources requests_of_pod(Needs containers, const core::v1::PodSpec& spec) {
-  if (spec.resources) containers.raise_to_sum({}, parse_resources(spec.resources->requests));
+Resources requests_of_pod(Needs containers, const Needs& pod_level, const core::v1::PodSpec& spec) {
+  containers.raise_to_sum({}, pod_level);
   containers.add(parse_resources(spec.overhead));
   containers.pods = 1;
   return containers;
@@ -108,7 +112,8 @@ bool is_sidecar(const core::v1::Container& container) {
 }
 
 Resources pod_requests(const core::v1::PodSpec& spec) {
-  return requests_of_pod(sum_of(spec, &core::v1::ResourceRequirements::requests), spec);
+  return requests_of_pod(sum_of(spec, &core::v1::ResourceRequirements::requests), pod_level_requests(spec),
+                         spec);
 }
 
 Resources held_requests(const core::v1::Pod& pod) {
@@ -116,7 +121,7 @@ Resources held_requests(const core::v1::Pod& pod) {
   for (const auto* list : {&pod.status.containerStatuses, &pod.status.initContainerStatuses})
     for (const auto& status : *list)
       if (status.resources) statuses.emplace(status.name, &status);
-  if (statuses.empty()) return pod_requests(pod.spec);
+  if (statuses.empty() && !pod.status.resources) return pod_requests(pod.spec);
   const bool infeasible =
       std::any_of(pod.status.conditions.begin(), pod.status.conditions.end(),
                   [](const auto& c) { return c.type == "PodResizePending" && c.reason == "Infeasible"; });
@@ -137,7 +142,14 @@ Resources held_requests(const core::v1::Pod& pod) {
   for (const auto& container : pod.spec.containers) sum.add_container(held(container));
   for (const auto& container : pod.spec.initContainers)
     sum.add_init_container(held(container), is_sidecar(container));
-  return requests_of_pod(sum.total(), pod.spec);
+  Needs pod_level = pod_level_requests(pod.spec);
+  if (infeasible) pod_level.cpu_milli = pod_level.memory_bytes = 0;
+  if (pod.status.resources) {
+    const Needs has = parse_resources(pod.status.resources->requests);
+    pod_level.cpu_milli = std::max(pod_level.cpu_milli, has.cpu_milli);
+    pod_level.memory_bytes = std::max(pod_level.memory_bytes, has.memory_bytes);
+  }
+  return requests_of_pod(sum.total(), pod_level, pod.spec);
 }
 
 Resources pod_limits(const core::v1::PodSpec& spec) {

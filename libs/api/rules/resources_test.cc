@@ -83,5 +83,11 @@ TEST_CASE("a pod that is resized holds the larger one of its old and its new req
     condition.reason = row.pending;
     INFO(row.wanted << " " << row.allocated << " " << row.in_effect);
     CHECK(held_requests(pod).cpu_milli == row.cpu_milli);
+
+    INFO("with pod-level requests");
+    pod.spec.resources = std::exchange(pod.spec.containers[0].resources, {});
+    pod.status.resources = in_effect;
+    status.resources = core::v1::ResourceRequirements();
+    CHECK(held_requests(pod).cpu_milli == row.cpu_milli);
   }
 }

@@ -1,7 +1,9 @@
-// The signals that end a daemon.
+// The signals that end a daemon, and the names of all signals.
 #pragma once
 
 #include <csignal>
+#include <optional>
+#include <string>
 
 namespace coxswain {
 
@@ -9,5 +11,7 @@ namespace coxswain {
 // SIGPIPE is ignored, so that a write to a connection that was closed fails like any other. Call it in main
 // before there are other threads, which inherit this. Returns SIGTERM and SIGINT.
 sigset_t block_stop_signals();
+
+std::optional<int> signal_number(const std::string& name);  // "SIGUSR1", "SIGRTMIN+3"
 
 }  // namespace coxswain

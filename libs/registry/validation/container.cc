@@ -2,6 +2,7 @@
 // handlers.cc, resources.cc and security_context.cc.
 #include <algorithm>
 
+#include "libs/common/base/signals.h"
 #include "libs/registry/validation/pod_parts.h"
 
 namespace coxswain::registry {
@@ -117,7 +118,33 @@ void validate_resize_policy(const json::Value& container, const std::string& pat
   }
 }
 
+void validate_file_key_ref(const json::Value& reference, const std::string& path, FieldErrors& errors) {
+  for (const char* member : {"key", "volumeName", "path"})
+    if (reference.get_string(member).empty()) errors.required(path + "." + member);
+  if (const std::string key = reference.get_string("key"); !key.empty())
+    errors.invalid_each(path + ".key", key, api::check_env_var_name(key));
+  if (const std::string volume = reference.get_string("volumeName"); !volume.empty())
+    errors.invalid_each(path + ".volumeName", volume, api::check_dns1123_label(volume));
+  validate_no_backsteps(reference.get_string("path"), path + ".path", errors);
+}
+
 }  // namespace
+
+void validate_new_container(const json::Value& container, const std::string& path, FieldErrors& errors) {
+  if (!list_at(container, "restartPolicyRules").empty())
+    errors.forbidden(path + ".restartPolicyRules",
+                     "Coxswain does not support restart rules yet; remove them");
+  const std::string signal = container.get_string_path({"lifecycle", "stopSignal"});
+  if (!signal.empty() && !signal_number(signal))
+    errors.invalid(path + ".lifecycle.stopSignal", signal, "must be a signal of Linux, such as SIGTERM");
+  std::size_t index = 0;
+  for (const json::Value& variable : list_at(container, "env")) {
+    if (const json::Value* reference = variable.find_path({"valueFrom", "fileKeyRef"});
+        reference && reference->is_object())
+      validate_file_key_ref(*reference, indexed(path + ".env", index) + ".valueFrom.fileKeyRef", errors);
+    ++index;
+  }
+}
 
 void validate_container(const json::Value& container, const std::string& path, const PodScope& scope,
                         FieldErrors& errors) {

@@ -51,6 +51,8 @@ void validate_non_reserved_path(const std::string& target, const std::string& pa
 // --- container.cc, mounts.cc, handlers.cc ------------------------------------------------------------
 void validate_container(const json::Value& container, const std::string& path, const PodScope& scope,
                         FieldErrors& errors);
+// The rules that do not apply to updates of pods, because earlier releases did not check them.
+void validate_new_container(const json::Value& container, const std::string& path, FieldErrors& errors);
 void validate_mounts(const json::Value& container, const std::string& path, const PodScope& scope,
                      FieldErrors& errors);
 // lifecycle and the three probes.

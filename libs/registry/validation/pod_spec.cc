@@ -242,12 +242,8 @@ void validate_new_spec(const json::Value& spec, const std::string& path, FieldEr
   validate_hostname_override(spec, path, errors);
   for (const char* list : {"containers", "initContainers"}) {
     std::size_t index = 0;
-    for (const json::Value& container : list_at(spec, list)) {
-      if (!list_at(container, "restartPolicyRules").empty())
-        errors.forbidden(indexed(path + "." + list, index) + ".restartPolicyRules",
-                         "Coxswain does not support restart rules yet; remove them");
-      ++index;
-    }
+    for (const json::Value& container : list_at(spec, list))
+      validate_new_container(container, indexed(path + "." + list, index++), errors);
   }
 }
 

@@ -12,6 +12,7 @@
 #include <system_error>
 #include <thread>
 
+#include "libs/common/base/signals.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/files/remove_tree.h"
 #include "libs/common/files/whole_file.h"

@@ -1,11 +1,10 @@
 #include "services/kubelet/runtime/cri/requests.h"
 
-#include <signal.h>
-
 #include <algorithm>
 #include <cstring>
 
 #include "libs/common/base/ipv4.h"
+#include "libs/common/base/signals.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/json/json.h"
 #include "services/kubelet/runtime/cri/log_files.h"
@@ -294,22 +293,6 @@ bool has_seccomp_profile(const ContainerSpec& spec) {
 // Encoded, so that no name can lead out of the folder of all logs.
 std::string log_folder_name(const ContainerRecord& container) {
   return url_encode(container.pod_uid + "_" + container.name + "_" + std::to_string(container.attempt));
-}
-
-std::optional<int> signal_number(const std::string& name) {
-  if (name == "SIGCLD") return SIGCHLD;
-  if (name == "SIGIO") return SIGIO;
-  if (name == "SIGIOT") return SIGABRT;
-  if (name == "SIGRTMIN") return SIGRTMIN;
-  if (name == "SIGRTMAX") return SIGRTMAX;
-  for (int number = 1; number < SIGRTMAX; ++number) {
-    const char* known = ::sigabbrev_np(number);
-    if (known && name == std::string("SIG") + known) return number;
-    if (number > SIGRTMIN && (name == "SIGRTMIN+" + std::to_string(number - SIGRTMIN) ||
-                              name == "SIGRTMAX-" + std::to_string(SIGRTMAX - number)))
-      return number;
-  }
-  return std::nullopt;
 }
 
 }  // namespace coxswain::kubelet::cri

@@ -36,6 +36,5 @@ Writer resources_message(const ContainerSize& size);
 bool has_seccomp_profile(const ContainerSpec& spec);
 // The name of the folder with the logs of a container, in Placement::log_folder.
 std::string log_folder_name(const ContainerRecord& container);
-std::optional<int> signal_number(const std::string& name);  // "SIGUSR1", "SIGRTMIN+3"
 
 }  // namespace coxswain::kubelet::cri

@@ -4,6 +4,7 @@
 
 #include <signal.h>
 
+#include "libs/common/base/signals.h"
 #include "services/kubelet/runtime/cri/answers.h"
 #include "services/kubelet/runtime/cri/cri_images.h"
 #include "services/kubelet/runtime/cri/own_limits.h"
