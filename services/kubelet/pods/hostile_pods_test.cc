@@ -73,11 +73,13 @@ TEST_CASE("hostile pods: a mirror pod is deleted, and nothing of it runs") {
   Node node;
   auto mirror = pod_from(simple());
   mirror->metadata.annotations["kubernetes.io/config.mirror"] = "";
+  mirror->status.qosClass = "Burstable";
   SECTION("the kubelet finds it at its start") {}
   SECTION("it is created later") { node.boot(); }
   node.run(mirror);
   REQUIRE(node.eventually([&] { return node.cluster.status("uid-1").phase == "Failed" || node.ready(); }));
   REQUIRE(node.cluster.status("uid-1").reason == "MirrorPod");
+  CHECK(node.cluster.status("uid-1").qosClass == "Burstable");  // the api-server refuses another class
   // The informer has the pod, and a second copy would double its memory.
   for (const auto& kept : node.manager->pods()) CHECK(kept->spec.containers.empty());
   CHECK_FALSE(node.cluster.is_deleted("uid-1"));  // its controller has time to see that it has failed

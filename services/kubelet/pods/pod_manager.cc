@@ -66,6 +66,7 @@ std::shared_ptr<const v1::Pod> as_deleted(const v1::Pod& whole, std::int64_t uni
   v1::Pod pod;
   pod.metadata = whole.metadata;
   pod.spec.nodeName = whole.spec.nodeName;
+  pod.status.qosClass = whole.status.qosClass;
   pod.metadata.deletionTimestamp = api::Time{unix_ms};
   pod.metadata.deletionGracePeriodSeconds = 0;
   return std::make_shared<const v1::Pod>(std::move(pod));
