@@ -82,6 +82,20 @@ Error not_now(std::string why) { return make_error(ErrorCode::kConflict, std::mo
 
 Error ring_keeps_changing() { return not_now("the keys were changed by others at the same time: try again"); }
 
+store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring) {
+  store::Txn txn{{before.unchanged()}, {}};
+  for (const std::string_view key : {kKeyRingKey, kKeyRingCopyKey})
+    txn.ops.push_back({store::Op::Type::kPut, std::string(key), encode_key_ring(ring)});
+  return txn;
+}
+
+// Returns the ring of a store's copy; it is empty if there is no readable copy.
+Result<KeyRing> read_ring_copy(const store::Store& store) {
+  const Result<store::EntryPtr> row = store.get(kKeyRingCopyKey);
+  if (!row.ok() && row.error().code != ErrorCode::kNotFound) return row.error();
+  return row.ok() ? parse_key_ring((*row)->value).value_or(KeyRing()) : KeyRing();
+}
+
 }  // namespace
 
 KeyKeeper::KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys, SealingOptions options,
@@ -154,8 +168,7 @@ Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
   COX_ASSIGN_OR_RETURN(const pki::CipherKey fresh, pki::random_cipher_key());
   COX_ASSIGN_OR_RETURN(std::string wrapped, wrapper_.wrap(master, fresh));
   ring.keys.push_back({keys.newest() + 1, std::move(wrapped), system_clock().unix_ms(), 0});
-  store::Txn txn{{keys.unchanged()},
-                 {{store::Op::Type::kPut, std::string(kKeyRingKey), encode_key_ring(ring)}}};
+  store::Txn txn = put_ring_and_copy(keys, ring);
   // A store with one member does not record its level. This row makes earlier releases refuse the store.
   if (keys.row == nullptr && options_.server.empty() && options_.admin != nullptr)
     txn.ops.push_back({store::Op::Type::kPut, std::string(store::kLevelKey),
@@ -206,6 +219,13 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   if (!serving_since_ms_) serving_since_ms_ = system_clock().now_ms();
   COX_ASSIGN_OR_RETURN(const DataKeysPtr keys, keys_.get());
   const Result<void> reported = report(masters.value_or({}), *keys, stop);
+  COX_ASSIGN_OR_RETURN(const KeyRing copy, read_ring_copy(store_));
+  const KeyNumber newest_in_copy = copy.keys.empty() ? 0 : copy.keys.back().number;
+  if (newest_in_copy > keys->newest()) {
+    COX_ASSIGN_OR_RETURN(const bool restored, commit_txn(store_, put_ring_and_copy(*keys, copy), stop));
+    if (restored) log_warning("the store had lost data keys of Secrets; they were restored from their copy");
+    return kLookSoonMs;
+  }
   if (keys->row == nullptr) return begin(masters, stop);
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
   const std::string problem = problem_of(*keys, masters);
@@ -215,6 +235,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(rewrite(keys, stop));
   if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
   if (!reported.ok()) return reported.error();
+  if (newest_in_copy < keys->newest())  // earlier releases keep no copy
+    COX_RETURN_IF_ERROR(commit_txn(store_, put_ring_and_copy(*keys, keys->ring), stop));
   return problem.empty() ? kLookIdleMs : kLookAgainMs;
 }
 
@@ -334,8 +356,7 @@ Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token
 Result<void> KeyKeeper::end_rewriting(const DataKeys& keys, const std::stop_token& stop) {
   const KeyRing ring = after_rewriting(keys.ring, store_.revision());
   if (rewriting_.failed == 0 && ring != keys.ring) {
-    store::Txn txn{{keys.unchanged()},
-                   {{store::Op::Type::kPut, std::string(kKeyRingKey), encode_key_ring(ring)}}};
+    store::Txn txn = put_ring_and_copy(keys, ring);
     COX_ASSIGN_OR_RETURN(const bool written, commit_txn(store_, std::move(txn), stop));
     if (!written) return {};
     log_info("all Secrets have the newest data key", {{"number", std::to_string(keys.newest())}});

@@ -1,7 +1,9 @@
 // The rows of the store that sealing needs, and what follows from them. Pure.
 //
 //   /coxswain/sealing/keys             the key ring: the data keys, wrapped by one master key
-//   /coxswain/sealing/servers/IP:PORT  the master keys that this api-server has, when several share the store
+//   /sealing-keys-copy                 a copy of it, which sorts far away, so that one bad block spares one
+//   of them /coxswain/sealing/servers/IP:PORT  the master keys that this api-server has, when several share
+//   the store
 #pragma once
 
 #include <cstdint>
@@ -15,6 +17,7 @@
 namespace coxswain::registry::sealing {
 
 inline constexpr std::string_view kKeyRingKey = "/coxswain/sealing/keys";
+inline constexpr std::string_view kKeyRingCopyKey = "/sealing-keys-copy";
 inline constexpr std::string_view kReportPrefix = "/coxswain/sealing/servers/";
 
 struct WrappedKey {

@@ -412,3 +412,16 @@ TEST_CASE_METHOD(Sealing, "a key file that was named is never made, and no Secre
   CHECK(soon([this] { return sealed->txn_wait(put_secret("ns/a", "one")).ok(); }));
   CHECK(is_sealed(stored("ns/a")));
 }
+
+TEST_CASE_METHOD(Sealing, "a rescued store that has lost its key ring or the copy gets both back") {
+  start();
+  put("a", "text");
+  const std::string first_ring = encode_key_ring(ring());
+  rotate();
+  sealed.reset();
+  const std::string lost(GENERATE(kKeyRingKey, kKeyRingCopyKey));
+  REQUIRE(raw->txn_wait({{}, {{GENERATE(Op::Type::kDelete, Op::Type::kPut), lost, first_ring}}}).ok());
+  start();
+  CHECK(soon([&] { return raw->get(lost).ok() && raw->get(lost).value()->value != first_ring; }));
+  CHECK(reads("a", "text"));
+}
