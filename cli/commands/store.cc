@@ -137,13 +137,16 @@ Command snapshot_command(const Options& o) {
                 {"--local", &o->local,
                  "Save the local data of the contacted member, even when there is no quorum"}},
                &run_snapshot_save),
-          works_alone(
-              o, "rescue", "Save the objects of an api-server whose files are damaged",
-              "Example:\n  coxctl store snapshot rescue cluster.snap --data-dir /var/lib/coxswain\n\n"
-              "It reads the parts of the state and of the log that are intact. It warns if it knows\n"
-              "that writes are missing. In a group with a quorum, replace the member instead.",
-              {file_of(o), data_dir_of(o, "The data directory of the api-server, which must not run")},
-              &run_snapshot_rescue),
+          works_alone(o, "rescue", "Save the objects of an api-server whose files are damaged",
+                      "Example:\n  coxctl store snapshot rescue cluster.snap --data-dir /var/lib/coxswain\n\n"
+                      "It reads the parts of the state and of the log that are intact. It warns if it knows\n"
+                      "that writes are missing. In a group with a quorum, replace the member instead.",
+                      {file_of(o),
+                       data_dir_of(o, "The data directory of the api-server, which must not run"),
+                       {"--backup", &o->backup,
+                        "An earlier snapshot of the same store, for the objects that cannot be read. Deleted "
+                        "objects may come back"}},
+                      &run_snapshot_rescue),
           works_alone(o, "verify", "Check whether a snapshot is complete and undamaged",
                       "Example:\n  coxctl store snapshot verify cluster.snap",
                       {file_of(o), {"-o,--output", &o->output, "json", {.one_of = {"json"}}}},

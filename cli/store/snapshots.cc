@@ -86,6 +86,18 @@ Result<void> read_pieces(const std::string& path, const std::function<Result<voi
   return {};
 }
 
+Result<std::vector<store::EntryPtr>> read_entries(const std::string& path) {
+  std::vector<store::EntryPtr> entries;
+  const auto take = [&](store::EntryPtr entry) {
+    entries.push_back(std::move(entry));
+    return Result<void>();
+  };
+  store::SnapshotDecoder decoder({nullptr, take});
+  COX_RETURN_IF_ERROR(read_pieces(path, [&](std::string_view bytes) { return decoder.feed(bytes); }));
+  COX_RETURN_IF_ERROR(decoder.finish());
+  return entries;
+}
+
 // The snapshot is written to a file with a random name beside FILE, which is renamed to FILE when it is
 // complete, checked and synced to the disk. No file that was there before is changed.
 class PartFile {
@@ -230,22 +242,27 @@ int run_snapshot_save(const GlobalOptions& global, const StoreOptions& options) 
 }
 
 int run_snapshot_rescue(const StoreOptions& options) {
+  const auto backup = options.backup.empty() ? std::vector<store::EntryPtr>() : read_entries(options.backup);
+  if (!backup.ok()) return fail(make_error(backup.error().code, "--backup: " + backup.error().message));
   const auto part = PartFile::create(options.file);
   if (!part.ok()) return fail(part.error());
   store::SnapshotDecoder decoder({});
   Progress progress("saving");
   const std::string dir = (fs::path(options.data_dir) / "store").string();
-  const auto doubts = store::rescue_store(dir, [&](std::string_view bytes) -> Result<void> {
+  const auto save = [&](std::string_view bytes) -> Result<void> {
     COX_RETURN_IF_ERROR(decoder.feed(bytes));
     progress.at(decoder.bytes(), decoder.entries());
     return (*part)->append(bytes);
-  });
+  };
+  const auto doubts = store::rescue_store(dir, save, *backup);
   progress.clear();
   if (!doubts.ok()) return fail(doubts.error());
   const auto summary = finish_saving(decoder, **part, options.file);
   if (!summary.ok()) return fail(summary.error());
   for (const std::string& doubt : *doubts)
     complain("Warning: the snapshot may lack acknowledged writes: " + doubt + ".\n");
+  if (!doubts->empty() && options.backup.empty())
+    complain("If you have an earlier snapshot of this store, add --backup FILE to fill the gaps from it.\n");
   sayf("To continue with this data, move %s to a safe place, and run coxctl store snapshot restore.\n",
        dir.c_str());
   return 0;

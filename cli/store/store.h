@@ -15,6 +15,7 @@ struct StoreOptions {
   std::uint64_t member = 0;   // id; 0: not given
   std::int64_t revision = 0;  // 0: now
   std::string file;           // a snapshot
+  std::string backup;         // an earlier snapshot, for a rescue
   bool local = false;         // save the data of the member that is asked, without a quorum
   std::string data_dir;       // the --data-dir of the api-server
   std::uint64_t member_id = 1;

@@ -16,9 +16,37 @@ std::span<const raft::Entry> usable(std::span<const raft::Entry> entries, raft::
   return {first, entries.end()};
 }
 
+bool has_written(const Op& op, const EntryPtr& version) {
+  if (version == nullptr) return false;
+  if (op.type == Op::Type::kDelete) return !is_live(version);
+  return is_live(version) &&
+         make_entry(op.key, op.value, 0, version->mod_revision, 1, op.splice_at)->value == version->value;
+}
+
+// For a state that has lost its newest metadata, returns the entry that wrote its last revision, or 0.
+raft::Index find_position(const StateRemains& stored, const std::vector<raft::Entry>& entries) {
+  // A flush writes the events after the versions. Without them, it may have been interrupted.
+  if (stored.revision == stored.applied.revision || stored.last_event != stored.revision) return 0;
+  raft::Index position = 0;
+  Revision replaced = -1;
+  for (const raft::Entry& entry : entries) {
+    if (entry.kind != raft::EntryKind::kData || entry.data == nullptr) continue;
+    const Txn txn = decode_command(*entry.data).value_or(Command()).txn;
+    if (txn.ops.empty() || txn.compares.empty() || txn.compares[0].key != txn.ops[0].key) continue;
+    const EntryPtr version = stored.newest.find(txn.ops[0].key);
+    if (!has_written(txn.ops[0], version) || version->mod_revision != stored.revision) continue;
+    // Earlier and later updates may have the same value.
+    const Revision compared = txn.compares[0].mod_revision;
+    if (compared <= replaced || compared >= stored.revision) continue;
+    position = entry.index;
+    replaced = compared;
+  }
+  return position;
+}
+
 class GapReplay {
  public:
-  explicit GapReplay(const StateRemains& stored) : stored_(stored), complete_(stored.complete()) {}
+  GapReplay(const StateRemains& stored, bool complete) : stored_(stored), complete_(complete) {}
 
   Result<void> take(const raft::Entry& entry) {
     const Applied& at = stored_.applied;
@@ -37,17 +65,11 @@ class GapReplay {
     return {};
   }
 
-  // Returns the revision of `state`.
-  Revision fill(State* state) const {
-    Index merged = stored_.newest;
+  void add_writes_to(Index* merged) const {
     for (const auto& [key, write] : writes_)
-      if (!stored_is_current(write)) merged.put(write.entry);
-    merged.scan("", [&](const EntryPtr& entry) {
-      if (is_live(entry)) state->load(entry);
-      return true;
-    });
-    return std::max({revision_, reached_, stored_.revision});
+      if (!stored_is_current(write) && !events_deny(write)) merged->put(write.entry);
   }
+  Revision revision() const { return std::max({revision_, reached_, stored_.revision}); }
 
  private:
   // The last write of a key in the log.
@@ -63,8 +85,15 @@ class GapReplay {
   // of that key are unknown, and a transaction that has failed may be applied.
   bool is_ahead(const EntryPtr& stored) const { return stored != nullptr && stored->mod_revision > reached_; }
 
+  // Whether the state still has the events of that time, and they show that the key has lost nothing.
+  bool events_deny(const Write& write) const {
+    return write.index <= stored_.applied.index && write.entry->mod_revision > stored_.applied.swept &&
+           stored_.last_event == stored_.revision && stored_.lost_version(write.op.key) == nullptr;
+  }
+
   bool holds(const Compare& compare) const {
-    const EntryPtr stored = stored_.newest.find(compare.key);
+    const EntryPtr lost = index_ > stored_.applied.index ? stored_.lost_version(compare.key) : nullptr;
+    const EntryPtr stored = lost != nullptr && !is_ahead(lost) ? lost : stored_.newest.find(compare.key);
     const auto found = writes_.find(compare.key);
     if (found != writes_.end() && (is_ahead(stored) || !stored_is_current(found->second))) {
       const Write& last = found->second;
@@ -105,10 +134,7 @@ class GapReplay {
   bool stored_is_current(const Write& write) const {
     const EntryPtr stored = stored_.newest.find(write.op.key);
     if (stored == nullptr || stored->mod_revision <= write.replaced) return false;
-    if (!write.certain) return true;
-    return is_live(stored) && is_live(write.entry) &&
-           make_entry(write.op.key, write.op.value, 0, stored->mod_revision, 1, write.op.splice_at)->value ==
-               stored->value;
+    return !write.certain || has_written(write.op, stored);
   }
 
   const StateRemains& stored_;
@@ -123,16 +149,30 @@ class GapReplay {
 
 }  // namespace
 
-Result<Applied> replay_over_gaps(const StateRemains& stored, const std::vector<raft::Entry>& entries,
-                                 State* state) {
-  GapReplay replay(stored);
+Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::Entry>& entries, State* state) {
+  const raft::Index position = find_position(stored, entries);
+  if (position != 0) {
+    stored.applied.index = position;
+    stored.applied.revision = stored.revision;
+  }
+  // The entries that the state has applied only fill its gaps. Their outcomes are less certain than the
+  // state, so they must not decide the outcomes of later entries.
+  const bool complete = position != 0 || stored.complete();
+  GapReplay earlier(stored, complete), later(stored, complete);
   Applied applied = stored.applied;
   for (const raft::Entry& entry : usable(entries, stored.applied.index)) {
-    COX_RETURN_IF_ERROR(replay.take(entry));
+    COX_RETURN_IF_ERROR((entry.index <= stored.applied.index ? earlier : later).take(entry));
     applied.index = entry.index;
     applied.term = entry.term;
   }
-  applied.revision = replay.fill(state);
+  Index merged = stored.newest;
+  earlier.add_writes_to(&merged);
+  later.add_writes_to(&merged);
+  merged.scan("", [&](const EntryPtr& entry) {
+    if (is_live(entry)) state->load(entry);
+    return true;
+  });
+  applied.revision = std::max(earlier.revision(), later.revision());
   applied.content.reset();
   state->load_revisions(applied.revision, applied.compacted);
   return applied;

@@ -15,7 +15,6 @@ namespace coxswain::store {
 
 // Fills the empty `state`, and returns its position. `entries` are in order, and may have gaps. Those that
 // the state had applied bring back versions that it has lost.
-Result<Applied> replay_over_gaps(const StateRemains& stored, const std::vector<raft::Entry>& entries,
-                                 State* state);
+Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::Entry>& entries, State* state);
 
 }  // namespace coxswain::store

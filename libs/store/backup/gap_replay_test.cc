@@ -37,8 +37,9 @@ struct RandomLog {
       if (index > flushed) continue;
       if (const EntryPtr now = truth.snapshot().index.find(key); now != before.find(key))
         stored.newest.put(now != nullptr ? now : make_entry(key, "", 0, applied.revision, 0));
+      if (const EntryPtr now = truth.snapshot().index.find(key)) stored.announced.put(now);
       stored.applied = applied;
-      stored.revision = applied.revision;
+      stored.last_event = stored.revision = applied.revision;
     }
   }
 
@@ -81,6 +82,10 @@ TEST_CASE("a replay over gaps affects only the keys in the gaps") {
   Keys lost;
   SECTION("nothing is lost") {}
   SECTION("the metadata is lost") { log.stored.applied = {}; }
+  SECTION("the metadata and the events are lost") {
+    log.stored.applied = {};
+    log.stored.last_event = 0;
+  }
   SECTION("an entry is lost") {
     const auto at = static_cast<std::ptrdiff_t>(log.random() % log.entries.size());
     lost = {*(log.keys.begin() + at)};
@@ -90,15 +95,45 @@ TEST_CASE("a replay over gaps affects only the keys in the gaps") {
   SECTION("versions are lost") {
     lost = {log.any_key(), log.any_key()};
     for (const std::string& key : lost) log.stored.newest.erase(key);
+    log.stored.applied.swept = log.stored.revision;
   }
   SECTION("versions are lost that the log still has") {
-    for (int i = 0; i < 10; ++i) log.stored.newest.erase(log.any_key());
+    for (int i = 0; i < 10; ++i) {  // the events keep the tombstones
+      const EntryPtr version = log.stored.newest.find(log.any_key());
+      if (version != nullptr && version->version != 0) log.stored.newest.erase(version->key);
+    }
     shortened_by = 0;
   }
   Keys wrong = log.wrong_keys(shortened_by);
   for (const std::string& key : lost) wrong.erase(key);
   CAPTURE(seed);
   CHECK(wrong == Keys());
+}
+
+TEST_CASE("a creation that was refused does not displace a later one") {
+  std::vector<raft::Entry> log;
+  const auto create = [&](const std::string& key, const std::string& port) {
+    const Txn txn{{{key, 0}, {port, 0}}, {put(key, port), put(port, key)}};
+    log.push_back(
+        {1, 20 + log.size(), raft::EntryKind::kData, std::make_shared<const std::string>(encode_txn(txn))});
+  };
+  create("refused", "port-1");  // its port had an owner, which the state has forgotten
+  create("flushed", "port-2");
+  create("later", "port-1");
+  StateRemains stored;
+  stored.take_version(make_entry("flushed", "port-2", 9, 9, 1));
+  stored.last_event = 9;
+  const std::string lost = GENERATE("metadata", "a block", "a block, after a sweep");
+  if (lost != "metadata") {
+    stored.applied.index = 21;
+    stored.applied.revision = 9;
+    stored.applied.swept = lost == "a block" ? 0 : 9;
+  }
+  State state;
+  CAPTURE(lost);
+  CHECK(replay_over_gaps(stored, log, &state).value().revision == 10);
+  CHECK(state.snapshot().index.find("later") != nullptr);
+  if (stored.applied.swept == 0) CHECK(state.snapshot().index.find("refused") == nullptr);
 }
 
 }  // namespace

@@ -3,20 +3,17 @@
 #include <algorithm>
 #include <utility>
 
+#include "libs/common/base/wire.h"
 #include "libs/store/engine/table_rows.h"
 
 namespace coxswain::store {
 namespace {
 
-// Version rows never change, so the order of the tables does not matter. A swept row counts as a tombstone:
-// either the key was deleted, or it has a later version.
-void take_version(const EntryPtr& entry, StateRemains* remains) {
-  const auto rank = [](const Entry& version) {
-    return std::pair(version.mod_revision, version.version == 0);
-  };
-  const EntryPtr known = remains->newest.find(entry->key);
-  if (known == nullptr || rank(*known) < rank(*entry)) remains->newest.put(entry);
-  remains->revision = std::max(remains->revision, entry->mod_revision);
+// Versions never change, so the order of the tables does not matter.
+void keep_newer(const EntryPtr& entry, Index* index) {
+  const auto rank = [](const Entry& of) { return std::pair(of.mod_revision, of.version == 0); };
+  const EntryPtr known = index->find(entry->key);
+  if (known == nullptr || rank(*known) < rank(*entry)) index->put(entry);
 }
 
 // Each batch writes all rows of Applied, so one table has all of them.
@@ -33,6 +30,18 @@ void take_metadata(const EngineBatch& rows, StateRemains* remains) {
 
 }  // namespace
 
+void StateRemains::take_version(const EntryPtr& entry) {
+  keep_newer(entry, &newest);
+  revision = std::max(revision, entry->mod_revision);
+}
+
+EntryPtr StateRemains::lost_version(std::string_view key) const {
+  const EntryPtr named = announced.find(key), found = newest.find(key);
+  // An old table can still have a swept event, although the deletion that followed it has left no trace.
+  if (named == nullptr || named->mod_revision <= std::max(applied.swept, last_swept_event)) return nullptr;
+  return found == nullptr || found->mod_revision < named->mod_revision ? named : nullptr;
+}
+
 void StateRemains::take_table(std::string_view bytes) {
   EngineBatch metadata;
   find_table_rows(bytes, [&](std::string_view key, std::optional<std::string_view> value) {
@@ -40,10 +49,19 @@ void StateRemains::take_table(std::string_view bytes) {
     const Family family = History::family_of(key);
     if (family == Family::kMeta && (metadata.empty() || metadata.back().key != key))
       metadata.push_back({family, std::string(key), std::optional<std::string>(value)});
+    if (family == Family::kEvents) {
+      const auto of_event = static_cast<Revision>(get_big64(key));
+      last_event = std::max(last_event, of_event);
+      if (!value.has_value()) last_swept_event = std::max(last_swept_event, of_event);
+      revision = std::max(revision, last_event);
+      for (const EntryPtr& named : History::read_event_row(key, value.value_or("")))
+        keep_newer(named, named->version == 0 ? &newest : &announced);
+    }
     if (family != Family::kVersions) return;
+    // A swept row counts as a tombstone: either the key was deleted, or it has a later version.
     constexpr std::string_view kTombstone("\0\0", 2);
     const Result<EntryPtr> entry = History::read_version_row(key, value.value_or(kTombstone));
-    if (entry.ok()) take_version(*entry, this);
+    if (entry.ok()) take_version(*entry);
   });
   take_metadata(metadata, this);
 }

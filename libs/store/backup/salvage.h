@@ -12,15 +12,20 @@ namespace coxswain::store {
 struct StateRemains {
   // Takes the bytes of a table. Call it for all tables of one state, in any order.
   void take_table(std::string_view bytes);
+  void take_version(const EntryPtr& entry);
 
   // Whether the hash proves that `newest` is the state at `applied`. Then only old versions are lost.
   bool complete() const;
+  // Returns the announced version of `key` if it is missing in `newest`, or null.
+  EntryPtr lost_version(std::string_view key) const;
 
   Index newest;            // the newest readable version of each key, with tombstones
   Applied applied;         // the newest readable metadata; if a later one is lost, some versions are newer
   Revision revision = 0;   // the greatest one in `newest` and `applied`
   std::uint64_t rows = 0;  // how many could be read
   std::string refusal;     // History::refusal()
+  Index announced = {};    // the newest put of each key that an event names, without its value
+  Revision last_event = 0, last_swept_event = 0;
 };
 
 }  // namespace coxswain::store

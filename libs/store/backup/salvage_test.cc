@@ -54,7 +54,9 @@ struct RottingStore {
       return {};
     };
     SnapshotDecoder decoder({nullptr, take});
-    doubts = rescue_store(copy, [&](std::string_view bytes) { return decoder.feed(bytes); }).value();
+    doubts = rescue_store(
+                 copy, [&](std::string_view bytes) { return decoder.feed(bytes); }, backup)
+                 .value();
     REQUIRE(decoder.finish().ok());
     std::vector<std::string> differing;
     for (int i = 0; i < kKeys; ++i) {
@@ -69,6 +71,7 @@ struct RottingStore {
   std::unique_ptr<Store> store;
   std::string bad_table;
   std::function<void(const std::string& copy)> spoil_more;
+  std::vector<EntryPtr> backup;
   std::vector<std::string> doubts;
 };
 
@@ -97,10 +100,22 @@ TEST_CASE_METHOD(RottingStore,
   CHECK(doubts.size() == 1);
 }
 
-TEST_CASE_METHOD(RottingStore, "a deletion in a bad block is taken from the log") {
+TEST_CASE_METHOD(RottingStore, "a rescue takes lost objects from a backup, but no old versions of others") {
+  backup = store->range({}).value().entries;
+  update(1);
+  REQUIRE(store->txn_wait({{}, {remove(key(2))}}).ok());
+  restart();
+  update(3);
+  CHECK(rescue({0, 30, 60}).empty());
+}
+
+TEST_CASE_METHOD(RottingStore, "a deletion in a bad block is taken from the events") {
   REQUIRE(store->txn_wait({{}, {remove(key(0), std::string(1'000'000, 'x'))}}).ok());
   restart();
   bad_table = tables_by_size(options.dir + "/state")[1];
+  for (int i = 0; i < 100; ++i)
+    REQUIRE(store->txn_wait({{}, {put("filler", std::string(20'000, 'v'))}}).ok());
+  restart();  // the log no longer has the deletion
   REQUIRE(store->txn_wait({{{key(0), 0}}, {put(key(0), "again")}}).value().succeeded);
   for (int i = 0; i < 40; ++i) update(1 + i % 20);
   CHECK(rescue({10}).empty());

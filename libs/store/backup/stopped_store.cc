@@ -150,6 +150,13 @@ void add_doubts_of_gaps(const StateRemains& stored, const LogRemains& log, Doubt
   }
 }
 
+// A key that an incomplete state lacks may be lost, or deleted and swept. It comes back in both cases.
+void fill_gaps(const std::vector<EntryPtr>& backup, StateRemains* stored) {
+  const Revision certain = stored->complete() ? stored->revision : 0;
+  for (const EntryPtr& entry : backup)
+    if (entry->mod_revision > certain) stored->take_version(entry);
+}
+
 // Returns the identity for the header of the snapshot.
 Identity identify(Env& env, const std::string& dir, const Applied& applied,
                   std::vector<std::string>* doubts) {
@@ -165,7 +172,8 @@ Identity identify(Env& env, const std::string& dir, const Applied& applied,
 
 }  // namespace
 
-Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink) {
+Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink,
+                                              const std::vector<EntryPtr>& backup) {
   Env& env = posix_env();
   std::error_code ignored;
   if (!std::filesystem::exists(dir + "/state", ignored) && !std::filesystem::exists(log_dir(dir), ignored))
@@ -186,9 +194,10 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
   // file may refuse this, which must not prevent the rescue.
   (void)give_to_owner_of(dir, dir);
   Doubts doubts;
-  COX_ASSIGN_OR_RETURN(const StateRemains stored, best_state(dir, loaded, &doubts));
+  COX_ASSIGN_OR_RETURN(StateRemains stored, best_state(dir, loaded, &doubts));
   COX_ASSIGN_OR_RETURN(const LogRemains log, read_log(dir, stored.applied, &doubts));
   add_doubts_of_gaps(stored, log, &doubts);
+  if (!doubts.empty()) fill_gaps(backup, &stored);
   State state;
   COX_ASSIGN_OR_RETURN(const Applied applied, replay_over_gaps(stored, log.readable(), &state));
   if (applied.revision == 0) {

@@ -17,7 +17,9 @@ using SnapshotSink = std::function<Result<void>(std::string_view bytes)>;
 // Gives `sink` a snapshot of all that can be read of the state and the log in `dir` (DATA_DIR/store). Both
 // may be damaged or missing. The log is not changed. Returns the known reasons why the snapshot may lack
 // acknowledged writes. kUnavailable: the api-server is running.
-Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink);
+// If there are such reasons, the entries of `backup`, an earlier snapshot of this store, fill the gaps.
+Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink,
+                                              const std::vector<EntryPtr>& backup = {});
 
 // Opens the state in `dir`. On a full disk, it uses the space that the store has reserved.
 Result<std::shared_ptr<Engine>> open_stopped_engine(const std::string& dir);

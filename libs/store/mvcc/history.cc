@@ -160,6 +160,15 @@ Result<EntryPtr> History::read_version_row(std::string_view key, std::string_vie
   return parse_version(parse_version_key(key), value);
 }
 
+std::vector<EntryPtr> History::read_event_row(std::string_view key, std::string_view value) {
+  std::vector<EntryPtr> versions;
+  const auto revision = static_cast<Revision>(get_big64(key));
+  WireReader in(value);
+  for (EventRow row; next_event(&in, &row);)
+    versions.push_back(make_entry(row.key, "", 0, revision, row.type == Event::Type::kPut ? 1 : 0));
+  return versions;
+}
+
 Family History::family_of(std::string_view key) {
   if (key.size() > kSuffix && key[key.size() - kSuffix] == '\0') return Family::kVersions;
   return key.empty() || key.front() < 'a' ? Family::kEvents : Family::kMeta;

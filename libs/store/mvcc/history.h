@@ -48,6 +48,8 @@ class History {
   // One row of Family::kVersions, for copies of a state. An entry of version 0 is a tombstone.
   static EngineWrite version_row(const Entry& entry);
   static Result<EntryPtr> read_version_row(std::string_view key, std::string_view value);  // kCorruption
+  // Returns the versions that a row of events names, without their values.
+  static std::vector<EntryPtr> read_event_row(std::string_view key, std::string_view value);
   static Family family_of(std::string_view key);  // for rows from a damaged file
 
   // Whether the state was copied from another member, and the log may not fit it yet.
