@@ -89,6 +89,15 @@ store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring) {
   return txn;
 }
 
+// In a quiet store, rows that are written together can share a block. So the copy is written again when the
+// hourly flush has stored the ring.
+bool copy_is_too_near(const store::Store& store, const DataKeys& keys) {
+  constexpr std::int64_t kFlushedAfterMs = 2 * 3'600'000;
+  const store::EntryPtr copy = store.get(kKeyRingCopyKey).value_or(nullptr);
+  return copy != nullptr && copy->mod_revision == keys.row->mod_revision &&
+         keys.ring.keys.back().created_unix_ms < system_clock().unix_ms() - kFlushedAfterMs;
+}
+
 // Returns the ring of a store's copy; it is empty if there is no readable copy.
 Result<KeyRing> read_ring_copy(const store::Store& store) {
   const Result<store::EntryPtr> row = store.get(kKeyRingCopyKey);
@@ -235,8 +244,10 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(rewrite(keys, stop));
   if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
   if (!reported.ok()) return reported.error();
-  if (newest_in_copy < keys->newest())  // earlier releases keep no copy
-    COX_RETURN_IF_ERROR(commit_txn(store_, put_ring_and_copy(*keys, keys->ring), stop));
+  if (newest_in_copy < keys->newest() || copy_is_too_near(store_, *keys)) {  // earlier releases keep no copy
+    const store::Op put{store::Op::Type::kPut, std::string(kKeyRingCopyKey), encode_key_ring(keys->ring)};
+    COX_RETURN_IF_ERROR(commit_txn(store_, {{keys->unchanged()}, {put}}, stop));
+  }
   return problem.empty() ? kLookIdleMs : kLookAgainMs;
 }
 

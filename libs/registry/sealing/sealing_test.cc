@@ -425,3 +425,17 @@ TEST_CASE_METHOD(Sealing, "a rescued store that has lost its key ring or the cop
   CHECK(soon([&] { return raw->get(lost).ok() && raw->get(lost).value()->value != first_ring; }));
   CHECK(reads("a", "text"));
 }
+
+TEST_CASE_METHOD(Sealing,
+                 "the copy of the key ring is written again later, so that it gets into another table") {
+  start();
+  put("a", "text");
+  KeyRing aged = ring();
+  aged.keys.back().created_unix_ms -= 3 * 3'600'000;
+  store::Txn both;
+  for (const std::string_view key : {kKeyRingKey, kKeyRingCopyKey})
+    both.ops.push_back({Op::Type::kPut, std::string(key), encode_key_ring(aged)});
+  const store::Revision together = raw->txn_wait(both).value().revision;
+  CHECK(soon([&] { return raw->get(kKeyRingCopyKey).value()->mod_revision > together; }));
+  CHECK(raw->get(kKeyRingKey).value()->mod_revision == together);
+}

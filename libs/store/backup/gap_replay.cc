@@ -44,9 +44,29 @@ raft::Index find_position(const StateRemains& stored, const std::vector<raft::En
   return position;
 }
 
+// A backup may have writes that a restore has given up. So it replaces a readable version only if the events
+// show that a later one is lost. A key without any version may be lost, or deleted and swept; it comes back.
+bool fills_gap(const Entry& of_backup, const StateRemains& stored, bool complete) {
+  if (of_backup.mod_revision > stored.revision) return true;
+  const EntryPtr found = stored.newest.find(of_backup.key);
+  if (complete || (found != nullptr && found->mod_revision >= of_backup.mod_revision)) return false;
+  return !is_live(found) || stored.lost_version(of_backup.key) != nullptr;
+}
+
+bool events_show_loss(const StateRemains& stored) {
+  bool lost = false;
+  stored.announced.scan("", [&](const EntryPtr& named) {
+    lost = stored.lost_version(named->key) != nullptr;
+    return !lost;
+  });
+  return lost;
+}
+
 class GapReplay {
  public:
-  GapReplay(const StateRemains& stored, bool complete) : stored_(stored), complete_(complete) {}
+  // `earlier` has taken the entries that the state had applied.
+  GapReplay(const StateRemains& stored, bool complete, const GapReplay* earlier = nullptr)
+      : stored_(stored), complete_(complete), earlier_(earlier) {}
 
   Result<void> take(const raft::Entry& entry) {
     const Applied& at = stored_.applied;
@@ -67,7 +87,7 @@ class GapReplay {
 
   void add_writes_to(Index* merged) const {
     for (const auto& [key, write] : writes_)
-      if (!stored_is_current(write) && !events_deny(write)) merged->put(write.entry);
+      if (counts(write)) merged->put(write.entry);
   }
   Revision revision() const { return std::max({revision_, reached_, stored_.revision}); }
 
@@ -91,6 +111,19 @@ class GapReplay {
            stored_.last_event == stored_.revision && stored_.lost_version(write.op.key) == nullptr;
   }
 
+  bool counts(const Write& write) const { return !stored_is_current(write) && !events_deny(write); }
+
+  bool has_deleted(const std::string& key) const {
+    const auto found = writes_.find(key);
+    return found != writes_.end() && !is_live(found->second.entry) && counts(found->second);
+  }
+
+  // The revision up to which the state shows that the versions of a key are replaced.
+  Revision replaced_in_state(const EntryPtr& stored) const {
+    if (stored == nullptr) return complete_ ? stored_.revision : 0;
+    return is_ahead(stored) ? 0 : stored->mod_revision - (is_live(stored) ? 1 : 0);
+  }
+
   bool holds(const Compare& compare) const {
     const EntryPtr lost = index_ > stored_.applied.index ? stored_.lost_version(compare.key) : nullptr;
     const EntryPtr stored = lost != nullptr && !is_ahead(lost) ? lost : stored_.newest.find(compare.key);
@@ -101,9 +134,9 @@ class GapReplay {
       return compare.mod_revision > last.replaced &&
              (is_live(last.entry) || last.index < gap_end_ || is_ahead(stored));
     }
-    if (compare.mod_revision == 0) return !is_live(stored) || stored->create_revision > reached_;
-    if (stored == nullptr) return !complete_ || compare.mod_revision > stored_.revision;
-    return is_ahead(stored) || compare.mod_revision >= stored->mod_revision + (is_live(stored) ? 0 : 1);
+    if (compare.mod_revision != 0) return compare.mod_revision > replaced_in_state(stored);
+    return !is_live(stored) || stored->create_revision > reached_ ||
+           (earlier_ != nullptr && earlier_->has_deleted(compare.key));
   }
 
   void apply(const Txn& txn) {
@@ -111,13 +144,19 @@ class GapReplay {
     if (txn.ops.empty() || !std::ranges::all_of(txn.compares, [&](const Compare& c) { return holds(c); }))
       return;
     revision_ = std::max(revision_, reached_) + 1;
+    // A creation may have been refused because of a version that is lost. Later entries can still compare it.
+    const bool creates = std::ranges::count(txn.compares, 0, &Compare::mod_revision) > 0;
     for (const Op& op : txn.ops) {
       const EntryPtr stored = stored_.newest.find(op.key);
       const auto compare = std::ranges::find(txn.compares, op.key, &Compare::key);
       Write& last = writes_[op.key];
-      const bool certain = compare == txn.compares.end() || (compare->mod_revision == 0 && !is_live(stored));
-      const bool may_have_failed = compare != txn.compares.end() && is_ahead(stored);
-      const Revision replaced = may_have_failed ? std::max(last.replaced, compare->mod_revision) : reached_;
+      const bool compares = compare != txn.compares.end();
+      const bool certain =
+          !compares || (compare->mod_revision == 0 && !(is_live(stored) && is_ahead(stored)));
+      const bool may_have_failed = creates || (compares && is_ahead(stored));
+      const Revision known =
+          std::max({last.replaced, replaced_in_state(stored), compares ? compare->mod_revision : 0});
+      const Revision replaced = may_have_failed ? known : reached_;
       last = {entry_after(op, last.entry != nullptr ? last.entry : stored), op, index_, replaced,
               last.certain || certain};
     }
@@ -139,6 +178,7 @@ class GapReplay {
 
   const StateRemains& stored_;
   const bool complete_;
+  const GapReplay* const earlier_;
   std::map<std::string, Write> writes_;
   Sessions sessions_;
   raft::Index index_ = 0;    // of the current entry
@@ -149,30 +189,36 @@ class GapReplay {
 
 }  // namespace
 
-Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::Entry>& entries, State* state) {
+Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::Entry>& entries, State* state,
+                                 const std::vector<EntryPtr>& backup) {
   const raft::Index position = find_position(stored, entries);
   if (position != 0) {
     stored.applied.index = position;
+    stored.applied.swept = std::max(stored.applied.swept, stored.last_swept_event);
     stored.applied.revision = stored.revision;
   }
   // The entries that the state has applied only fill its gaps. Their outcomes are less certain than the
-  // state, so they must not decide the outcomes of later entries.
-  const bool complete = position != 0 || stored.complete();
-  GapReplay earlier(stored, complete), later(stored, complete);
+  // state, so they must not make later entries fail.
+  const bool complete = position != 0 ? !events_show_loss(stored) : stored.complete();
+  GapReplay earlier(stored, complete), later(stored, complete, &earlier);
   Applied applied = stored.applied;
   for (const raft::Entry& entry : usable(entries, stored.applied.index)) {
     COX_RETURN_IF_ERROR((entry.index <= stored.applied.index ? earlier : later).take(entry));
     applied.index = entry.index;
     applied.term = entry.term;
   }
+  applied.revision = std::max(earlier.revision(), later.revision());
   Index merged = stored.newest;
+  for (const EntryPtr& entry : backup) {
+    if (fills_gap(*entry, stored, complete && position == 0)) merged.put(entry);
+    applied.revision = std::max(applied.revision, entry->mod_revision);
+  }
   earlier.add_writes_to(&merged);
   later.add_writes_to(&merged);
   merged.scan("", [&](const EntryPtr& entry) {
     if (is_live(entry)) state->load(entry);
     return true;
   });
-  applied.revision = std::max(earlier.revision(), later.revision());
   applied.content.reset();
   state->load_revisions(applied.revision, applied.compacted);
   return applied;

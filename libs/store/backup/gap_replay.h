@@ -14,7 +14,8 @@
 namespace coxswain::store {
 
 // Fills the empty `state`, and returns its position. `entries` are in order, and may have gaps. Those that
-// the state had applied bring back versions that it has lost.
-Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::Entry>& entries, State* state);
+// the state had applied bring back versions that it has lost. So does `backup`, which decides no outcome.
+Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::Entry>& entries, State* state,
+                                 const std::vector<EntryPtr>& backup = {});
 
 }  // namespace coxswain::store

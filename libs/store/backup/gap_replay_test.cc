@@ -16,6 +16,10 @@ namespace {
 
 using Keys = std::set<std::string>;
 
+raft::Entry entry_of(raft::Index index, const Txn& txn) {
+  return {1, index, raft::EntryKind::kData, std::make_shared<const std::string>(encode_txn(txn))};
+}
+
 struct RandomLog {
   static constexpr int kEntries = 300, kKeys = 40;
 
@@ -114,8 +118,7 @@ TEST_CASE("a creation that was refused does not displace a later one") {
   std::vector<raft::Entry> log;
   const auto create = [&](const std::string& key, const std::string& port) {
     const Txn txn{{{key, 0}, {port, 0}}, {put(key, port), put(port, key)}};
-    log.push_back(
-        {1, 20 + log.size(), raft::EntryKind::kData, std::make_shared<const std::string>(encode_txn(txn))});
+    log.push_back(entry_of(20 + log.size(), txn));
   };
   create("refused", "port-1");  // its port had an owner, which the state has forgotten
   create("flushed", "port-2");
@@ -134,6 +137,42 @@ TEST_CASE("a creation that was refused does not displace a later one") {
   CHECK(replay_over_gaps(stored, log, &state).value().revision == 10);
   CHECK(state.snapshot().index.find("later") != nullptr);
   if (stored.applied.swept == 0) CHECK(state.snapshot().index.find("refused") == nullptr);
+}
+
+TEST_CASE("a backup displaces neither a readable version nor a creation in the log") {
+  StateRemains stored;
+  stored.take_version(make_entry("restored", "current", 3, 3, 1));
+  stored.revision = stored.applied.revision = 9;
+  const Txn again{{{"deleted", 0}}, {put("deleted", "current")}};
+  const std::vector backup = {make_entry("restored", "given up", 3, 5, 2),
+                              make_entry("deleted", "old", 2, 2, 1), make_entry("lost", "current", 1, 1, 1)};
+  State state;
+  REQUIRE(replay_over_gaps(stored, {entry_of(1, again)}, &state, backup).ok());
+  for (const EntryPtr& saved : backup) {
+    const EntryPtr found = state.snapshot().index.find(saved->key);
+    CHECK((found != nullptr && found->value == "current"));
+  }
+}
+
+TEST_CASE("a creation is kept although a version that it depends on is lost") {
+  StateRemains stored;
+  stored.revision = stored.applied.revision = stored.applied.swept = 9;
+  std::vector<raft::Entry> log;
+  SECTION("its namespace is lost, and a second creation of that was refused") {
+    stored.take_version(make_entry("open", "", 3, 3, 1));
+    log = {entry_of(1, {{{"namespace", 0}}, {put("namespace", "refused"), put("open", "")}}),
+           entry_of(2, {{{"key", 0}, {"open", 3}}, {put("key", "current")}})};
+  }
+  SECTION("only the log has the deletion of its predecessor") {
+    stored.take_version(make_entry("key", "old", 3, 3, 1));
+    stored.applied.index = 1;
+    log = {entry_of(1, {{{"key", 3}}, {remove("key")}}),
+           entry_of(2, {{{"key", 0}}, {put("key", "current")}})};
+  }
+  State state;
+  REQUIRE(replay_over_gaps(stored, log, &state).ok());
+  const EntryPtr found = state.snapshot().index.find("key");
+  CHECK((found != nullptr && found->value == "current"));
 }
 
 }  // namespace

@@ -150,13 +150,6 @@ void add_doubts_of_gaps(const StateRemains& stored, const LogRemains& log, Doubt
   }
 }
 
-// A key that an incomplete state lacks may be lost, or deleted and swept. It comes back in both cases.
-void fill_gaps(const std::vector<EntryPtr>& backup, StateRemains* stored) {
-  const Revision certain = stored->complete() ? stored->revision : 0;
-  for (const EntryPtr& entry : backup)
-    if (entry->mod_revision > certain) stored->take_version(entry);
-}
-
 // Returns the identity for the header of the snapshot.
 Identity identify(Env& env, const std::string& dir, const Applied& applied,
                   std::vector<std::string>* doubts) {
@@ -194,12 +187,13 @@ Result<std::vector<std::string>> rescue_store(const std::string& dir, const Snap
   // file may refuse this, which must not prevent the rescue.
   (void)give_to_owner_of(dir, dir);
   Doubts doubts;
-  COX_ASSIGN_OR_RETURN(StateRemains stored, best_state(dir, loaded, &doubts));
+  COX_ASSIGN_OR_RETURN(const StateRemains stored, best_state(dir, loaded, &doubts));
   COX_ASSIGN_OR_RETURN(const LogRemains log, read_log(dir, stored.applied, &doubts));
   add_doubts_of_gaps(stored, log, &doubts);
-  if (!doubts.empty()) fill_gaps(backup, &stored);
   State state;
-  COX_ASSIGN_OR_RETURN(const Applied applied, replay_over_gaps(stored, log.readable(), &state));
+  COX_ASSIGN_OR_RETURN(
+      const Applied applied,
+      replay_over_gaps(stored, log.readable(), &state, doubts.empty() ? std::vector<EntryPtr>() : backup));
   if (applied.revision == 0) {
     const std::string why = loaded.ok() ? "its state is empty" : loaded.error().message;
     return make_error(ErrorCode::kCorruption,

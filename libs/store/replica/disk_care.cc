@@ -10,6 +10,7 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::int64_t kDiskRetryMs = 1000;
+constexpr int kLastRepairs = 3;
 constexpr std::chrono::seconds kLastCheckPatience(3);  // supervisors kill a process that is slow to stop
 
 // A disk that keeps failing may take a tenth of the time.
@@ -86,9 +87,11 @@ void Replica::check_disk_before_exit() {
   const std::optional<Result<void>> outcome = DiskCheck(engine_).take_outcome(kLastCheckPatience);
   if (!outcome.has_value()) noticed("there was no time to check all files of the state before the exit");
   if (outcome.has_value() && !outcome->ok()) disk_damage_->record(outcome->error());
-  if (!disk_damage_->found()) return;
-  member_.report_unreadable_state();
-  repair_disk();
+  // The exit destroys the copy in memory, so one failure is no reason to give up.
+  for (int attempt = 0; attempt < kLastRepairs && disk_damage_->found(); ++attempt) {
+    member_.report_unreadable_state();
+    repair_disk();
+  }
 }
 
 }  // namespace coxswain::store
