@@ -682,6 +682,20 @@ TEST_CASE("events expire") {
   CHECK(names(cluster.json("GET", events, 200)) == std::vector<std::string>{"young"});
 }
 
+TEST_CASE("a namespace with too many events loses its oldest ones") {
+  Cluster cluster;
+  const auto create = [&](const std::string& ns, int number) {
+    cluster.json("POST", "/api/v1/namespaces/" + ns + "/events", 201,
+                 R"({"metadata":{"name":"e)" + std::to_string(number) +
+                     R"("},"involvedObject":{"namespace":")" + ns + R"("},"message":")" +
+                     std::string(1'000'000, 'x') + "\"}");
+  };
+  create("kube-system", 0);
+  for (int number = 34; number > 0; --number) create("default", number);
+  CHECK(cluster.registry->expire_events() == 1);
+  cluster.json("GET", "/api/v1/namespaces/default/events/e34", 404);
+}
+
 TEST_CASE("what is not served says so") {
   Cluster cluster;
   cluster.json("POST", kPods, 201, kPod);

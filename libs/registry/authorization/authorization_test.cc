@@ -252,6 +252,25 @@ TEST_CASE("the name servers write only what leads to them") {
   CHECK(make("kube-system", "n1", "kube-dns") == "201");
 }
 
+TEST_CASE("neither the node nor the user of a pod can take the room that others need in it") {
+  UserCluster cluster;
+  const std::string merge = "application/merge-patch+json", target = kPods + "/p";
+  cluster.json(
+      "POST", kPods, 201,
+      R"({"metadata":{"name":"p","annotations":{"a":"1"}},"spec":{"nodeName":"n1","containers":[{"name":"c","image":"i"}]}})");
+  const auto fill = [&](std::size_t bytes) {
+    const std::string pod = R"({"metadata":{"name":"p","annotations":{"a":"1"}},"status":{"message":")" +
+                            std::string(bytes, 'x') + "\"}}";
+    return cluster.as("system:node:n1", "PUT", target + "/status", pod, {"system:nodes"}).substr(0, 3);
+  };
+  constexpr std::size_t kMost = 1536 << 10;
+  CHECK(fill(kMost - 8'000) == "413");
+  REQUIRE(fill(kMost - 20'000) == "200");
+  cluster.json("PATCH", target, 413, R"({"metadata":{"managedFields":[{}],"annotations":{"a":"12"}}})",
+               merge);
+  cluster.json("PATCH", target, 200, R"({"metadata":{"annotations":{"a":"2"}}})", merge);
+}
+
 TEST_CASE("kubelets write the objects of their own node") {
   UserCluster cluster;
   const auto pod = [](const std::string& name, const std::string& node) {

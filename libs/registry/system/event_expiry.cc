@@ -1,6 +1,7 @@
 #include "libs/registry/system/event_expiry.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 
 #include "libs/common/json/json.h"
@@ -21,6 +22,10 @@ std::int64_t last_written_unix_ms(const store::Entry& entry) {
   return newest;
 }
 
+constexpr std::string_view kEventsPrefix = "/registry/core/events/";
+// No quota counts events, and the users of a namespace can make daemons write any number of them.
+constexpr std::size_t kEventBytesOfNamespace = 32u << 20;
+
 }  // namespace
 
 int EventExpiry::run() {
@@ -37,16 +42,21 @@ int EventExpiry::run() {
     if (know) old_enough = samples_.front().second;
   }
   store::RangeRequest range;
-  range.prefix = "/registry/core/events/";
-  const Result<store::RangeResult> events = store_.range(range);
+  range.prefix = kEventsPrefix;
+  Result<store::RangeResult> events = store_.range(range);
   if (!events.ok()) return 0;
   int removed = 0;
+  std::ranges::sort(events->entries, std::greater(),
+                    [](const store::EntryPtr& entry) { return entry->mod_revision; });
+  std::map<std::string_view, std::size_t> bytes_by_namespace;
   for (const store::EntryPtr& entry : events->entries) {
+    std::size_t& bytes = bytes_by_namespace[entry->key.substr(0, entry->key.find('/', kEventsPrefix.size()))];
+    bytes += entry->key.size() + entry->value.size();
     // Without a sample from that time, this process has not seen the writes of old events.
     const bool expired =
         know ? entry->mod_revision <= old_enough
              : entry->mod_revision <= first_seen && last_written_unix_ms(*entry) < clock_.unix_ms() - ttl_ms_;
-    if (!expired) continue;
+    if (!expired && bytes <= kEventBytesOfNamespace) continue;
     store::Txn txn;
     txn.compares.push_back({std::string(entry->key), entry->mod_revision});
     txn.ops.push_back({store::Op::Type::kDelete, std::string(entry->key), {}});

@@ -18,7 +18,8 @@ class EventExpiry {
   EventExpiry(store::Store& store, Clock& clock, std::int64_t ttl_ms)
       : store_(store), clock_(clock), ttl_ms_(ttl_ms) {}
 
-  // Removes the events that are too old; returns how many. Thread-safe; waits for the store.
+  // Removes the events that are too old, and the oldest ones of namespaces with too many. Returns their
+  // number. Thread-safe; waits for the store.
   int run();
 
  private:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libs/registry/authorization/node_access.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/stored_managers.h"
 #include "libs/registry/documents/stored_object.h"
@@ -59,22 +60,32 @@ void add_companions(Attempt& attempt) {
 }
 
 // Returns how many bytes an object may have after a write. Writes of users leave room for what daemons add:
-// the status and the node. Writes of daemons leave room for the deletion.
+// the status and the node. Writes of daemons leave room for the deletion, and those of nodes also for the
+// controller that marks their pods as not ready.
 std::size_t largest(const Attempt& attempt) {
-  constexpr std::size_t kRoomForDaemons = 64u << 10, kRoomForDeletion = 4u << 10;
+  constexpr std::size_t kRoomForDaemons = 64u << 10, kRoomForControllers = 8u << 10,
+                        kRoomForDeletion = 4u << 10;
   constexpr std::size_t kMost = store::StoreLimits().max_value_bytes;
   if (attempt.operation.action == Action::kDelete) return kMost;
-  return kMost - (attempt.rules == Rules::kObject ? kRoomForDaemons : kRoomForDeletion);
+  if (attempt.rules == Rules::kObject) return kMost - kRoomForDaemons;
+  return kMost - (node_of(*attempt.operation.user) ? kRoomForControllers : kRoomForDeletion);
 }
 
 // An object that is too large already may still become smaller. If its managedFields make an object too
 // large, they are dropped, as in Kubernetes, except in a server-side apply.
 api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_managers) {
   const std::size_t most = largest(attempt);
-  const std::size_t room = std::max(most, attempt.current == nullptr ? 0 : attempt.current->value.size());
+  const store::EntryPtr& old = attempt.current;
+  // The new size does not include the digits of the resourceVersion either.
+  const std::size_t before =
+      old == nullptr ? 0 : old->value.size() - std::to_string(old->mod_revision).size();
   const std::size_t bytes = bytes_without_managers + managed_fields_bytes(managed_fields(attempt));
-  if (bytes <= room) return {};
-  if (bytes_without_managers <= room && !attempt.managers.applied) {
+  // The managedFields of daemons lie in the room for daemons. A user must not replace them with other
+  // content.
+  const bool content_fits = bytes_without_managers <= most ||
+                            bytes_without_managers + managed_fields_bytes(attempt.managers.stored) <= before;
+  if (content_fits && bytes <= std::max(most, before)) return {};
+  if (content_fits && !attempt.managers.applied) {
     attempt.managers.list = "";
     return {};
   }

@@ -78,14 +78,14 @@ class ResourceQuotas {
     return Requeue::after(std::max(pause_ms, 100 * (context_.clock.now_ms() - began_ms)));
   }
 
-  // Quotas do not count a pod whose deletion is long overdue. So the api-server subtracts nothing when it
-  // deletes such a pod, and a quota that was counted earlier still contains it.
+  // Quotas do not count a pod whose deletion is long overdue. So the api-server subtracts nothing when
+  // such a pod finishes or is removed, and a quota that was counted earlier still contains it.
   std::vector<std::string> after_late_end(const client::Change<PodView>& change) const {
     std::vector<std::string> keys;
     const PodView& pod = *change.object;
-    if (change.type != client::ChangeType::kDeleted || pod.overdue_ms == 0 || pod.finished() ||
-        pod.overdue_ms > context_.clock.unix_ms())
-      return keys;
+    const bool has_just_finished = pod.finished() && change.old_object && !change.old_object->finished();
+    const bool ends = change.type == client::ChangeType::kDeleted ? !pod.finished() : has_just_finished;
+    if (!ends || pod.overdue_ms == 0 || pod.overdue_ms > context_.clock.unix_ms()) return keys;
     for (const auto& quota : quotas_.list(pod.metadata.namespace_)) keys.push_back(client::key_of(*quota));
     return keys;
   }

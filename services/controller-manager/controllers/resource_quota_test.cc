@@ -1,3 +1,4 @@
+#include "libs/common/base/clock.h"
 #include "services/controller-manager/test_cluster.h"
 
 namespace coxswain::controllers {
@@ -40,6 +41,25 @@ TEST_CASE("a new quota counts what is there, and then follows all writes") {
   CHECK(eventually(
       [&] { return cluster.api.send("POST", kMaps, R"({"metadata":{"name":"c"}})")->status() == 201; }));
   CHECK(used("configmaps") == "3");
+}
+
+TEST_CASE("a pod that finishes long after its deletion frees its quota") {
+  TestCluster cluster;
+  const std::string pods = "/api/v1/namespaces/default/pods";
+  cluster.api.json(
+      "POST", pods, 201,
+      R"({"metadata":{"name":"p"},"spec":{"nodeName":"n","containers":[{"name":"c","image":"i"}]}})");
+  cluster.run("resource_quota");
+  cluster.api.json("POST", kQuotas, 201, R"({"metadata":{"name":"q"},"spec":{"hard":{"pods":"1"}}})");
+  const auto used = [&] {
+    return cluster.api.json("GET", kQuotas + "/q", 200).get_string_path({"status", "used", "pods"});
+  };
+  REQUIRE(eventually([&] { return used() == "1"; }));
+  cluster.api.json("DELETE", pods + "/p?gracePeriodSeconds=1", 200);
+  const std::int64_t overdue_ms = system_clock().now_ms() + 2'100;
+  REQUIRE(eventually([&] { return system_clock().now_ms() > overdue_ms; }));
+  cluster.api.json("PATCH", pods + "/p/status", 200, R"({"status":{"phase":"Failed"}})", kMerge);
+  CHECK(eventually([&] { return used() == "0"; }));
 }
 
 TEST_CASE("the status of a quota is restored after a user has changed it") {

@@ -50,8 +50,8 @@ class StatusBuilder {
       // ResourceQuotas charge the old amounts until all containers have their new limits.
       out_.resources = in_.memory.old_sizes.empty() ? in_.pod.spec.resources : old().resources;
     }
-    addresses();
     phase();
+    addresses();
     conditions();
     return std::move(out_);
   }
@@ -76,9 +76,11 @@ class StatusBuilder {
   void addresses() {
     const auto* sandbox = in_.observed.sandbox();
     std::string ip;
-    if (sandbox && sandbox->state == RunState::kRunning)
-      ip = in_.pod.spec.hostNetwork ? in_.host_ip : sandbox->ip;
-    if (ip.empty()) ip = old().podIP;  // kept while a sandbox is replaced and after the pod ended
+    const bool runs = sandbox && sandbox->state == RunState::kRunning;
+    if (runs) ip = in_.pod.spec.hostNetwork ? in_.host_ip : sandbox->ip;
+    // The address of a dead sandbox goes to another pod. Proxies and Services ignore it only if this pod has
+    // ended.
+    if (ip.empty() && (runs || out_.phase == "Failed" || out_.phase == "Succeeded")) ip = old().podIP;
     if (ip.empty()) return;
     out_.podIP = ip;
     out_.podIPs = {v1::PodIP{ip}};

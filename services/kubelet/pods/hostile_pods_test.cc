@@ -74,7 +74,9 @@ TEST_CASE("hostile pods: a mirror pod is deleted, and nothing of it runs") {
   auto mirror = pod_from(simple());
   mirror->metadata.annotations["kubernetes.io/config.mirror"] = "";
   mirror->status.qosClass = "Burstable";
-  SECTION("the kubelet finds it at its start") {}
+  SECTION("the kubelet finds it at its start") {
+    REQUIRE(node.cluster.write_status(*mirror, mirror->status).ok());
+  }
   SECTION("it is created later") { node.boot(); }
   node.run(mirror);
   REQUIRE(node.eventually([&] { return node.cluster.status("uid-1").phase == "Failed" || node.ready(); }));
@@ -191,6 +193,18 @@ TEST_CASE("hostile pods: the settings of a sandbox have a limit") {
   REQUIRE(node.eventually(
       [&] { return node.ready() || node.cluster.all_events().find("2 MiB together") != std::string::npos; }));
   CHECK(node.runtime.id_of("sandbox").empty());
+}
+
+TEST_CASE("hostile pods: a pod without a sandbox does not show the address that another pod may get") {
+  Node node;
+  auto pod = pod_from(R"({"volumes":[{"name":"v","configMap":{"name":"missing"}}],"containers":[)" +
+                      container("c", kServe) + "]}");
+  pod->status.phase = "Running";
+  pod->status.podIP = "10.244.0.7";
+  node.boot();
+  node.run(pod);
+  REQUIRE(node.eventually([&] { return !node.cluster.status("uid-1").containerStatuses.empty(); }));
+  CHECK(node.cluster.status("uid-1").podIP.empty());
 }
 
 TEST_CASE("hostile pods: the workers that were added for pods that hang end again") {

@@ -179,6 +179,8 @@ void validate_states(const json::Value& old, const json::Value& pod, const char*
   const bool ephemeral = std::string_view(list) == "ephemeralContainerStatuses";
   const std::string policy = ephemeral ? "Never" : old.get_string_path({"spec", "restartPolicy"});
   if (policy == "Always") return;
+  // Init containers run again in a new sandbox. A refused status would keep the address of the old one.
+  if (policy == "OnFailure" && std::string_view(list) == "initContainerStatuses") return;
   const json::Value* before = object_at(old, "status");
   const json::Value* now = object_at(pod, "status");
   if (before == nullptr || now == nullptr) return;
@@ -272,6 +274,9 @@ void validate_pod_status(const json::Value& old, const json::Value& pod, FieldEr
   validate_states(old, pod, "containerStatuses", errors);
   validate_states(old, pod, "initContainerStatuses", errors);
   validate_states(old, pod, "ephemeralContainerStatuses", errors);
+  const std::string ip = status->get_string("podIP");
+  if (!ip.empty() && ip != old.get_string_path({"status", "podIP"}))
+    errors.invalid_each("status.podIP", ip, api::check_ip(ip));
   validate_ips(*status, "podIPs", errors);
   const json::Array& hosts = list_at(*status, "hostIPs");
   if (!hosts.empty() && hosts[0].get_string("ip") != status->get_string("hostIP"))
