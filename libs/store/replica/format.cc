@@ -129,9 +129,11 @@ Result<std::int64_t> check_format(Env& env, const std::string& dir) {
   if (!number.has_value() || *number < 1)
     return make_error(ErrorCode::kCorruption, dir + "/FORMAT cannot be read; restore it from a backup");
   if (*number > kFormat) {
-    return make_error(ErrorCode::kInvalidArgument, dir + " was written by a newer release (format " +
-                                                       std::to_string(*number) + ", this one knows " +
-                                                       std::to_string(kFormat) + "); run that release");
+    return make_error(ErrorCode::kInvalidArgument,
+                      dir + " was written by a newer release (format " + std::to_string(*number) +
+                          ", this one knows " + std::to_string(kFormat) +
+                          "); run that release. If no newer release has ever run here, its file FORMAT is "
+                          "damaged: correct the number in it");
   }
   return *number;
 }
