@@ -496,6 +496,12 @@ def test_only_tests_that_may_have_been_too_slow_run_again(m):
         check(run(name, says, again).returncode == 8, f"{name} {says} {again}")
 
 
+def test_the_failed_test_runs_again_also_when_others_are_left_out(m):
+    (m.dir / "CTestTestfile.cmake").write_text("add_test(left_out true)\nadd_test(broken false)\n")
+    done = m.run(f"tests_run '{m.dir}' -E left_out", REPEAT_FAILED="yes")
+    check(done.returncode == 8, done.stdout + done.stderr)
+
+
 def test_the_store_leaves_memory_to_the_daemons_of_the_machine(m):
     """The other daemons cache objects, which can take nine times as much memory as in the store."""
     (m.home / "api-server-2").mkdir(parents=True)

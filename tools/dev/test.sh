@@ -13,7 +13,8 @@ tests_run() {
   ! grep -Eq '^(simulation|chaos)' <<<"$failed" || return 8
   ! grep -Eq 'Sanitizer: |runtime error: ' "$results/LastTest.log" || return 8
   say "These tests run once more, one at a time: ${failed//$'\n'/ }"
-  ctest --test-dir "$dir" --rerun-failed --output-on-failure || return 8
+  # --rerun-failed would choose them by their numbers, which differ when -E has left out tests.
+  ctest --test-dir "$dir" -R "^(${failed//$'\n'/|})\$" --no-tests=error --output-on-failure || return 8
   warn "these tests failed beside others, and passed alone: ${failed//$'\n'/ }. They have a race, or are too slow for a busy machine"
 }
 

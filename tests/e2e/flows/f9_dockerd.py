@@ -31,7 +31,11 @@ def test_stopped_engine_is_said_and_pods_come_back(c):
     def restarted():
         pods = c.ready_pods(NS, "app=web")
         return pods[0] if pods and pods[0]["status"]["containerStatuses"][0]["restartCount"] >= 1 else None
-    after = wait_until("the pod is ready again", 30, restarted)
+    try:
+        after = wait_until("the pod is ready again", 30, restarted)
+    except Exception:
+        print(c.kubectl("-n", NS, "describe", "pods"))
+        raise
     check(after["metadata"]["uid"] == before["metadata"]["uid"], "the same pod")
     # The Engine answers while it stops its containers one by one: the kubelet may bring some back meanwhile.
     restarts = after["status"]["containerStatuses"][0]["restartCount"]
