@@ -1,9 +1,8 @@
 // The rows of the store that sealing needs, and what follows from them. Pure.
 //
 //   /coxswain/sealing/keys             the key ring: the data keys, wrapped by one master key
-//   /sealing-keys-copy                 a copy of it, which sorts far away, so that one bad block spares one
-//   of them /coxswain/sealing/servers/IP:PORT  the master keys that this api-server has, when several share
-//   the store
+//   /coxswain/sealing/servers/IP:PORT  the master keys that this api-server has, when several share the store
+//   /sealing-keys-copy                 a copy of the key ring; it sorts far away, to get into another block
 #pragma once
 
 #include <cstdint>
