@@ -415,6 +415,10 @@ void add_pods(std::vector<Row>& rows) {
         return named(R"(,"image":"registry.example.com/a/b:1.2.3","args":["--verbose"])", i);
       },
       "]}");
+  add(
+      "pod: stop signals", R"("spec":{"containers":[)",
+      [](std::size_t i) { return named(R"(,"image":"i","lifecycle":{"stopSignal":"SIGRTMAX-99"})", i); },
+      "]}");
   add("pod: empty volumes", R"("spec":{"volumes":[)", always("{}"), "]}");
   add(
       "pod: volumes", R"("spec":{"volumes":[)",
@@ -428,6 +432,9 @@ void add_pods(std::vector<Row>& rows) {
   add(
       "pod: environment", container + R"("env":[)",
       [](std::size_t i) { return named(R"(,"value":"v")", i % 1000); }, "]}]}");
+  add(
+      "pod: variables from files", container + R"("env":[)",
+      [](std::size_t i) { return named(R"(,"valueFrom":{"fileKeyRef":{"path":".."}})", i); }, "]}]}");
   add(
       "pod: mounts", container + R"("volumeMounts":[)",
       [](std::size_t i) { return named(",\"mountPath\":\"/" + number(i) + "\"", i); }, "]}]}");

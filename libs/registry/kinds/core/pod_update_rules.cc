@@ -6,6 +6,7 @@
 
 #include "libs/common/base/text_map.h"
 #include "libs/registry/documents/zero_structs.h"
+#include "libs/registry/validation/pod_parts.h"
 #include "libs/registry/validation/validation.h"
 
 namespace coxswain::registry {
@@ -255,6 +256,13 @@ void validate_ephemeral_containers_update(const json::Value& old_spec, const jso
     } else if (!(*found->second == old)) {
       errors.forbidden(path, "existing ephemeral containers " + json::write(name) + " may not be changed\n");
     }
+    now.erase(name);
+  }
+  std::size_t index = 0;
+  for (const json::Value& container : list_at(spec, "ephemeralContainers")) {
+    if (now.contains(container.get_string("name")))
+      validate_new_container(container, indexed(path, index), errors);
+    ++index;
   }
 }
 

@@ -54,6 +54,8 @@ TEST_CASE("ephemeral containers are added to a pod through their subresource onl
       {R"({"name":"d","image":"other"})", "spec.ephemeralContainers",
        "Forbidden: existing ephemeral containers \"d\" may not be changed\n"},
       {R"({"name":"c","image":"i"})", "spec.ephemeralContainers[0].name", "Duplicate value: \"c\""},
+      {R"({"name":"f","image":"i","env":[{"name":"a","valueFrom":{"fileKeyRef":{"volumeName":"v","path":"p"}}}]})",
+       "spec.ephemeralContainers[0].env[0].valueFrom.fileKeyRef.key", "Required value"},
       {R"({"name":"f"})", "spec.ephemeralContainers[0].image", "Required value"},
       {R"({"name":"f","image":"i","targetContainerName":"d"})",
        "spec.ephemeralContainers[0].targetContainerName", "Not found: \"d\""},
