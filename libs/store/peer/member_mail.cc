@@ -42,6 +42,8 @@ class Signs {
   }
   bool missing() {
     const auto now = SteadyClock::now();
+    if (now < read_at_) return false;  // a read before each write would delay all messages
+    read_at_ = now + kSignEvery / 10;
     if (stream_.heard()) {
       heard_at_ = now;
       waits_since_.reset();
@@ -53,6 +55,7 @@ class Signs {
   TlsStream& stream_;
   const std::chrono::milliseconds patience_;
   SteadyClock::time_point heard_at_;
+  SteadyClock::time_point read_at_;
   std::optional<SteadyClock::time_point> waits_since_;  // of the oldest message that no sign has followed
 };
 
