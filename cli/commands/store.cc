@@ -139,8 +139,9 @@ Command snapshot_command(const Options& o) {
                &run_snapshot_save),
           works_alone(o, "rescue", "Save the objects of an api-server whose files are damaged",
                       "Example:\n  coxctl store snapshot rescue cluster.snap --data-dir /var/lib/coxswain\n\n"
-                      "It reads the parts of the state and of the log that are intact. It warns if it knows\n"
-                      "that writes are missing. In a group with a quorum, replace the member instead.",
+                      "It reads the intact parts of the state and the log, and warns if it finds that\n"
+                      "writes may be missing. It can change the files of the state, so copy the directory\n"
+                      "first. In a group with a quorum, replace the member instead.",
                       {file_of(o),
                        data_dir_of(o, "The data directory of the api-server, which must not run"),
                        {"--backup", &o->backup,

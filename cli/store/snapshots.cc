@@ -13,8 +13,8 @@
 #include "cli/store/store.h"
 #include "libs/common/base/clock.h"
 #include "libs/http/async_client.h"
+#include "libs/store/backup/rescue.h"
 #include "libs/store/backup/restore.h"
-#include "libs/store/backup/stopped_store.h"
 #include "libs/store/env/env.h"
 
 namespace coxswain::cli {
@@ -31,14 +31,16 @@ class Progress {
   void clear() {
     if (std::exchange(last_ms_, 0) != 0) std::fputs("\r\033[K", stderr);
   }
-  void at(std::uint64_t bytes, std::uint64_t keys) {
+  void show(const std::string& line) {
     const std::int64_t now_ms = system_clock().now_ms();
     if (!shown_ || now_ms - last_ms_ < 200) return;
     last_ms_ = now_ms;
-    std::fprintf(stderr, "\r\033[K%s: %s, %llu keys", verb_.c_str(),
-                 human_bytes(static_cast<std::int64_t>(bytes)).c_str(),
-                 static_cast<unsigned long long>(keys));
+    std::fprintf(stderr, "\r\033[K%s", line.c_str());
     std::fflush(stderr);
+  }
+  void at(std::uint64_t bytes, std::uint64_t keys) {
+    show(verb_ + ": " + human_bytes(static_cast<std::int64_t>(bytes)) +
+         (keys == 0 ? "" : ", " + std::to_string(keys) + " keys"));
   }
 
  private:
@@ -254,15 +256,24 @@ int run_snapshot_rescue(const StoreOptions& options) {
     progress.at(decoder.bytes(), decoder.entries());
     return (*part)->append(bytes);
   };
-  const auto doubts = store::rescue_store(dir, save, *backup);
+  const auto on_read = [&](const std::string& path) {
+    progress.show("reading " + path.substr(dir.size() + 1));
+  };
+  const auto rescued = store::rescue_store({dir, *backup, on_read}, save);
   progress.clear();
-  if (!doubts.ok()) return fail(doubts.error());
+  if (!rescued.ok()) return fail(rescued.error());
   const auto summary = finish_saving(decoder, **part, options.file);
   if (!summary.ok()) return fail(summary.error());
-  for (const std::string& doubt : *doubts)
-    complain("Warning: the snapshot may lack acknowledged writes: " + doubt + ".\n");
-  if (!doubts->empty() && options.backup.empty())
-    complain("If you have an earlier snapshot of this store, add --backup FILE to fill the gaps from it.\n");
+  for (const std::string& warning : rescued->warnings)
+    complain("Warning: the snapshot may lack acknowledged writes: " + warning + ".\n");
+  if (rescued->has_gaps && options.backup.empty())
+    complain(
+        "If you have an earlier snapshot of this store, run this command again with another file name and "
+        "--backup SNAPSHOT to fill the gaps.\n");
+  if (!rescued->has_gaps && !options.backup.empty())
+    complain(
+        "--backup was not used, because no gaps were found in the state or the log. If the backup is newer "
+        "than this directory, restore the backup instead.\n");
   sayf("To continue with this data, move %s to a safe place, and run coxctl store snapshot restore.\n",
        dir.c_str());
   return 0;

@@ -9,7 +9,7 @@ target_compile_definitions(cox_raft_mutants PUBLIC COXSWAIN_MUTANTS)
 # One member: everything but threads, sockets and the operating system.
 set_source_files_properties(release.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # tests/chaos links another one in its place
 set(MEMBER_SRCS release.cc store.cc
-  backup/restored_state.cc backup/survivor.cc engine/engine_memory.cc
+  backup/restored_state.cc backup/survivor.cc engine/engine_memory.cc env/small_file.cc
   log/raft_log.cc log/record.cc log/wal.cc
   mvcc/checked_image.cc mvcc/checks.cc mvcc/command.cc mvcc/descent.cc mvcc/history.cc mvcc/index.cc mvcc/scrub.cc
   mvcc/memory_image.cc mvcc/sessions.cc mvcc/state.cc mvcc/state_hash.cc
@@ -49,9 +49,9 @@ coxswain_library(store_backup
   SRCS backup/live_entries.cc backup/sha256.cc backup/snapshot_file.cc
   DEPS cox_store_member cox_base
   PRIVATE_DEPS OpenSSL::Crypto)
-coxswain_library(store_remains SRCS backup/gap_replay.cc backup/salvage.cc engine/table_rows.cc log/remains.cc
+coxswain_library(store_remains SRCS backup/gap_replay.cc backup/state_remains.cc engine/table_rows.cc log/remains.cc
   DEPS cox_store_member cox_base PRIVATE_DEPS lz4)
-coxswain_library(store_restore SRCS backup/force_alone.cc backup/restore.cc backup/stopped_store.cc
+coxswain_library(store_restore SRCS backup/force_alone.cc backup/rescue.cc backup/restore.cc backup/stopped_store.cc
   DEPS cox_store cox_store_backup cox_store_remains PRIVATE_DEPS cox_files)
 
 # Shared by the tests: the model store, the disk with fault injection, and the list of stores.
@@ -86,7 +86,7 @@ coxswain_test(store_local_test SRCS bench/machine.cc engine/adoption_test.cc eng
   engine/engine_test.cc env/env_posix_test.cc note_test.cc replica/local_test.cc
   DEPS cox_store_testing cox_rocksdb TIMEOUT 300)
 
-coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc backup/salvage_test.cc
+coxswain_test(store_backup_test SRCS backup/snapshot_file_test.cc backup/restore_test.cc backup/rescue_test.cc
   backup/gap_replay_test.cc log/remains_test.cc membership/replace_test.cc
   DEPS cox_files cox_store_restore cox_store_testing)
 

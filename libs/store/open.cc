@@ -14,6 +14,7 @@
 #include "libs/store/engine/manifest.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
+#include "libs/store/env/small_file.h"
 #include "libs/store/membership/identity.h"
 #include "libs/store/membership/replace.h"
 #include "libs/store/membership/starts.h"
@@ -127,8 +128,7 @@ void note_accepted(Env& env, const std::string& dir, Starts& starts) {
 // Returns an empty text if the file cannot be read.
 std::string text_of_file(Env& env, const std::string& path) {
   constexpr std::size_t kLongest = 1u << 20;
-  const auto file = env.open(path, false);
-  return file.ok() ? (*file)->read_at(0, kLongest).value_or("") : "";
+  return read_small_file(env, path, kLongest).value_or(std::nullopt).value_or("");
 }
 
 // A directory without the file MEMBER must be new, or belong to a single api-server. A member that has lost
@@ -315,13 +315,13 @@ bool means_damage(const Error& error) {
          error.message.find(".sst: Input/output error") != std::string::npos;
 }
 
-// Adds the advice to restore a backup, for a store that has no other members to copy the data from.
-Error with_backup(Error error, const std::string& dir) {
+// Adds the advice to rescue the data, for a store that has no other members to copy the data from.
+Error with_rescue(Error error, const std::string& dir) {
   if (!means_damage(error)) return with_room(std::move(error), dir);
-  if (error.message.find("backup") == std::string::npos)
-    error.message += "; save what can be read with `coxctl store snapshot rescue FILE --data-dir " +
-                     dir.substr(0, dir.rfind('/')) + "`, then move " + dir +
-                     " away and restore that file, or restore a backup";
+  error.message +=
+      ". To continue with the data that can be read, run `coxctl store snapshot rescue FILE --data-dir " +
+      dir.substr(0, dir.rfind('/')) + "`, then move " + dir +
+      " away and restore that file. Or restore a backup";
   return error;
 }
 
@@ -334,8 +334,8 @@ Error with_way_out(Error error, const GroupStoreOptions& options) {
         "member replace " +
         std::to_string(options.member_id) + " --data-dir " +
         options.local.dir.substr(0, options.local.dir.rfind('/')) +
-        ". Otherwise restore a snapshot for all members; `coxctl store snapshot rescue` makes one from what "
-        "can be read here";
+        ". Without a majority, run `coxctl store member force-alone` on the member with the newest data. If "
+        "that fails, `coxctl store snapshot rescue` saves what can be read";
   }
   return with_room(std::move(error), options.local.dir);
 }
@@ -384,10 +384,10 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options) {
   replica.ballast = hold_space(env, options.dir);
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<Starts> starts, begin_alone(replica.ballast, options));
   if (const Result<void> there = check_log_is_there(env, options.dir, starts->life_then()); !there.ok())
-    return with_backup(there.error(), options.dir);
+    return with_rescue(there.error(), options.dir);
   COX_RETURN_IF_ERROR(check_log_is_own(env, options.dir));
   if (Result<void> opened = open_directory(replica.ballast, options, &replica.member); !opened.ok())
-    return with_backup(std::move(opened).error(), options.dir);
+    return with_rescue(std::move(opened).error(), options.dir);
   if (Result<void> counted = starts->count_log(replica.member.log_dir); !counted.ok()) {
     Error error = std::move(counted).error();
     if (error.code == ErrorCode::kCorruption)
@@ -396,7 +396,7 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options) {
     return error;
   }
   auto store = open_and_trim(std::move(replica));
-  if (!store.ok()) return with_backup(std::move(store).error(), options.dir);
+  if (!store.ok()) return with_rescue(std::move(store).error(), options.dir);
   note_accepted(env, options.dir, *starts);
   return store;
 }
@@ -447,8 +447,9 @@ Result<std::unique_ptr<Store>> open_group_store(GroupStoreOptions options) {
   replica.roster = std::make_shared<Roster>(first_records(options));
   replica.ballast = hold_space(env, options.local.dir);
   const std::uint64_t process = system_random().next() | 1;
-  COX_ASSIGN_OR_RETURN(const std::shared_ptr<Starts> starts,
-                       Starts::begin(replica.ballast, options.local.dir, process, replica.self.peer_address));
+  auto begun = Starts::begin(replica.ballast, options.local.dir, process, replica.self.peer_address);
+  if (!begun.ok()) return with_way_out(std::move(begun).error(), options);
+  const std::shared_ptr<Starts> starts = *std::move(begun);
   const OwnLife& life = starts->life_then();
   if (const Result<void> there = check_log_is_there(env, options.local.dir, life); !there.ok())
     return with_way_out(there.error(), options);

@@ -12,6 +12,7 @@ coxswain_fuzz(certificate_list_fuzz SRCS certificate_list_fuzz.cc DEPS cox_tls c
 coxswain_fuzz(http_request_fuzz SRCS http_request_fuzz.cc DEPS cox_http_server)
 coxswain_fuzz(raft_message_fuzz SRCS raft_message_fuzz.cc DEPS cox_raft)
 coxswain_fuzz(store_wire_fuzz SRCS store_wire_fuzz.cc DEPS cox_store_peer)
+coxswain_fuzz(member_files_fuzz SRCS member_files_fuzz.cc DEPS cox_store)
 coxswain_fuzz(etcd_wire_fuzz SRCS etcd_wire_fuzz.cc DEPS cox_store_etcd)
 coxswain_fuzz(snapshot_fuzz SRCS snapshot_fuzz.cc DEPS cox_store_backup)
 coxswain_fuzz(table_fuzz SRCS table_fuzz.cc DEPS cox_store_remains)

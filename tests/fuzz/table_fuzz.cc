@@ -2,7 +2,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "libs/store/backup/salvage.h"
+#include "libs/store/backup/state_remains.h"
 #include "libs/store/engine/table_rows.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -51,8 +51,8 @@ def test_a_snapshot_meets_damage_on_the_only_disk(one):
     spoil_table(one)
     block_repairs(one)
     coxctl(one, "store", "snapshot", "save", one.home / "a.snap", code=1)
-    wait_until("an alarm", 20, lambda: "do not restart it" in alarm(one) and "cannot be read" in one.log.read_text())
-    check("do not restart it" in coxctl(one, "store", "status"), "coxctl shows the alarm")
+    wait_until("an alarm", 20, lambda: "Do not restart" in alarm(one) and "cannot be read" in one.log.read_text())
+    check("Do not restart" in coxctl(one, "store", "status"), "coxctl shows the alarm")
     equal(one.put_map("meanwhile", {}).status, 201, "a write")
     equal(one.call("GET", "/livez").status, 200, "no supervisor restarts it")
     coxctl(one, "store", "snapshot", "save", one.home / "a.snap")
@@ -103,7 +103,7 @@ def test_a_learner_gets_the_state_from_the_memory_of_the_only_voter(one, two):
     block_repairs(one)
     add(one, two)
     check(maps(two) == maps(one), "the learner has all writes")
-    check("do not restart it" in alarm(one), alarm(one))
+    check("Do not restart" in alarm(one), alarm(one))
     watch = two.call("GET", f"{MAPS}?watch=1&timeoutSeconds=2&resourceVersion={old}").json()
     equal(watch["object"].get("code"), 410, "a watch whose events the learner has not got")
 
@@ -129,7 +129,7 @@ def test_livez_asks_for_a_restart_only_when_the_state_can_be_read(one):
     current = one.data / "store/state/CURRENT"
     current.rename(one.home / "CURRENT")
     max((one.data / "store/raft").glob("[0-9]*.wal")).unlink()
-    wait_until("an alarm", 20, lambda: "do not restart it" in alarm(one))
+    wait_until("an alarm", 20, lambda: "Do not restart" in alarm(one))
     equal(one.call("GET", "/livez").status, 200, "/livez while only the memory has the state")
     (one.home / "CURRENT").rename(current)
     wait_until("/livez fails", 20, lambda: one.call("GET", "/livez").status == 500)

@@ -91,7 +91,7 @@ store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring) {
 
 // In a quiet store, rows that are written together can share a block. So the copy is written again when the
 // hourly flush has stored the ring.
-bool copy_is_too_near(const store::Store& store, const DataKeys& keys) {
+bool copy_rewrite_is_due(const store::Store& store, const DataKeys& keys) {
   constexpr std::int64_t kFlushedAfterMs = 2 * 3'600'000;
   const store::EntryPtr copy = store.get(kKeyRingCopyKey).value_or(nullptr);
   return copy != nullptr && copy->mod_revision == keys.row->mod_revision &&
@@ -162,8 +162,7 @@ std::string KeyKeeper::problem_of(const DataKeys& keys,
   if (has_master(*masters, keys.ring.master)) return {};
   return "the master key " + keys.ring.master + " is no longer in " + wrapper_.place() +
          ", so this api-server could not read Secrets after a restart. Put it back. If it is lost, run "
-         "`coxctl store "
-         "keys reset` before any restart, which then keeps all Secrets";
+         "`coxctl store keys reset` before you restart this api-server. No Secret is lost then";
 }
 
 Result<bool> KeyKeeper::add_key(const DataKeys& keys, const std::string& master,
@@ -236,6 +235,7 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
     return kLookSoonMs;
   }
   if (keys->row == nullptr) return begin(masters, stop);
+  // This decision applies only to writes that find no ring.
   decided_(make_error(ErrorCode::kUnavailable, "the store has lost its key ring: try again"));
   const std::string problem = problem_of(*keys, masters);
   if (!problem.empty() && throttle_.due(problem)) log_error(problem);
@@ -244,7 +244,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(rewrite(keys, stop));
   if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
   if (!reported.ok()) return reported.error();
-  if (newest_in_copy < keys->newest() || copy_is_too_near(store_, *keys)) {  // earlier releases keep no copy
+  if (newest_in_copy < keys->newest() ||
+      copy_rewrite_is_due(store_, *keys)) {  // earlier releases keep no copy
     const store::Op put{store::Op::Type::kPut, std::string(kKeyRingCopyKey), encode_key_ring(keys->ring)};
     COX_RETURN_IF_ERROR(commit_txn(store_, {{keys->unchanged()}, {put}}, stop));
   }

@@ -307,7 +307,7 @@ TEST_CASE_METHOD(Sealing, "an api-server that still knows a lost master key save
   start();
   put("ns/a", "one");
   std::filesystem::remove(dir + "/keys");
-  CHECK(sealed->keeper().status().value().problem.find("before any restart") != std::string::npos);
+  CHECK(sealed->keeper().status().value().problem.find("before you restart") != std::string::npos);
   CHECK(sealed->keeper().reset(false, {}).value() == 0);
   start();
   CHECK(soon([this] { return key_number_of(stored("ns/a")) == 2; }));

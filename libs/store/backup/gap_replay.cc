@@ -98,14 +98,15 @@ class GapReplay {
     Op op;
     raft::Index index = 0;
     Revision replaced = 0;  // all versions up to this revision are older
-    bool certain = false;   // one of the writes of this key cannot have failed because of the stored version
+    bool certain = false;   // the log has a write of this key that succeeded whatever the stored version is
   };
 
   // Whether the current entry or a later one may have written the stored version. Then the earlier versions
   // of that key are unknown, and a transaction that has failed may be applied.
   bool is_ahead(const EntryPtr& stored) const { return stored != nullptr && stored->mod_revision > reached_; }
 
-  // Whether the state still has the events of that time, and they show that the key has lost nothing.
+  // Whether the stored events cover the time of `write`, and name no lost version of its key. The write is
+  // then ignored.
   bool events_deny(const Write& write) const {
     return write.index <= stored_.applied.index && write.entry->mod_revision > stored_.applied.swept &&
            stored_.last_event == stored_.revision && stored_.lost_version(write.op.key) == nullptr;
@@ -124,16 +125,22 @@ class GapReplay {
     return is_ahead(stored) ? 0 : stored->mod_revision - (is_live(stored) ? 1 : 0);
   }
 
+  // Guesses whether `compare` held when its transaction was first applied. Revision 0 means that the key must
+  // not exist.
   bool holds(const Compare& compare) const {
     const EntryPtr lost = index_ > stored_.applied.index ? stored_.lost_version(compare.key) : nullptr;
     const EntryPtr stored = lost != nullptr && !is_ahead(lost) ? lost : stored_.newest.find(compare.key);
     const auto found = writes_.find(compare.key);
     if (found != writes_.end() && (is_ahead(stored) || !stored_is_current(found->second))) {
+      // The log has the latest known write of this key. If that is a deletion, a lost entry may have created
+      // the key again.
       const Write& last = found->second;
       if (compare.mod_revision == 0) return !is_live(last.entry);
       return compare.mod_revision > last.replaced &&
              (is_live(last.entry) || last.index < gap_end_ || is_ahead(stored));
     }
+    // Otherwise the state decides. A creation succeeds if the key is absent, was created later, or was
+    // deleted by an earlier entry.
     if (compare.mod_revision != 0) return compare.mod_revision > replaced_in_state(stored);
     return !is_live(stored) || stored->create_revision > reached_ ||
            (earlier_ != nullptr && earlier_->has_deleted(compare.key));

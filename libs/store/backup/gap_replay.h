@@ -8,13 +8,14 @@
 
 #include <vector>
 
-#include "libs/store/backup/salvage.h"
+#include "libs/store/backup/state_remains.h"
 #include "libs/store/raft/types.h"
 
 namespace coxswain::store {
 
-// Fills the empty `state`, and returns its position. `entries` are in order, and may have gaps. Those that
-// the state had applied bring back versions that it has lost. So does `backup`, which decides no outcome.
+// Fills the empty `state`, and returns its position. `entries` are in order, and may have gaps. Entries that
+// the state had already applied only restore versions that it has lost. `backup` also restores lost versions,
+// but never affects whether a transaction succeeds.
 Result<Applied> replay_over_gaps(StateRemains stored, const std::vector<raft::Entry>& entries, State* state,
                                  const std::vector<EntryPtr>& backup = {});
 

@@ -55,9 +55,10 @@ Result<std::vector<EntryPtr>> LiveEntries::next(std::size_t max_bytes) {
 
 Result<void> LiveEntries::check_content() const {
   if (revision_ != applied_.revision || applied_.content.value_or(content_) == content_) return {};
-  return make_error(ErrorCode::kCorruption,
-                    "the data on this member's disk is corrupt; do not use this snapshot: with other "
-                    "members, replace this one (coxctl store member replace), else use the last snapshot");
+  return make_error(
+      ErrorCode::kCorruption,
+      "the data on this member's disk is corrupt, so do not use this snapshot. In a group, replace this "
+      "member (coxctl store member replace). Otherwise restore an earlier snapshot");
 }
 
 Result<void> LiveEntries::take(const EngineBatch& rows, std::vector<EntryPtr>* out) {

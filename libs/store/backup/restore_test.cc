@@ -8,8 +8,8 @@
 #include "libs/common/files/mounts.h"
 #include "libs/common/files/own_mounts.h"
 #include "libs/store/backup/live_entries.h"
+#include "libs/store/backup/rescue.h"
 #include "libs/store/backup/restore.h"
-#include "libs/store/backup/stopped_store.h"
 #include "libs/store/membership/identity.h"
 #include "libs/store/membership/members.h"
 #include "libs/store/open.h"
@@ -134,7 +134,7 @@ TEST_CASE("the data of a store whose log is damaged can be rescued") {
   {
     const auto store = open(dir);
     for (const char* key : {"second", "third", "fourth"}) put(*store, key, key + std::string("-value@"));
-    CHECK(rescue_store(dir, append).error().code == ErrorCode::kUnavailable);
+    CHECK(rescue_store({dir}, append).error().code == ErrorCode::kUnavailable);
   }
   std::filesystem::remove_all(dir + "/state");  // as after a crash: only the log has the last writes
   std::filesystem::rename(home.path + "/state", dir + "/state");
@@ -147,10 +147,10 @@ TEST_CASE("the data of a store whose log is damaged can be rescued") {
   options.dir = dir;
   REQUIRE_THAT(open_local_store(options).error().message, Catch::Contains("snapshot rescue"));
 
-  const auto doubts = rescue_store(dir, append);
-  REQUIRE(doubts.ok());
+  const auto rescued = rescue_store({dir}, append);
+  REQUIRE(rescued.ok());
   const bool complete = damaged == "first-value";
-  CHECK(doubts->empty() == complete);
+  CHECK(rescued->warnings.empty() == complete);
   REQUIRE(restore(file, into(home.path + "/new")).ok());
   const auto store = open(home.path + "/new");
   for (const char* key : {"in the state", "second", "fourth"}) CHECK(store->get(key).ok());
@@ -163,12 +163,12 @@ TEST_CASE("a young store whose state is damaged can be rescued from its log") {
   for (const auto& file : std::filesystem::directory_iterator(home.path + "/old/state"))
     std::ofstream(file.path()) << "damage";
   std::string file;
-  const auto doubts = rescue_store(home.path + "/old", [&file](std::string_view bytes) {
+  const auto rescued = rescue_store({home.path + "/old"}, [&file](std::string_view bytes) {
     file += bytes;
     return Result<void>();
   });
-  REQUIRE(doubts.ok());
-  CHECK(doubts->size() == 1);
+  REQUIRE(rescued.ok());
+  CHECK(rescued->warnings.size() == 1);
   REQUIRE(restore(file, into(home.path + "/new")).ok());
   CHECK(open(home.path + "/new")->get("key").ok());
 }

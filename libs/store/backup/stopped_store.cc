@@ -1,209 +1,15 @@
 #include "libs/store/backup/stopped_store.h"
 
-#include <algorithm>
-#include <filesystem>
-#include <tuple>
-
 #include "libs/common/base/clock.h"
-#include "libs/common/files/owner.h"
 #include "libs/common/files/whole_file.h"
-#include "libs/store/backup/gap_replay.h"
 #include "libs/store/backup/snapshot_file.h"
-#include "libs/store/backup/survivor.h"
-#include "libs/store/engine/manifest.h"
 #include "libs/store/engine/rocksdb.h"
 #include "libs/store/env/ballast.h"
-#include "libs/store/log/remains.h"
-#include "libs/store/member/member.h"
 #include "libs/store/membership/starts.h"
 #include "libs/store/note.h"
 #include "libs/store/replica/format.h"
 
 namespace coxswain::store {
-namespace {
-
-using Doubts = std::vector<std::string>;
-
-// Blocks that the disk cannot read become bytes that are neither a record nor unused space.
-Result<std::string> read_around_errors(const std::string& path) {
-  constexpr std::uint64_t kBlockBytes = 4096;
-  COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, posix_env().open(path, false));
-  COX_ASSIGN_OR_RETURN(const std::uint64_t size, file->size());
-  std::string bytes;
-  bytes.reserve(size);
-  for (std::uint64_t at = 0; at < size; at += kBlockBytes) {
-    const std::uint64_t length = std::min(kBlockBytes, size - at);
-    bytes += file->read_at(at, length).value_or("");
-    bytes.resize(at + length, '\xff');
-  }
-  return bytes;
-}
-
-// Gives `take` the files with that suffix, in the order of their names. Returns their number.
-std::size_t read_files(const std::string& folder, std::string_view suffix, Doubts* doubts,
-                       const std::function<void(std::string_view)>& take) {
-  const Result<std::vector<std::string>> listed = posix_env().list(folder);
-  if (!listed.ok() && listed.error().code != ErrorCode::kNotFound) doubts->push_back(listed.error().message);
-  std::vector<std::string> names = listed.value_or(std::vector<std::string>());
-  std::erase_if(names, [&](const std::string& name) { return !name.ends_with(suffix); });
-  std::ranges::sort(names);
-  for (const std::string& name : names) {
-    const Result<std::string> bytes = read_around_errors(folder + "/" + name);
-    if (bytes.ok()) take(*bytes);
-    if (!bytes.ok()) doubts->push_back(bytes.error().message);
-  }
-  return names.size();
-}
-
-Result<LogRemains> read_log(const std::string& dir, const Applied& state, Doubts* doubts) {
-  LogRemains log(state.index, state.term);
-  if (read_files(log_dir(dir), ".wal", doubts, [&](std::string_view file) { log.take_file(file); }) > 0) {
-    const Result<void> own = check_log_is_own(posix_env(), dir);
-    if (!own.ok() && own.error().code == ErrorCode::kInvalidArgument) return own.error();
-    if (!own.ok()) doubts->push_back("the log may belong to another store: " + own.error().message);
-  }
-  if (log.last_named() < log.last())
-    doubts->emplace_back("the log is missing or ends before the state, so it may have had later entries");
-  if (log.end_is_lost())
-    doubts->emplace_back(
-        "the end of the log is damaged or missing, or a crash has interrupted its last write");
-  return log;
-}
-
-StateRemains remains_of(const State& state, const Applied& applied, std::string refusal = "") {
-  return {state.snapshot().index, applied, applied.revision, 0, std::move(refusal)};
-}
-
-// Reads the state as a start does.
-Result<StateRemains> load_stopped_state(const std::string& dir) {
-  COX_ASSIGN_OR_RETURN(std::shared_ptr<Engine> engine, open_stopped_engine(dir));
-  const History history(std::move(engine));
-  State state;
-  COX_ASSIGN_OR_RETURN(const Applied applied, load_unless_damaged(history, &state));
-  COX_ASSIGN_OR_RETURN(std::string old_copy, history.refusal());
-  return remains_of(state, applied, std::move(old_copy));
-}
-
-// Reads the tables of all folders that can have the state, and returns the remains that reach furthest.
-StateRemains salvage_state(const std::string& dir, Doubts* doubts) {
-  const std::string state = dir + "/state";
-  std::vector folders = {state, uncut_state(state)};
-  // A copy with this marker was verified, but has not replaced the state yet (engine/adoption.h).
-  if (std::error_code ignored; std::filesystem::exists(state + ".adopt", ignored))
-    folders.push_back(state + ".copy");
-  const auto rank = [](const StateRemains& of) { return std::tuple(of.revision, of.complete(), of.rows); };
-  StateRemains best;
-  for (const std::string& folder : folders) {
-    StateRemains next;
-    read_files(folder, ".sst", doubts, [&](std::string_view file) { next.take_table(file); });
-    if (rank(next) > rank(best)) best = std::move(next);
-  }
-  return best;
-}
-
-// Applies the log to a complete state, up to the first gap. The result is exact.
-Result<StateRemains> advance(const std::string& dir, const StateRemains& from) {
-  Doubts reported_later;
-  COX_ASSIGN_OR_RETURN(const LogRemains log, read_log(dir, from.applied, &reported_later));
-  State state;
-  COX_RETURN_IF_ERROR(replay_over_gaps(from, {}, &state));
-  Applied applied = from.applied;
-  COX_RETURN_IF_ERROR(Member::replay(log.entries(), &state, &applied));
-  return remains_of(state, applied, from.refusal);
-}
-
-// Prefers an exact state, unless the damaged tables reach further. RocksDB can open an old state without an
-// error, so the tables are read in any case.
-Result<StateRemains> best_state(const std::string& dir, const Result<StateRemains>& loaded, Doubts* doubts) {
-  StateRemains empty;  // a log that still begins with its first entry needs no state
-  empty.applied.content.emplace();
-  COX_ASSIGN_OR_RETURN(StateRemains exact, advance(dir, loaded.value_or(empty)));
-  StateRemains salvaged = salvage_state(dir, doubts);
-  if (salvaged.complete() && salvaged.applied.index > exact.applied.index) return advance(dir, salvaged);
-  if (salvaged.revision > exact.revision) return salvaged;
-  if (exact.refusal.empty()) exact.refusal = salvaged.refusal;
-  if (!loaded.ok() && !salvaged.complete())
-    doubts->push_back("only the log was used, because " + loaded.error().message);
-  return exact;
-}
-
-void add_doubts_of_gaps(const StateRemains& stored, const LogRemains& log, Doubts* doubts) {
-  if (!stored.refusal.empty()) doubts->push_back(stored.refusal);
-  if (!stored.complete())
-    doubts->emplace_back(
-        "parts of the state cannot be read, so some objects may be missing, have an earlier "
-        "version, or exist although they were deleted or refused");
-  std::vector<raft::Entry> found = log.readable();
-  std::erase_if(found, [&](const raft::Entry& entry) { return entry.index <= stored.applied.index; });
-  // Without its newest metadata, it is unknown how many entries the state has.
-  const bool position_is_lost = stored.revision > stored.applied.revision;
-  if (position_is_lost && found.empty()) return;
-  const raft::Index first = position_is_lost ? found.front().index : stored.applied.index + 1;
-  if (log.last_named() < first) return;
-  const raft::Index all = log.last_named() + 1 - first;
-  if (found.size() < all) {
-    doubts->push_back(std::to_string(all - found.size()) + " of the entries " + std::to_string(first) +
-                      " to " + std::to_string(log.last_named()) +
-                      " of the log cannot be read; the others were applied");
-  } else if (stored.complete()) {
-    doubts->push_back("a record of the log before entry " + std::to_string(first) + " cannot be read");
-  }
-}
-
-// Returns the identity for the header of the snapshot.
-Identity identify(Env& env, const std::string& dir, const Applied& applied,
-                  std::vector<std::string>* doubts) {
-  const Result<std::optional<Identity>> found = load_identity(env, dir);
-  Identity alone;
-  alone.member = 1;
-  const Identity identity = found.value_or(std::nullopt).value_or(alone);
-  // This also holds for the only voter: the directory may be a copy from before its group grew.
-  if (!found.ok() || found->has_value() || applied.configuration.members().size() > 1)
-    doubts->emplace_back("this is one member of a group, and another one may have later writes");
-  return identity;
-}
-
-}  // namespace
-
-Result<std::vector<std::string>> rescue_store(const std::string& dir, const SnapshotSink& sink,
-                                              const std::vector<EntryPtr>& backup) {
-  Env& env = posix_env();
-  std::error_code ignored;
-  if (!std::filesystem::exists(dir + "/state", ignored) && !std::filesystem::exists(log_dir(dir), ignored))
-    return make_error(ErrorCode::kInvalidArgument,
-                      dir + " has neither a state nor a log: is --data-dir right?");
-  const Result<std::unique_ptr<FileLock>> lock = env.lock(dir + "/LOCK");
-  if (!lock.ok() && lock.error().code == ErrorCode::kUnavailable) return lock.error();
-  if (!lock.ok())
-    return make_error(lock.error().code, lock.error().message +
-                                             ": copy the data directory to a disk that "
-                                             "can be written, and rescue the copy");
-  // A damaged file FORMAT is no obstacle, but a newer format is.
-  if (const auto format = check_format(env, dir);
-      !format.ok() && format.error().code == ErrorCode::kInvalidArgument)
-    return format.error();
-  const Result<StateRemains> loaded = load_stopped_state(dir);
-  // Also after a failure: RocksDB has made files, and the api-server may not run as root. A damaged
-  // file may refuse this, which must not prevent the rescue.
-  (void)give_to_owner_of(dir, dir);
-  Doubts doubts;
-  COX_ASSIGN_OR_RETURN(const StateRemains stored, best_state(dir, loaded, &doubts));
-  COX_ASSIGN_OR_RETURN(const LogRemains log, read_log(dir, stored.applied, &doubts));
-  add_doubts_of_gaps(stored, log, &doubts);
-  State state;
-  COX_ASSIGN_OR_RETURN(
-      const Applied applied,
-      replay_over_gaps(stored, log.readable(), &state, doubts.empty() ? std::vector<EntryPtr>() : backup));
-  if (applied.revision == 0) {
-    const std::string why = loaded.ok() ? "its state is empty" : loaded.error().message;
-    return make_error(ErrorCode::kCorruption,
-                      "nothing can be rescued from " + dir +
-                          ", so restore a backup. Its log has no readable writes, and " + why);
-  }
-  if (std::string why = why_old_copy(dir, applied.revision); !why.empty()) doubts.push_back(std::move(why));
-  COX_RETURN_IF_ERROR(encode_state(identify(env, dir, applied, &doubts), applied, state, sink));
-  return doubts;
-}
 
 Result<std::shared_ptr<Engine>> open_stopped_engine(const std::string& dir) {
   const auto ballast = std::make_shared<BallastEnv>(posix_env(), dir + "/reserve");
@@ -250,8 +56,10 @@ std::string why_old_copy(const std::string& dir, Revision revision) {
   if (const Revision noted = note->revision; revision < noted)
     return "this api-server had reached revision " + std::to_string(noted) + ", as " + note_path(dir) +
            " says";
-  const Result<OwnLife> life = decode_life(read_file(dir + "/LIFE").value_or(""));
-  if (!life.ok()) return "";
+  const Result<std::string> life_text = read_file(dir + "/LIFE");
+  if (!life_text.ok()) return "";  // earlier releases did not write it
+  const Result<OwnLife> life = decode_life(*life_text);
+  if (!life.ok()) return dir + "/LIFE is damaged, so an old copy cannot be recognised";
   if (life->refused_by != 0)
     return "member " + std::to_string(life->refused_by) + " has refused this directory as an old copy";
   const Result<StartCounts> log = decode_starts(read_file(log_dir(dir) + "/STARTS").value_or(""));

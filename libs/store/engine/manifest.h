@@ -1,6 +1,6 @@
-// Repairs RocksDB's list of files (MANIFEST-N) after a power cut. The last record may be incomplete, or
-// have zeros in the middle. RocksDB then refuses to open, although no flushed data depends on that
-// record.
+// Checks RocksDB's list of files (MANIFEST-N), protects the tables from a damaged list, and repairs the list
+// after a power cut. The last record may be incomplete, or have zeros in the middle. RocksDB then refuses to
+// open, although no flushed data depends on that record.
 #pragma once
 
 #include <cstddef>

@@ -232,7 +232,7 @@ TEST_CASE("corrupt rows are detected at the start") {
   REQUIRE_FALSE(opened.ok());
   CHECK(opened.error().code == ErrorCode::kCorruption);
   CHECK(opened.error().message.find("the stored state is damaged") == 0);
-  CHECK(opened.error().message.find("restore a backup") != std::string::npos);
+  CHECK(opened.error().message.find("snapshot rescue") != std::string::npos);
 }
 
 TEST_CASE("a state without a seal is accepted and sealed") {

@@ -4,12 +4,15 @@
 #include <set>
 
 #include "libs/common/base/strings.h"
+#include "libs/store/env/small_file.h"
 #include "libs/store/membership/members.h"
 
 namespace coxswain::store {
 namespace {
 
 constexpr std::string_view kHead = "coxswain member 1";
+// Earlier releases refuse unknown lines, but they use only the last line `cluster`.
+constexpr std::string_view kMemberChecksum = "cluster checksum-";
 constexpr std::size_t kLongestFile = 64 << 10;
 constexpr std::size_t kLongestClusterId = 64;
 
@@ -32,9 +35,9 @@ std::optional<std::uint64_t> parse_hex64(std::string_view text) {
 }
 
 Error damaged() {
-  return make_error(
-      ErrorCode::kCorruption,
-      "the file MEMBER is damaged; do not delete it, but replace this member (coxctl store member replace)");
+  return make_error(ErrorCode::kCorruption,
+                    "the file MEMBER is damaged; do not delete it, but replace this member (coxctl store "
+                    "member replace). If no other member has the data, use coxctl store snapshot rescue");
 }
 
 bool read_line(const std::vector<std::string>& words, Identity* identity) {
@@ -98,14 +101,17 @@ std::string encode_identity(const Identity& identity) {
   for (const std::uint64_t id : identity.instead_of) out += "instead-of " + std::to_string(id) + "\n";
   for (const InitialMember& voter : identity.voters)
     out += "voter " + std::to_string(voter.id) + " " + voter.peer_address + "\n";
-  return out;
+  return add_checksum_line(std::move(out), kMemberChecksum);
 }
 
-Result<Identity> decode_identity(std::string_view text) {
-  if (text.size() > kLongestFile || text.empty() || text.back() != '\n') return damaged();
+Result<Identity> decode_identity(std::string_view file) {
+  const std::string text = remove_checksum_line(file, kMemberChecksum).value_or("");
+  if (file.size() > kLongestFile || !text.ends_with('\n')) return damaged();
   const std::vector<std::string> lines = split(text.substr(0, text.size() - 1), '\n');
   if (lines.front() != kHead) {
-    if (lines.front().rfind("coxswain member ", 0) != 0) return damaged();
+    constexpr std::string_view kName = "coxswain member ";
+    if (!lines.front().starts_with(kName) || !parse_uint64(lines.front().substr(kName.size())))
+      return damaged();
     return make_error(ErrorCode::kInvalidArgument,
                       "the file MEMBER was written by a newer release; run that release");
   }
@@ -179,27 +185,15 @@ Result<std::vector<InitialMember>> parse_initial_cluster(const std::string& text
 }
 
 Result<std::optional<Identity>> load_identity(Env& env, const std::string& dir) {
-  auto file = env.open(dir + "/MEMBER", false);
-  if (!file.ok()) {
-    if (file.error().code == ErrorCode::kNotFound) return std::optional<Identity>();
-    return std::move(file).error();
-  }
-  COX_ASSIGN_OR_RETURN(const std::string text, (*file)->read_at(0, kLongestFile + 1));
-  Result<Identity> identity = decode_identity(text);
+  COX_ASSIGN_OR_RETURN(const auto text, read_small_file(env, dir + "/MEMBER", kLongestFile + 1));
+  if (!text.has_value()) return std::optional<Identity>();
+  Result<Identity> identity = decode_identity(*text);
   if (!identity.ok()) return make_error(identity.error().code, dir + ": " + identity.error().message);
   return std::optional<Identity>(*std::move(identity));
 }
 
 Result<void> save_identity(Env& env, const std::string& dir, const Identity& identity) {
-  const std::string temporary = dir + "/MEMBER.new";
-  {
-    COX_ASSIGN_OR_RETURN(std::unique_ptr<File> file, env.open(temporary, true));
-    COX_RETURN_IF_ERROR(file->truncate(0));
-    COX_RETURN_IF_ERROR(file->write_at(0, encode_identity(identity)));
-    COX_RETURN_IF_ERROR(file->sync());
-  }
-  COX_RETURN_IF_ERROR(env.rename(temporary, dir + "/MEMBER"));
-  return env.sync_dir(dir);
+  return replace_small_file(env, dir, "MEMBER", encode_identity(identity));
 }
 
 }  // namespace coxswain::store

@@ -1,6 +1,7 @@
 // The file MEMBER says to which member of which group a data directory belongs. It is written once.
 //
 //   coxswain member 1
+//   cluster checksum-123456   the checksum of the other lines, in a form that earlier releases skip
 //   id 2
 //   cluster 3f0c...
 //   data 8c51...              a random id of this directory. A new directory of this member gets another id

@@ -6,6 +6,7 @@
 
 #include "libs/common/base/strings.h"
 #include "libs/common/base/wire.h"
+#include "libs/store/env/small_file.h"
 #include "libs/store/raft/mutants.h"
 
 namespace coxswain::store {
@@ -13,23 +14,30 @@ namespace {
 
 constexpr std::string_view kHead = "coxswain starts 1";
 constexpr std::string_view kLifeHead = "coxswain life 1";
+// Earlier releases refuse unknown lines in STARTS, but they use only its last line `self`.
+constexpr std::string_view kStartsChecksum = "self 00";
+constexpr std::string_view kLifeChecksum = "checksum ";
 constexpr std::size_t kLongestFile = 1u << 20;
 constexpr std::size_t kMostOthers = 10'000;  // members that were replaced stay in the file
 
 Error damaged(const std::string& name) {
-  return make_error(ErrorCode::kCorruption,
-                    "the file " + name + " is damaged; replace this member (coxctl store member replace)");
+  return make_error(ErrorCode::kCorruption, "the file " + name + " is damaged");
+}
+
+// Returns no lines if the text is damaged.
+std::vector<std::string> checked_lines(std::string_view file, std::string_view checksum_label) {
+  const std::string text = remove_checksum_line(file, checksum_label).value_or("");
+  if (!text.ends_with('\n') || file.size() > kLongestFile) return {};
+  return split(text.substr(0, text.size() - 1), '\n');
 }
 
 // Decodes a file into `out`. If the file does not exist, `out` is unchanged.
 template <typename T>
 Result<void> read(Env& env, const std::string& dir, const std::string& name,
                   Result<T> (*decode)(std::string_view), T* out) {
-  auto file = env.open(dir + "/" + name, false);
-  if (!file.ok())
-    return file.error().code == ErrorCode::kNotFound ? Result<void>() : Result<void>(file.error());
-  COX_ASSIGN_OR_RETURN(const std::string text, (*file)->read_at(0, kLongestFile + 1));
-  Result<T> decoded = decode(text);
+  COX_ASSIGN_OR_RETURN(const auto text, read_small_file(env, dir + "/" + name, kLongestFile + 1));
+  if (!text.has_value()) return {};
+  Result<T> decoded = decode(*text);
   if (!decoded.ok()) return make_error(decoded.error().code, dir + ": " + decoded.error().message);
   *out = *std::move(decoded);
   return {};
@@ -80,13 +88,12 @@ std::string encode_starts(const StartCounts& counts) {
     out += "data " + std::to_string(data_id) + " " + std::to_string(start.number) + " " +
            std::to_string(start.process) + "\n";
   }
-  return out;
+  return add_checksum_line(std::move(out), kStartsChecksum);
 }
 
 Result<StartCounts> decode_starts(std::string_view text) {
-  if (text.empty() || text.back() != '\n' || text.size() > kLongestFile) return damaged("STARTS");
-  const std::vector<std::string> lines = split(text.substr(0, text.size() - 1), '\n');
-  if (lines.front() != kHead) return damaged("STARTS");
+  const std::vector<std::string> lines = checked_lines(text, kStartsChecksum);
+  if (lines.size() < 2 || lines.front() != kHead) return damaged("STARTS");
   StartCounts counts;
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const std::vector<std::string> words = split(lines[i], ' ');
@@ -111,14 +118,13 @@ std::string encode_life(const OwnLife& life) {
   for (const auto& [member, data_id] : life.met)
     out += "met " + std::to_string(member) + " " + std::to_string(data_id) + "\n";
   if (life.refused_by != 0) out += "refused " + std::to_string(life.refused_by) + " " + life.refusal + "\n";
-  return out;
+  return add_checksum_line(std::move(out), kLifeChecksum);
 }
 
 // A later release may write lines that this one does not know.
 Result<OwnLife> decode_life(std::string_view text) {
-  if (text.empty() || text.back() != '\n' || text.size() > kLongestFile) return damaged("LIFE");
-  const std::vector<std::string> lines = split(text.substr(0, text.size() - 1), '\n');
-  if (lines.front() != kLifeHead) return damaged("LIFE");
+  const std::vector<std::string> lines = checked_lines(text, kLifeChecksum);
+  if (lines.empty() || lines.front() != kLifeHead) return damaged("LIFE");
   OwnLife life;
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const std::vector<std::string> words = split(lines[i], ' ');
@@ -210,7 +216,8 @@ Result<void> Starts::count_log(const std::string& folder) {
                                                   "writes: bring the newest one back, if you can");
   }
   ++there.self;
-  if (!write(folder, "STARTS", encode_starts(there)).ok()) return {};  // a full disk must not prevent a start
+  // A full disk must not prevent a start.
+  if (!replace_small_file(*env_, folder, "STARTS", encode_starts(there)).ok()) return {};
   life_.log_starts = there.self;
   (void)save_life();
   return {};
@@ -292,16 +299,10 @@ Result<void> Starts::meet(const DataLife& life) {
   return {};
 }
 
-Result<void> Starts::write(const std::string& dir, const std::string& name, const std::string& text) const {
-  const std::string path = dir + "/" + name, temporary = path + ".new";
-  {
-    COX_ASSIGN_OR_RETURN(const std::unique_ptr<File> file, env_->open(temporary, true));
-    COX_RETURN_IF_ERROR(file->truncate(0));
-    COX_RETURN_IF_ERROR(file->write_at(0, text));
-    COX_RETURN_IF_ERROR(file->sync());
-  }
-  COX_RETURN_IF_ERROR(env_->rename(temporary, path));
-  return env_->sync_dir(dir);
+Result<void> Starts::save() const {
+  return replace_small_file(*env_, dir_, "STARTS", encode_starts(counts_));
 }
+
+Result<void> Starts::save_life() const { return replace_small_file(*env_, dir_, "LIFE", encode_life(life_)); }
 
 }  // namespace coxswain::store

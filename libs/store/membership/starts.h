@@ -10,6 +10,7 @@
 // copy_check.h.
 //
 //   coxswain starts 1
+//   self 00123456789     the checksum of the other lines, in a form that earlier releases skip
 //   self 7
 //   data 8123 12 4711    another directory (its id in MEMBER), its last start, and a random number that
 //                        identifies the process
@@ -20,6 +21,7 @@
 // cannot read other lines there than those above.
 //
 //   coxswain life 1
+//   checksum 123456789
 //   start 7 4712         one of the latest starts of this directory, and its process
 //   at 10.0.0.1:2380     the address of this member when it last took part; a copy finds the original there
 //   log                  the directory has had a log. If the log is missing now, acknowledged writes are lost
@@ -126,10 +128,9 @@ class Starts {
 
  private:
   Starts(std::shared_ptr<Env> env, std::string dir) : env_(std::move(env)), dir_(std::move(dir)) {}
-  void count();  // mutex_ held
-  Result<void> write(const std::string& dir, const std::string& name, const std::string& text) const;
-  Result<void> save() const { return write(dir_, "STARTS", encode_starts(counts_)); }  // mutex_ held
-  Result<void> save_life() const { return write(dir_, "LIFE", encode_life(life_)); }   // mutex_ held
+  void count();                    // mutex_ held
+  Result<void> save() const;       // mutex_ held
+  Result<void> save_life() const;  // mutex_ held
 
   const std::shared_ptr<Env> env_;
   const std::string dir_;

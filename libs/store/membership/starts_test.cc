@@ -5,6 +5,7 @@
 #include <catch2/catch.hpp>
 
 #include "libs/store/conformance/stores.h"
+#include "libs/store/membership/identity.h"
 #include "libs/store/membership/roster.h"
 #include "libs/store/membership/standing.h"
 #include "libs/store/peer/handshake.h"
@@ -226,6 +227,34 @@ TEST_CASE("an invalid file STARTS is reported as damaged") {
        {"", "coxswain starts 1", "coxswain starts 2\nself 1\n", "coxswain starts 1\nself x\n",
         "coxswain starts 1\ndata 1 2\n", "coxswain starts 1\n\n"})
     CHECK(decode_starts(text).error().code == ErrorCode::kCorruption);
+}
+
+template <typename Contents>
+void check_each_wrong_bit(const Contents& contents, std::string (*encode)(const Contents&),
+                          Result<Contents> (*decode)(std::string_view)) {
+  const std::string file = encode(contents);
+  REQUIRE(encode(decode(file).value()) == file);
+  for (std::size_t bit = 0; bit < 8 * file.size(); ++bit) {
+    std::string damaged = file;
+    damaged[bit / 8] ^= static_cast<char>(1 << bit % 8);
+    CAPTURE(damaged);
+    const Result<Contents> read = decode(damaged);
+    REQUIRE((read.ok() ? encode(*read) == file : read.error().code == ErrorCode::kCorruption));
+  }
+}
+
+TEST_CASE("a wrong bit in STARTS, LIFE or MEMBER is reported, unless it changes nothing") {
+  check_each_wrong_bit(StartCounts{3, {{7, {2, 9}}}}, encode_starts, decode_starts);
+  check_each_wrong_bit(OwnLife{{{3, 30}}, "a:2380", true, 4, 2, "it is old", {{2, 7}}}, encode_life,
+                       decode_life);
+  check_each_wrong_bit(Identity{2, "one", 77, {1}, {{2, "a:2380"}}}, encode_identity, decode_identity);
+}
+
+TEST_CASE("the files of earlier releases have no checksum") {
+  CHECK(decode_starts("coxswain starts 1\nself 0\ndata 7 2 9\n").value().others.size() == 1);
+  CHECK(decode_identity("coxswain member 1\nid 2\ncluster checksum-1\ndata 000000000000004d\n")
+            .value()
+            .cluster == "checksum-1");
 }
 
 TEST_CASE("a member with an empty directory asks the others before it votes") {

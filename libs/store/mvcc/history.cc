@@ -22,10 +22,7 @@ constexpr std::size_t kSuffix = 9;  // NUL, then the inverted revision: newest f
 constexpr std::size_t kPageBytes = 1024 * 1024;
 
 Error damaged(const char* what) {
-  return make_error(
-      ErrorCode::kCorruption,
-      std::string("the stored state is damaged: ") + what +
-          "; restore a backup, or, with other members, replace this one (coxctl store member replace)");
+  return make_error(ErrorCode::kCorruption, std::string("the stored state is damaged: ") + what);
 }
 
 std::string version_key(std::string_view key, Revision revision) {

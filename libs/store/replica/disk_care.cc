@@ -13,7 +13,7 @@ constexpr std::int64_t kDiskRetryMs = 1000;
 constexpr int kLastRepairs = 3;
 constexpr std::chrono::seconds kLastCheckPatience(3);  // supervisors kill a process that is slow to stop
 
-// A disk that keeps failing may take a tenth of the time.
+// Spaces the attempts so that they take at most a tenth of the member's time.
 std::int64_t next_attempt_ms(std::int64_t began_ms, std::int64_t ended_ms) {
   return ended_ms + std::max(kDiskRetryMs, 9 * (ended_ms - began_ms));
 }
@@ -61,7 +61,8 @@ void Replica::check_disk() {
   if (!outcome.has_value()) return;
   disk_check_.reset();
   const bool readable = outcome->ok() || !disk_damage_->record(outcome->error());
-  // The check does not read the log. After a flush, a rescue needs none of its present records.
+  // The check does not cover the log. So the state is flushed, and a rescue no longer needs the records
+  // written so far. sealing/key_keeper.cc relies on this flush, too.
   if (outcome->ok()) member_.flush_soon();
   const bool again = checks_for_restart_ && !readable;
   disk_check_at_ms_ = again ? next_attempt_ms(disk_check_at_ms_, now_ms) : now_ms + DiskCheck::kIntervalMs;

@@ -55,10 +55,10 @@ std::string DiskDamage::alarm() const {
   const std::string what = kDiskDamageAlarm + (" (" + error_ + ")");
   if (repair_error_.empty()) return what + ", and is being repaired from memory: try again in a moment";
   return what + ", and the repair from memory has failed so far (" + repair_error_ +
-         "). Its next start may fail: do not restart it. Run `coxctl store snapshot save --local`, "
-         "which now reads its memory. If there are other voters, start them and replace this member: they "
-         "may have later writes. Only if none of them has its data, stop the clients, save again, and "
-         "restore that on a good disk";
+         "). Do not restart this member, because it may not start again. Run `coxctl store snapshot save "
+         "FILE --local`, which now reads its memory. If another voter still has its data, start that voter "
+         "and replace this member. Otherwise stop all clients, save another snapshot, and restore it on a "
+         "good disk";
 }
 
 void DiskDamage::keep(const Applied& applied, Index entries) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
+#include "libs/store/env/small_file.h"
 #include "libs/store/log/raft_log.h"
 #include "libs/store/log/record.h"
 #include "libs/store/mvcc/history.h"
@@ -17,22 +18,13 @@ constexpr std::size_t kMostFormerClusters = 16;
 constexpr std::size_t kLongestNote = kMostFormerClusters * 256;  // the file FORMER has a line for each
 
 Result<void> write_note(Env& env, const std::string& dir, const std::string& name, const std::string& line) {
-  const std::string path = dir + "/" + name, temporary = path + ".new";
-  COX_ASSIGN_OR_RETURN(std::unique_ptr<File> file, env.open(temporary, true));
-  COX_RETURN_IF_ERROR(file->truncate(0));
-  COX_RETURN_IF_ERROR(file->write_at(0, line + "\n"));
-  COX_RETURN_IF_ERROR(file->sync());
-  COX_RETURN_IF_ERROR(env.rename(temporary, path));
-  return env.sync_dir(dir);
+  return replace_small_file(env, dir, name, line + "\n");
 }
 
 // Returns an empty text if there is no such file.
 Result<std::string> read_note(Env& env, const std::string& dir, const std::string& name) {
-  auto file = env.open(dir + "/" + name, false);
-  if (!file.ok() && file.error().code == ErrorCode::kNotFound) return std::string();
-  if (!file.ok()) return std::move(file).error();
-  COX_ASSIGN_OR_RETURN(const std::string text, (*file)->read_at(0, kLongestNote));
-  return std::string(trim(text));
+  COX_ASSIGN_OR_RETURN(const auto text, read_small_file(env, dir + "/" + name, kLongestNote));
+  return std::string(trim(text.value_or("")));
 }
 
 Result<void> write_format(Env& env, const std::string& dir) {
@@ -115,8 +107,7 @@ Result<std::int64_t> check_format(Env& env, const std::string& dir) {
     COX_ASSIGN_OR_RETURN(const std::vector<std::string> names, env.list(dir));
     for (const std::string& name : names) {
       if (name == "log" || name == "raft" || name == "state") {
-        return make_error(ErrorCode::kCorruption,
-                          dir + " has data but no FORMAT file; restore it from a backup");
+        return make_error(ErrorCode::kCorruption, dir + " has data but no FORMAT file");
       }
     }
     COX_RETURN_IF_ERROR(write_format(env, dir));
@@ -127,7 +118,7 @@ Result<std::int64_t> check_format(Env& env, const std::string& dir) {
   const auto number =
       ours ? parse_int64(trim(std::string_view(text).substr(kFormatPrefix.size()))) : std::nullopt;
   if (!number.has_value() || *number < 1)
-    return make_error(ErrorCode::kCorruption, dir + "/FORMAT cannot be read; restore it from a backup");
+    return make_error(ErrorCode::kCorruption, dir + "/FORMAT cannot be read");
   if (*number > kFormat) {
     return make_error(ErrorCode::kInvalidArgument,
                       dir + " was written by a newer release (format " + std::to_string(*number) +

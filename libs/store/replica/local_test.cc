@@ -90,6 +90,24 @@ TEST_CASE("damage to the files of the state is repaired from memory") {
   CHECK(drain(store->watch("k", last).value().get(), 9, &progress).value().size() == 1);
 }
 
+TEST_CASE("the repair before the exit is repeated after a failure") {
+  const TempDir dir;
+  auto options = options_in(dir.path());
+  REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());
+  const std::string obstacle = options.dir + "/state.adopt";  // no copy can begin while this marker exists
+  options.on_event = [&](const std::string& event) {
+    if (event.find("has failed so far") != std::string::npos) std::filesystem::remove(obstacle);
+  };
+  auto store = open_local_store(options).value();
+  for (const std::string& table : tables_by_size(options.dir + "/state")) spoil_file(table, 0);
+  std::ofstream(obstacle).close();
+  store.reset();
+  REQUIRE_FALSE(std::filesystem::exists(obstacle));
+  const auto opened = open_local_store(options);
+  REQUIRE(opened.ok());
+  CHECK((*opened)->get("key").ok());
+}
+
 TEST_CASE("a quiet store flushes its state once an hour") {
   const TempDir dir;
   StepClock clock;

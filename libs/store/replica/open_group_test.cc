@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "libs/store/backup/force_alone.h"
-#include "libs/store/backup/stopped_store.h"
+#include "libs/store/backup/rescue.h"
 #include "libs/store/replica/test_group.h"
 
 namespace coxswain::store::testing {
@@ -183,10 +183,11 @@ TEST_CASE("the rescue of a member warns that others may have later writes", "[op
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
   std::filesystem::remove_all(cluster.dir(1) + "/state");  // as if it had never been flushed
-  const auto doubts = rescue_store(cluster.dir(1), [](std::string_view) { return Result<void>(); });
-  REQUIRE(doubts.ok());
-  REQUIRE(doubts->size() == 1);
-  CHECK_THAT(doubts->front(), Catch::Contains("one member of a group"));
+  const auto rescued = rescue_store({cluster.dir(1)}, [](std::string_view) { return Result<void>(); });
+  REQUIRE(rescued.ok());
+  CHECK_FALSE(rescued->has_gaps);
+  REQUIRE(rescued->warnings.size() == 1);
+  CHECK_THAT(rescued->warnings.front(), Catch::Contains("one member of a group"));
 }
 
 TEST_CASE("no id is given again after force-alone", "[open-group]") {

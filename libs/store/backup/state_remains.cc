@@ -1,4 +1,4 @@
-#include "libs/store/backup/salvage.h"
+#include "libs/store/backup/state_remains.h"
 
 #include <algorithm>
 #include <utility>

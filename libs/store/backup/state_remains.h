@@ -16,7 +16,8 @@ struct StateRemains {
 
   // Whether the hash proves that `newest` is the state at `applied`. Then only old versions are lost.
   bool complete() const;
-  // Returns the announced version of `key` if it is missing in `newest`, or null.
+  // Returns the newest put of `key` that an event names, if that version cannot be read. Otherwise returns
+  // null.
   EntryPtr lost_version(std::string_view key) const;
 
   Index newest;            // the newest readable version of each key, with tombstones
@@ -25,6 +26,7 @@ struct StateRemains {
   std::uint64_t rows = 0;  // how many could be read
   std::string refusal;     // History::refusal()
   Index announced = {};    // the newest put of each key that an event names, without its value
+  // The revisions of the newest event row, and of the newest one that a sweep has deleted.
   Revision last_event = 0, last_swept_event = 0;
 };
 

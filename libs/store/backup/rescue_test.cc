@@ -1,5 +1,5 @@
 // Tests that a rescue loses only what was in the bad blocks of a state.
-#include "libs/store/backup/salvage.h"
+#include "libs/store/backup/rescue.h"
 
 #include <filesystem>
 #include <map>
@@ -9,7 +9,6 @@
 
 #include "libs/common/files/whole_file.h"
 #include "libs/store/backup/snapshot_file.h"
-#include "libs/store/backup/stopped_store.h"
 #include "libs/store/conformance/stores.h"
 #include "libs/store/engine/table_rows.h"
 
@@ -47,16 +46,22 @@ struct RottingStore {
     if (spoil_more) spoil_more(copy);
     LocalStoreOptions of_copy = options;
     of_copy.dir = copy;
-    REQUIRE_FALSE(open_local_store(of_copy).ok());
+    const auto opened = open_local_store(of_copy);
+    REQUIRE_FALSE(opened.ok());
+    CHECK_THAT(opened.error().message, Catch::Contains("snapshot rescue"));
     std::map<std::string, std::string> saved;
     const auto take = [&](const EntryPtr& entry) -> Result<void> {
       saved[std::string(entry->key)] = entry->value;
       return {};
     };
     SnapshotDecoder decoder({nullptr, take});
-    doubts = rescue_store(
-                 copy, [&](std::string_view bytes) { return decoder.feed(bytes); }, backup)
-                 .value();
+    std::vector<std::string> read;
+    const RescueOptions rescue{copy, backup, [&](const std::string& path) { read.push_back(path); }};
+    const Rescued rescued =
+        rescue_store(rescue, [&](std::string_view bytes) { return decoder.feed(bytes); }).value();
+    warnings = rescued.warnings;
+    CHECK(rescued.has_gaps == !warnings.empty());
+    CHECK_THAT(read.back(), Catch::EndsWith(".wal"));
     REQUIRE(decoder.finish().ok());
     std::vector<std::string> differing;
     for (int i = 0; i < kKeys; ++i) {
@@ -72,13 +77,13 @@ struct RottingStore {
   std::string bad_table;
   std::function<void(const std::string& copy)> spoil_more;
   std::vector<EntryPtr> backup;
-  std::vector<std::string> doubts;
+  std::vector<std::string> warnings;
 };
 
 TEST_CASE_METHOD(RottingStore, "a rescue loses one block for each bad block, and says so") {
   CHECK(rescue({0, 30, 60}).size() == 3);
-  REQUIRE(doubts.size() == 1);
-  CHECK_THAT(doubts.front(), Catch::Contains("some objects may be missing"));
+  REQUIRE(warnings.size() == 1);
+  CHECK_THAT(warnings.front(), Catch::Contains("objects may be missing"));
 }
 
 TEST_CASE_METHOD(RottingStore, "a rescue loses nothing if the bad blocks have only old versions") {
@@ -87,7 +92,7 @@ TEST_CASE_METHOD(RottingStore, "a rescue loses nothing if the bad blocks have on
   if (GENERATE(false, true)) REQUIRE(store->compact(store->revision()).ok());
   restart();
   CHECK(rescue({GENERATE(20, 99)}).empty());  // a block of rows, and the end of the file
-  CHECK(doubts.empty());
+  CHECK(warnings.empty());
 }
 
 TEST_CASE_METHOD(RottingStore,
@@ -97,7 +102,7 @@ TEST_CASE_METHOD(RottingStore,
                     .value()
                     .succeeded);
   CHECK(rescue({30}).empty());
-  CHECK(doubts.size() == 1);
+  CHECK(warnings.size() == 1);
 }
 
 TEST_CASE_METHOD(RottingStore, "a rescue takes lost objects from a backup, but no old versions of others") {
@@ -133,7 +138,7 @@ TEST_CASE_METHOD(RottingStore, "a rescue loses nothing without the MANIFEST, als
     }
   };
   CHECK(rescue({}).empty());
-  CHECK(doubts.empty());
+  CHECK(warnings.empty());
 }
 
 TEST_CASE_METHOD(RottingStore, "damage to anything but the objects costs no write") {
@@ -148,7 +153,7 @@ TEST_CASE_METHOD(RottingStore, "damage to anything but the objects costs no writ
     if (damage == "FORMAT") spoil_file(copy + "/FORMAT", 0);
   };
   CHECK(rescue({}).empty());
-  CHECK(doubts.size() == (damage == "metadata" ? 1 : 0));
+  CHECK(warnings.size() == (damage == "metadata" ? 1 : 0));
 }
 
 TEST_CASE("the rows of a table are found around damage at any place") {
@@ -191,7 +196,7 @@ TEST_CASE("a rescue takes the log alone only if it reaches as far as the damaged
       if (spoils_log && file.path().extension() == ".wal") spoil_file(file.path(), 1);
   };
   CHECK(rotting.rescue({30}).empty());
-  CHECK_THAT(rotting.doubts.at(0), Catch::Contains(spoils_log ? "parts of the state" : "only the log"));
+  CHECK_THAT(rotting.warnings.at(0), Catch::Contains(spoils_log ? "parts of the state" : "only the log"));
 }
 
 }  // namespace
