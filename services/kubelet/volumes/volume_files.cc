@@ -55,6 +55,13 @@ class Collector {
   }
   Result<void> put(const std::string& path, Text value, int mode) {
     const auto folders = static_cast<std::size_t>(std::count(path.begin(), path.end(), '/'));
+    // Walking a path takes a descriptor for each folder, and memory that grows with the square of its depth.
+    constexpr std::size_t kMostFolders = 32;
+    if (folders > kMostFolders) {
+      return make_error(
+          ErrorCode::kInvalidArgument,
+          "the path of an item has more than " + std::to_string(kMostFolders) + " folders: shorten it");
+    }
     const std::size_t bytes = (value->size() / kPageBytes + 1 + folders) * kPageBytes;
     if (bytes > left_) {
       return make_error(ErrorCode::kResourceExhausted, "the files of the pod's volumes take more than " +

@@ -237,14 +237,20 @@ TEST_CASE("volumes: the files of a pod cannot fill the memory, however small or 
   v1::Pod pod = pod_with_files("uid-1", 100, 200'000);
   SECTION("large") {}
   SECTION("small") { pod = pod_with_files("uid-1", 4'097, 1); }
-  SECTION("deep") {
-    pod = pod_with_files("uid-1", 1, 1);
-    std::string& path = pod.spec.volumes[0].projected->sources[0].downwardAPI->items[0].path;
-    for (int i = 0; i < 4'096; ++i) path += "/a";
+  std::string reason = "take more than 16 MiB";
+  const auto deepen = [&](int files, int folders) {
+    pod = pod_with_files("uid-1", files, 1);
+    for (auto& item : pod.spec.volumes[0].projected->sources[0].downwardAPI->items)
+      for (int i = 0; i < folders; ++i) item.path += "/a";
+  };
+  SECTION("deep") { deepen(200, 32); }
+  SECTION("too deep") {
+    deepen(1, 33);
+    reason = "more than 32 folders";
   }
   const auto made = volumes.prepare(pod, {}, {});
   REQUIRE_FALSE(made.ok());
-  CHECK(made.error().message.find("take more than 16 MiB") != std::string::npos);
+  CHECK_THAT(made.error().message, Catch::Contains(reason));
   CHECK_FALSE(fs::exists(volumes.volume_dir("uid-1", "data")));
 }
 
