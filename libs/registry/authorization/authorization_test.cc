@@ -269,6 +269,9 @@ TEST_CASE("neither the node nor the user of a pod can take the room that others 
   cluster.json("PATCH", target, 413, R"({"metadata":{"managedFields":[{}],"annotations":{"a":"12"}}})",
                merge);
   cluster.json("PATCH", target, 200, R"({"metadata":{"annotations":{"a":"2"}}})", merge);
+  cluster.json("DELETE", target + "?propagationPolicy=Foreground", 200);
+  cluster.json("PATCH", target, 413, R"({"metadata":{"finalizers":null,"annotations":{"a":"12"}}})", merge);
+  cluster.json("PATCH", target, 200, R"({"metadata":{"finalizers":null}})", merge);
 }
 
 TEST_CASE("kubelets write the objects of their own node") {

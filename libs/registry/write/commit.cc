@@ -71,6 +71,16 @@ std::size_t largest(const Attempt& attempt) {
   return kMost - (node_of(*attempt.operation.user) ? kRoomForControllers : kRoomForDeletion);
 }
 
+// Returns how many bytes a write frees by removing finalizers.
+std::size_t freed_by_finalizers(const Attempt& attempt) {
+  const auto bytes = [](const json::Value& object) {
+    const json::Value* list = object.find_path({"metadata", "finalizers"});
+    return list == nullptr ? 0 : std::string_view(R"("finalizers":,)").size() + json::write(*list).size();
+  };
+  const std::size_t before = bytes(attempt.old);
+  return before - std::min(before, bytes(attempt.operation.object));
+}
+
 // An object that is too large already may still become smaller. If its managedFields make an object too
 // large, they are dropped, as in Kubernetes, except in a server-side apply.
 api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_managers) {
@@ -80,10 +90,12 @@ api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_mana
   const std::size_t before =
       old == nullptr ? 0 : old->value.size() - std::to_string(old->mod_revision).size();
   const std::size_t bytes = bytes_without_managers + managed_fields_bytes(managed_fields(attempt));
-  // The managedFields of daemons lie in the room for daemons. A user must not replace them with other
-  // content.
-  const bool content_fits = bytes_without_managers <= most ||
-                            bytes_without_managers + managed_fields_bytes(attempt.managers.stored) <= before;
+  // The managedFields of daemons, and the finalizers that a deletion adds, lie in the reserved room. A user
+  // must not replace them with other content.
+  const bool content_fits =
+      bytes_without_managers <= most ||
+      bytes_without_managers + managed_fields_bytes(attempt.managers.stored) + freed_by_finalizers(attempt) <=
+          before;
   if (content_fits && bytes <= std::max(most, before)) return {};
   if (content_fits && !attempt.managers.applied) {
     attempt.managers.list = "";
