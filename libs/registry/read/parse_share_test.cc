@@ -7,6 +7,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "libs/registry/read/watch_lag.h"
+
 using namespace coxswain::registry;
 
 TEST_CASE("parsing is followed by twice as long for others") {
@@ -76,4 +78,13 @@ TEST_CASE("a user with very many watches does not hold up other users, nor the d
   shares.parsed("system:serviceaccount:mallory:default", now, now + 10);
   CHECK(shares.wait_ms("system:kube-scheduler", now + 10) == 0);
   CHECK(shares.wait_ms("system:serviceaccount:mallory:default", now + 10) == 80);  // a user, too
+}
+
+TEST_CASE("a watch is too far behind only if one revision has waited too long") {
+  coxswain::registry::WatchLag steady, slow;
+  for (std::int64_t second = 0; second < 60; ++second) {
+    CAPTURE(second);
+    CHECK_FALSE(steady.is_too_long(10 * second, 90 + 10 * second, 1000 * second));
+    CHECK(slow.is_too_long(second, 90 + 10 * second, 1000 * second) == (second > 10));
+  }
 }

@@ -13,6 +13,7 @@
 #include "libs/registry/read/initial_objects.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/parse_share.h"
+#include "libs/registry/read/watch_lag.h"
 #include "libs/registry/request/call.h"
 #include "libs/registry/request/conversion.h"
 #include "libs/registry/request/respond.h"
@@ -59,6 +60,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   std::size_t looked_objects = 0;        // since pump() was called, whether or not they were sent
   std::size_t looked_bytes = 0;          // the size of those objects
   std::size_t most_objects = kMaxBatch;  // objects that it looks at in a turn
+  WatchLag lag;
   bool bookmarks = false;
   bool initial_bookmark = false;  // a bookmark follows the initial events (sendInitialEvents)
   bool table = false;
@@ -409,6 +411,13 @@ struct Watch : std::enable_shared_from_this<Watch> {
     }
     if (!more.ok()) {
       fail(more.error().code == ErrorCode::kCompacted ? too_old() : status_of_store_error(more.error()));
+      return false;
+    }
+    const bool parsed_for_selector =
+        (raw || cuts) && !selection.everything() && turn.objects != parsed_before;
+    if (*more && parsed_for_selector && initial.ended() && !initial_bookmark &&
+        lag.is_too_long(revision, call->core.store.revision(), ended_ms)) {
+      fail(too_old());
       return false;
     }
     if (*more || (initial_bookmark && initial.complete_at(revision))) return true;

@@ -1,0 +1,29 @@
+// Finds out whether a watch is too far behind the store. A watch that must parse old versions can be slower
+// than the writers, and then never catches up. Its client is better served by 410 and a new list. Pure.
+#pragma once
+
+#include <cstdint>
+
+#include "libs/store/store.h"
+
+namespace coxswain::registry {
+
+class WatchLag {
+ public:
+  static constexpr std::int64_t kMostMs = 10'000;
+
+  // Whether the watch has still not `sent` a revision that was the `newest` one more than kMostMs ago.
+  bool is_too_long(store::Revision sent, store::Revision newest, std::int64_t now_ms) {
+    if (sent >= goal_) {
+      goal_ = newest;
+      since_ms_ = now_ms;
+    }
+    return now_ms - since_ms_ > kMostMs;
+  }
+
+ private:
+  store::Revision goal_ = 0;
+  std::int64_t since_ms_ = 0;
+};
+
+}  // namespace coxswain::registry
