@@ -13,6 +13,7 @@
 #include "cli/store/store.h"
 #include "libs/common/base/clock.h"
 #include "libs/http/async_client.h"
+#include "libs/registry/sealing/key_ring.h"
 #include "libs/store/backup/rescue.h"
 #include "libs/store/backup/restore.h"
 #include "libs/store/env/env.h"
@@ -176,6 +177,18 @@ void warn_of_missing_writes(const json::Value& status, const store::SnapshotHead
       "read, force-alone fails: keep this snapshot, and do not stop the member yet.\n");
 }
 
+// Finds out whether a snapshot has encrypted Secrets without their data keys.
+struct SecretsInSnapshot {
+  Result<void> take(const store::Entry& entry) {
+    namespace sealing = registry::sealing;
+    if (sealing::is_sealed(entry.value)) ++encrypted;
+    if (entry.key == sealing::kKeyRingKey || entry.key == sealing::kKeyRingCopyKey) has_keys = true;
+    return {};
+  }
+  std::uint64_t encrypted = 0;
+  bool has_keys = false;
+};
+
 // ---- restore ----
 
 Result<void> make_durable_dir(const std::string& dir) {
@@ -194,7 +207,7 @@ void say_restored(const StoreOptions& options, const store::Restored& restored) 
   if (!fs::exists(fs::path(options.data_dir) / "pki/secrets.key", ignored))
     sayf("Secrets need the old key file, pki/secrets.key.\n");
   if (restored.cluster_id.empty()) {
-    sayf("Start it: api-server --data-dir %s\n", options.data_dir.c_str());
+    sayf("Start it with its other flags as before: api-server --data-dir %s\n", options.data_dir.c_str());
     return;
   }
   sayf(
@@ -248,7 +261,9 @@ int run_snapshot_rescue(const StoreOptions& options) {
   if (!backup.ok()) return fail(make_error(backup.error().code, "--backup: " + backup.error().message));
   const auto part = PartFile::create(options.file);
   if (!part.ok()) return fail(part.error());
-  store::SnapshotDecoder decoder({});
+  SecretsInSnapshot secrets;
+  store::SnapshotDecoder decoder(
+      {nullptr, [&](const store::EntryPtr& entry) { return secrets.take(*entry); }});
   Progress progress("saving");
   const std::string dir = (fs::path(options.data_dir) / "store").string();
   const auto save = [&](std::string_view bytes) -> Result<void> {
@@ -266,6 +281,10 @@ int run_snapshot_rescue(const StoreOptions& options) {
   if (!summary.ok()) return fail(summary.error());
   for (const std::string& warning : rescued->warnings)
     complain("Warning: the snapshot may lack acknowledged writes: " + warning + ".\n");
+  if (secrets.encrypted > 0 && !secrets.has_keys)
+    complain("Warning: the data keys are lost, so " + std::to_string(secrets.encrypted) +
+             " of the Secrets cannot be decrypted. A backup that has the keys recovers them, even if it is "
+             "older than these Secrets.\n");
   if (rescued->has_gaps && options.backup.empty())
     complain(
         "If you have an earlier snapshot of this store, run this command again with another file name and "

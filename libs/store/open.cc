@@ -139,13 +139,13 @@ Result<void> check_is_no_member(Env& env, const std::string& dir) {
   const Result<StartCounts> counts = decode_starts(text_of_file(env, dir + "/STARTS"));
   const bool took_part = life.ok() && (!life->address.empty() || !life->met.empty());
   if (!took_part && (!counts.ok() || counts->others.empty())) return {};
-  return make_error(
-      ErrorCode::kCorruption,
-      dir +
-          "/MEMBER is missing, but this is the directory of a member of a group, which may have newer "
-          "writes. "
-          "Bring the file back, if you can. Otherwise move the whole folder away. Then, while a majority of "
-          "the other members runs: coxctl store member replace. Without a majority, restore a snapshot");
+  return make_error(ErrorCode::kCorruption,
+                    dir +
+                        "/MEMBER is missing, but this is the directory of a member of a group, which may "
+                        "have newer writes. Bring the file back, if you can. Otherwise, while a majority of "
+                        "the other members runs, move the whole folder away and run `coxctl store member "
+                        "replace`. Without a majority, run `coxctl store member force-alone` on another "
+                        "member. If no other member has the data, run `coxctl store snapshot rescue` here");
 }
 
 // ---- a member ----

@@ -34,9 +34,9 @@ Result<void> check_store_is_there(const ServerOptions& options) {
   std::error_code ignored;
   const std::string dir = store_dir(options), note = store::note_path(dir);
   const bool had_store = std::filesystem::exists(note, ignored);
-  // `coxctl store member replace` leaves only the file MEMBER.
-  const bool has_store =
-      std::filesystem::exists(dir + "/FORMAT", ignored) || std::filesystem::exists(dir + "/MEMBER", ignored);
+  // `coxctl store member replace` leaves only the file MEMBER. open_store() explains a state without FORMAT.
+  const auto has = [&](const char* name) { return std::filesystem::exists(dir + name, ignored); };
+  const bool has_store = has("/FORMAT") || has("/MEMBER") || has("/state");
   COX_ASSIGN_OR_RETURN(const store::Note noted, store::read_note(dir));
   if (has_store && noted.on_volume && !is_mount_point(dir)) {
     return make_error(ErrorCode::kInvalidArgument,
@@ -51,7 +51,9 @@ Result<void> check_store_is_there(const ServerOptions& options) {
                                   ? ""
                                   : "and a majority of the other members runs: coxctl store member replace " +
                                         std::to_string(options.member_id) + " --data-dir " +
-                                        options.data_dir + ". Otherwise ";
+                                        options.data_dir +
+                                        ". Without a majority, run `coxctl store member force-alone` on the "
+                                        "member with the newest data. If no member has the data, ";
   return make_error(ErrorCode::kCorruption,
                     dir +
                         " is empty, but this api-server has had a store there. Is its disk mounted? If the "

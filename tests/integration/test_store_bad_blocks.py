@@ -2,7 +2,7 @@
 """A file of RocksDB gets a bad block. A running api-server repairs its state from memory, or at least passes it on."""
 from server import *
 from test_store_admin import coxctl, maps, restored_server
-from test_store_copies import add, count, launch, with_members
+from test_store_copies import add, count, launch, refuses_to_start, with_members
 
 
 def spoil_table(member):
@@ -133,6 +133,42 @@ def test_livez_asks_for_a_restart_only_when_the_state_can_be_read(one):
     equal(one.call("GET", "/livez").status, 200, "/livez while only the memory has the state")
     (one.home / "CURRENT").rename(current)
     wait_until("/livez fails", 20, lambda: one.call("GET", "/livez").status == 500)
+
+
+@with_members(1)
+def test_the_loss_of_the_data_keys_is_reported_and_a_backup_recovers_them(one):
+    secrets = "/api/v1/namespaces/default/secrets"
+    launch(one)
+    equal(one.call("POST", secrets, {"metadata": {"name": "early"}}).status, 201, "a Secret")
+    coxctl(one, "store", "snapshot", "save", one.home / "backup.snap")
+    one.stop()
+    tables_with_keys = list((one.data / "store/state").glob("*.sst"))
+    launch(one)
+    equal(one.call("POST", secrets, {"metadata": {"name": "late"}}).status, 201, "a Secret")
+    one.stop()
+    for file in tables_with_keys + list((one.data / "store/raft").glob("*.wal")):
+        file.unlink()
+    for lost, flags in ((True, []), (False, ["--backup", one.home / "backup.snap"])):
+        snapshot = one.home / f"{lost}.snap"
+        said = coxctl(one, "store", "snapshot", "rescue", snapshot, "--data-dir", one.data, *flags, warns=True)
+        equal("the data keys are lost" in said, lost, said)
+        restored = restored_server(one, snapshot)
+        try:
+            shutil.copy(one.data / "pki/secrets.key", restored.data / "pki")
+            restored.start()
+            equal(restored.call("POST", secrets, {"metadata": {"name": "new"}}).status, 201, "a Secret")
+            said = coxctl(restored, "store", "keys", "status", code=int(lost))
+            equal("1 of the Secrets cannot be decrypted" in said, lost, said)
+        finally:
+            restored.remove()
+
+
+@with_members(1)
+def test_a_store_without_its_format_file_is_sent_to_the_rescue(one):
+    launch(one)
+    one.stop()
+    (one.data / "store/FORMAT").unlink()
+    refuses_to_start(one, "snapshot rescue")
 
 
 if __name__ == "__main__":

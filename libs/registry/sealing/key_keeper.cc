@@ -244,8 +244,8 @@ Result<std::int64_t> KeyKeeper::care(const std::stop_token& stop) {
   COX_RETURN_IF_ERROR(rewrite(keys, stop));
   if (rewriting_.to != 0 && !rewriting_.done) return std::int64_t{0};
   if (!reported.ok()) return reported.error();
-  if (newest_in_copy < keys->newest() ||
-      copy_rewrite_is_due(store_, *keys)) {  // earlier releases keep no copy
+  // Earlier releases keep no copy.
+  if (newest_in_copy < keys->newest() || copy_rewrite_is_due(store_, *keys)) {
     const store::Op put{store::Op::Type::kPut, std::string(kKeyRingCopyKey), encode_key_ring(keys->ring)};
     COX_RETURN_IF_ERROR(commit_txn(store_, {{keys->unchanged()}, {put}}, stop));
   }
@@ -390,6 +390,15 @@ Result<KeyStatus> KeyKeeper::status() {
   if (status.problem.empty() && keys->row != nullptr) {
     const Result<void> all = check_all_can_read(status.others, keys->ring.master);
     if (!all.ok() && all.error().code == ErrorCode::kConflict) status.problem = all.error().message;
+  }
+  if (status.problem.empty()) {
+    const Result<std::int64_t> unreadable = delete_unreadable(*keys, /*dry_run=*/true, {});
+    // After a concurrent rotation, Secrets have a key that `keys` lacks.
+    if (unreadable.value_or(0) > 0 && keys_.get().value_or(nullptr) == keys)
+      status.problem =
+          std::to_string(*unreadable) +
+          " of the Secrets cannot be decrypted. If this store was rescued, repeat the rescue with --backup. "
+          "Otherwise restore a snapshot, or delete them with `coxctl store keys reset`";
   }
   for (Cursor cursor;;) {
     COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));

@@ -53,10 +53,11 @@ Result<std::unique_ptr<ForceAlone>> ForceAlone::open(std::string dir) {
   COX_RETURN_IF_ERROR(check_can_be_moved(dir));
   COX_ASSIGN_OR_RETURN(std::optional<Identity> identity, load_identity(posix_env(), dir));
   if (!identity.has_value()) {
-    return make_error(ErrorCode::kInvalidArgument,
-                      dir +
-                          " does not belong to a replicated store: check --data-dir. "
-                          "A single api-server does not need force-alone");
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        dir +
+            " has no file MEMBER: check --data-dir. A single api-server does not need force-alone. If this "
+            "member of a group has lost the file, run `coxctl store snapshot rescue`");
   }
   std::unique_ptr<ForceAlone> alone(new ForceAlone(std::move(dir), *std::move(identity)));
   const Result<void> read = alone->read();

@@ -167,8 +167,11 @@ Result<Rescued> rescue_store(const RescueOptions& options, const SnapshotSink& s
   Env& env = posix_env();
   std::error_code ignored;
   if (!std::filesystem::exists(dir + "/state", ignored) && !std::filesystem::exists(log_dir(dir), ignored))
-    return make_error(ErrorCode::kInvalidArgument,
-                      dir + " has neither a state nor a log: is --data-dir right?");
+    return make_error(
+        ErrorCode::kInvalidArgument,
+        dir +
+            " has neither a state nor a log. --data-dir must name the folder that contains `store`. If you "
+            "have renamed that folder, copy it to NEW/store and use --data-dir NEW");
   const Result<std::unique_ptr<FileLock>> lock = env.lock(dir + "/LOCK");
   if (!lock.ok() && lock.error().code == ErrorCode::kUnavailable) return lock.error();
   if (!lock.ok())
