@@ -391,8 +391,10 @@ Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options) {
   if (Result<void> counted = starts->count_log(replica.member.log_dir); !counted.ok()) {
     Error error = std::move(counted).error();
     if (error.code == ErrorCode::kCorruption)
-      error.message += ". Otherwise restore a backup. To go on with this log nevertheless, delete " +
-                       options.dir + "/LIFE and " + replica.member.log_dir + "/STARTS";
+      error.message += ". To go on with this log nevertheless, delete " + options.dir + "/LIFE and " +
+                       replica.member.log_dir +
+                       "/STARTS, or run `coxctl store snapshot rescue`. You should restore a backup only if "
+                       "it is newer than this log";
     return error;
   }
   auto store = open_and_trim(std::move(replica));

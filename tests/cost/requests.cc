@@ -400,13 +400,17 @@ std::string named(const std::string& rest, std::size_t i) {
   return "{\"name\":\"n" + number(i) + "\"" + rest + "}";
 }
 
-void add_pods(std::vector<Row>& rows) {
-  const Kind pods{"", "v1", "pods"};
-  const auto add = [&](std::string_view name, const std::string& head, Element element,
-                       const std::string& tail) {
-    rows.push_back(kind_row(name, pods, R"({"metadata":{"name":"p","namespace":"d"},)" + head,
-                            std::move(element), tail + "}"));
+// Returns a function that adds a row for a pod with a long list between `head` and `tail`.
+auto pod_adder(std::vector<Row>& rows) {
+  return [&rows](std::string_view name, const std::string& head, Element element, const std::string& tail) {
+    rows.push_back(kind_row(name, Kind{"", "v1", "pods"},
+                            R"({"metadata":{"name":"p","namespace":"d"},)" + head, std::move(element),
+                            tail + "}"));
   };
+}
+
+void add_containers_and_volumes(std::vector<Row>& rows) {
+  const auto add = pod_adder(rows);
   const std::string container = R"("spec":{"containers":[{"name":"c","image":"i",)";
   add("pod: empty containers", R"("spec":{"containers":[)", always("{}"), "]}");
   add(
@@ -448,6 +452,11 @@ void add_pods(std::vector<Row>& rows) {
   add(
       "pod: quantities that are none", container + R"("resources":{"limits":{)",
       [](std::size_t i) { return "\"example.com/r" + number(i) + "\":\"1x\""; }, "}}}]}");
+}
+
+void add_pods(std::vector<Row>& rows) {
+  add_containers_and_volumes(rows);
+  const auto add = pod_adder(rows);
   add(
       "pod: tolerations", R"("spec":{"tolerations":[)",
       [](std::size_t i) { return "{\"key\":\"k" + number(i) + "\",\"operator\":\"Exists\"}"; }, "]}");

@@ -2,7 +2,7 @@
 """A file of RocksDB gets a bad block. A running api-server repairs its state from memory, or at least passes it on."""
 from server import *
 from test_store_admin import coxctl, maps, restored_server
-from test_store_copies import add, count, launch, refuses_to_start, with_members
+from test_store_copies import add, count, launch, with_members
 
 
 def spoil_table(member):
@@ -88,7 +88,7 @@ def test_a_deleted_store_is_saved_from_memory(one):
     launch(one)
     equal(one.put_map("first", {}).status, 201, "a write")
     shutil.rmtree(one.data / "store")
-    wait_until("an alarm", 20, lambda: "snapshot save --local" in alarm(one))
+    wait_until("an alarm", 20, lambda: "snapshot save FILE --local" in alarm(one))
     saved = coxctl(one, "store", "snapshot", "save", "--local", one.home / "a.snap", warns=True)
     check("this member does not serve" in saved, saved)
     check("first" in restored_maps(one), "the snapshot has the write")
@@ -163,12 +163,10 @@ def test_the_loss_of_the_data_keys_is_reported_and_a_backup_recovers_them(one):
             restored.remove()
 
 
-@with_members(1)
-def test_a_store_without_its_format_file_is_sent_to_the_rescue(one):
-    launch(one)
-    one.stop()
-    (one.data / "store/FORMAT").unlink()
-    refuses_to_start(one, "snapshot rescue")
+def test_a_store_without_its_format_file_is_sent_to_the_rescue(s):
+    s.stop()
+    (s.data / "store/FORMAT").unlink()
+    refuses_to_start(s, "snapshot rescue")
 
 
 if __name__ == "__main__":

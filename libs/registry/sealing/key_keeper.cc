@@ -395,10 +395,10 @@ Result<KeyStatus> KeyKeeper::status() {
     const Result<std::int64_t> unreadable = delete_unreadable(*keys, /*dry_run=*/true, {});
     // After a concurrent rotation, Secrets have a key that `keys` lacks.
     if (unreadable.value_or(0) > 0 && keys_.get().value_or(nullptr) == keys)
-      status.problem =
-          std::to_string(*unreadable) +
-          " of the Secrets cannot be decrypted. If this store was rescued, repeat the rescue with --backup. "
-          "Otherwise restore a snapshot, or delete them with `coxctl store keys reset`";
+      status.problem = std::to_string(*unreadable) +
+                       " of the Secrets cannot be decrypted. If this store was rescued, you can rescue its "
+                       "old directory again with --backup; restoring that discards all later writes. "
+                       "Otherwise restore a snapshot, or delete these Secrets with `coxctl store keys reset`";
   }
   for (Cursor cursor;;) {
     COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(cursor));

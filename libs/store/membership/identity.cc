@@ -37,7 +37,8 @@ std::optional<std::uint64_t> parse_hex64(std::string_view text) {
 Error damaged() {
   return make_error(ErrorCode::kCorruption,
                     "the file MEMBER is damaged; do not delete it, but replace this member (coxctl store "
-                    "member replace). If no other member has the data, use coxctl store snapshot rescue");
+                    "member replace). Without a majority, run `coxctl store member force-alone` on another "
+                    "member. If no other member has the data, run `coxctl store snapshot rescue` here");
 }
 
 bool read_line(const std::vector<std::string>& words, Identity* identity) {
