@@ -684,16 +684,26 @@ TEST_CASE("events expire") {
 
 TEST_CASE("a namespace with too many events loses its oldest ones") {
   Cluster cluster;
-  const auto create = [&](const std::string& ns, int number) {
-    cluster.json("POST", "/api/v1/namespaces/" + ns + "/events", 201,
+  const auto create = [&](const std::string& ns, int number, int status = 201) {
+    cluster.json("POST", "/api/v1/namespaces/" + ns + "/events", status,
                  R"({"metadata":{"name":"e)" + std::to_string(number) +
                      R"("},"involvedObject":{"namespace":")" + ns + R"("},"message":")" +
                      std::string(1'000'000, 'x') + "\"}");
   };
   create("kube-system", 0);
   for (int number = 34; number > 0; --number) create("default", number);
+  create("default", 0, 403);  // a writer must not be faster than the clean-up
+  create("kube-system", 1);
   CHECK(cluster.registry->expire_events() == 1);
   cluster.json("GET", "/api/v1/namespaces/default/events/e34", 404);
+  create("default", 0);
+}
+
+TEST_CASE("a dry run refuses an object that is too large") {
+  Cluster cluster;
+  cluster.json("POST", "/api/v1/namespaces/default/events?dryRun=All", 413,
+               R"({"metadata":{"name":"e"},"involvedObject":{"namespace":"default"},"message":")" +
+                   std::string(2'000'000, 'x') + "\"}");
 }
 
 TEST_CASE("what is not served says so") {

@@ -162,6 +162,10 @@ void Registry::set_front_proxy(FrontProxy front_proxy) {
 
 CurrentCatalogue& Registry::catalogue() { return core_->catalogue; }
 
-int Registry::expire_events() { return event_expiry_->run(); }
+int Registry::expire_events() {
+  const int removed = event_expiry_->run();
+  core_->event_shares.reset();
+  return removed;
+}
 
 }  // namespace coxswain::registry

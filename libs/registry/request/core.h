@@ -19,6 +19,7 @@
 #include "libs/registry/request/slow_users.h"
 #include "libs/registry/request/user_places.h"
 #include "libs/registry/request/worker_pool.h"
+#include "libs/registry/system/event_shares.h"
 #include "libs/registry/write/parsed_objects.h"
 #include "libs/registry/write/turns.h"
 #include "libs/store/store.h"
@@ -43,6 +44,7 @@ struct Core {
   RoleBindings roles;
   AccountTokens account_tokens;
   WriteTurns turns;  // of writes that also change a shared object, such as a quota; by namespace
+  EventShares event_shares;
   Metrics metrics;
   WorkerPool workers;
   SlowUsers slow_users;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "libs/common/json/json.h"
+#include "libs/registry/system/event_shares.h"
 
 namespace coxswain::registry {
 namespace {
@@ -21,10 +22,6 @@ std::int64_t last_written_unix_ms(const store::Entry& entry) {
   }
   return newest;
 }
-
-constexpr std::string_view kEventsPrefix = "/registry/core/events/";
-// No quota counts events, and the users of a namespace can make daemons write any number of them.
-constexpr std::size_t kEventBytesOfNamespace = 32u << 20;
 
 }  // namespace
 

@@ -111,6 +111,7 @@ Outcome plan_create(Attempt& attempt) {
   if (operation.dry_run) {
     if (attempt.call.core.store.get(key).ok())
       return api::already_exists(attempt.call.group_resource(), operation.name);
+    COX_RETURN_IF_ERROR(check_size(attempt, encode(storage_form(attempt, operation.object)).bytes.size()));
     set_managed_fields(managed_fields(attempt), operation.object);
     return std::optional(Written{.object = std::move(operation.object), .created = true});
   }
@@ -174,6 +175,24 @@ Outcome plan_update(Attempt& attempt) {
   return std::optional<Written>();
 }
 
+// Returns how many bytes a write adds to the events of its namespace.
+std::size_t added_event_bytes(const Attempt& attempt, std::string_view key, std::string_view value) {
+  if (attempt.operation.action == Action::kDelete || !key.starts_with(kEventsPrefix)) return 0;
+  if (attempt.current == nullptr) return key.size() + value.size();
+  return value.size() - std::min(value.size(), attempt.current->value.size());
+}
+
+// The code is 403, as for a quota. After 429, a daemon would try again and delay the events of other
+// namespaces.
+api::ApiResult<void> check_event_share(const Attempt& attempt, const Op& own) {
+  if (added_event_bytes(attempt, own.key, own.value) == 0 ||
+      attempt.call.core.event_shares.has_room(attempt.operation.ns))
+    return {};
+  return api::forbidden(attempt.call.group_resource(), attempt.operation.name,
+                        "the namespace has received " + std::to_string(kEventBytesOfNamespace >> 20) +
+                            " MiB of events since the last clean-up: try again in a minute");
+}
+
 // The store's thread must serve all other writes. So the data for selectors is computed before the commit,
 // and documents that the response does not need are freed.
 void relieve_store_thread(Attempt& attempt) {
@@ -199,12 +218,15 @@ Outcome plan_commit(Attempt& attempt) {
   // valid, because they count from the end of the text.
   Op& own = attempt.txn.ops.front();
   insert_managed_fields(managed_fields(attempt), own.splice_at, own.value);
+  COX_RETURN_IF_ERROR(check_event_share(attempt, own));
   return outcome;
 }
 
 Written committed(Attempt& attempt, const store::TxnResult& result) {
   if (attempt.removes) return {.object = std::move(attempt.operation.object), .removed = true};
   const store::EntryPtr& entry = result.entries.front();
+  if (const std::size_t bytes = added_event_bytes(attempt, entry->key, entry->value); bytes > 0)
+    attempt.call.core.event_shares.add(attempt.operation.ns, bytes);
   if (attempt.selectable != nullptr) entry->set_attachment(std::move(attempt.selectable));
   if (!attempt.replaced.is_null()) return {.object = std::move(attempt.replaced), .removed = true};
   return {.entry = entry, .created = attempt.operation.action == Action::kCreate};
