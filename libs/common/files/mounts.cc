@@ -16,8 +16,8 @@
 namespace coxswain {
 namespace {
 
-constexpr std::size_t kMountPointField = 4;  // of a line of mountinfo; see proc(5)
-constexpr int kUnmountRounds = 64;           // mounts may lie on top of each other
+constexpr std::size_t kSourceField = 3, kMountPointField = 4;  // of a line of mountinfo; see proc(5)
+constexpr int kUnmountRounds = 64;                             // mounts may lie on top of each other
 
 Error failed(const std::string& what) {
   return make_error(ErrorCode::kIo, what + ": " + std::strerror(errno));
@@ -38,21 +38,43 @@ std::string decode(std::string_view text) {
   return out;
 }
 
-Result<std::string> read_mountinfo() {
+using MountVisitor = std::function<void(std::string point, std::size_t source_bytes)>;
+
+Result<void> visit_mount_lines(std::string_view text, const MountVisitor& visit) {
+  for (const std::string& line : split(text, '\n')) {
+    if (line.empty()) continue;
+    const std::vector<std::string> fields = split(line, ' ');
+    if (fields.size() <= kMountPointField || !fields[kMountPointField].starts_with('/'))
+      return make_error(ErrorCode::kCorruption, "the kernel's table of mounts has an unknown form");
+    visit(decode(fields[kMountPointField]), fields[kSourceField].size());
+  }
+  return {};
+}
+
+Result<void> visit_mountinfo(const MountVisitor& visit) {
   const Descriptor file(::open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC));
   if (!file) return failed("cannot read /proc/self/mountinfo");
-  std::string text;
+  std::string pending;
   char buffer[64 * 1024];
-  for (;;) {
+  for (bool empty = true;;) {
     const ssize_t n = ::read(file.get(), buffer, sizeof buffer);
-    if (n == 0) return text;
+    // Every process has a mount at "/", so an empty table means that reading it failed.
+    if (n == 0 && empty) return make_error(ErrorCode::kIo, "the kernel's table of mounts is empty");
+    if (n == 0) return visit_mount_lines(pending, visit);
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) return failed("cannot read /proc/self/mountinfo");
-    text.append(buffer, static_cast<std::size_t>(n));
+    empty = false;
+    std::string_view part(buffer, static_cast<std::size_t>(n));
+    if (const std::size_t end = part.rfind('\n'); end != std::string_view::npos) {
+      COX_RETURN_IF_ERROR(visit_mount_lines(pending.append(part.substr(0, end)), visit));
+      pending.clear();
+      part.remove_prefix(end + 1);
+    }
+    pending += part;
   }
 }
 
-// The folder's path as the kernel has it.
+// The folder's path as the kernel has it, with a slash at its end.
 Result<std::string> true_path(const std::string& folder) {
   const Descriptor opened(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!opened && errno == ENOENT) return make_error(ErrorCode::kNotFound, "there is no folder " + folder);
@@ -62,36 +84,33 @@ Result<std::string> true_path(const std::string& folder) {
   if (n < 0) return failed("cannot resolve the path " + folder);
   if (n == 0 || n == static_cast<ssize_t>(sizeof path) || path[0] != '/')
     return make_error(ErrorCode::kIo, "cannot resolve the path " + folder);
-  return std::string(path, static_cast<std::size_t>(n));
+  return std::string(path, static_cast<std::size_t>(n)) + (n == 1 ? "" : "/");
 }
 
 }  // namespace
 
 Result<std::vector<std::string>> parse_mountinfo(std::string_view text) {
   std::vector<std::string> out;
-  for (const std::string& line : split(text, '\n')) {
-    if (line.empty()) continue;
-    const std::vector<std::string> fields = split(line, ' ');
-    if (fields.size() <= kMountPointField || fields[kMountPointField].empty() ||
-        fields[kMountPointField][0] != '/') {
-      return make_error(ErrorCode::kCorruption, "the kernel's table of mounts has an unknown form");
-    }
-    out.push_back(decode(fields[kMountPointField]));
-  }
+  COX_RETURN_IF_ERROR(
+      visit_mount_lines(text, [&](std::string point, std::size_t) { out.push_back(std::move(point)); }));
   return out;
 }
 
+Result<void> visit_mounts_below(const std::string& folder,
+                                const std::function<void(std::string_view, std::size_t)>& visit) {
+  COX_ASSIGN_OR_RETURN(const std::string path, true_path(folder));
+  return visit_mountinfo([&](std::string point, std::size_t source_bytes) {
+    if (point.size() > path.size() && point.starts_with(path))
+      visit(std::string_view(point).substr(path.size()), source_bytes);
+  });
+}
+
 Result<std::vector<std::string>> mounts_below(const std::string& folder) {
-  COX_ASSIGN_OR_RETURN(std::string path, true_path(folder));
-  COX_ASSIGN_OR_RETURN(const std::string text, read_mountinfo());
-  COX_ASSIGN_OR_RETURN(const std::vector<std::string> all, parse_mountinfo(text));
-  // Every process has a mount at "/", so an empty table means that reading it failed.
-  if (all.empty()) return make_error(ErrorCode::kIo, "the kernel's table of mounts is empty");
-  if (path.back() != '/') path += '/';
+  COX_ASSIGN_OR_RETURN(const std::string path, true_path(folder));
   std::vector<std::string> out;
-  for (const std::string& point : all) {
-    if (point.size() > path.size() && point.compare(0, path.size(), path) == 0) out.push_back(point);
-  }
+  COX_RETURN_IF_ERROR(visit_mountinfo([&](std::string point, std::size_t) {
+    if (point.size() > path.size() && point.starts_with(path)) out.push_back(std::move(point));
+  }));
   return out;
 }
 

@@ -102,7 +102,7 @@ class Planner {
     // This also applies to a pod that is being deleted, so its owner cannot choose how long it exceeds its
     // limits.
     if (memory_.ended && deletion != 0) return kEvictionGraceMs;
-    return to_ms(deletion.value_or(pod_.spec.terminationGracePeriodSeconds.value_or(30)));
+    return deletion_grace_ms(pod_);
   }
 
   bool sidecar_name(const std::string& name) const {

@@ -29,6 +29,12 @@ inline std::int64_t to_ms(std::int64_t seconds) {
   return std::clamp<std::int64_t>(seconds, 0, 31'536'000'000) * 1000;
 }
 
+// The grace period that the deletion of the pod names, or else that of its spec.
+inline std::int64_t deletion_grace_ms(const v1::Pod& pod) {
+  return to_ms(
+      pod.metadata.deletionGracePeriodSeconds.value_or(pod.spec.terminationGracePeriodSeconds.value_or(30)));
+}
+
 const v1::Container* find_container(const v1::Pod& pod, const std::string& name, bool* init = nullptr);
 const v1::EphemeralContainer* find_ephemeral(const v1::Pod& pod, const std::string& name);
 // Converts an ephemeral container to a container. Only its target is lost.

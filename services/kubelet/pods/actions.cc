@@ -154,20 +154,28 @@ void PodActions::look_at_tokens_later(PodEntry& entry, std::int64_t now) {
   if (pause_ms != 0) entries_.queue().add_after(entry.pod->metadata.uid, pause_ms);
 }
 
-// A small change of a label or a ConfigMap can make the kubelet read and compare all files of a pod. So for a
-// running pod, this work is limited to a small part of one processor. Meanwhile the pod keeps its old files.
+// A small change of a label or a ConfigMap can make the kubelet read and compare all files of a pod. So this
+// work is limited to a small part of one processor. Meanwhile the pod keeps its old files.
 bool PodActions::prepare_volumes(PodEntry& entry) {
+  constexpr int kQuickRetries = 4;  // a pod is often created a moment before its ConfigMaps
   const std::int64_t began = system_clock().now_ms();
-  if (entry.observed.any_running() && began < entry.volumes_rest_until_ms) {
+  const bool rests = began < entry.volumes_rest_until_ms;
+  if (rests && (entry.observed.any_running() || entry.volumes_are_usable)) {
     if (!entry.volumes_are_old)
       entries_.queue().add_after(entry.pod->metadata.uid, entry.volumes_rest_until_ms - began);
     entry.volumes_are_old = entry.memory.volumes_ready = true;
     return true;
   }
+  if (rests && entry.volume_failures > kQuickRetries) {
+    entries_.queue().add_after(entry.pod->metadata.uid, entry.volumes_rest_until_ms - began);
+    return false;
+  }
   entry.volumes_are_old = false;
   auto made = volumes_.prepare(*entry.pod, facts(entry), pod_api_.objects());
   const std::int64_t ended = system_clock().now_ms();
   entry.volumes_rest_until_ms = ended + rest_ms(ended - began, kMostVolumesRestMs);
+  entry.volumes_are_usable = made.ok();
+  entry.volume_failures = made.ok() ? 0 : entry.volume_failures + 1;
   if (made.ok()) {
     entry.memory.volumes_ready = true;
     entry.memory.volumes = {};
@@ -230,7 +238,7 @@ bool PodActions::create_sandbox(PodEntry& entry, const Action& action) {
   if (made.ok()) {
     entry.memory.sandbox = {};
     observe(entry, *std::move(made));
-    entry.memory.volumes_ready = false;  // the downward API may show the address
+    entry.memory.volumes_ready = entry.volumes_are_usable = false;  // the downward API may show the address
     return true;
   }
   health_.failed(made.error());

@@ -1,4 +1,6 @@
 // Pods that are made to harm their node, or to get what belongs to others.
+#include <unistd.h>
+
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
@@ -7,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libs/common/files/mounts.h"
 #include "services/kubelet/pods/test_node.h"
 
 using namespace coxswain;
@@ -148,6 +151,78 @@ TEST_CASE("hostile pods: a start that hangs is ended when its pod is gone") {
     const std::vector<std::string> calls = node.runtime.calls();
     return std::find(calls.begin(), calls.end(), "signal c SIGKILL") != calls.end();
   }));
+}
+
+TEST_CASE("hostile pods: a deleted pod that a finalizer keeps ends, also while its worker is held up") {
+  Node node;
+  HangingStarts starts(node, 1);
+  node.run(pod_with_containers(2, kStubborn));
+  REQUIRE(node.eventually([&] { return starts.state->begun == 2; }));
+  node.remove_pod(30);
+  node.clock.advance_ms(29'000);
+  node.remove_pod(30);  // a new version of the pod does not restart the grace period
+  node.settle();
+  CHECK(node.running("c0") == 1);
+  node.clock.advance_ms(12'000);
+  CHECK(node.eventually([&] { return node.running("c0") == 0; }));
+}
+
+TEST_CASE("hostile pods: a start that an earlier kubelet began has a time limit") {
+  Node node;
+  node.runtime.before_start = [&](const std::string& container) {
+    if (container == "c1") node.runtime.fail_next("start");
+  };
+  node.run(pod_with_containers(2, kStubborn));
+  REQUIRE(node.eventually([&] { return !node.runtime.id_of("c1").empty(); }));
+  node.manager.reset();
+  HangingStarts starts(node);
+  node.boot();
+  node.settle();
+  CHECK(node.runtime.calls("signal").empty());
+  node.clock.advance_ms(121'000);
+  CHECK(node.eventually([&] { return std::ranges::count(node.runtime.calls(), "signal c1 SIGKILL") == 1; }));
+  CHECK(node.running("c0") == 1);
+}
+
+TEST_CASE("hostile pods: a subPath that is moved below long names during a start ends its pod") {
+  if (::geteuid() != 0) {
+    WARN("skipped: only root may mount");
+    return;
+  }
+  Node node;
+  HangingStarts starts(node);
+  const std::string mounts = R"(,"volumeMounts":[{"name":"v","mountPath":"/etc","subPath":"top"}])";
+  node.run(pod_from(R"({"volumes":[{"name":"v","emptyDir":{}}],"containers":[)" +
+                    container("c", kServe + mounts) + "]}"));
+  REQUIRE(node.eventually([&] { return starts.state->begun == 1; }));
+  const std::string point = node.volumes->pod_dir("uid-1") + "/subpaths/c/0";
+  node.settle();
+  CHECK(is_mount_point(point));
+  const std::filesystem::path volume = node.volumes->volume_dir("uid-1", "v");
+  for (int level = 0; level < 5; ++level) {  // the kernel writes a space with four characters
+    std::filesystem::create_directory(volume / "next");
+    std::filesystem::rename(volume / "top", volume / "next" / std::string(250, ' '));
+    std::filesystem::rename(volume / "next", volume / "top");
+  }
+  CHECK(node.eventually([&] { return !is_mount_point(point); }));
+  starts.release();
+  CHECK(node.eventually([&] { return node.cluster.status("uid-1").reason == "Evicted"; }));
+}
+
+TEST_CASE("hostile pods: the files of a pod that waits are not read for each change") {
+  Node node;
+  if (GENERATE(true, false)) node.cluster.put_config_map("m", {{"key", "value"}});
+  node.cluster.config_map_takes = std::chrono::milliseconds(40);
+  node.run(pod_from(
+      R"({"volumes":[{"name":"m","configMap":{"name":"m"}}],"containers":[{"name":"c","image":"missing"}]})"));
+  for (int i = 0; i < 20; ++i) {
+    node.manager->references_changed("default");
+    std::this_thread::sleep_for(node.cluster.config_map_takes);
+  }
+  const int reads = node.cluster.config_map_reads;
+  CHECK(reads <= 8);
+  node.manager->references_changed("default");
+  CHECK(node.eventually([&] { return node.cluster.config_map_reads > reads; }));
 }
 
 TEST_CASE("hostile pods: new pods wait while the node is still busy with deleted ones of their namespace") {

@@ -12,8 +12,10 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kClearMs = 3000;    // how long a start waits for deleted pods to end
-constexpr std::int64_t kEvictedMs = 5000;  // how long a worker has to end an evicted pod gracefully
+constexpr std::int64_t kClearMs = 3000;      // how long a start waits for deleted pods to end
+constexpr std::int64_t kEvictedMs = 5000;    // how long a worker has to end an evicted pod gracefully
+constexpr std::int64_t kOverdueMs = 10'000;  // how long a worker has after the grace period of a deletion
+constexpr std::int64_t kEarlierStartMs = 120'000;
 
 }  // namespace
 
@@ -21,6 +23,7 @@ void Leftovers::clear(const std::vector<ObservedContainer>& all, bool first) {
   if (first) report_others();
   end_held_pods(all);
   remove_orphans(all);
+  end_earlier_starts(all, first);
   if (first) wait_for_orphans();
   clear_remains(all);
 }
@@ -44,13 +47,16 @@ void Leftovers::report_others() const {
 }
 
 // A pod that is gone from the API counts for no quota and takes no room. An evicted pod keeps using the
-// resource that the node is short of.
+// resource that the node is short of. Quotas also ignore a deleted pod after its grace period, although a
+// finalizer can keep it in the API.
 bool Leftovers::must_not_run(const std::string& uid) const {
   const PodEntries::EntryPtr entry = entries_.find(uid);
   if (!entry) return false;
   if (!entries_.pod(uid)) return true;
   const std::lock_guard lock(entry->inbox_mutex);
-  return entry->evicted_ms && options_.clock->now_ms() - *entry->evicted_ms >= kEvictedMs;
+  const std::int64_t now = options_.clock->now_ms();
+  return (entry->evicted_ms && now - *entry->evicted_ms >= kEvictedMs) ||
+         (entry->grace_ends_ms && now - *entry->grace_ends_ms >= kOverdueMs);
 }
 
 // The worker of a deleted or evicted pod may be blocked for minutes, so the containers are killed here and
@@ -65,13 +71,37 @@ void Leftovers::end_held_pods(const std::vector<ObservedContainer>& all) {
     // The kill of a container whose start hangs takes long, and the others must not wait for it.
     std::partition(containers.begin(), containers.end(),
                    [](const ObservedContainer& c) { return c.state == RunState::kRunning; });
-    clear_aside(uid, [this, containers = std::move(containers)] {
-      for (const auto& c : containers) {
-        const auto ended = c.sandbox ? runtime_.stop_sandbox(c.id) : runtime_.kill(c.id);
-        if (!ended.ok() && ended.error().code != ErrorCode::kNotFound) health_.failed(ended.error());
-      }
-    });
+    kill_aside(uid, std::move(containers));
   }
+}
+
+// Runtime::start() has a time limit, but that ends with the kubelet that called it. Docker goes on with the
+// start, and answers no request about the container meanwhile.
+void Leftovers::end_earlier_starts(const std::vector<ObservedContainer>& all, bool first) {
+  std::map<std::string, std::vector<ObservedContainer>> late;  // by pod
+  {
+    const std::lock_guard lock(mutex_);
+    const std::int64_t now = options_.clock->now_ms();
+    if (first) earlier_starts_end_ms_ = now + kEarlierStartMs;
+    const std::set<std::string> before = std::exchange(earlier_starts_, {});
+    for (const auto& c : all) {
+      if (c.state != RunState::kCreated || !(first || before.contains(c.id))) continue;
+      if (now < earlier_starts_end_ms_)
+        earlier_starts_.insert(c.id);
+      else
+        late[c.pod_uid].push_back(c);
+    }
+  }
+  for (auto& [uid, containers] : late) kill_aside(uid, std::move(containers));
+}
+
+void Leftovers::kill_aside(const std::string& uid, std::vector<ObservedContainer> containers) {
+  clear_aside(uid, [this, containers = std::move(containers)] {
+    for (const auto& c : containers) {
+      const auto ended = c.sandbox ? runtime_.stop_sandbox(c.id) : runtime_.kill(c.id);
+      if (!ended.ok() && ended.error().code != ErrorCode::kNotFound) health_.failed(ended.error());
+    }
+  });
 }
 
 // Each pod is cleared separately, because the runtime may take minutes for a container, or never remove it.

@@ -35,6 +35,8 @@ class Leftovers {
   void clear_remains(const std::vector<ObservedContainer>& all);
   bool must_not_run(const std::string& uid) const;
   void end_held_pods(const std::vector<ObservedContainer>& all);
+  void end_earlier_starts(const std::vector<ObservedContainer>& all, bool first);
+  void kill_aside(const std::string& uid, std::vector<ObservedContainer> containers);
   void clear_aside(const std::string& uid, std::function<void()> work);
   void remove_orphans(const std::vector<ObservedContainer>& all);
   void wait_for_orphans();
@@ -47,7 +49,10 @@ class Leftovers {
   const PodManagerOptions& options_;
   std::mutex mutex_;
   std::set<std::string> cleared_now_;  // the pods in clearing_; guarded by mutex_
-  Lanes clearing_{1};                  // by pod uid
+  // The containers that an earlier kubelet has created, and that have not started yet. Guarded by mutex_.
+  std::set<std::string> earlier_starts_;
+  std::int64_t earlier_starts_end_ms_ = 0;  // guarded by mutex_
+  Lanes clearing_{1};                       // by pod uid
 };
 
 }  // namespace coxswain::kubelet

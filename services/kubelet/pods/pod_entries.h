@@ -49,6 +49,7 @@ struct PodEntry {
   std::shared_ptr<const Footprint> footprint;  // null: before the first status; guarded by inbox_mutex
   // When it was evicted, by PodManagerOptions::clock. Its worker may not know yet. Guarded by inbox_mutex.
   std::optional<std::int64_t> evicted_ms;
+  std::optional<std::int64_t> grace_ends_ms;  // of its deletion, by the same clock; guarded by inbox_mutex
   // Only the worker that has the pod uses the fields below.
   std::shared_ptr<const v1::Pod> pod;      // with the size that the node has given to it (core/resize.h)
   std::shared_ptr<const v1::Pod> resized;  // the pod in the API, if its size differs; else null
@@ -64,6 +65,8 @@ struct PodEntry {
   bool keeps_status = false;                // the same, but only until the API has the final status
   bool watching = false;
   std::int64_t volumes_rest_until_ms = 0;  // of the system's clock
+  bool volumes_are_usable = false;         // they were prepared for the present sandbox
+  int volume_failures = 0;                 // in a row
   bool volumes_are_old = false;            // the volumes must be prepared again at that time
   std::int64_t tokens_until_ms = 0;  // when to look at the tokens in the volumes again; 0: there are none
 };

@@ -80,6 +80,13 @@ bool is_to_end(PodEntry& entry, const v1::Pod* latest) {
   return entry.evicted_ms.has_value();
 }
 
+// A later deletion can shorten the grace period of a pod, but not extend it.
+void note_deletion(PodEntry& entry, const v1::Pod& pod, std::int64_t now_ms) {
+  const std::int64_t end_ms = now_ms + deletion_grace_ms(pod);
+  const std::lock_guard lock(entry.inbox_mutex);
+  entry.grace_ends_ms = std::min(end_ms, entry.grace_ends_ms.value_or(end_ms));
+}
+
 // The next call to the runtime may block, so the worker publishes the footprint as soon as it knows of a
 // container.
 void show_footprint(PodEntry& entry, bool finished) {
@@ -93,6 +100,7 @@ void show_footprint(PodEntry& entry, bool finished) {
 PodManager::PodManager(Runtime& runtime, PodApi& pod_api, VolumeManager& volumes, PodManagerOptions options)
     : runtime_(runtime),
       pod_api_(pod_api),
+      volumes_(volumes),
       options_(std::move(options)),
       room_(pod_api, entries_, options_),
       statuses_(pod_api),
@@ -123,6 +131,7 @@ Result<void> PodManager::start() {
   threads_.emplace_back([this](std::stop_token stop) { watch_loop(stop); });
   threads_.emplace_back([this](std::stop_token stop) { relist_loop(stop); });
   threads_.emplace_back([this](std::stop_token stop) { eviction_loop(stop); });
+  threads_.emplace_back([this](std::stop_token stop) { sub_path_loop(stop); });
   for (const auto& pod : pods()) entries_.queue().add(pod->metadata.uid);
   return {};
 }
@@ -144,6 +153,8 @@ void PodManager::set_pod(std::shared_ptr<const v1::Pod> pod) {
   const std::string uid = pod->metadata.uid;
   if (is_mirror(*pod)) pod = as_deleted(*pod, unix_ms());
   entries_.set_pod(pod);
+  if (const auto entry = entries_.find(uid); entry && pod->metadata.deletionTimestamp)
+    note_deletion(*entry, *pod, options_.clock->now_ms());
   entries_.post(uid, "pod", [this, pod](PodEntry& e) {
     if (e.pod && (e.pod->metadata.labels != pod->metadata.labels ||
                   e.pod->metadata.annotations != pod->metadata.annotations)) {
@@ -448,6 +459,20 @@ void PodManager::relist_loop(std::stop_token stop) {
 void PodManager::eviction_loop(std::stop_token stop) {
   std::int64_t pause_ms = options_.eviction_ms;
   while (sleep_for_ms(pause_ms, stop)) pause_ms = evictions_.look();
+}
+
+// See VolumeManager::release_sub_paths(). The pod is evicted, so that its next start cannot do the same.
+void PodManager::sub_path_loop(std::stop_token stop) {
+  constexpr std::int64_t kLeastPauseMs = 100, kMostPauseMs = 1000;
+  const Ended why{std::string(kEvicted),
+                  "A subPath of the pod lies below folders whose names have more than " +
+                      std::to_string(kMostSubPathBytes) + " bytes together. Use a shorter path."};
+  std::int64_t rest = 0;
+  while (sleep_for_ms(std::max(kLeastPauseMs, rest), stop)) {
+    const std::int64_t began = system_clock().now_ms();
+    for (const std::string& uid : volumes_.remove_long_sub_paths()) evict({uid, why});
+    rest = rest_ms(system_clock().now_ms() - began, kMostPauseMs);
+  }
 }
 
 // A finished pod keeps its status, and only loses its containers and files.

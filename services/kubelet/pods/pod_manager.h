@@ -66,12 +66,14 @@ class PodManager {
   void watch_loop(std::stop_token stop);
   void relist_loop(std::stop_token stop);
   void eviction_loop(std::stop_token stop);
+  void sub_path_loop(std::stop_token stop);
   void evict(const Eviction& eviction);
   Result<void> relist(bool first);
   std::int64_t unix_ms() const { return options_.clock->unix_ms(); }
 
   Runtime& runtime_;
   PodApi& pod_api_;
+  VolumeManager& volumes_;
   const PodManagerOptions options_;
   RuntimeHealth health_;
   PodEntries entries_;

@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "libs/common/base/strings.h"
 #include "libs/common/base/text_map.h"
 #include "libs/common/files/descriptor.h"
 #include "libs/common/files/mounts.h"
@@ -357,6 +358,7 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
         return has_files(*volume) ? count_missing_sub_path(uid) : Result<void>();
       };
       COX_RETURN_IF_ERROR(mount_sub_path(mount.source, relative, point, mount.propagation, may_create));
+      may_have_sub_paths_ = true;
       mount.source = point;
     }
     out.push_back(std::move(mount));
@@ -382,6 +384,24 @@ void VolumeManager::release_sub_paths(const std::string& uid, const std::string&
     const std::lock_guard lock(mutex_);
     sub_path_files_[uid][point] = file ? std::make_shared<const Descriptor>(std::move(file)) : nullptr;
   }
+}
+
+std::vector<std::string> VolumeManager::remove_long_sub_paths() {
+  std::vector<std::string> uids;
+  if (!may_have_sub_paths_.exchange(false)) return uids;
+  const auto read =
+      visit_mounts_below(root_dir_ + "/pods", [&](std::string_view point, std::size_t source_bytes) {
+        const std::vector<std::string> parts = split(point, '/');  // UID/subpaths/CONTAINER/NUMBER
+        if (parts.size() != 4 || parts[1] != "subpaths") return;
+        may_have_sub_paths_ = true;
+        if (source_bytes <= kMostSubPathBytes) return;
+        // The other mounts of the container may be as long, so they are removed before their lines are read.
+        const std::string folder = pod_dir(parts[0]) + "/subpaths/" + parts[2];
+        for (const std::string& name : names_in(folder)) release_sub_path(folder + "/" + name);
+        uids.push_back(parts[0]);
+      });
+  if (!read.ok() && read.error().code != ErrorCode::kNotFound) may_have_sub_paths_ = true;
+  return uids;
 }
 
 std::vector<std::shared_ptr<const Descriptor>> VolumeManager::sub_path_files(const std::string& uid) const {

@@ -4,6 +4,7 @@
 // folder of ours. Thread-safe as long as one pod is used by one thread at a time.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -18,6 +19,8 @@
 namespace coxswain::kubelet {
 
 inline constexpr const char* kPodRecords = "pod-records";  // in the root folder
+// How long the path of a subPath may be in the kernel's table of mounts. runc fails at 64 KiB.
+inline constexpr std::size_t kMostSubPathBytes = 4096;
 
 class VolumeManager {
  public:
@@ -38,6 +41,9 @@ class VolumeManager {
   // has its own copies, or when it will never start. A pod can move a subPath below thousands of folders, and
   // runc starts no container while the node has a mount with such a path.
   void release_sub_paths(const std::string& uid, const std::string& container);
+  // Removes such mounts from the node at once, because a pod can make its own start hang. Returns the uids of
+  // their pods. Any thread may call it, and it costs nothing while no subPath is mounted.
+  std::vector<std::string> remove_long_sub_paths();
   // The regular files among the released subPaths. They take room while they are mounted, also when they are
   // deleted.
   std::vector<std::shared_ptr<const Descriptor>> sub_path_files(const std::string& uid) const;
@@ -73,6 +79,7 @@ class VolumeManager {
   void forget_pod(const std::string& uid);
   const std::string root_dir_;
   const std::size_t most_file_bytes_;
+  std::atomic<bool> may_have_sub_paths_ = true;  // an earlier kubelet may have left some
   mutable std::mutex mutex_;
   std::map<std::string, std::size_t> file_bytes_;         // by pod uid; guarded by mutex_
   std::map<std::string, std::size_t> missing_sub_paths_;  // by pod uid; guarded by mutex_

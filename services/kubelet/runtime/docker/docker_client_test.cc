@@ -95,3 +95,14 @@ TEST_CASE("a container counts with all that the Engine was given, also if its li
   REQUIRE(all->size() == 1);
   CHECK(all->front().listed_bytes > 200'000);
 }
+
+TEST_CASE("a start is repeated only if runc could not read the table of mounts") {
+  const bool mounts = GENERATE(true, false);
+  int starts = 0;
+  const FakeEngine engine([&](const std::string&, const std::string&) -> FakeEngine::Answer {
+    if (++starts > 2) return {204, ""};
+    return {400, mounts ? R"({"message":"runc create failed: bufio.Scanner: token too long"})"
+                        : R"({"message":"no such file"})"};
+  });
+  CHECK(make_docker_runtime(engine.path(), "owner").value()->start("a").ok() == mounts);
+}

@@ -155,10 +155,19 @@ class DockerRuntime : public Runtime {
     return create_named(docker_name(spec), docker_create_body(spec));
   }
 
+  // Another pod can make the table of mounts unreadable for runc, until the kubelet removes its mounts a
+  // moment later (VolumeManager::remove_long_sub_paths()). That must not count as a failure of this
+  // container.
   Result<void> start(const std::string& id) override {
-    auto started = client_.order("POST", "/containers/" + id + "/start");
-    if (is_late(started)) end_container(id);  // else the Engine would go on waiting for it
-    return started;
+    constexpr int kAttempts = 4, kPauseMs = 500;
+    for (int attempt = 1;; ++attempt) {
+      auto started = client_.order("POST", "/containers/" + id + "/start");
+      if (is_late(started)) end_container(id);  // else the Engine would go on waiting for it
+      if (started.ok() || attempt == kAttempts ||
+          started.error().message.find("token too long") == std::string::npos)
+        return started;
+      sleep_for_ms(kPauseMs, {});
+    }
   }
 
   // The Engine's own "stop" is not used, because it waits until the container has ended. A program can block
