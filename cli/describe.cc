@@ -8,7 +8,7 @@
 #include "cli/terminal.h"
 #include "libs/api/meta/human_duration.h"
 #include "libs/api/meta/quantity.h"
-#include "libs/api/rules/pod_sum.h"
+#include "libs/api/rules/pod_amounts.h"
 #include "libs/api/yaml/yaml.h"
 #include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
@@ -17,19 +17,7 @@
 namespace coxswain::cli {
 namespace {
 
-struct Resources : std::map<std::string, api::Quantity> {
-  void add(const Resources& more) {
-    for (const auto& [name, quantity] : more) (*this)[name].add(quantity);
-  }
-  void raise_to_sum(const Resources& running, const Resources& more) {
-    for (const auto& [name, quantity] : more) {
-      const auto found = running.find(name);
-      api::Quantity sum = found == running.end() ? api::Quantity() : found->second;
-      sum.add(quantity);
-      if ((*this)[name] < sum) (*this)[name] = sum;
-    }
-  }
-};
+using api::Amounts;
 
 std::string age_of(const std::string& timestamp, std::int64_t now_unix_ms) {
   std::int64_t then_ms = 0;
@@ -76,41 +64,14 @@ json::Value sizes_of(const json::Value& data) {
   return sizes;
 }
 
-Resources resources_of(const json::Value* list) {
-  Resources out;
-  if (list == nullptr || !list->is_object()) return out;
-  for (const auto& [name, value] : list->as_object()) {
-    const auto quantity = api::Quantity::parse(value.is_string() ? value.as_string() : json::write(value));
-    if (quantity.ok()) out[name] = *quantity;
-  }
-  return out;
-}
-
-// The `requests` or `limits` of a pod: of its containers (pod_sum.h) or, where it has them, of the pod
-// itself. `overhead` is added.
-Resources pod_resources(const json::Value& pod, const char* which) {
+// The `requests` or `limits` of a pod.
+Amounts pod_resources(const json::Value& pod, const char* which) {
   const json::Value* spec = pod.find("spec");
-  if (spec == nullptr) return {};
-  const auto each = [&](const char* list, const auto& take) {
-    for (const json::Value& container : json::list_at(*spec, list))
-      take(container, resources_of(container.find_path({"resources", which})));
-  };
-  api::PodSum<Resources> sum;
-  each("containers", [&](const json::Value&, const Resources& needs) { sum.add_container(needs); });
-  each("initContainers", [&](const json::Value& container, const Resources& needs) {
-    sum.add_init_container(needs, container.get_string("restartPolicy") == "Always");
-  });
-  Resources out = sum.total();
-  for (const auto& [name, quantity] : resources_of(spec->find_path({"resources", which})))
-    out[name] = quantity;
-  for (const auto& [name, quantity] : resources_of(spec->find("overhead"))) {
-    if (std::string_view(which) == "requests" || out.contains(name)) out[name].add(quantity);
-  }
-  return out;
+  return spec == nullptr ? Amounts() : api::pod_amounts_with_overhead(*spec, which);
 }
 
 // For example "250m (12%)": an amount, and its share of what the node has.
-std::string share(const Resources& used, const std::string& name, const Resources& allocatable) {
+std::string share(const Amounts& used, const std::string& name, const Amounts& allocatable) {
   const auto found = used.find(name);
   const api::Quantity quantity = found == used.end() ? api::Quantity() : found->second;
   const auto whole = allocatable.find(name);
@@ -157,16 +118,16 @@ std::string describe_object(const ServedKind& kind, const json::Value& object, s
 
 std::string describe_node_pods(const json::Value& node, const std::vector<json::Value>& pods,
                                std::int64_t now_unix_ms) {
-  Resources allocatable = resources_of(node.find_path({"status", "allocatable"}));
-  if (allocatable.empty()) allocatable = resources_of(node.find_path({"status", "capacity"}));
-  Resources requests, limits;
+  Amounts allocatable = api::amounts_of(node.find_path({"status", "allocatable"}));
+  if (allocatable.empty()) allocatable = api::amounts_of(node.find_path({"status", "capacity"}));
+  Amounts requests, limits;
   std::vector<std::vector<std::string>> rows = {
       {"Namespace", "Name", "CPU Requests", "CPU Limits", "Memory Requests", "Memory Limits", "Age"}};
   for (const json::Value& pod : pods) {
-    const Resources wanted = pod_resources(pod, "requests");
-    const Resources most = pod_resources(pod, "limits");
-    requests.add(wanted);
-    limits.add(most);
+    const Amounts wanted = pod_resources(pod, "requests");
+    const Amounts most = pod_resources(pod, "limits");
+    for (const auto& [name, amount] : wanted) requests[name].add(amount);
+    for (const auto& [name, amount] : most) limits[name].add(amount);
     rows.push_back({pod.get_string_path({"metadata", "namespace"}), pod.get_string_path({"metadata", "name"}),
                     share(wanted, "cpu", allocatable), share(most, "cpu", allocatable),
                     share(wanted, "memory", allocatable), share(most, "memory", allocatable),

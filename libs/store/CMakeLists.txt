@@ -26,7 +26,7 @@ coxswain_library(store_member_mutants SRCS ${MEMBER_SRCS} DEPS cox_raft_mutants 
 coxswain_library(store_peer
   SRCS engine/rows.cc peer/call.cc peer/door.cc peer/member_mail.cc peer/state_transfer.cc peer/tls_stream.cc peer/tls_transport.cc
   DEPS cox_store_member cox_base
-  PRIVATE_DEPS cox_tls OpenSSL::SSL)
+  PRIVATE_DEPS cox_files cox_tls OpenSSL::SSL)
 
 coxswain_library(store
   SRCS open.cc

@@ -15,7 +15,7 @@
 #include <memory>
 
 #include "libs/common/files/control_groups.h"
-#include "libs/common/files/whole_file.h"
+#include "libs/common/files/descriptor.h"
 #include "libs/store/env/env.h"
 
 namespace coxswain::store {
@@ -35,25 +35,6 @@ Error posix_error(const char* verb, const std::string& path, int number) {
     message += ". If a write to this disk has failed, mount it again or reboot before you give up this store";
   return make_error(code, std::move(message));
 }
-
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  int get() const { return fd_; }
-  int release() {
-    const int fd = fd_;
-    fd_ = -1;
-    return fd;
-  }
-
- private:
-  int fd_;
-};
 
 bool leads_to(const std::string& path, int fd) {
   struct stat named {
@@ -267,7 +248,7 @@ std::uint64_t limit_of_groups(const std::string& root, std::string group, const 
 }
 
 std::uint64_t control_group_limit() {
-  const GroupFolder found = find_control_group(read_file("/proc/self/cgroup").value_or(""), "memory");
+  const GroupFolder found = find_control_group(read_control_groups(::getpid()), "memory");
   if (found.path.empty()) return UINT64_MAX;
   return limit_of_groups(found.root, found.path, found.is_unified ? "memory.max" : "memory.limit_in_bytes");
 }

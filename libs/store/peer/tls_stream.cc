@@ -19,6 +19,7 @@
 #include <fcntl.h>
 
 #include "libs/common/base/file_stamp.h"
+#include "libs/common/files/descriptor.h"
 #include "libs/common/tls/context.h"
 
 namespace coxswain::store {
@@ -29,33 +30,15 @@ using Clock = std::chrono::steady_clock;
 constexpr std::int64_t kSilenceMs = 10'000;           // of a client that has connected
 constexpr auto kLookAgain = std::chrono::seconds(1);  // between checks for renewed certificates
 
-// A descriptor that is closed with the object.
-class Socket {
- public:
-  explicit Socket(int fd) : fd_(fd) {}
-  Socket(Socket&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  Socket& operator=(Socket&& other) noexcept {
-    std::swap(fd_, other.fd_);
-    return *this;
-  }
-  ~Socket() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  int fd() const { return fd_; }
-
- private:
-  int fd_;
-};
-
 // The socket does not block; every wait is a poll with a deadline, so that shut() and time-outs take effect.
 class Stream : public TlsStream {
  public:
-  Stream(SSL_CTX* context, Socket socket, std::int64_t timeout_ms, std::int64_t silence_ms)
+  Stream(SSL_CTX* context, Descriptor socket, std::int64_t timeout_ms, std::int64_t silence_ms)
       : socket_(std::move(socket)), ssl_(SSL_new(context)), timeout_ms_(timeout_ms) {
     const int on = 1;
-    ::setsockopt(socket_.fd(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     set_silence(silence_ms);
-    if (ssl_ != nullptr) SSL_set_fd(ssl_, socket_.fd());
+    if (ssl_ != nullptr) SSL_set_fd(ssl_, socket_.get());
   }
   ~Stream() override { SSL_free(ssl_); }
 
@@ -106,7 +89,7 @@ class Stream : public TlsStream {
   }
 
   bool alive() const override {
-    pollfd state{socket_.fd(), POLLRDHUP, 0};
+    pollfd state{socket_.get(), POLLRDHUP, 0};
     return ::poll(&state, 1, 0) == 0;
   }
 
@@ -122,15 +105,15 @@ class Stream : public TlsStream {
   // An idle connection is probed, too, every second.
   void set_silence(std::int64_t ms) override {
     const int on = 1, second = 1, most_ms = static_cast<int>(ms);
-    ::setsockopt(socket_.fd(), IPPROTO_TCP, TCP_USER_TIMEOUT, &most_ms, sizeof most_ms);
-    ::setsockopt(socket_.fd(), IPPROTO_TCP, TCP_KEEPIDLE, &second, sizeof second);
-    ::setsockopt(socket_.fd(), IPPROTO_TCP, TCP_KEEPINTVL, &second, sizeof second);
-    ::setsockopt(socket_.fd(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+    ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_USER_TIMEOUT, &most_ms, sizeof most_ms);
+    ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_KEEPIDLE, &second, sizeof second);
+    ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_KEEPINTVL, &second, sizeof second);
+    ::setsockopt(socket_.get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
   }
 
   void shut() override {
     shut_ = true;
-    ::shutdown(socket_.fd(), SHUT_RDWR);
+    ::shutdown(socket_.get(), SHUT_RDWR);
   }
   const std::string& common_name() const override { return common_name_; }
   const std::vector<std::string>& organizations() const override { return organizations_; }
@@ -151,12 +134,12 @@ class Stream : public TlsStream {
           std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
       if (timeout_ms > 0 && left <= 0)
         return make_error(ErrorCode::kDeadlineExceeded, "the other side does not answer");
-      pollfd waiter{socket_.fd(), static_cast<short>(why == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT), 0};
+      pollfd waiter{socket_.get(), static_cast<short>(why == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT), 0};
       ::poll(&waiter, 1, timeout_ms > 0 ? static_cast<int>(left) + 1 : -1);
     }
   }
 
-  const Socket socket_;
+  const Descriptor socket_;
   SSL* const ssl_;
   const std::int64_t timeout_ms_;
   std::atomic<bool> shut_{false};
@@ -164,17 +147,17 @@ class Stream : public TlsStream {
   std::vector<std::string> organizations_;
 };
 
-Result<Socket> connect_to(const addrinfo& address, std::int64_t timeout_ms) {
-  Socket socket(::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+Result<Descriptor> connect_to(const addrinfo& address, std::int64_t timeout_ms) {
+  Descriptor socket(::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   const auto failed = [](int code) { return make_error(ErrorCode::kUnavailable, std::strerror(code)); };
-  if (socket.fd() < 0) return failed(errno);
-  if (::connect(socket.fd(), address.ai_addr, address.ai_addrlen) == 0) return socket;
+  if (socket.get() < 0) return failed(errno);
+  if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) == 0) return socket;
   if (errno != EINPROGRESS) return failed(errno);
-  pollfd waiter{socket.fd(), POLLOUT, 0};
+  pollfd waiter{socket.get(), POLLOUT, 0};
   if (::poll(&waiter, 1, static_cast<int>(timeout_ms)) <= 0) return failed(ETIMEDOUT);
   int code = 0;
   socklen_t size = sizeof code;
-  ::getsockopt(socket.fd(), SOL_SOCKET, SO_ERROR, &code, &size);
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &code, &size);
   if (code != 0) return failed(code);
   return socket;
 }
@@ -204,7 +187,7 @@ class Peers : public TlsPeers {
     const int code = ::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found);
     if (code != 0) return make_error(ErrorCode::kUnavailable, host + ": " + ::gai_strerror(code));
     const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, &::freeaddrinfo);
-    Result<Socket> socket = make_error(ErrorCode::kUnavailable, host + " has no address");
+    Result<Descriptor> socket = make_error(ErrorCode::kUnavailable, host + " has no address");
     for (const addrinfo* at = found; at != nullptr && !socket.ok(); at = at->ai_next)
       socket = connect_to(*at, std::min(timeout_ms, silence_ms));
     if (!socket.ok()) return std::move(socket).error();
@@ -215,7 +198,7 @@ class Peers : public TlsPeers {
 
   std::unique_ptr<TlsStream> incoming(int fd, std::int64_t timeout_ms) override {
     ::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) | O_NONBLOCK);
-    return std::make_unique<Stream>(context().get(), Socket(fd), timeout_ms, kSilenceMs);
+    return std::make_unique<Stream>(context().get(), Descriptor(fd), timeout_ms, kSilenceMs);
   }
 
  private:
