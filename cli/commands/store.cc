@@ -176,8 +176,9 @@ Command snapshot_command(const Options& o) {
                 "An id for the new group, the same for all members (default for one member: a random id)"},
                {"--bump-revision",
                 &o->bump_revision,
-                "Amount to add to the snapshot's revision, if that is above the Unix time in microseconds. "
-                "Otherwise new revisions continue from the time, so set the machine's clock first",
+                "Amount to add to the snapshot's revision. It is used only if that revision is above the "
+                "Unix time in microseconds. Normally new revisions start at that time, so set the machine's "
+                "clock first",
                 {.positive = true, .show_default = true}}},
               &run_snapshot_restore)}};
 }

@@ -317,7 +317,7 @@ def test_a_log_file_that_was_not_copied_to_its_end(s):
     put_maps(s, "new", 5)
     s.stop(signal.SIGKILL)
     os.truncate(newest_segment(s), newest_segment(s).read_bytes().rindex(b"new-3"))
-    refuses_to_start(s, "has lost its end")
+    refuses_to_start(s, "log file is truncated")
 
 
 @with_members(1, 2, 3)

@@ -28,7 +28,8 @@ Resources pod_requests(const core::v1::PodSpec& spec);
 // The resources that a pod holds on its node. While it is resized, a container counts with the larger one of
 // its old and its new requests. Requests that the node can never grant do not count.
 Resources held_requests(const core::v1::Pod& pod);
-// Like pod_requests(), for limits. A container without a limit counts as 0, so check each container, too.
+// Like pod_requests(), for the limits of containers; pod-level limits are ignored. A container without a
+// limit counts as 0, so check each container, too.
 Resources pod_limits(const core::v1::PodSpec& spec);
 
 }  // namespace coxswain::api

@@ -180,10 +180,11 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
   // itself shortens a segment only between two records.
   if (is_cut_record(view.substr(std::min(at, view.size())), missing) &&
       !raft::planted(raft::Mutant::kCutLogAccepted))
-    return damaged(segment.path,
-                   "this file of the log has lost its end, which may have had acknowledged writes. If it was "
-                   "copied, copy it again. An api-server alone can go on without these writes after "
-                   "`truncate -s +16M` of this file; a member of a group must not");
+    return damaged(
+        segment.path,
+        "this log file is truncated, and the missing part may have had acknowledged writes. If you copied "
+        "the file, copy it again. If the store has only one member, you can give up these writes: run "
+        "`truncate -s +16M` on the file. Never do that in a group of several members");
   had_unreadable_end_ = bytes.find_first_not_of('\0', at) != std::string::npos;
   if (options_.read_only) return {};
   if (!file_->on_disk(view.substr(0, at))) COX_RETURN_IF_ERROR(write_again(segment.path, view.substr(0, at)));

@@ -12,8 +12,8 @@ namespace {
 Error refusal_error(std::string refusal) {
   if (refusal == kOldCopyRefusal) {
     refusal +=
-        ". Keep the old folder store: if this member has served clients since the copy was put back, only "
-        "that folder has their writes";
+        ". Keep the old folder named `store`: if this member has served clients since the copy was put back, "
+        "only that folder has their writes";
   }
   return make_error(ErrorCode::kCorruption, std::move(refusal));
 }

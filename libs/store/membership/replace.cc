@@ -99,8 +99,8 @@ Result<void> check_can_be_moved(const std::string& dir) {
         ErrorCode::kInvalidArgument,
         path + " is a link, and this command puts another folder in the place of " + dir +
             ": the new data would not be on the disk that the link leads to. Nothing was changed. Remove the "
-            "link and run the command again (force-alone needs the data: copy the folder that the link leads "
-            "to into its place first). Then move the new folder to that disk, and make the link again");
+            "link. For force-alone, copy the target of the link to the same path. Run the command again. "
+            "Then move the new folder to that disk, and make the link again");
   }
   if (is_mount_point(dir + "/state")) return check_state_is_folder(dir);
   if (!is_mount_point(dir)) return {};

@@ -533,6 +533,7 @@ class DockerRuntime : public Runtime {
     if (!said_uncovered_ && place_of_users(container).value_or(std::nullopt) &&
         !said_uncovered_.exchange(true)) {
       log_warning(
+          "cannot give Docker safe copies of /etc/passwd and /etc/group, so "
           "a program in a pod can fill the memory of the container runtime when a command starts in its "
           "container: use Linux 5.12 or later, and let Docker store its images in the usual way (overlay2)",
           {{"container", container}, {"error", covered.error().message}});
