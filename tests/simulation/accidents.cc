@@ -11,7 +11,7 @@ constexpr std::size_t kMostMembers = 9;
 
 }  // namespace
 
-// Every run has its own mixture of accidents and its own pace: runs that are all alike find little.
+// Each run draws its own mix and rate of faults, because similar runs find few bugs.
 void World::draw_mixture() {
   accidents_ = {
       {0, [this] { crash_one(); }},      {0, [this] { crash_leader(); }},
@@ -150,7 +150,8 @@ void World::forget_commit_of_changes(const raft::Message& message) {
   // Step 1 is between the write and its sync.
   member(message.to)->crash_after(tells_story() ? 1 : static_cast<std::int64_t>(later_random_->below(4)));
   for (const auto& [id, m] : members_) {
-    if (id != message.from && !tells_story()) continue;  // in a story, it would ask the others for the commit
+    // In a story, cut off all members, or the crashed member would learn the commit index from them.
+    if (id != message.from && !tells_story()) continue;
     cut_.insert({id, message.to});
     at(1000 * kMs, [this, from = id, to = message.to] { cut_.erase({from, to}); });
   }
@@ -329,7 +330,7 @@ void World::slow_disk() {
 }
 
 void World::add_member(raft::MemberId id, const raft::Configuration& initial) {
-  upgrade(id);  // the others would not let the older release in
+  upgrade(id);  // The other members would refuse the older release.
   const Flags flags{initial, handshakes_ ? leader()->cluster() : ""};
   if (tells_story() &&
       (destroyed_.contains(id) || strays_.contains(id))) {  // the cluster does not know this id
@@ -343,7 +344,7 @@ void World::add_member(raft::MemberId id, const raft::Configuration& initial) {
   at(tick_us_[id], [this, id] { tick(id); });
 }
 
-// One to three members added, removed, promoted or demoted at once.
+// Adds, removes, promotes or demotes one to three members at once.
 void World::change_members() {
   if (handshakes_) return change_list();
   Member* chief = leader();

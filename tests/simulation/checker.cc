@@ -38,7 +38,8 @@ void Checker::on_leader(const raft::Raft& leader) {
                                 " both lead term " + number(leader.term()));
   }
   for (auto at = applied_.rbegin(); at != applied_.rend(); ++at) {
-    if (at->second.committed_in >= leader.term()) continue;  // by the leader of that or a later term
+    // Skip entries that may have been committed in this leader's term or later.
+    if (at->second.committed_in >= leader.term()) continue;
     const std::optional<raft::Term> term = leader.log().term(at->first);
     if (at->first < leader.log().first()) break;
     if (term != at->second.term) {
@@ -170,7 +171,7 @@ store::Revision Checker::last_revision(const std::function<bool(raft::Index, raf
   return restored_.revision;
 }
 
-// Later entries of its log may have changed or deleted any key, and need not be committed.
+// Later entries of the survivor's log may have changed or deleted any key, and need not be committed.
 void Checker::check_survivor(const Snapshot& taken, store::Revision needed) const {
   const auto lacks = [&](const std::string& what) {
     fail("no lost write",

@@ -30,15 +30,15 @@ class Violation : public std::runtime_error {
 // One request of a client, from the moment it was sent.
 struct Operation {
   enum class Kind { kPut, kCompareAndPut, kDelete, kRead };
-  enum class State { kOpen, kDone, kFailed, kUnknown };  // kFailed: it surely did not happen
+  enum class State { kOpen, kDone, kFailed, kUnknown };  // kFailed: the operation certainly had no effect
   Kind kind = Kind::kPut;
   State state = State::kOpen;
   std::string key;
-  std::string value;                // written, or read
-  std::vector<std::string> others;  // written in the same transaction, each with value_of_other()
-  std::int64_t began = 0;           // microseconds of the run
+  std::string value;                // the value that was written or read
+  std::vector<std::string> others;  // keys written in the same transaction, each with value_of_other()
+  std::int64_t began = 0;           // microseconds since the start of the run
   std::int64_t ended = 0;
-  store::Revision revision = 0;  // of the commit, or of the state that was seen
+  store::Revision revision = 0;  // the revision of the commit, or of the state that was read
   bool wrote = false;            // false if a compare failed
   raft::MemberId through = raft::kNoMember;
 };
@@ -52,7 +52,7 @@ class Checker {
   // Checks that a leader or candidate has at most one uncommitted membership change (§4.1). `changes` are the
   // indexes of the changes in its log.
   void on_candidate(const raft::Raft& member, const std::vector<raft::Index>& changes) const;
-  // Log matching: an entry became durable somewhere.
+  // Checks log matching when a member has stored an entry durably.
   void on_stored(const raft::Entry& entry, raft::Term term_before);
   // A leader counts an entry as committed: `holders` have it on disk.
   void on_commit(const raft::Raft& leader, const raft::Configuration& before, raft::Index index,
@@ -62,7 +62,8 @@ class Checker {
                   store::Revision revision);
   // A member starts from its stored state, or from a copy of another member's state.
   void on_state(raft::MemberId member, raft::Index applied, std::uint64_t state_hash) const;
-  void on_write(const std::vector<std::shared_ptr<const store::Event>>& events);  // of one revision
+  // The events share one revision.
+  void on_write(const std::vector<std::shared_ptr<const store::Event>>& events);
   void on_leader_cut_off(raft::MemberId member, std::int64_t for_ms);
 
   // Records that the member is damaged on purpose. No other member may be found damaged.
@@ -90,7 +91,7 @@ class Checker {
   // Checks the data that force-alone has taken from a member that had all writes up to revision `needed`.
   void check_survivor(const Snapshot& taken, store::Revision needed) const;
   Snapshot snapshot_at(store::Revision revision) const;
-  std::vector<store::Revision> given_revisions() const;  // of the writes in this world, in their order
+  std::vector<store::Revision> given_revisions() const;  // the revisions of this world's writes, in order
 
   raft::Index last_applied() const { return applied_.empty() ? 0 : applied_.rbegin()->first; }
 
@@ -112,11 +113,11 @@ class Checker {
   std::map<raft::Index, Applied> applied_;
   struct Write {
     std::string key;
-    std::string value;  // of a deletion: the final state
+    std::string value;  // A deletion has the key's last value.
     bool deleted = false;
     bool operator==(const Write&) const = default;
   };
-  std::map<store::Revision, std::vector<Write>> writes_;  // the one true history
+  std::map<store::Revision, std::vector<Write>> writes_;  // the reference history
   std::set<std::string> values_;                          // each value is written by only one operation
   std::set<raft::MemberId> damaged_;
   Snapshot restored_;  // its revision is 0 if the group began empty

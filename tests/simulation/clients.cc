@@ -36,9 +36,9 @@ void World::start_operation(std::size_t client) {
   Operation op;
   const std::uint64_t key = random_->below(4);
   op.key = "key-" + std::to_string(key);
-  // Clients do not read these keys, so that they cannot see damage in them before it is found. In the final
-  // phase, they do not write them either: a new value would take the place of a damaged one, and hide that it
-  // was missed.
+  // Clients never read cold keys, so they cannot see damage there before the store detects it. In the final
+  // phase they do not write them either, because overwriting a damaged value would hide that it went
+  // undetected.
   const bool cold = damage_ && !calm_ && chance(0.2);
   if (cold) op.key = "cold-" + std::to_string(key);
   // In the final phase, each member must complete a write, and gets no reads before that.
@@ -74,7 +74,7 @@ void World::start_operation(std::size_t client) {
     at(patience_us_, [this, client, id] { time_out(client, id); });
     return;
   }
-  // Refused at once: nothing happened. Follow the hint, or try any member.
+  // The request was refused at once and had no effect. Follow the leader hint, or try any member.
   operations_[id].state = Operation::State::kFailed;
   operations_[id].ended = now_;
   self.waiting = false;

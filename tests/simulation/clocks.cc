@@ -32,7 +32,7 @@ void World::set_clock_back() {
     for (const auto& [other, m] : members_) cut_.insert({other, id});
     write_through(id);
   });
-  // The write of the old process overtakes that of the new one, or comes after it.
+  // The old process's write may arrive before or after the new process's write.
   at(3 * kStepUs + between(0, kStepUs), [this] {
     for (Envelope& envelope : std::exchange(held_forwards_, {})) transmit(std::move(envelope), 0);
   });

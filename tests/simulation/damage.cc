@@ -1,4 +1,4 @@
-// Bits that flip, in memory and on disk.
+// Injects bit flips, in memory and on disk.
 #include <algorithm>
 #include <utility>
 
@@ -147,7 +147,7 @@ bool Member::damage_log() {
   return env_.flip_bit(path, victim.offset + random_.below(victim.record.bytes));
 }
 
-// Damage can set the state back to its previous flush, which may be a copy with its mark. The log must then
+// Damage can set the state back to its previous flush, which may still be marked as copied. The log must then
 // be refused, or keep its entries. This is tried on a copy of the disk, so that the run goes on unchanged.
 void Member::check_fall_back() {
   if (!copied_.has_value() || member_->applied().index <= copied_->index) return;

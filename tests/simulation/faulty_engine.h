@@ -45,7 +45,7 @@ class FaultyEngine : public store::Engine {
       if (others) others();
       return scanned;
     }
-    int readable = 2;  // rows before the one that cannot be read
+    int readable = 2;  // the number of rows before the unreadable row
     COX_RETURN_IF_ERROR(engine_->scan(family, from, [&](std::string_view key, std::string_view value) {
       return readable-- > 0 && visit(key, value);
     }));

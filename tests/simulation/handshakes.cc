@@ -1,7 +1,7 @@
-// Runs in which members ask each other who they are before they speak, as the processes do (libs/store/peer):
-// with the production code that lets members in, and that decides who may vote. Here machines lose their
-// disks, get an old copy of them back, or are copied while they run; processes end before they have spoken
-// with another member. The promises are those of docs/reliability.md.
+// Runs in which members exchange handshakes, as real processes do (libs/store/peer). They use the production
+// code that admits members and decides which may vote. Machines lose their disks, are rolled back to an old
+// copy, or are copied while they run. Processes may exit before their first handshake. docs/reliability.md
+// lists the guarantees.
 #include <algorithm>
 
 #include "libs/store/membership/confirmed.h"
@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::int64_t kMs = 1000;
 constexpr std::int64_t kMovedMs = 1500;  // 15 election time-outs, as in a real process
-// The only voter listens for others before it serves. They call it at least twice in this time.
+// How long the only voter waits for other members before it serves. They connect at least twice in this time.
 constexpr std::int64_t kListensUs = 600 * kMs;
 constexpr const char* kDir = Member::kDir;
 
@@ -31,7 +31,7 @@ std::shared_ptr<store::MemoryDisk> copy_of(const std::shared_ptr<store::MemoryDi
   return copy;
 }
 
-// Returns the start counts in `files`: those of their own member, and those of other directories.
+// Returns the start counts in `files`, for the member's own directory and for other directories.
 store::StartCounts starts_in(const store::FaultEnv::Files& files) {
   const auto found = files.find(std::string(kDir) + "/STARTS");
   return found == files.end() ? store::StartCounts() : store::decode_starts(found->second).value();
@@ -78,7 +78,7 @@ Result<void> Member::meet_company() {
   care.clock = &clock_;
   care.record_ms = 500;  // runs are short
 #ifdef COXSWAIN_MUTANTS
-  // The records would change the other runs, in which mutants.txt names rare seeds.
+  // Outside of stories, records of confirmed entries would change the runs of the rare seeds in mutants.txt.
   if (!outside_.tells_story()) care.record_ms = INT64_MAX / 2;
 #endif
   care.on_members = [](const std::vector<store::MemberRecord>&) {};
@@ -189,7 +189,7 @@ void Member::start_in_vain() {
 
 // ---- connections ----
 
-// Each member has a connection to each other one, or tries to get it.
+// Each member keeps trying to connect to every other member.
 void World::call_others(raft::MemberId id) {
   if (!handshakes()) return;
   for (const auto& [other, m] : members_) {
@@ -202,12 +202,12 @@ void World::call_others(raft::MemberId id) {
   }
 }
 
-// As call() and greet() do it (libs/store/peer/tls_transport.cc).
+// Mirrors call() and greet() in libs/store/peer/tls_transport.cc.
 bool World::call(raft::MemberId from, raft::MemberId to, Line* line) {
   Member& caller = *member(from);
   Member& called = *member(to);
   if (!called.up() || called.stands_still() || !reachable(from, to) || !reachable(to, from)) return false;
-  // Members of one cluster learn the addresses from each other's calls.
+  // Members of one cluster learn the addresses from incoming connections.
   if (caller.cluster() != called.cluster() && !caller.knows_address(to)) return false;
   const Result<store::Hello> said = caller.introduce(to);
   if (!said.ok() || !caller.up()) return false;
@@ -275,7 +275,7 @@ bool World::is_known_to_all(raft::MemberId id, std::uint64_t since_start) {
     const store::MemberList list = store::read_members(m.store().state().snapshot());
     const store::MemberRecord* record = list.find(id);
     if (record == nullptr || record->data_id != data_id) return false;
-    if (!m.knows_directory(id)) return false;  // its connections follow the state at its next tick
+    if (!m.knows_directory(id)) return false;  // The roster is updated from the state only at the next tick.
     const auto met = starts_in(m.disk().durable_files()).others;
     if (const auto last = met.find(data_id); last == met.end() || last->second.number <= since_start)
       return false;
@@ -288,7 +288,8 @@ bool World::is_known_to_all(raft::MemberId id, std::uint64_t since_start) {
 bool World::may_forget(raft::MemberId id) {
   const Member* chief = leader();
   if (calm_ || chief == nullptr || forgetful_ != raft::kNoMember) return false;
-  // A sole first voter would lead alone, and serve while it is cut off. stories.cc lets the others reach it.
+  // A sole initial voter would lead alone, and serve while it is cut off. stories.cc tests this case without
+  // a partition.
   if (member(id)->initial().voters.size() == 1) return false;
   const raft::Configuration& now = chief->raft().configuration();
   // A removal that is under way may make the group so small that it needs this member.

@@ -1,7 +1,7 @@
-// A late act of runs with handshakes: a copy of a running member is put back, and all members are restarted.
-// No member can recognise that copy. But one of them still has the writes, and it answers. The other two are
-// a majority, and must not elect each other. In a story, there is an election between the copy and its
-// return, and the member with the writes may come too late.
+// A late phase of runs with handshakes: a member is rolled back to a copy taken while it ran, and all members
+// restart. No member can recognise that copy. But one member still has the later writes, and is reachable.
+// The other two are a majority, and must not elect each other. In a story, an election happens between the
+// copy and the rollback, and the member with the writes may return too late.
 #include "libs/store/membership/confirmed.h"
 #include "tests/simulation/world.h"
 
@@ -30,7 +30,8 @@ void World::put_live_copy_back() {
 
   note("copy the disk of " + std::to_string(copied) + ", which runs; cut off " + std::to_string(away));
   cut_ = {{away, keeper}, {keeper, away}, {away, copied}, {copied, away}};
-  drops_records_ = true;  // the copy returns before the leader's next record, which would expose it
+  // The rollback must precede the leader's next record of confirmed entries, which would expose it.
+  drops_records_ = true;
   const DiskCopy copy = member(copied)->copy_disk();
   const std::uint64_t life = member(copied)->life();
   if (tells_story()) elect_once_more(keeper, copied);
@@ -55,9 +56,9 @@ void World::put_live_copy_back() {
   forgetful_ = raft::kNoMember;
 }
 
-// The copy returns after the leader has recorded that its member confirmed more. The witness has this record,
-// but not the last writes, and the member with these writes is off. The witness must not form a majority with
-// the copy.
+// A member is rolled back to a copy after the leader has recorded that it confirmed later entries. The
+// witness has this record but not the last writes, and the member with those writes is down. The witness must
+// not form a majority with the copy.
 void World::put_recorded_copy_back() {
   std::vector<raft::MemberId> voters = leader()->raft().configuration().voters;
   std::ranges::rotate(voters, voters.begin() + between(0, 2));
@@ -67,7 +68,7 @@ void World::put_recorded_copy_back() {
     return list_is_settled() && member(copied)->up() && m.up() &&
            m.raft().applied() == leader()->raft().applied();
   });
-  run_until(now_ + 300 * kMs);  // until the witness has stored the commit index, too
+  run_until(now_ + 300 * kMs);  // Wait until the witness has stored the commit index too.
   if (chance(0.5)) cut_ = {{witness, keeper}, {keeper, witness}, {witness, copied}, {copied, witness}};
 
   wait_for("the member to copy", [&] { return member(copied)->up(); });
@@ -121,7 +122,8 @@ void World::return_to_forgetful_group(raft::MemberId keeper, const std::vector<r
   heal();
   for (const raft::MemberId id : others) make_stray(id);
   hidden_ = strays_;
-  // Their log may be shorter than that of the keeper, or longer, or so long that it needs their whole state.
+  // The others' log may be shorter or longer than the keeper's log, or so long that the keeper needs a
+  // snapshot.
   std::int64_t writes = chance(0.5) ? between(1, 20) : between(20, 200);
   raft::Term term_of_others = 0;
   wait_for("the writes of the forgetful majority", [&] {
@@ -148,7 +150,7 @@ void World::return_to_forgetful_group(raft::MemberId keeper, const std::vector<r
   if (!comes_true(objects, 2 * kMs))
     fail("forgotten data",
          "member " + std::to_string(keeper) + " goes on beside members that lack its writes");
-  run_until(now_ + between(0, 300) * kMs);  // it is restarted, and stops again
+  run_until(now_ + between(0, 300) * kMs);  // Meanwhile, a stopped member may restart and stop again.
   force_alone(keeper, needed);
   start_old_members(others);
 }

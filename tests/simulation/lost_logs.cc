@@ -26,7 +26,7 @@ std::size_t choose_length(std::string_view bytes, Random& random) {
   return length;
 }
 
-// Only a log from before the last start that the directory has counted is recognised.
+// An old log is detected only if it predates the directory's last counted start.
 bool is_older_log(const Files& earlier, const Files& now) {
   const auto then = earlier.find(std::string(Member::kLogDir) + "/STARTS");
   const auto life = now.find(std::string(Member::kDir) + "/LIFE");

@@ -88,7 +88,7 @@ pid_t try_mutant(raft::Mutant mutant, std::uint64_t known, std::uint64_t from, s
   std::fflush(stdout);
   const pid_t child = fork();
   if (child != 0) return child;
-  if (known != 0 && run_seeds(known, 1, false, true) != 0) _exit(0);  // it fails without the bug, too
+  if (known != 0 && run_seeds(known, 1, false, true) != 0) _exit(0);  // The seed fails even without the bug.
   raft::plant(mutant);
   planted_bug = to_string(mutant);
   const bool found =

@@ -32,7 +32,7 @@ std::uint64_t hash_of(const store::State& state, const store::Sessions& sessions
   return hash;
 }
 
-// A member that is wrong about the voters may elect a leader with others that are wrong, too.
+// The configuration is hashed too, because members with a wrong list of voters could elect their own leader.
 std::uint64_t hash_of(const raft::Configuration& members) {
   return hash_bytes(raft::encode_configuration(members));
 }
@@ -81,7 +81,7 @@ store::MemberOptions Member::draw_options(Time time) {
   options.raft.max_apply_bytes = 500;
   options.raft.max_uncommitted_bytes = 20'000;
 #ifdef COXSWAIN_MUTANTS
-  options.raft.heeds_commits = outside_.handshakes();  // only these runs need it
+  options.raft.heeds_commits = outside_.handshakes();  // Only runs with handshakes need this rule.
   // No planted bug concerns closing records. Their writes would change the runs that mutants.txt names.
   options.close_log_segments = outside_.tells_story();
 #else
@@ -95,7 +95,8 @@ store::MemberOptions Member::draw_options(Time time) {
   options.first_level = outside_.knowledge(id_).first_level;
   if (outside_.knowledge(id_).histories)
     options.new_history = store::make_history_number(options.raft.seed ^ (id_ << 32 | life_));
-  // As the node does it. The clock of an earlier process may have been ahead, and is right again.
+  // Derive the incarnation from the clock, as a real process does. The clock may have been ahead for an
+  // earlier process, and corrected since.
   if (random_.below(4) == 0 || time == Time::kRight) clock_.set_right();
   if (time == Time::kAhead) clock_.jump(3'600'000);
   options.incarnation = static_cast<std::uint64_t>(clock_.unix_ms() + 1) << 20 | (life_ + 1);
@@ -110,7 +111,8 @@ store::MemberOptions Member::draw_options(Time time) {
   options.log_cache_bytes = random_.below(2) == 0 ? 0 : 4096;
   options.checkpoint_log_bytes = 500 + random_.below(4000);
   options.keep_entries = random_.below(30);
-  options.keep_bytes_for_copy = id_ % 2 == 0 ? 0 : 16'384;  // else few would need a copy
+  // With a higher limit, few members would need a snapshot.
+  options.keep_bytes_for_copy = id_ % 2 == 0 ? 0 : 16'384;
   options.checks.compare_ms = 100 + static_cast<std::int64_t>(random_.below(300));
   options.checks.scrub_ms = 100 + static_cast<std::int64_t>(random_.below(200));
   options.checks.scrub_step_ms = 5;
@@ -123,14 +125,15 @@ void Member::start(Time time) {
   engine_ = std::make_shared<FaultyEngine>(disk_);
   engine_->fail_reads(std::exchange(failing_reads_, 0));
   store::MemberOptions options = draw_options(time);
-  const bool small_disk = options.raft.seed % 64 == 0;  // few: known seeds should stay useful
+  // Small disks are rare, so that most known seeds keep their runs.
+  const bool small_disk = options.raft.seed % 64 == 0;
   member_ = std::make_unique<store::Member>(std::move(options), static_cast<store::MemberHost&>(*this));
   if (small_disk) member_->set_most_old_bytes(2000);
   ++life_;
   busy_ = paused_ = false;
   led_ = 0;
   reported_commit_ = 0;
-  working_ = true;  // for send()
+  working_ = true;  // send() reads this flag.
   written_us_ = 0;
   hash_ = 0;
   Result<void> started = meet_company();
@@ -177,7 +180,7 @@ void Member::recount() {
 }
 
 bool Member::holds(raft::Index index, raft::Term term) const {
-  if (index <= held_) return true;  // in the state; what is in it is checked elsewhere
+  if (index <= held_) return true;  // The entry is in the state, which is checked elsewhere.
   const auto it = durable_.find(index);
   return it != durable_.end() && it->second == term;
 }
@@ -228,7 +231,8 @@ void Member::state_unreadable(const Error&) {
 
 void Member::report_read_error() {
   if (!std::exchange(read_failed_, false)) return;
-  // This damage changes the memory and its hash alike, as no accident does. A repair would trust the memory.
+  // Unlike a real fault, this damage changes both the memory and its hash. A repair would trust that memory,
+  // so stop the member instead.
   if (planted_ == Damage::kOtherState)
     return member_->report_corruption("what is stored is not what was applied");
   member_->report_unreadable_state();
@@ -253,7 +257,7 @@ void Member::work(const std::function<void()>& what) {
   if (!member_->damage().empty()) checker_->on_distrust(id_, member_->damage());
   if (member_->raft().group_forgot()) outside_.found_forgetful_group(id_, "it has others than its leader");
   if (env_.crashed() || member_->health() == store::Health::kStopped) {
-    return fall();  // crashed during this work
+    return fall();  // The member crashed during this work.
   }
   working_ = false;
   if (env_.steps() == before) return;
@@ -292,7 +296,7 @@ void Member::tick() {
     tick_once();
     if (outside_.room_is_scarce() && random_.below(10) == 0) member_->set_needs_room(random_.below(3) == 0);
     if (member_->health() != store::Health::kStopped) member_->upkeep();
-    // The delay lets members send their states from memory, too.
+    // Delay the repair at random, so that sending a state from memory is tested too.
     if (member_->needs_repair() && random_.below(20) == 0) (void)member_->repair_state();
   });
 }
@@ -383,7 +387,7 @@ void Member::noticed(const std::string& what) {
 }
 
 void Member::stored(const std::vector<raft::Entry>& entries) {
-  written_us_ += outside_.disk_us(id_);  // what is sent from here on is sent later
+  written_us_ += outside_.disk_us(id_);  // The write delays all later messages.
   for (const raft::Entry& entry : entries) {
     durable_.erase(durable_.lower_bound(entry.index), durable_.end());
     durable_[entry.index] = entry.term;
@@ -505,7 +509,7 @@ void Member::moved() {
 void Member::watch_leader() {
   const raft::Raft& raft = member_->raft();
   if (member_->log().hard_state().term != raft.term())
-    return;  // no other member knows yet, and a crash undoes it
+    return;  // The term is not durable, so no other member knows it and a crash undoes it.
   if (led_ != raft.term()) {
     led_ = raft.term();
     if (outside_.verbose()) note("leads, last entry " + std::to_string(raft.last_index()));

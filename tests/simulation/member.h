@@ -24,11 +24,11 @@ using Rows = std::shared_ptr<const std::vector<store::EngineBatch>>;
 
 struct Envelope {
   raft::Message message;
-  Rows state;              // of a kSnapshot
-  std::uint64_t life = 0;  // of the sender
+  Rows state;              // the rows of a kSnapshot message
+  std::uint64_t life = 0;  // the sender's life()
 };
 
-// What is on a machine's disk.
+// The contents of a machine's disk.
 struct DiskCopy {
   store::FaultEnv::Files files;
   std::shared_ptr<store::MemoryDisk> state;
@@ -38,12 +38,12 @@ struct DiskCopy {
 
 // The flags with which the operator starts a member.
 struct Flags {
-  raft::Configuration initial;  // empty: it joins
-  std::string cluster;          // empty: it begins alone, and each empty directory gets a random id
+  raft::Configuration initial;  // empty: the member joins an existing group
+  std::string cluster;          // empty: the member begins alone, and each empty directory gets a random id
 };
 
-// What a process knows of the other members, in runs with handshakes (handshakes.cc). As in a real process
-// (libs/store/open.cc).
+// A process's view of the other members, in runs with handshakes (handshakes.cc). It is set up as in a real
+// process (libs/store/open.cc).
 struct Company {
   std::shared_ptr<store::Roster> roster;
   std::shared_ptr<store::Starts> starts;
@@ -54,19 +54,19 @@ struct Company {
 // The kinds of damage that a flipped bit can cause.
 enum class Damage {
   kNone,
-  kValueInMemory,  // a value is no longer what was written
-  kOtherState,     // a key that no command wrote, and the member's own hash says that it belongs there
-  kRow,            // of the engine, on disk
-  kLog,            // a record that was durable before others were written
+  kValueInMemory,  // a corrupted value in memory
+  kOtherState,     // a key that no command wrote, but that the member's own hash includes
+  kRow,            // a corrupted engine row on disk
+  kLog,            // a corrupted log record that was durable before later records were written
 };
 
-// What can happen to the files of a log while its member is off (lost_logs.cc).
+// The ways in which log files can be lost while their member is down (lost_logs.cc).
 enum class LogLoss { kAllFiles, kNewestFile, kEndOfFile, kOldCopy };
 
-// What the release of a member knows (libs/store/release.h).
+// The features that a member's release supports (libs/store/release.h).
 struct Knowledge {
   store::Level level = 0;
-  store::Level first_level = 0;  // MemberOptions
+  store::Level first_level = 0;  // see MemberOptions::first_level
   bool histories = false;        // members write the number of their history (membership/group_history.h)
 };
 
@@ -74,20 +74,21 @@ class Outside {  // the interface from a machine to the simulated world
  public:
   virtual ~Outside() = default;
   virtual std::int64_t now_us() const = 0;
-  virtual std::int64_t first_unix_ms() const = 0;  // what a right clock shows when now_us() is 0
+  virtual std::int64_t first_unix_ms() const = 0;  // the correct Unix time when now_us() is 0
   virtual bool verbose() const = 0;
   virtual void note(const std::string& what) = 0;
   virtual void send(Envelope envelope, std::int64_t later_us) = 0;
   virtual void state_not_sent(raft::MemberId from, raft::MemberId to) = 0;
   virtual std::int64_t disk_us(raft::MemberId id) = 0;  // how long a write takes
-  virtual void wake_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;    // wake(life)
-  virtual void flush_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;   // flush(life)
-  virtual void damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) = 0;  // on their way
+  virtual void wake_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;   // wake(life)
+  virtual void flush_at(raft::MemberId id, std::uint64_t life, std::int64_t later_us) = 0;  // flush(life)
+  // May damage rows in transit.
+  virtual void damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* rows) = 0;
   virtual bool spoils_copy() = 0;  // whether the disk damages a state copy that has just arrived
   virtual Knowledge knowledge(raft::MemberId id) const = 0;
-  virtual bool handshakes() const = 0;      // members ask each other who they are
+  virtual bool handshakes() const = 0;      // whether members exchange handshakes
   virtual bool drops_records() const = 0;   // drop the writes that record confirmed entries; live_copy.cc
-  virtual bool tells_story() const = 0;     // stories.cc
+  virtual bool tells_story() const = 0;     // see stories.cc
   virtual bool room_is_scarce() const = 0;  // members need room now and then, and delete their logs in steps
   // The member stops because its leader lacks writes that the member knows to be committed.
   virtual void found_forgetful_group(raft::MemberId id, const std::string& said) = 0;
@@ -95,7 +96,8 @@ class Outside {  // the interface from a machine to the simulated world
   virtual void fell(raft::MemberId id) = 0;     // the member has crashed or stopped; start() it again
   virtual void leads(raft::MemberId id) = 0;
   virtual void committed(raft::MemberId id, raft::Index index) = 0;
-  // The leader applies this entry, which takes a vote away and leaves the voters of `after`.
+  // Called when the leader applies an entry that removes or demotes a voter. `after` is the new
+  // configuration.
   virtual void voter_left(raft::MemberId leader, const raft::Entry& entry,
                           const raft::Configuration& after) = 0;
   virtual void finished(std::size_t operation, bool done, store::Revision revision, bool wrote,
@@ -108,22 +110,24 @@ class Member : private store::MemberHost {
   ~Member() override;
 
   bool up() const { return member_ != nullptr; }
-  bool busy() const { return busy_ || paused_; }  // does nothing on its own
+  bool busy() const { return busy_ || paused_; }  // A busy member starts no work.
   const raft::Raft& raft() const { return member_->raft(); }
   const store::Member& store() const { return *member_; }
   std::uint64_t life() const { return life_; }
   const raft::Configuration& initial() const { return flags_.initial; }
-  void set_flags(const Flags& flags);  // for its next start
+  void set_flags(const Flags& flags);  // takes effect at the next start
   void set_checker(Checker& checker) { checker_ = &checker; }
   store::FaultEnv& disk() { return env_; }
   FaultyEngine& engine() { return *engine_; }
   // The configuration before the last step. That step counted its quorums by this configuration or by the
   // current one.
   const raft::Configuration& configuration_before() const { return configuration_before_; }
-  bool holds(raft::Index index, raft::Term term) const;  // on disk
+  bool holds(raft::Index index, raft::Term term) const;  // whether the entry is on disk
   raft::Term last_term_on_disk() const { return durable_.empty() ? 0 : durable_.rbegin()->second; }
-  raft::Index known_commit() const { return known_commit_; }  // as its log says, also while it is off
-  bool would_replace(const raft::Message& message) const;     // whether it conflicts with stored entries
+  // The commit index in the log; also valid while the member is down.
+  raft::Index known_commit() const { return known_commit_; }
+  // Whether the message conflicts with stored entries.
+  bool would_replace(const raft::Message& message) const;
 
   // Damages the member now. Returns false if there is nothing to damage. Earlier damage counts as found or
   // gone.
@@ -139,9 +143,9 @@ class Member : private store::MemberHost {
   // happen to this log.
   bool lose_log(LogLoss loss, const store::FaultEnv::Files& earlier);
 
-  enum class Time { kByChance, kAhead, kRight };  // what the clock of a new process shows
+  enum class Time { kByChance, kAhead, kRight };  // the clock setting of a new process
   void start(Time time = Time::kByChance);        // call it after the world has registered the member
-  void crash();                                   // at once
+  void crash();                                   // crashes immediately
   void crash_after(std::int64_t steps);           // crashes after this many disk operations
   void pause(bool on);
   void fail_reads(std::uint64_t next);  // log or engine reads fail; if the member is down, at its start
@@ -153,7 +157,7 @@ class Member : private store::MemberHost {
   bool write(std::size_t operation, const store::Txn& txn, std::string value);  // false if refused
   bool read(std::size_t operation, const std::string& key);
 
-  bool confirm_changes(raft::Index index);  // as a replica asks before it answers the operator
+  bool confirm_changes(raft::Index index);  // A replica calls this before it answers the operator.
 
   // handshakes.cc: the actions of the process's connections. Each may write to the disk, and so crash the
   // member.
@@ -166,7 +170,7 @@ class Member : private store::MemberHost {
   Result<void> admit(raft::MemberId id, const store::DataLife& life, store::Contact contact);
   void answered(raft::MemberId id, const Result<void>& outcome);
   bool knows_directory(raft::MemberId id) const;  // whether the roster knows that member's data directory
-  void propose(store::Txn txn);                   // no client waits for it
+  void propose(store::Txn txn);                   // No client waits for the result.
   // replace_disk() requires that the machine is off.
   DiskCopy copy_disk() const;
   void replace_disk(const DiskCopy& copy);
@@ -205,7 +209,7 @@ class Member : private store::MemberHost {
     std::int64_t now_ms() const override { return outside_.now_us() / 1000 + jumped_ms_; }
     std::int64_t unix_ms() const override { return outside_.first_unix_ms() + now_ms(); }
     void jump(std::int64_t ms) { jumped_ms_ += ms; }
-    void set_right() { jumped_ms_ = 0; }  // between two lives of a process
+    void set_right() { jumped_ms_ = 0; }  // Call it only while the process is down.
 
    private:
     Outside& outside_;
@@ -259,20 +263,20 @@ class Member : private store::MemberHost {
   std::uint64_t life_ = 0;
   Damage planted_ = Damage::kNone;
   bool lost_ = false;
-  std::uint64_t failing_reads_ = 0;  // of the engine, when it starts
-  bool read_failed_ = false;         // of the engine, during the current work
+  std::uint64_t failing_reads_ = 0;  // the engine reads that will fail at the next start
+  bool read_failed_ = false;         // whether an engine read failed during the current work
   bool clean_ = true;                // the member did not crash in the middle of a write
   bool busy_ = false;
   bool paused_ = false;
   bool working_ = false;
-  std::int64_t written_us_ = 0;  // by the work that is being done
+  std::int64_t written_us_ = 0;  // the time that the current work has spent on disk writes
   std::deque<Envelope> inbox_;
-  std::deque<std::unique_ptr<store::EngineCopy>> arrived_;  // of the envelopes in inbox_ that have a state
+  std::deque<std::unique_ptr<store::EngineCopy>> arrived_;  // the state copies of the envelopes in inbox_
   bool copy_spoiled_ = false;  // one of these copies, or an earlier one, was damaged
   int missed_ticks_ = 0;
 
   std::uint64_t checked_life_ = 0;
-  std::uint64_t hash_ = 0;                     // of the state, independent of how it was reached
+  std::uint64_t hash_ = 0;                     // the hash of the state, independent of how it was reached
   std::uint64_t revisions_hash_ = 0;           // the part of hash_ for revisions and sessions
   std::map<raft::Index, raft::Term> durable_;  // the terms of the durable entries after held_
   raft::Index known_commit_ = 0;

@@ -1,4 +1,4 @@
-// What an operator does in the stories (stories.cc), with the production code of its commands.
+// The operator's actions in the stories (stories.cc). They use the production code of the commands.
 #include <algorithm>
 
 #include "tests/simulation/world.h"
@@ -14,7 +14,7 @@ void World::wait_for(const std::string& what, const std::function<bool()>& is_tr
   if (!comes_true(is_true, 10 * kMs)) fail_progress("the operator waits in vain for " + what);
 }
 
-// Every member has the role that the list asks for, and has introduced itself.
+// Whether every member has the role that the list asks for, and has introduced itself.
 bool World::list_is_settled() {
   const Member* chief = leader();
   if (chief == nullptr || chief->busy() || chief->raft().applied() < chief->raft().last_index()) return false;
@@ -103,8 +103,8 @@ void World::reuse(raft::MemberId id, const Flags& flags) {
   member(id)->set_checker(*checker_);
 }
 
-// What this member does with its own data is no violation, and it may refuse to start. But whatever it
-// answers to a client is still checked against the history of the cluster.
+// A stray member may diverge from the cluster or refuse to start without causing a violation. But its answers
+// to clients are still checked against the cluster's history.
 void World::make_stray(raft::MemberId id) {
   Checker& own = checkers_.emplace_back();
   for (const auto& [any, m] : members_) own.on_damage(any);
@@ -125,7 +125,7 @@ void World::end_cluster() {
   forgetful_ = remembers_ = raft::kNoMember;
 }
 
-// All machines are strays, with the checkers that they had, until they get the new data.
+// Each machine counts as a stray, and keeps its old checker, until it gets the new cluster's data.
 void World::begin_cluster(const Snapshot& snapshot, bool ends_all_watches) {
   const std::vector<store::Revision> given = checker_->given_revisions();
   checker_ = &checkers_.emplace_back();
@@ -146,8 +146,8 @@ store::Revision World::revision_on_disk(raft::MemberId id) {
       [&](raft::Index index, raft::Term term) { return member(id)->holds(index, term); });
 }
 
-// The survivor must keep all writes up to revision `needed`. Its last entries may not be those of the others,
-// so not even a watch from its last revision may continue.
+// The survivor must keep all writes up to revision `needed`. Its last entries may differ from the other
+// members' entries, so not even a watch from its last revision may continue.
 void World::force_alone(raft::MemberId survivor, store::Revision needed) {
   note("member " + std::to_string(survivor) + " goes on alone");
   end_cluster();

@@ -9,10 +9,11 @@ void World::draw_releases() {
   const auto random = seeded_random(seed_ ^ 0x6c6576656cULL);
   const double release = random->unit();
   mixed_ = release < 0.2;
-  histories_ = release > 0.62 && release < 0.74;  // no seed of mutants.txt is one of these
+  histories_ = release > 0.62 && release < 0.74;  // No seed in mutants.txt falls in this range.
   clock_goes_back_ = release > 0.40 && release < 0.50;
-  handshakes_ = release > 0.91 && release < 0.98;  // likewise, except for bugs of the handshake
-  if (restoration_ != nullptr) {                   // a restored state has a history and the newest level
+  // In mutants.txt, only seeds for handshake bugs fall in this range.
+  handshakes_ = release > 0.91 && release < 0.98;
+  if (restoration_ != nullptr) {  // a restored state has a history and the newest level
     mixed_ = false;
     histories_ = true;
   }

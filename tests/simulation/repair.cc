@@ -33,8 +33,7 @@ void World::damage_rows(raft::MemberId from, std::vector<store::EngineBatch>* ro
   ++summary_.damages;
 }
 
-// A member that refuses to start is removed, and another one added in its place, under an id that no member
-// had.
+// Replaces a member that refuses to start by a new member with an unused id.
 void World::replace_lost() {
   Member* chief = leader();
   if (chief == nullptr || chief->busy()) return;
@@ -80,10 +79,9 @@ bool World::everything_works(std::size_t first_operation) {
     const Member& m = *member(id);
     if (wrote.count(id) == 0) return false;
     if (!m.up() || m.raft().applied() + 20 < chief->raft().applied()) return false;
-    if (!m.store().damage().empty()) return false;  // it is about to leave
+    if (!m.store().damage().empty()) return false;  // The damaged member is about to stop.
     if (m.store().level() != store::this_release().level) return false;
-    // A change that was under way may have left two voters: they differ, and it cannot be said which is
-    // wrong.
+    // A concurrent change may have left only two voters. If they differ, no quorum can decide which is wrong.
     const bool told = !chief->store().applied().checks.alarm().empty();
     if (m.planted() != Damage::kNone && !(m.planted() == Damage::kOtherState && told)) return false;
   }

@@ -16,7 +16,7 @@ namespace {
 constexpr std::uint64_t kSeedsPerRestore = 50;
 constexpr std::uint64_t kSeedsPerStory = 8;
 constexpr std::int64_t kDayMs = 86'400'000;
-constexpr std::int64_t kIn2023Ms = 1'700'000'000'000;  // what a clock without a battery may show
+constexpr std::int64_t kIn2023Ms = 1'700'000'000'000;  // a time that a clock without a battery may show
 
 class Operator {
  public:
@@ -79,8 +79,8 @@ class Operator {
   const std::unique_ptr<Random> random_;
   const bool verbose_;
   Restoration next_;
-  std::set<store::Revision> given_;               // in all worlds so far
-  std::int64_t earliest_ms_ = 0, latest_ms_ = 0;  // of these worlds
+  std::set<store::Revision> given_;               // the revisions used in all worlds so far
+  std::int64_t earliest_ms_ = 0, latest_ms_ = 0;  // the range of clock times in these worlds
 };
 
 }  // namespace
@@ -113,7 +113,7 @@ void Member::restore(const Snapshot& snapshot, std::vector<store::MemberRecord> 
     COX_CHECK(store::note_restored_group(env_, kDir).ok());
 }
 
-// As libs/store/backup/force_alone.cc does it.
+// Mirrors libs/store/backup/force_alone.cc.
 Snapshot Member::force_alone() {
   store::State state;
   const Result<store::Survivor> survivor =
@@ -142,7 +142,7 @@ void World::view_from_before(std::size_t index) {
     viewer.watcher.reset();
   const store::Revision position = viewer.position;
   if (viewer.watcher == nullptr && !connect(&viewer)) {
-    viewer.position = position;  // all members must refuse it, again and again
+    viewer.position = position;  // Every member must refuse this revision on every attempt.
     return;
   }
   const Result<store::WatchBatch> batch = viewer.watcher->poll(1);

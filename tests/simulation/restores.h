@@ -19,15 +19,15 @@ struct Snapshot {
   std::vector<store::EntryPtr> entries;
 };
 
-// What a restored world begins with.
+// The initial conditions of a restored world.
 struct Restoration {
   Snapshot snapshot;
-  std::int64_t unix_ms = 0;              // what its clocks show at its beginning
+  std::int64_t unix_ms = 0;              // the initial time of the world's clocks
   std::vector<store::Revision> watched;  // watchers of earlier worlds try to continue after these revisions
 };
 
-// Runs the world of this seed. For some seeds, restored worlds follow it, or one with a story (stories.cc).
-// Throws Violation.
+// Runs the world of this seed. For some seeds, it then runs restored worlds, or a world with a story
+// (stories.cc). Throws Violation.
 Summary run_seed(std::uint64_t seed, bool verbose);
 Summary run_story(std::uint64_t seed, bool verbose);  // runs only the seed's story, if it has one
 

@@ -37,7 +37,7 @@ bool World::remove_one() {
   raft::Index since = 0;  // the applied index at which `group` was read
   raft::MemberId led = raft::kNoMember;
   raft::MemberId gone = raft::kNoMember;
-  bool may_crash = chance(0.3);  // once: a leader that crashes at every attempt removes no member
+  bool may_crash = chance(0.3);  // The leader crashes at most once, or the removal would never finish.
   const bool removed = comes_true([&] {
     if (gone = removed_from(group, since, led); gone != raft::kNoMember) return true;
     Member* chief = leader();
@@ -62,8 +62,8 @@ bool World::remove_one() {
   return removed;
 }
 
-// Waits until one of the remaining members would answer the last removal. Returns the members as it knows
-// them.
+// Waits until a remaining member would confirm the last removal to the operator. Returns that member's
+// configuration.
 raft::Configuration World::await_answer(const raft::Configuration& before) {
   const auto is_gone = [this](raft::MemberId id) { return destroyed_.count(id) > 0; };
   std::vector<raft::MemberId> left = before.members();
@@ -107,7 +107,7 @@ void World::shrink() {
 
 void World::wait_until_everything_works(const std::string& who) {
   const std::size_t first = operations_.size();
-  wrote_.clear();  // each member must do a write again, so the clients must send it one
+  wrote_.clear();  // Each member must complete a new write.
   if (!comes_true([&] { return everything_works(first); }, 10 * kMs)) fail_progress(who + " cannot go on");
 }
 

@@ -46,16 +46,16 @@ void World::fall_behind(raft::MemberId id, bool with_events) {
 void World::read_all(store::Watcher& watcher, store::Revision* position) {
   for (int polls = 0; polls < 10; ++polls) {
     const Result<store::WatchBatch> batch = watcher.poll(8);
-    if (!batch.ok()) return;  // its client would list again, or ask another member
+    if (!batch.ok()) return;  // A real client would list again, or ask another member.
     checker_->check_watch("key-", *position, *batch);
     *position = batch->progress;
   }
 }
 
-// A follower gets a copy of the state in which no revision is new. Its watcher then reads the history from
-// the disk, and stands still meanwhile, until more events were published than the member keeps in memory.
+// A follower installs a snapshot that has no new revision. Its watcher then pauses in a read of the history
+// on disk, until more events have been published than the member keeps in memory.
 void World::watch_across_copy() {
-  drops_records_ = true;  // each one would be a new revision
+  drops_records_ = true;  // Each record of confirmed entries would add a revision.
   const raft::MemberId id = quiet_follower();
   Member& m = *member(id);
   store::Revision position = m.store().state().snapshot().revision;
@@ -72,12 +72,11 @@ void World::watch_across_copy() {
   if (m.up()) m.engine().after_next_scan(nullptr);
 }
 
-// A watcher that is behind the events in memory reads while its member frees the state that a copy has
-// replaced.
+// A lagging watcher reads the history on disk while its member frees the state that a snapshot has replaced.
 void World::watch_during_copy() {
   const raft::MemberId id = quiet_follower();
   Member& m = *member(id);
-  // After a restart, only the state has its entries, and older events are on the disk.
+  // After a restart, the entries in memory belong only to the state, and older events are on the disk.
   leader()->propose(put_of("key-0", "last"));
   wait_for("the write", [&] {
     return m.up() && m.store().state().snapshot().index.find("key-0") != nullptr &&

@@ -10,7 +10,7 @@ namespace coxswain::simulation {
 namespace {
 
 constexpr std::int64_t kMs = 1000;
-constexpr std::int64_t kMeetUs = 800 * kMs;  // in this time, machines that reach each other have met
+constexpr std::int64_t kMeetUs = 800 * kMs;  // enough time for connected machines to exchange handshakes
 
 std::vector<raft::MemberId> without(std::vector<raft::MemberId> ids, raft::MemberId id) {
   std::erase(ids, id);
@@ -19,7 +19,7 @@ std::vector<raft::MemberId> without(std::vector<raft::MemberId> ids, raft::Membe
 
 }  // namespace
 
-// Member 1 is an api-server alone at first. Its directory is saved before it becomes a member.
+// Member 1 is a standalone api-server at first. Its directory is saved before it becomes a member.
 void World::begin_without_group() {
   await_writes();
   member(1)->crash();
@@ -61,7 +61,7 @@ void World::tell_story() {
       return restore_beside_old_data();
     default:
       if (!chance(0.3)) return chance(0.5) ? watch_across_copy() : watch_during_copy();
-      // Few crashes tear the write at the right place.
+      // Repeat the story, because few crashes tear the write at the right place.
       for (int round = 0; round < 4; ++round) miss_changes_of_members();
   }
 }
@@ -85,11 +85,11 @@ void World::put_sole_voter_back() {
   note("the copy is put back");
   forget(id, copy);
   make_stray(id);
-  if (chance(0.5))  // then the others know no leader when the copy calls them
+  if (chance(0.5))  // In this case, the others have no leader when the copy connects.
     for (const raft::MemberId other : others) member(other)->crash();
   run_until(now_ + 2 * kMeetUs);
   if (others.size() > 1) return replace(id);
-  // One of two voters has every acknowledged write, and no majority.
+  // The remaining voter of two has every acknowledged write, but is not a majority.
   force_alone(others.front(), revision_on_disk(others.front()));
 }
 
@@ -100,7 +100,8 @@ void World::miss_changes_of_members() {
   wait_until_everything_works("five members");
   wait_for("a leader", [this] { return list_is_settled(); });
   const raft::MemberId away = any_of(without(leader()->raft().configuration().voters, leader()->raft().id()));
-  clients_rest_ = true;  // so that the voter gets the changes in one message, and needs no copy of the state
+  // Without client writes, the voter gets the changes in one message and needs no snapshot.
+  clients_rest_ = true;
   for (const auto& [id, m] : members_) cut_.insert({{id, away}, {away, id}});
   shape_group(4, 0, away);  // a removal has two steps
   torn_changes_ = true;
@@ -114,7 +115,7 @@ void World::miss_changes_of_members() {
 // gets back the copy from before its group.
 void World::lose_disk_of_lone_founder() {
   shape_group(3, 0, 1);
-  if (!leader()->raft().configuration().is_voter(1)) return;  // an accident has removed it
+  if (!leader()->raft().configuration().is_voter(1)) return;  // An accident has removed member 1.
   // The cluster with more objects goes on. The group has more at first, and may have fewer later.
   store::Txn more;
   for (const char* key : {"more-1", "more-2", "more-3"})
@@ -140,7 +141,8 @@ void World::lose_disk_of_lone_founder() {
   replace(1);
 }
 
-// All machines but one are lost at any moment. That one may have been cut off, and may have led.
+// All machines but one are lost at a random moment. The survivor may have been cut off, and may have been the
+// leader.
 void World::lose_majority() {
   shape_group(2 + random_->below(3), random_->below(2));
   wait_until_everything_works("the members");
@@ -166,8 +168,8 @@ void World::lose_majority() {
   wait_until_everything_works("the new group");
 }
 
-// Members of a cluster that was given up boot with their data. They may serve only until they reach the
-// member that went on alone. Then new members are added to that one.
+// Members of an abandoned cluster boot with their old data. They may serve only until they reach the member
+// on which force-alone ran. Then new members are added to that member's group.
 void World::start_old_members(const std::vector<raft::MemberId>& old) {
   wait_for("a leader", [this] { return list_is_settled(); });
   const raft::MemberId survivor = leader()->raft().id();
@@ -208,7 +210,7 @@ void World::restore_beside_old_data() {
   const raft::MemberId late = any_of(flags.initial.voters);
   const std::vector<raft::MemberId> first = without(flags.initial.voters, late);
   for (const raft::MemberId id : first) restore(id);
-  if (same_id) await_writes();  // before that, the old member could keep them from beginning
+  if (same_id) await_writes();  // Until the first write, the old member could block the restored group.
   ++summary_.restores;
   ++summary_.strays;
   switch_on(late);
@@ -226,7 +228,7 @@ void World::lose_restored_disk(const std::vector<raft::MemberId>& first, raft::M
   const raft::MemberId paused = leader()->raft().id(), keeper = without(first, paused).front();
   note("pause " + std::to_string(paused));
   member(paused)->pause(true);
-  cut_.insert({{keeper, paused}, {late, paused}});  // a machine that stands still takes no messages
+  cut_.insert({{keeper, paused}, {late, paused}});  // A paused machine receives no messages.
   wait_for("the late member", [&] { return member(keeper)->up() && member(keeper)->knows_directory(late); });
   await_writes();
   note("member " + std::to_string(late) + " loses its disk");

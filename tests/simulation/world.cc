@@ -7,8 +7,9 @@ namespace coxswain::simulation {
 namespace {
 
 constexpr std::int64_t kMs = 1000;
-constexpr std::int64_t kTickUs = 10 * kMs;        // election time-outs of 100 to 200 ms
-constexpr std::int64_t kStepDownUs = 1000 * kMs;  // far more than two election time-outs; disks delay it
+constexpr std::int64_t kTickUs = 10 * kMs;  // election time-outs of 100 to 200 ms
+// Far more than two election time-outs, to allow for slow disks.
+constexpr std::int64_t kStepDownUs = 1000 * kMs;
 constexpr std::int64_t kLearnUs = 5000 * kMs;
 
 }  // namespace
@@ -95,7 +96,8 @@ void World::note(const std::string& what) {
 
 void World::run_until(std::int64_t end_us) {
   while (!agenda_.empty() && agenda_.top().at <= end_us) {
-    // The order of the agenda does not depend on `what`, and a copy would copy a whole message.
+    // Moving `what` out is safe, because the agenda's order does not depend on it. This avoids copying a
+    // message.
     const std::function<void()> what = std::move(agenda_.top().what);
     now_ = agenda_.top().at;
     agenda_.pop();
@@ -153,7 +155,7 @@ void World::tick(raft::MemberId id) {
   const bool stopped = no_ticks_until_[id] > now_;
   call_others(id);
   if (!stopped) member(id)->tick();
-  if (stopped) reigns_.erase(id);  // it cannot know how long it has heard nothing
+  if (stopped) reigns_.erase(id);  // Without ticks, a leader cannot notice that it has lost its quorum.
   watch_leaders(id);
   at(tick_us_[id], [this, id] { tick(id); });
 }
@@ -252,7 +254,8 @@ void World::committed(raft::MemberId id, raft::Index index) {
   const std::optional<raft::Term> term = leader.log().term(index);
   if (term != leader.term()) return;  // this leader did not count a quorum for the entry
   std::vector<raft::MemberId> holders;
-  // A member may lose its disk after it has confirmed an entry, and before that is counted.
+  // A member may lose its disk after it has confirmed an entry, and before the leader counts that
+  // confirmation.
   for (const auto& [other, m] : members_)
     if (m->holds(index, *term) || other == forgetful_) holders.push_back(other);
   checker_->on_commit(leader, member(id)->configuration_before(), index, holders);
@@ -280,8 +283,8 @@ void World::settle() {
     m->fail_reads(0);
     m->crash_after(std::int64_t{1} << 40);  // cancels a planned crash
     m->pause(false);
-    if (m->planted() == Damage::kLog) m->crash();     // found when it is read
-    if (m->up() && m->engine().broken()) m->crash();  // it starts again with a disk that works
+    if (m->planted() == Damage::kLog) m->crash();  // Log damage is detected when the restart reads the log.
+    if (m->up() && m->engine().broken()) m->crash();  // The member restarts with a working disk.
     if (!m->up() && !m->lost() && destroyed_.count(id) == 0) m->start();
   }
   const std::size_t before = operations_.size();

@@ -30,7 +30,7 @@ struct Summary {
   std::size_t watched = 0;
   std::size_t damages = 0;
   std::size_t lost = 0;          // members that refuse to start because of damage
-  std::size_t unrepairable = 0;  // runs in which these members cost the quorum
+  std::size_t unrepairable = 0;  // runs in which the lost members leave no quorum
   std::size_t forgotten = 0;     // disks that were lost, or replaced by an old copy
   std::size_t restores = 0;
   std::size_t lost_logs = 0;
@@ -40,7 +40,7 @@ struct Summary {
   Summary& operator+=(const Summary& other);
 };
 
-// What follows the accidents of a run with an operator (stories.cc).
+// The operator scenario that follows the accidents of a run (stories.cc).
 enum class Story {
   kNone,
   kOldSoleVoter,
@@ -48,7 +48,7 @@ enum class Story {
   kCopyOfRunningMember,
   kLostMajority,
   kRestoreBesideOldData,
-  kFallsBehind,  // a member or a watcher
+  kFallsBehind,  // A member or a watcher falls behind.
   kCount,
 };
 
@@ -77,7 +77,7 @@ class World : private Outside {
     std::map<std::string, store::Revision> seen;
   };
 
-  // Outside
+  // The Outside interface
   std::int64_t now_us() const override { return now_; }
   std::int64_t first_unix_ms() const override;
   bool verbose() const override { return verbose_; }
@@ -128,7 +128,7 @@ class World : private Outside {
   // viewers.cc
   struct Viewer {
     std::string prefix;
-    store::Revision position = 0;  // it has everything up to here; 0: it must list first
+    store::Revision position = 0;  // the last revision that the viewer has seen; 0: it must list first
     raft::MemberId at = 0;
     std::uint64_t life = 0;
     std::unique_ptr<store::Watcher> watcher;
@@ -275,7 +275,8 @@ class World : private Outside {
   raft::MemberId removed_from(const raft::Configuration& group, raft::Index since, raft::MemberId led);
   raft::Configuration await_answer(const raft::Configuration& before);
   void destroy(raft::MemberId id);
-  bool comes_true(const std::function<bool()>& what, std::int64_t step_us = 200);  // shorter than a write
+  // Runs until `what` is true; returns false on a time-out. The default step is shorter than a disk write.
+  bool comes_true(const std::function<bool()>& what, std::int64_t step_us = 200);
   void wait_until_everything_works(const std::string& who);
 
   const std::uint64_t seed_;
@@ -288,19 +289,21 @@ class World : private Outside {
   std::int64_t now_ = 0;
   std::uint64_t order_ = 0;
   std::priority_queue<ScheduledEvent, std::vector<ScheduledEvent>, std::greater<>> agenda_;
-  std::list<Checker> checkers_{1};         // one for each history in this world...
-  Checker* checker_ = &checkers_.front();  // ...and that of the cluster which clients must see
+  std::list<Checker> checkers_{1};         // one checker for each history in this world
+  Checker* checker_ = &checkers_.front();  // the checker of the cluster that clients must see
   std::size_t first_of_cluster_ = 0;       // earlier operations went to a cluster that was given up
   Summary summary_;
   std::map<raft::MemberId, std::unique_ptr<Member>> members_;
-  std::map<raft::MemberId, std::int64_t> tick_us_;                           // clocks run at different speeds
-  std::map<std::pair<raft::MemberId, raft::MemberId>, std::int64_t> heard_;  // to, from: the last message
+  std::map<raft::MemberId, std::int64_t> tick_us_;  // clocks run at different speeds
+  // The time of the last message, keyed by (to, from).
+  std::map<std::pair<raft::MemberId, raft::MemberId>, std::int64_t> heard_;
   struct Reign {
     std::int64_t since = 0;
     raft::Configuration configuration;
   };
-  std::map<raft::MemberId, Reign> reigns_;                   // undisturbed, with one configuration
-  std::set<std::pair<raft::MemberId, raft::MemberId>> cut_;  // from, to
+  // Each leader's current period without a pause or a configuration change.
+  std::map<raft::MemberId, Reign> reigns_;
+  std::set<std::pair<raft::MemberId, raft::MemberId>> cut_;  // the cut links, as (from, to)
   std::map<raft::MemberId, std::int64_t> disk_us_;
   double loss_ = 0;
   double duplication_ = 0;
@@ -308,44 +311,44 @@ class World : private Outside {
   double torn_tail_ = 0;       // chance of a crash while a member replaces an earlier leader's entries
   double short_reign_ = 0;     // chance that a new leader crashes at once
   bool torn_changes_ = false;  // members crash while they write two membership changes at once
-  std::int64_t patience_us_ = 400'000;  // of clients
+  std::int64_t patience_us_ = 400'000;  // how long clients wait for an answer
   std::int64_t late_most_us_ = 3'000'000;
   double noticed_ = 0;  // chance that a member notices a broken connection
   double late_ = 0;     // chance that a message arrives very late
   std::vector<Operation> operations_;
   std::vector<Client> clients_;
   std::vector<Viewer> viewers_;
-  std::vector<Viewer> old_viewers_;  // they come from before the restore
+  std::vector<Viewer> old_viewers_;  // viewers from before the restore
   std::vector<Accident> accidents_;
   bool damage_ = false;  // bits flip in this run
   raft::MemberId next_id_ = 101;
   std::map<raft::MemberId, std::int64_t> no_ticks_until_;
   std::int64_t pause_us_ = 0;               // the longest pause between two accidents
-  bool calm_ = false;                       // no more accidents
+  bool calm_ = false;                       // true in the final phase, which has no accidents
   raft::MemberId asked_ = raft::kNoMember;  // the member that clients asked last while calm_
   std::set<raft::MemberId> wrote_;          // members through which a write succeeded while calm_
   bool histories_ = false;                  // see Knowledge::histories
-  bool mixed_ = false;                      // members of two releases began together...
-  std::set<raft::MemberId> older_;          // ...and these still have the older one
-  std::set<raft::MemberId> destroyed_;      // these never come back
+  bool mixed_ = false;                      // whether the run began with members of two releases
+  std::set<raft::MemberId> older_;          // the members that still run the older release
+  std::set<raft::MemberId> destroyed_;      // members that are not restarted
   bool clock_goes_back_ = false;
-  raft::MemberId forwards_held_ = raft::kNoMember;  // the writes that this member sends to its leader...
-  std::vector<Envelope> held_forwards_;             // ...wait here
+  raft::MemberId forwards_held_ = raft::kNoMember;  // the member whose forwarded writes are held back
+  std::vector<Envelope> held_forwards_;             // the writes that are held back
   bool handshakes_ = false;
-  std::map<std::pair<raft::MemberId, raft::MemberId>, Line> lines_;  // from, to
-  raft::MemberId forgetful_ = raft::kNoMember;                       // it has lost acknowledged writes...
-  std::set<raft::MemberId> witnesses_;                               // ...and these must notice it
+  std::map<std::pair<raft::MemberId, raft::MemberId>, Line> lines_;  // keyed by (from, to)
+  raft::MemberId forgetful_ = raft::kNoMember;  // the member that has lost acknowledged writes
+  std::set<raft::MemberId> witnesses_;          // the members that must notice that loss
   bool all_may_forget_ = false;
-  std::optional<std::pair<raft::MemberId, DiskCopy>> copy_;  // of a disk, to be put back later
-  bool without_group_ = false;                               // member 1 is still an api-server alone...
-  std::optional<DiskCopy> before_group_;  // ...and this was its disk at the end of that time
-  std::set<raft::MemberId> strays_;       // their data may have another history than the cluster's
-  std::set<raft::MemberId> hidden_;       // no client reaches these
+  std::optional<std::pair<raft::MemberId, DiskCopy>> copy_;  // a disk copy for a later rollback
+  bool without_group_ = false;            // whether member 1 is still a standalone api-server
+  std::optional<DiskCopy> before_group_;  // member 1's disk from just before it became a group member
+  std::set<raft::MemberId> strays_;       // members whose history may differ from the cluster's
+  std::set<raft::MemberId> hidden_;       // members that no client can reach
   raft::MemberId slowly_removed_ = raft::kNoMember;
   bool clients_rest_ = false;
   bool drops_records_ = false;
-  raft::MemberId remembers_ = raft::kNoMember;  // it has writes that the others have forgotten
-  std::set<raft::MemberId> objectors_;          // have stopped because a leader lacks their writes
+  raft::MemberId remembers_ = raft::kNoMember;  // the member with writes that the others have lost
+  std::set<raft::MemberId> objectors_;          // members that stopped because a leader lacks their writes
 };
 
 }  // namespace coxswain::simulation

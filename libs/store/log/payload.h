@@ -1,4 +1,4 @@
-// What the records of the Raft log contain; see docs/store.md. The first byte of a payload is its kind.
+// The payloads of the Raft log's records; see docs/store.md. The first byte of a payload is its kind.
 #pragma once
 
 #include <cstdint>

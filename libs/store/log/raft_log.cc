@@ -11,7 +11,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::size_t kMostHeadBytes = 64;  // six numbers and the kind, of any size
+constexpr std::size_t kMostHeadBytes = 64;  // the kind and six varints of maximum length
 
 void put_hard_state(std::string* out, const raft::HardState& state) {
   put_varint(out, state.term);
@@ -81,13 +81,13 @@ Result<void> RaftLog::recover(const Origin& origin) {
     COX_RETURN_IF_ERROR(append(std::nullopt, {}));
     return sync();
   }
-  // A copied state is newer than all entries committed here, so a crash during its adoption leaves a log that
-  // begins before the copy. Any other log has continued after the copy, and the state has the `copied` mark
-  // only because damage has set it back.
+  // A copied state is newer than all entries committed here, so a crash during its installation leaves a log
+  // that begins before the copy. Any other log was written after the installation. In that case the state is
+  // marked `copied` only because damage has rolled it back to an earlier flush.
   const bool before_copy =
       origin.copied && (base_ < origin.index || raft::planted(raft::Mutant::kLogGivenUpForOldCopy));
   if (before_copy && term(origin.index) != origin.term) {
-    if (options_.read_only) wal_.reset();  // none of its entries is needed, so the log goes on in memory
+    if (options_.read_only) wal_.reset();  // No stored entry is needed, so the log continues in memory.
     COX_RETURN_IF_ERROR(reserve(bytes_for(1, 0)));
     return restart(origin.index, origin.term);
   }
@@ -144,7 +144,8 @@ Result<void> RaftLog::replay_entry(std::uint64_t number, raft::Entry entry) {
                    " are missing");
   }
   if (entry.index <= base_) {
-    // The first segment begins in the middle of entries that were replaced. Earlier entries were deleted.
+    // This entry replaces everything read so far: the oldest remaining segment began with entries that a
+    // later leader replaced.
     begin(entry.index - 1, std::nullopt);
   } else if (entry.index <= last_) {
     cut(entry.index);
@@ -158,7 +159,7 @@ Result<void> RaftLog::replay_entry(std::uint64_t number, raft::Entry entry) {
 // ---- writing ----
 
 std::size_t RaftLog::bytes_for(std::size_t entries, std::size_t payload_bytes) {
-  // A mark and a hard state may come with every group.
+  // Each batch of entries may need two extra records: a mark and a hard state.
   return (entries + 2) * record_bytes(kMostHeadBytes) + payload_bytes;
 }
 
@@ -226,8 +227,8 @@ void RaftLog::add(const raft::Entry& entry, std::uint64_t number) {
 Result<void> RaftLog::restart(raft::Index index, raft::Term term) {
   raft::HardState state = hard_state_;
   state.commit = index;
-  // The term of the message that brought the copy is stored only later. No entry may have a term above the
-  // stored term.
+  // No entry may have a term above the stored term. The term of the snapshot message is stored only later, so
+  // raise the stored term here.
   if (state.term < term) state = {term, raft::kNoMember, index};
   if (wal_ != nullptr) {
     std::vector<std::string> records;
@@ -267,7 +268,7 @@ void RaftLog::cut(raft::Index from) {
 void RaftLog::trim_cache() {
   while (!cache_.empty() && cache_.front().index <= needed_ && cache_bytes_ > options_.cache_bytes) {
     cache_bytes_ -= raft::payload_bytes(cache_.front());
-    if (wal_ == nullptr && options_.env == nullptr) {  // there is no disk to read it from
+    if (wal_ == nullptr && options_.env == nullptr) {  // The log exists only in memory.
       base_ = cache_.front().index;
       base_term_ = cache_.front().term;
     }

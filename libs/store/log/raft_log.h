@@ -27,7 +27,7 @@ class RaftLog : public raft::LogReader {
  public:
   struct Options {
     Env* env = nullptr;  // null: in memory only
-    std::string dir;     // exists
+    std::string dir;     // The directory must exist.
     std::size_t segment_bytes = 16u << 20;
     std::size_t cache_bytes = 4u << 20;  // the size of the cache of recent entries
     std::size_t spare_segments = 0;      // see Wal::Options
@@ -38,7 +38,7 @@ class RaftLog : public raft::LogReader {
   struct Origin {
     raft::Index index = 0;
     raft::Term term = 0;
-    raft::HardState hard_state;  // of a log that does not exist yet
+    raft::HardState hard_state;  // the initial hard state if the log does not exist yet
     bool copied = false;         // The state came from another member, so a log that does not match is reset.
   };
 
@@ -71,7 +71,7 @@ class RaftLog : public raft::LogReader {
   // Allows the entries up to `index` to leave the cache. Entries that are not cached are read from disk.
   void forget(raft::Index index);
 
-  bool in_place() const { return wal_ == nullptr || wal_->in_place(); }  // as in Wal
+  bool in_place() const { return wal_ == nullptr || wal_->in_place(); }  // see Wal::in_place()
   bool had_unreadable_end() const { return wal_ != nullptr && wal_->had_unreadable_end(); }
   bool has_old_segments() const { return wal_ != nullptr && wal_->has_old_segments(); }
   std::uint64_t appended_bytes() const { return wal_ == nullptr ? 0 : wal_->appended_bytes(); }
@@ -85,7 +85,7 @@ class RaftLog : public raft::LogReader {
   std::optional<raft::Snapshot> snapshot() const override { return std::nullopt; }
 
  private:
-  struct Run {  // entries from `first` on have this term, and the records number + 0, 1, 2, ...
+  struct Run {  // consecutive entries of one term, stored in consecutive records
     raft::Index first = 0;
     raft::Term term = 0;
     std::uint64_t number = 0;
@@ -112,7 +112,7 @@ class RaftLog : public raft::LogReader {
   raft::Index last_ = 0;
   bool has_mark_ = false;  // whether the log has its very first record
   std::deque<Run> runs_;
-  std::deque<raft::Entry> cache_;  // the newest ones, without a gap, up to last_
+  std::deque<raft::Entry> cache_;  // the newest entries, without a gap, up to last_
   std::size_t cache_bytes_ = 0;
   raft::Index needed_ = 0;  // entries after this one stay cached
   std::vector<raft::Index> changes_;

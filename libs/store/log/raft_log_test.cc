@@ -17,7 +17,7 @@ using raft::Index;
 // A minimal model of a log.
 struct Model {
   HardState hard_state;
-  std::vector<Entry> entries;  // from 1 on
+  std::vector<Entry> entries;  // The first entry has index 1.
 
   void put(const Entry& entry) {
     entries.resize(entry.index - 1);
@@ -70,7 +70,7 @@ Result<void> write(RaftLog& log, const std::optional<HardState>& state, const st
   return log.sync();
 }
 
-// In many groups: a group is never divided between segments.
+// Writes each entry separately to fill several segments, because a batch never spans segments.
 void write_all(RaftLog& log, const std::vector<Entry>& all) {
   for (const Entry& one : all) REQUIRE(write(log, std::nullopt, {one}).ok());
 }
@@ -83,7 +83,7 @@ std::unique_ptr<RaftLog> open(Env& env, Index applied = 0, raft::Term term = 0) 
   return std::move(log).value();
 }
 
-TEST_CASE("votes and entries are there after a restart, across segments and from the middle") {
+TEST_CASE("votes and entries survive a restart, and can be read across segments and from any index") {
   FaultEnv env(1);
   Model model;
   {
@@ -103,7 +103,7 @@ TEST_CASE("votes and entries are there after a restart, across segments and from
   CHECK(log->first_index() == 1);
   CHECK(log->term(0) == 0);
   CHECK_FALSE(log->term(101).has_value());
-  CHECK(log->entries(40, 50, 0).size() == 1);  // one at least
+  CHECK(log->entries(40, 50, 0).size() == 1);  // At least one entry is returned.
   CHECK(log->entries(40, 50, 250).size() == 2);
   CHECK(log->entries(40, 50, raft::kNoLimit).size() == 10);
 
@@ -116,7 +116,7 @@ TEST_CASE("votes and entries are there after a restart, across segments and from
   CHECK(holds(*open(env, 70, model.entries[69].term), model));
 }
 
-TEST_CASE("a leader's entries replace what conflicts, even across segments") {
+TEST_CASE("a leader's entries replace conflicting entries, even across segments") {
   FaultEnv env(1);
   Model model;
   const auto put = [&](RaftLog& log, const std::vector<Entry>& group) {
@@ -127,11 +127,11 @@ TEST_CASE("a leader's entries replace what conflicts, even across segments") {
   auto log = open(env);
   put(*log, entries(1, 1, 60));
   put(*log, entries(2, 61, 90));
-  put(*log, entries(3, 41, 45));  // 41..90 are gone, two segments back
+  put(*log, entries(3, 41, 45));  // Replaces entries 41..90, which begin two segments earlier.
   put(*log, entries(3, 46, 80));
   put(*log, entries(4, 44, 44));
   CHECK(holds(*open(env), model));
-  // The front segment may begin in the middle of what was replaced.
+  // The oldest remaining segment may begin with entries that were replaced.
   put(*log, entries(4, 45, 200));
   for (const Index upto : {30, 44, 60, 100, 150, 199}) {
     REQUIRE(log->truncate_prefix(upto).ok());
@@ -143,7 +143,7 @@ TEST_CASE("a leader's entries replace what conflicts, even across segments") {
   CHECK(log->first_index() > 100);
 }
 
-TEST_CASE("a log that does not fit the state is refused, and left as it is") {
+TEST_CASE("a log that does not match the state is refused and left unchanged") {
   FaultEnv env(1);
   const auto opened = [&](Index applied, raft::Term term) {
     return RaftLog::open(small(env), {applied, term, {}});
@@ -152,13 +152,13 @@ TEST_CASE("a log that does not fit the state is refused, and left as it is") {
   CHECK(env.list("/log").value().empty());
   write_all(*open(env), entries(3, 1, 100));
   CHECK(opened(100, 3).ok());
-  CHECK(opened(101, 3).error().code == ErrorCode::kCorruption);  // 101 was applied and is not there
-  CHECK(opened(50, 2).error().code == ErrorCode::kCorruption);   // another entry 50 was applied
+  CHECK(opened(101, 3).error().code == ErrorCode::kCorruption);  // the log lacks applied entry 101
+  CHECK(opened(50, 2).error().code == ErrorCode::kCorruption);   // entry 50 has another term
   REQUIRE(open(env)->truncate_prefix(90).ok());
-  CHECK(opened(3, 3).error().code == ErrorCode::kCorruption);  // 4.. are gone
+  CHECK(opened(3, 3).error().code == ErrorCode::kCorruption);  // entry 4 was deleted
 }
 
-TEST_CASE("a new log begins where the state is") {
+TEST_CASE("a new log begins at the index of the state") {
   FaultEnv env(1);
   auto log = RaftLog::open(small(env), {77, 1, {1, 1, 77}});
   REQUIRE(log.ok());
@@ -175,7 +175,7 @@ TEST_CASE("a log without a disk has only its cached entries") {
   REQUIRE(opened.ok());
   RaftLog& log = **opened;
   REQUIRE(write(log, HardState{1, 1, 0}, entries(1, 1, 50)).ok());
-  CHECK(log.first_index() == 1);  // no member has them yet
+  CHECK(log.first_index() == 1);  // Entries stay cached until forget() is called.
   log.forget(40);
   CHECK(log.first_index() == 41);
   CHECK(log.term(40) == 1);
@@ -235,7 +235,7 @@ TEST_CASE("a crash at any step leaves all earlier groups and any prefix of the l
   CHECK(torn > 0);
 }
 
-TEST_CASE("a log starts again after a state that was copied") {
+TEST_CASE("a log restarts at the index of a copied state") {
   FaultEnv env(8);
   {
     auto log = open(env);
@@ -272,13 +272,13 @@ TEST_CASE(
     FaultEnv env(static_cast<std::uint64_t>(steps) + 20);
     {
       auto log = open(env);
-      write_all(*log, entries(2, 1, 36));  // the next record needs a new segment, or not
+      write_all(*log, entries(2, 1, 36));  // The next record may need a new segment.
       env.crash_after(steps);
       const bool done = log->reserve(RaftLog::bytes_for(1, 0)).ok() && log->restart(100, 5).ok();
       if (done && !env.crashed()) env.crash_after(0);
     }
     env.power_on();
-    // The state of entry 100 is there already: it was stored first.
+    // The state at entry 100 was stored before the log restarted.
     CHECK(RaftLog::open(small(env), {100, 5, {}, true}).ok());
     const auto log = open(env, 100, 5);
     CHECK(log->first_index() == 101);
@@ -286,12 +286,12 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("a copied state: the log starts again only when it does not fit, and only when the state says so") {
+TEST_CASE("a copied state: the log restarts only if it does not match and the state is marked as copied") {
   struct Row {
     Index state;
     raft::Term term;
     bool copied;
-    Index first, last;  // 0: refused
+    Index first, last;  // 0 means that open() fails.
   };
   for (const Row& row : {Row{100, 5, false, 0, 0}, Row{100, 5, true, 101, 100}, Row{30, 5, false, 0, 0},
                          Row{30, 5, true, 31, 30}, Row{30, 2, true, 1, 60}, Row{30, 2, false, 1, 60}}) {
@@ -309,8 +309,8 @@ TEST_CASE("a copied state: the log starts again only when it does not fit, and o
   }
 }
 
-// A damaged state falls back to its previous flush, which may be the copy, with its mark.
-TEST_CASE("a log that has gone on after a copy is never given up for that copy") {
+// A damaged state falls back to its previous flush, which may still be marked as copied.
+TEST_CASE("a log with entries after a copied state is never reset to that copy") {
   FaultEnv env(10);
   auto log = open(env);
   REQUIRE(log->reserve(RaftLog::bytes_for(1, 0)).ok());
@@ -338,7 +338,7 @@ TEST_CASE("a log that has gone on after a copy is never given up for that copy")
 }
 
 // The member may crash before it has stored the term of the message that brought the copy.
-TEST_CASE("the term of a log is never below that of the copy after which it starts again") {
+TEST_CASE("a log that restarts after a copied state has at least the term of that state") {
   FaultEnv env(11);
   {
     auto log = open(env);
@@ -360,7 +360,7 @@ TEST_CASE("old segments are deleted while the newest one is empty") {
   auto log = open(env);
   REQUIRE(write(*log, model.hard_state, {}).ok());
   write_all(*log, model.entries);
-  REQUIRE(log->reserve(1 << 20).ok());  // begins a segment, and the process ends before it writes to it
+  REQUIRE(log->reserve(1 << 20).ok());  // Creates a segment that stays empty.
   log = open(env);
   REQUIRE(env.list("/log").value().size() > 4);
   REQUIRE(log->truncate_prefix(200).ok());

@@ -15,7 +15,7 @@ struct Record {
   std::uint64_t index = 0;
   std::uint64_t durable = 0;  // the last record known to be durable when this one was written
   std::string_view payload;
-  std::size_t bytes = 0;  // with header and padding
+  std::size_t bytes = 0;  // the size, including header and padding
 };
 
 std::size_t record_bytes(std::size_t payload_bytes);

@@ -1,5 +1,5 @@
-// Finds the entries that follow a state in a log that may be damaged. A start refuses such a log, even if the
-// state already has the damaged entries. Pure.
+// Finds the entries that follow a state in a log that may be damaged. A member refuses to start with such a
+// log, even if its state has already applied the damaged entries. Pure.
 #pragma once
 
 #include <cstdint>
@@ -21,10 +21,10 @@ class LogRemains {
   // The entries that follow the state, up to the first one that is missing or in doubt.
   const std::vector<raft::Entry>& entries() const { return entries_; }
   raft::Index last() const { return index_ + entries_.size(); }
-  // All entries that are not known to be replaced, also those that the state has, and those after a gap.
+  // All entries that are not known to be replaced, including applied entries and entries after a gap.
   std::vector<raft::Entry> readable() const { return follows_ ? readable_ : std::vector<raft::Entry>(); }
-  // The last entry that a readable record names. If it is above last(), entries are lost. If it is below
-  // the state, the log has lost its end, or is an old copy.
+  // The highest entry index in any readable record. If it is above last(), entries are lost. If it is below
+  // the state's index, the log is truncated or is an old copy.
   raft::Index last_named() const { return last_named_; }
   // Whether something follows the last readable record: damage, an interrupted write, or a missing file.
   bool end_is_lost() const { return unreadable_end_ || closed_; }

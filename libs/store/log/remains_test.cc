@@ -27,11 +27,11 @@ std::string file_with(const std::vector<Written>& entries) {
   return file + std::string(64, '\0');
 }
 
-TEST_CASE("the remains of a log continue a state as far as they are certain") {
+TEST_CASE("a damaged log yields the entries after the state, up to the first doubtful entry") {
   struct Row {
     const char* name;
     std::vector<Written> log;
-    std::vector<raft::Term> found;  // after entry 2, which has term 1
+    std::vector<raft::Term> found;  // the terms of the entries found after entry 2, which has term 1
     raft::Index last_named;
   };
   const Row row = GENERATE(values<Row>({
@@ -53,7 +53,7 @@ TEST_CASE("the remains of a log continue a state as far as they are certain") {
   CHECK(remains.last_named() == row.last_named);
 }
 
-TEST_CASE("the remains of a log tell whether its end is lost") {
+TEST_CASE("reading a damaged log shows whether its end is lost") {
   const std::string whole = file_with({{1, 1}, {2, 1}});
   std::string closed = whole.substr(0, whole.size() - 64);
   append_record(&closed, 0, 3, "", "");

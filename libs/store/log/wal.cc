@@ -46,8 +46,8 @@ Result<bool> is_blank(File& file) {
   return true;
 }
 
-// A closing record has no number, so readers pass over it. It says that record `next` was durable, so that
-// earlier releases refuse a log that ends with it, too.
+// A closing record has no number, so readers skip it. It claims that record `next` is durable, so that
+// earlier releases also refuse the log if the next segment is missing.
 std::string closing_record(std::uint64_t next) {
   std::string record;
   append_record(&record, 0, next, "", "");
@@ -138,7 +138,8 @@ Result<void> Wal::recover(const Replay& replay) {
   if (previous == nullptr || !options_.close_segments) return {};
   COX_ASSIGN_OR_RETURN(const std::string tail, previous->read_at(previous_end, kRecordHeaderBytes));
   if (tail == closing_record(segments_.back().first)) return {};
-  // An earlier release wrote this log, or a process ended in roll(), perhaps before the name was durable.
+  // The previous segment has no closing record: an earlier release wrote it, or a process crashed in roll().
+  // The last segment's file name may not be durable yet, so sync the directory first.
   COX_RETURN_IF_ERROR(dir_->sync());
   return close_segment(*previous, previous_end, segments_.back().first);
 }
@@ -147,7 +148,7 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
   const Segment& segment = segments_[i];
   const bool is_last = i + 1 == segments_.size();
   COX_ASSIGN_OR_RETURN(file_, env_.open(segment.path, false));
-  // A killed process leaves pages that are readable but not yet durable: nothing may be built on them.
+  // A killed process may leave pages that are readable but not durable. Sync them before relying on them.
   COX_RETURN_IF_ERROR(file_->sync());
   COX_ASSIGN_OR_RETURN(capacity_, file_->size());
   COX_ASSIGN_OR_RETURN(const std::string bytes, file_->read_at(0, capacity_));
@@ -176,8 +177,8 @@ Result<void> Wal::recover_segment(std::size_t i, const Replay& replay) {
     return damaged(segment.path,
                    "record " + std::to_string(missing) + " at offset " + std::to_string(at) + " is damaged");
   if (!is_last) return {};
-  // A crash cannot leave a cut record: the size of a segment is durable before it gets a record, and the log
-  // itself shortens a segment only between two records.
+  // A crash cannot leave a truncated record: the size of a segment is durable before it gets a record, and
+  // the log itself shortens a segment only between two records.
   if (is_cut_record(view.substr(std::min(at, view.size())), missing) &&
       !raft::planted(raft::Mutant::kCutLogAccepted))
     return damaged(
@@ -222,7 +223,7 @@ Result<void> Wal::cut_tail(std::size_t at) {
 
 Result<void> Wal::start_segment(const Segment& segment, std::size_t size) {
   COX_ASSIGN_OR_RETURN(std::unique_ptr<File> file, env_.open(segment.path, true));
-  COX_RETURN_IF_ERROR(file->truncate(0));  // leftovers of an attempt that failed
+  COX_RETURN_IF_ERROR(file->truncate(0));  // Removes the leftovers of a failed attempt.
   COX_RETURN_IF_ERROR(file->allocate(size));
   COX_RETURN_IF_ERROR(file->write_at(0, make_segment_header(segment.first)));
   Result<void> durable = file->sync();
@@ -282,7 +283,7 @@ Result<void> Wal::roll(std::size_t need) {
   COX_CHECK(durable_ == last_);
   const Segment segment{last_ + 1, options_.dir + "/" + segment_name(last_ + 1)};
   const std::size_t size = std::max(options_.segment_bytes, kSegmentHeaderBytes + need);
-  // The open segment is empty, and too short for this group or could not keep its space.
+  // If the open segment is still empty, grow it: it is too short for this batch, or has lost its allocation.
   const bool grow = !segments_.empty() && segments_.back().first == segment.first;
   if (grow) return grow_segment(size);
   std::unique_ptr<File> previous = std::move(file_);
@@ -304,7 +305,8 @@ Result<void> Wal::roll(std::size_t need) {
 }
 
 // Call it when the next segment is durable, and before that segment gets records. A full disk must not stop
-// the log here, because deletions need it. The next start writes the record then.
+// the log here, because freeing space requires log writes. In that case, the next start writes the closing
+// record.
 Result<void> Wal::close_segment(File& file, std::uint64_t end, std::uint64_t next) {
   Result<void> closed = file.write_at(end, closing_record(next));
   if (!closed.ok() && closed.error().code == ErrorCode::kResourceExhausted) return {};
@@ -323,7 +325,7 @@ Result<void> Wal::grow_segment(std::size_t size) {
 }
 
 // Part of a group may be in the page cache, and the kernel may write it back at any time. So the append is
-// undone only when the cut itself is durable.
+// undone only when the truncation is durable.
 Result<void> Wal::undo_append() {
   COX_RETURN_IF_ERROR(file_->truncate(offset_));
   capacity_ = offset_;

@@ -20,7 +20,7 @@ namespace coxswain::store {
 class Wal {
  public:
   struct Options {
-    std::string dir;  // exists
+    std::string dir;  // The directory must exist.
     std::size_t segment_bytes = 16u << 20;
     bool may_be_new = true;  // if false, a log without any segment is kCorruption
     // Segments that are allocated and opened in advance, for when there is no space or no descriptor.
@@ -31,7 +31,7 @@ class Wal {
     // open() changes no file, and the log can only be read.
     bool read_only = false;
   };
-  // A record in two parts, written one behind the other.
+  // A record in two parts, written consecutively.
   struct Piece {
     std::string_view head;
     std::string_view body;
@@ -73,8 +73,8 @@ class Wal {
   // Whether open() found something after the last record: damage, or a write that a crash has interrupted.
   bool had_unreadable_end() const { return had_unreadable_end_; }
   bool has_old_segments() const { return segments_.size() > 1; }
-  bool segment_is_empty() const;                                    // the open one
-  std::uint64_t appended_bytes() const { return appended_bytes_; }  // since it was opened
+  bool segment_is_empty() const;                                    // whether the open segment has no records
+  std::uint64_t appended_bytes() const { return appended_bytes_; }  // counted since open()
   std::uint64_t disk_bytes() const { return (segments_.size() + spares_.size()) * options_.segment_bytes; }
 
  private:
@@ -108,9 +108,9 @@ class Wal {
 
   Env& env_;
   const Options options_;
-  std::vector<Segment> segments_;  // by first index; the last one is open
+  std::vector<Segment> segments_;  // sorted by first record; the last segment is open
   std::unique_ptr<File> file_;
-  std::unique_ptr<File> dir_;  // held open: its sync must not need a descriptor
+  std::unique_ptr<File> dir_;  // Stays open, so that syncing the directory needs no new descriptor.
   std::vector<Spare> spares_;
   std::uint64_t offset_ = 0;    // where the next record goes
   std::uint64_t capacity_ = 0;  // the size of the open segment

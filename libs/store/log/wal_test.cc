@@ -19,7 +19,7 @@ struct Opened {
   Wal* operator->() { return wal.value().get(); }
 };
 
-// Each in two parts, as the callers do.
+// Appends each text in two parts, as RaftLog does.
 Result<void> append(Wal& wal, const std::vector<std::string>& texts) {
   std::vector<Wal::Piece> group;
   std::size_t bytes = 0;
@@ -60,7 +60,7 @@ TEST_CASE("the log returns what was appended, across segments") {
   CHECK(cut.entries.front() == body(first));
 }
 
-TEST_CASE("records are read again from anywhere, until the reader has enough") {
+TEST_CASE("records can be read from any position until the reader stops") {
   FaultEnv env(1);
   Opened log(env);
   for (std::uint64_t n = 1; n <= 49; ++n) write_one(log.operator->(), n);
@@ -85,7 +85,7 @@ TEST_CASE("records are read again from anywhere, until the reader has enough") {
         ErrorCode::kCorruption);
 }
 
-TEST_CASE("a crash while the front is removed leaves no gap") {
+TEST_CASE("a crash while old segments are deleted leaves no gap") {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     FaultEnv env(seed);
     {
@@ -135,7 +135,7 @@ TEST_CASE("a flipped bit anywhere in a committed entry is reported, never droppe
     Opened again(env, 64 << 10);
     CAPTURE(offset);
     if (again.wal.ok()) {
-      // Padding and reserved bytes carry nothing.
+      // The flipped bit was in padding or a reserved byte, so all entries must be intact.
       REQUIRE(again.entries.size() == 20);
       for (std::uint64_t n = 1; n <= 20; ++n) REQUIRE(again.entries[n - 1] == body(n));
     } else {
@@ -182,7 +182,7 @@ TEST_CASE("a newest segment that is missing or empty is reported") {
     const auto wal = Wal::open(env, options, nullptr).value();
     for (std::uint64_t n = 1; n <= 50; ++n) write_one(wal.get(), n);
   }
-  // The log of an earlier release is protected from the first start on.
+  // A log from an earlier release gets its closing record when this release first opens it.
   if (!options.close_segments) REQUIRE(Opened(env).entries.size() == 50);
   FaultEnv::Files files = env.durable_files();
   const std::string newest = files.rbegin()->first;
@@ -214,7 +214,7 @@ TEST_CASE("a newest segment that ends within a record is reported") {
     CHECK(log.wal.error().code == ErrorCode::kCorruption);
     CHECK(env.durable_files() == files);
   }
-  newest.resize(4096, '\0');  // as the message advises
+  newest.resize(4096, '\0');  // The error message advises this repair.
   env.replace_files(files);
   const Opened log(env);
   REQUIRE(log.wal.ok());
@@ -238,7 +238,7 @@ TEST_CASE("a full disk refuses the group and keeps the log, and appends work aga
       written += 2;
     }
     REQUIRE(last.error().code == ErrorCode::kResourceExhausted);
-    CHECK(log->reserve(800).ok() != reserve);  // without reservations only a write can tell
+    CHECK(log->reserve(800).ok() != reserve);  // Without reservations, only a write detects the full disk.
     CHECK(log->last_number() == written);
   }
   CHECK(Opened(env).entries.size() == written);
@@ -250,8 +250,8 @@ TEST_CASE("a full disk refuses the group and keeps the log, and appends work aga
   CHECK(Opened(env).entries.size() == written + 1);
 }
 
-TEST_CASE("an empty segment that cannot grow for a large group is as good as before") {
-  for (std::int64_t steps = -1; steps < 8; ++steps) {  // and the power may go on the way
+TEST_CASE("an empty segment stays usable after it fails to grow for a large batch") {
+  for (std::int64_t steps = -1; steps < 8; ++steps) {  // The power may also fail at any step.
     CAPTURE(steps);
     FaultEnv env(static_cast<std::uint64_t>(steps) + 30);
     {
@@ -282,7 +282,7 @@ TEST_CASE("an empty segment that cannot grow for a large group is as good as bef
   }
 }
 
-TEST_CASE("a refused group stays refused when the power goes right after") {
+TEST_CASE("a refused batch does not reappear after a power failure") {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     FaultEnv env(seed);
     env.set_no_reservations(true);
@@ -319,8 +319,8 @@ TEST_CASE("errors of the disk are kIo") {
 
 // One fsync fails, for example because a thin volume is full. The process ends, and the unwritten data stays
 // in the page cache.
-TEST_CASE("what a failed fsync did not write is written by the next process") {
-  constexpr std::size_t kPages = 3;  // of the disk; a record fills more than one
+TEST_CASE("the next process rewrites the data of a failed fsync") {
+  constexpr std::size_t kPages = 3;  // disk pages; a record spans more than one page
   for (const bool first_group : {true, false}) {
     INFO(first_group);
     FaultEnv env(1);
@@ -345,7 +345,7 @@ TEST_CASE("what a failed fsync did not write is written by the next process") {
   }
 }
 
-// The core promise, over every step at which the power can go: what was synced is there, in order, once.
+// The main guarantee: wherever the power fails, synced records survive, in order and without duplicates.
 TEST_CASE("synced entries survive a crash at any step, with any sectors lost") {
   int torn = 0;
   for (std::uint64_t seed = 1; seed <= 3000; ++seed) {

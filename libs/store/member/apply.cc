@@ -72,7 +72,7 @@ Result<Member::Planned> Member::plan_entry(const raft::Entry& entry, Level known
   if (entry.kind == raft::EntryKind::kConfiguration) {
     COX_ASSIGN_OR_RETURN(applied->configuration, raft::decode_configuration(*entry.data));
     applied->checks.members_changed(applied->configuration);
-  } else if (entry.data != nullptr) {  // else: a new leader's first entry
+  } else if (entry.data != nullptr) {  // A new leader's first entry has no data.
     COX_ASSIGN_OR_RETURN(Command command, decode_command(*entry.data, known));
     out.origin = command.origin;
     out.repeated = command.origin.has_value() && !applied->sessions.admit(*command.origin) &&
@@ -108,7 +108,7 @@ void Member::write_state() {
   if (*written) hub_->trim();
 }
 
-// When a merge of RocksDB meets a bad block, the next write or flush reports it.
+// When a RocksDB compaction hits a bad block, the next write or flush reports it.
 void Member::engine_failed(const std::string& what, const Error& error) {
   if (error.code == ErrorCode::kCorruption) host_.state_unreadable(error);
   set_health(Health::kReadOnly, what + ": " + error.message);
@@ -143,22 +143,22 @@ Result<Applied> Member::read_incoming(const raft::Snapshot& snapshot, State* sta
 Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   COX_CHECK(incoming_ != nullptr);
   COX_RETURN_IF_ERROR(log_outcome(log_->reserve(RaftLog::bytes_for(1, 0))));
-  if (writer_.flushing())  // its completion would be mistaken for a flush of the new state
+  if (writer_.flushing())  // The running flush would be mistaken for a flush of the new state.
     return make_error(ErrorCode::kUnavailable, "a checkpoint is running");
   State state;
   Revision restored = 0;
   Result<Applied> loaded = read_incoming(snapshot, &state, &restored);
   if (!loaded.ok()) {
-    if (loaded.error().code == ErrorCode::kInvalidArgument)  // from a newer release
+    if (loaded.error().code == ErrorCode::kInvalidArgument)  // The copy is from a newer release.
       return make_error(ErrorCode::kDeadlineExceeded, stop(loaded.error()));
     host_.noticed("the state that another member sent is not used, and this member keeps its own: " +
                   loaded.error().message);
     if (raft::planted(raft::Mutant::kBadCopyAdopted)) (void)options_.engine->adopt(std::move(incoming_));
     return loaded.error();
   }
-  // The copy must descend from this member's state. The terms show a divergence even if later writes have
-  // hidden it. The data shows it when the sender has an earlier release, or when the other members have
-  // reused a forgotten term. A state without data has nothing to lose.
+  // The copy must descend from this member's state, unless this state has no data. Comparing terms detects a
+  // divergence even if later writes have hidden it. Comparing data covers the cases in which the sender runs
+  // an earlier release, or the other members have reused a forgotten term.
   COX_ASSIGN_OR_RETURN(const bool lacks, lacks_entry(incoming_->rows(), applied_.index, applied_.term));
   const bool descends = !(lacks && applied_.revision > 0) &&
                         loaded->sessions.may_descend(applied_.sessions) &&
@@ -185,14 +185,14 @@ Result<void> Member::adopt(const raft::Snapshot& snapshot) {
   own_history_ = {};
   own_history_.applied(state_.snapshot().index);
   note_own_history();
-  // Readers of the history compare their revision with what the state and the hub know to be compacted. So
-  // the new history may be read only when both are new.
+  // Readers of the history check their revision against the compacted revisions of the state and the hub. So
+  // the new history becomes readable only after the state and the hub are both updated.
   hub_->restart(applied_.revision, applied_.compacted, [this] { history_->set_whole(true); });
   host_.installed(applied_);
   for (auto& [done, error] : proposals_.copied(applied_.sessions)) done(std::move(error));
   const Result<void> begun = log_->restart(snapshot.index, snapshot.term);
   if (begun.ok()) return {};
-  // The log does not fit the new state. The next start repairs that.
+  // The log does not match the new state. The next start repairs that.
   return make_error(ErrorCode::kIo, stop(begun.error()));
 }
 

@@ -9,9 +9,9 @@
 
 namespace coxswain::store {
 
-// This writes an entry without an effect. The leader sends its commit index with that entry, and a follower
-// stores the commit of a change before it confirms the entry. That holds only if the leader knew the commit,
-// so one leader must have committed both an entry that is applied here and the new one.
+// Proposes a no-op entry. The leader sends its commit index with that entry, and a follower stores the commit
+// index of a change before it acknowledges the entry. This works only if the leader knew that the change was
+// committed, so the no-op must commit in the same term as an entry already applied here.
 bool Member::confirm_changes(raft::Index index) {
   if (raft::planted(raft::Mutant::kChangeAnsweredEarly)) return true;
   const raft::Term term = raft_->term();

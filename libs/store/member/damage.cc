@@ -22,7 +22,7 @@ void Member::refuse_next_start(const std::string& reason) {
   if (options_.engine->write(batch).ok()) (void)options_.engine->flush();
 }
 
-// The leader begins a check when something has changed since the last one.
+// The leader begins a check when something has changed since the last check.
 void Member::begin_check() {
   if (!check_.compare_due(options_.clock->now_ms())) return;
   if (!is_leader() || applied_.configuration.members().size() < 2) return;
@@ -73,7 +73,7 @@ void Member::leave_when_marked() {
     set_health(Health::kStopped, damage_);
 }
 
-// The log is good, and the next start checks everything else. So nothing is recorded on disk.
+// The log is intact, and the next start verifies everything else. So the corruption is not recorded on disk.
 void Member::report_corruption(const std::string& what) {
   if (damaged() || health_ == Health::kStopped) return;
   set_damage(what +

@@ -11,18 +11,18 @@
 namespace coxswain::store::testing {
 namespace {
 
-constexpr std::uint64_t kOwn = 50;  // of this process
+constexpr std::uint64_t kOwn = 50;  // the incarnation of this process
 
 struct Host : MemberHost {
   std::vector<raft::Message> sent;
-  bool slow = false;  // the line to the leader
+  bool slow = false;  // whether the link to the leader is slow
   void send(raft::Message message) override { sent.push_back(std::move(message)); }
   bool sends_entries(raft::MemberId) override { return slow; }
   void flush_engine() override {}
   void health_changed(Health, const std::string&) override {}
 };
 
-// Member 3; member 1 leads in term 2, and is played by the test.
+// Member 3. The test plays member 1, the leader of term 2.
 struct Follower {
   Follower() : member(options(), host) { REQUIRE(member.start().ok()); }
   MemberOptions options() {
@@ -54,7 +54,7 @@ struct Follower {
                      }});
     member.propose(std::move(batch));
   }
-  // The leader puts into its log what was forwarded to it, and commits.
+  // Simulates the leader, which appends and commits the forwarded commands.
   void commit_forwarded() {
     for (const raft::Message& forward : std::exchange(host.sent, {})) {
       if (forward.kind != raft::MessageKind::kForward) continue;
@@ -68,7 +68,7 @@ struct Follower {
       }
     }
   }
-  // The state after entry 10, in which this member's writes have these origins.
+  // Installs a state at entry 10 that contains writes of this member with these origins.
   void install(const std::vector<Origin>& origins) {
     Applied applied;
     applied.index = 10;
@@ -123,7 +123,7 @@ TEST_CASE("a write that may be in a copied state is never reported as not applie
   CHECK(follower.answers["b"] == "done");
 }
 
-// The machine is set back to a snapshot with its memory, so the process uses its numbers a second time.
+// The machine is rolled back to a memory snapshot, so the process reuses its write numbers.
 TEST_CASE("a write is not answered with the result of a forgotten write that had its number") {
   Follower follower;
   follower.install({});
@@ -180,7 +180,7 @@ TEST_CASE("a member does not replace its state by a copy that lacks writes which
   CHECK(follower.member.applied().index == 11);
 }
 
-TEST_CASE("a state that is rebuilt before its first flush has the first voters") {
+TEST_CASE("a state that is rebuilt before its first flush has the initial voters") {
   Follower follower;
   raft::Message append = Follower::from_leader(raft::MessageKind::kAppend);
   append.entries.push_back({2, 1, raft::EntryKind::kData, nullptr});
@@ -195,7 +195,7 @@ TEST_CASE("a state that is rebuilt before its first flush has the first voters")
 
 TEST_CASE("a write is not forwarded again while it is still on its way") {
   Follower follower;
-  const auto wait = [&follower] {  // longer than an election time-out
+  const auto wait = [&follower] {  // Waits longer than an election time-out.
     for (int i = 0; i < 15; ++i) {
       follower.step(Follower::from_leader(raft::MessageKind::kHeartbeat));
       follower.member.tick();

@@ -52,7 +52,7 @@ TEST_CASE("a data directory that is recorded in the log but not yet in the state
   options.on_members = [](const std::vector<MemberRecord>&) {};
   const auto replica = open_replica(std::move(options));
   REQUIRE(replica.ok());
-  REQUIRE(roster->records()[1].data_id == 0);  // nothing of the log is applied
+  REQUIRE(roster->records()[1].data_id == 0);  // No log entry is applied.
   const Result<void> other = roster->admit(2, directory(99));
   REQUIRE_FALSE(other.ok());
   CHECK(other.error().code == kOtherDirectory);

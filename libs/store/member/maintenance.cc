@@ -12,7 +12,7 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::size_t kReplayBytes = 4u << 20;
-constexpr std::size_t kSweepEvents = 500;  // of one upkeep(): a few milliseconds
+constexpr std::size_t kSweepEvents = 500;  // events per upkeep() call, which takes a few milliseconds
 
 }  // namespace
 
@@ -44,11 +44,12 @@ void Member::recover_space() {
   if (writer_.behind() && !rebuild_engine().ok()) return;
   if (const Result<void> room = log_->reserve(refused_bytes_); !room.ok()) {
     if (room.error().code != ErrorCode::kResourceExhausted) stop(room.error());
-    writer_.flush_at(0);  // the log can be shortened after a flush, and that may be enough
+    writer_.flush_at(0);  // After a flush the log can be truncated, which may free enough space.
     return;
   }
   if (sole_voter() && !lead_alone()) return;
-  if (!damaged() && !writer_.behind()) set_health(Health::kServing, "");  // the election writes, too
+  // The election also writes to the engine, which may have failed again.
+  if (!damaged() && !writer_.behind()) set_health(Health::kServing, "");
 }
 
 // The first command of a restored state raises its revision. The same snapshot may have been restored before,
@@ -65,9 +66,9 @@ std::optional<raft::Payload> Member::raise_of_revisions() {
   // A clock that shows an earlier year is wrong, but it still runs.
   const Revision elapsed = time >= kFirstTime ? time - kFirstTime : time % kThreeYears;
   const Revision to = time > applied_.revision ? time : applied_.revision + restored_ + elapsed;
-  // The clock is behind the revisions that this machine has noted. The time is added here, too, because the
-  // next restore may find the same note.
-  constexpr Revision kNotNotedYet = 10'000'000;  // more than the writes between two notes
+  // The clock is behind the revision noted on this machine. Add the elapsed time here too, so that two
+  // restores that find the same noted revision get different revisions.
+  constexpr Revision kNotNotedYet = 10'000'000;  // covers the writes since the revision was noted
   const Revision noted = options_.noted_revision;
   return std::make_shared<const std::string>(encode_raise(to > noted ? to : noted + kNotNotedYet + elapsed));
 }
@@ -108,7 +109,8 @@ Result<void> Member::rebuild_engine() {
   Result<Applied> loaded = reopened.ok() ? history_->load(&state) : Result<Applied>(reopened.error());
   if (!loaded.ok()) host_.state_unreadable(loaded.error());
   COX_ASSIGN_OR_RETURN(Applied applied, std::move(loaded));
-  if (applied.configuration.voters.empty()) applied.configuration = options_.initial;  // never flushed
+  // An engine that was never flushed has no configuration.
+  if (applied.configuration.voters.empty()) applied.configuration = options_.initial;
   COX_ASSIGN_OR_RETURN(const bool copied, history_->copied());
   if (applied.index > applied_.index) {  // the engine adopted a copy, although it reported an error
     const Error newer = make_error(ErrorCode::kIo, "the state is newer than the log");

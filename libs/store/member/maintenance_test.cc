@@ -88,7 +88,7 @@ TEST_CASE("a member that needs room deletes the log that it has kept for others,
   member.set_needs_room(true);
   for (int round = 0; round < 4; ++round) member.upkeep();
   CHECK(voter.flush_wanted);
-  CHECK(member.log_bytes() == 2 * kSegmentBytes);  // even before that flush has ended
+  CHECK(member.log_bytes() == 2 * kSegmentBytes);  // The log shrinks before the flush has finished.
   settle();
   CHECK(member.log_bytes() == kSegmentBytes);
   member.upkeep();

@@ -78,7 +78,8 @@ Result<void> Member::start() {
   const std::string noted_entry = "entry " + std::to_string(options_.noted_index);
   if ((*opened)->last_index() < options_.noted_index)
     return older_than_noted("ends at entry " + std::to_string((*opened)->last_index()), noted_entry);
-  // The copy of a former leader may be longer, with entries that were never committed.
+  // An old copy of a former leader's log may reach the noted index with entries that were never committed. So
+  // compare the term too.
   if (const auto term = (*opened)->term(options_.noted_index); term && *term < options_.noted_term)
     return older_than_noted("has " + noted_entry + " of term " + std::to_string(*term),
                             noted_entry + " of term " + std::to_string(options_.noted_term));
@@ -91,12 +92,12 @@ Result<void> Member::start() {
   if (!raft::planted(raft::Mutant::kIncarnationReused))
     proposals_.raise_incarnation(applied_.sessions.incarnation(options_.raft.id));
   raise_revisions();
-  care_for_level();  // a group of one has its level before another member can be added
+  care_for_level();  // A single member sets its level before another member can be added.
   write_state();
   compare_states();
   if (damaged()) return make_error(ErrorCode::kCorruption, damage_);
-  // The only voter has now applied all that it has ever acknowledged. No other member could expose an old
-  // copy.
+  // The only voter has now applied every write that it acknowledged. No other member can detect that its data
+  // is an old copy, so compare with the noted revision.
   if (sole_voter() && applied_.index == log_->last_index() && restored_ == 0 &&
       applied_.revision < options_.noted_revision)
     return older_than_noted("ends at revision " + std::to_string(applied_.revision),
@@ -113,12 +114,13 @@ void Member::close() {
   refuse_proposals(make_error(ErrorCode::kDeadlineExceeded, "the store is closing"));
   refuse_reads(make_error(ErrorCode::kUnavailable, "the store is closing"));
   if (log_ == nullptr || options_.env == nullptr || health_ != Health::kServing || writer_.behind()) return;
-  if (options_.engine->flush().ok()) (void)log_->truncate_prefix(writer_.index());  // for a fast restart
+  // A flushed state and a short log make the next start fast.
+  if (options_.engine->flush().ok()) (void)log_->truncate_prefix(writer_.index());
 }
 
 // Starts the Raft core from what is durable: at the start, and after a write that found no room.
 void Member::start_raft() {
-  raised_term_ = began_history_term_ = 0;  // these commands may be lost
+  raised_term_ = began_history_term_ = 0;  // The commands logged in these terms may be lost.
   raft::HardState state = log_->hard_state();
   state.commit = std::min(std::max<raft::Index>(state.commit, applied_.index), log_->last_index());
   if (sole_voter()) {
@@ -157,8 +159,8 @@ void Member::step(std::vector<raft::Message> messages) {
   if (health_ == Health::kStopped) return;
   for (raft::Message& message : messages) {
     if (!take(&message)) continue;
-    // After this message, the history of this member may be settled, and the next message may belong to
-    // another history.
+    // This message may settle this member's history. That must take effect before the next message, which may
+    // belong to another history.
     const bool may_settle = is_settled(message.history) && !is_settled(own_history_.mark());
     if (message.kind == raft::MessageKind::kHeartbeatReply)
       message.overtakes_entries = host_.sends_entries(message.from);
@@ -184,7 +186,7 @@ raft::Message Member::message_to(raft::MemberId to, raft::MessageKind kind) cons
   return message;
 }
 
-// Only a leader acts on the reply to a heartbeat, so earlier releases ignore this one.
+// The reminder is a heartbeat reply. Followers of earlier releases ignore that message.
 void Member::remind(raft::MemberId to, raft::Index confirmed) {
   if (health_ == Health::kStopped) return;
   raft::Message message = message_to(to, raft::MessageKind::kHeartbeatReply);
@@ -207,7 +209,7 @@ void Member::hand_over(raft::MemberId to) {
 void Member::transfer(raft::MemberId to) {
   if (!is_leader()) return;
   if (to == raft::kNoMember) {
-    std::pair<bool, raft::Index> best{false, 0};  // a member that answers comes first, then the longest log
+    std::pair<bool, raft::Index> best{false, 0};  // Prefer a responsive member, then the longest log.
     for (const auto& [id, progress] : raft_->progress()) {
       const std::pair found{progress.recently_active(), progress.match()};
       if (!raft_->configuration().is_voter(id) || found < best) continue;
@@ -287,8 +289,8 @@ void Member::process_ready() {
   if (health_ == Health::kStopped)
     refuse_proposals(make_error(ErrorCode::kDeadlineExceeded, done.error().message));
   else if (sole_voter())
-    refuse_proposals(done.error());  // no log has them
-  // Otherwise, the log of another member may have them. They are sent again.
+    refuse_proposals(done.error());  // The proposals are in no log.
+  // With several voters, another member's log may have the proposals, so they are resent instead of refused.
 }
 
 // Changes the health of this member after a failure of the log. Returns the error for callers.
@@ -322,7 +324,8 @@ Result<void> Member::try_process_ready() {
   if (health_ == Health::kStopped) return make_error(ErrorCode::kUnavailable, reason_);
   host_.moved();
   if (raft_->has_lost_entries()) {
-    // Only this leader can notice it. After a restart, the member would otherwise vote with its old log.
+    // Store the refusal, because only the current leader may know of the lost entries. Otherwise, this member
+    // would vote with its old log after a restart.
     const std::string reason(kOldCopyRefusal);
     refuse_next_start(reason);
     return make_error(ErrorCode::kDeadlineExceeded, stop(refusal_error(reason)));
@@ -333,7 +336,7 @@ Result<void> Member::try_process_ready() {
     const bool empty = !ready.must_sync && !ready.hard_state.has_value() && ready.committed.empty() &&
                        ready.reads.empty() && ready.messages.empty() && ready.after_persist.empty();
     // An empty Ready means that there are committed entries which the log cannot return.
-    if (empty && !log_->starved().empty()) {  // no file can be opened now; later it may work
+    if (empty && !log_->starved().empty()) {  // No file can be opened now, but a retry may succeed.
       (void)log_outcome(make_error(ErrorCode::kResourceExhausted, log_->starved()));
       return make_error(ErrorCode::kDeadlineExceeded, reason_);  // the entries are in the log
     }
@@ -364,7 +367,7 @@ Result<void> Member::store(const raft::Ready& ready) {
   if (stored.ok()) stored = log_->append(ready.hard_state, ready.entries, change);
   if (stored.ok() && !raft::planted(raft::Mutant::kLogNotSynced)) stored = log_->sync();
   COX_RETURN_IF_ERROR(log_outcome(stored));
-  if (options_.new_history != 0) {  // otherwise there are no other members
+  if (options_.new_history != 0) {  // 0 means that there are no other members.
     own_history_.stored(ready.entries);
     note_own_history();
   }
@@ -377,7 +380,7 @@ std::string Member::stop(const Error& cause) {
   std::string reason =
       !disk ? "this member has stopped: " + cause.message
             : "the log failed and this member has stopped; check the disk, then restart it: " + cause.message;
-  needs_restart_ = disk;  // otherwise, a restart would end in the same way
+  needs_restart_ = disk;  // A restart can help only after a disk error.
   set_health(Health::kStopped, reason);
   return reason;
 }

@@ -47,18 +47,18 @@ inline constexpr std::string_view kOldCopyRefusal =
 
 struct MemberOptions {
   raft::Options raft;
-  raft::Configuration initial;  // for a member without a state
+  raft::Configuration initial;  // the configuration of a member that has no state yet
   StoreLimits limits;
   Clock* clock = nullptr;          // required
   std::shared_ptr<Engine> engine;  // required
   Env* env = nullptr;              // null: there is no log, and nothing is durable
   std::string log_dir;
   std::size_t log_segment_bytes = 16u << 20;
-  std::size_t spare_log_segments = 2;  // for when the disk is full or no file can be opened
+  std::size_t spare_log_segments = 2;  // used when the disk is full or no file can be opened
   bool close_log_segments = true;      // see log/wal.h
-  std::size_t log_cache_bytes = 0;     // of entries, for members that are behind
+  std::size_t log_cache_bytes = 0;     // the size of the entry cache for lagging members
   std::size_t checkpoint_log_bytes = 32u << 20;
-  std::size_t log_deletion_bytes = 64u << 20;  // the most that is deleted between two rounds of writes
+  std::size_t log_deletion_bytes = 64u << 20;  // the maximum deleted between two rounds of writes
   // Entries that the state already contains are kept for members that are behind, unless the log is too long.
   raft::Index keep_entries = 0;
   std::uint64_t keep_log_bytes = 256u << 20;
@@ -68,20 +68,21 @@ struct MemberOptions {
   // A revision that the store had earlier, from a record outside of its directory; 0: there is no record. The
   // only voter does not start with an older state, and a restored state continues above it.
   Revision noted_revision = 0;
-  // An entry that this very directory had applied, from the same record. No member starts with a log that
-  // ends before it, or has another entry in its place.
+  // An entry that this data directory had applied, recorded together with `noted_revision`. No member starts
+  // with a log that ends before this entry, or has another entry at its index.
   raft::Index noted_index = 0;
   raft::Term noted_term = 0;
-  // The number of this process. Later processes of the member have greater numbers, and those that run at the
-  // same time differ in the lowest 20 bits.
+  // The number of this process. Later processes of the member have greater numbers, and concurrent processes
+  // differ in the lowest 20 bits.
   std::uint64_t incarnation = 0;
   // make_history_number() of a random number, if this member may begin the history of a group. 0: there are
   // no other members.
   std::uint64_t new_history = 0;
-  // Random numbers for terms. A machine restored from a memory snapshot would repeat those of `raft.seed`.
+  // Random numbers for terms. A machine restored from a memory snapshot would repeat the sequence from
+  // `raft.seed`.
   std::function<std::uint64_t()> fresh_random;
   Level level = this_release().level;        // the highest level that this release knows
-  Level first_level = this_release().level;  // of a state that does not say its level
+  Level first_level = this_release().level;  // the level of a state that has no stored level
   int patience_ticks = 100;  // after this time without a quorum, writes and reads get an error
   CheckOptions checks;
 };
@@ -91,7 +92,7 @@ struct MemberOptions {
 class MemberHost {
  public:
   virtual ~MemberHost() = default;
-  virtual void send(raft::Message message) = 0;  // it may be lost, delayed or duplicated
+  virtual void send(raft::Message message) = 0;  // Messages may be lost, delayed or duplicated.
   // Whether entries are still being sent to member `to`. Meanwhile, the leader does not send them again.
   virtual bool sends_entries(raft::MemberId to) { return (void)to, false; }
   // Flushes the engine, in any thread, then calls flushed(). There is one flush at a time.
@@ -99,12 +100,12 @@ class MemberHost {
   virtual void health_changed(Health health, const std::string& reason) = 0;
   // The history of this member's data. Called before any message that depends on it is sent.
   virtual void history_changed(HistoryMark history) { (void)history; }
-  virtual void noticed(const std::string& what) { (void)what; }  // one line for the operator
+  virtual void noticed(const std::string& what) { (void)what; }  // Logs one line for the operator.
   // The engine could not be opened or read. If that means damage, call report_unreadable_state() later.
   virtual void state_unreadable(const Error& error) { (void)error; }
 
-  // For tests and status: entries are durable; an entry was applied; a state was copied; the Raft core has
-  // changed.
+  // Hooks for tests and status. They are called when entries are durable, an entry is applied, a copied state
+  // is installed, and the Raft core changes.
   virtual void stored(const std::vector<raft::Entry>& entries) { (void)entries; }
   virtual void applied(const raft::Entry& entry, const State::Plan& plan) { (void)entry, (void)plan; }
   virtual void installed(const Applied& applied) { (void)applied; }
@@ -117,9 +118,9 @@ class Member : private raft::LogReader {
   using ReadDone = ReadBarriers::Done;
 
   Member(MemberOptions options, MemberHost& host);
-  ~Member() override;  // like a crash: writes nothing and answers no one
+  ~Member() override;  // Acts like a crash: writes nothing and answers no caller.
 
-  // Called first, and once: recovers what is durable. Errors as for open_local_store().
+  // Recovers the durable state. Call it once, before other methods. The errors match open_local_store().
   Result<void> start();
   // Shuts down cleanly: answers all waiting callers, and makes the next start fast.
   void close();
@@ -131,13 +132,14 @@ class Member : private raft::LogReader {
   // Calls `done` when this member has applied all writes that were acknowledged before this call (Raft,
   // §6.4).
   void read_barrier(ReadDone done);
-  void step(std::vector<raft::Message> messages);  // one write and fsync for all of them
+  void step(std::vector<raft::Message> messages);  // All messages share one write and one fsync.
   // Handles a kSnapshot message. `copy` has the rows of its state, from an image() of the sender's engine.
   void install(raft::Message message, std::unique_ptr<EngineCopy> copy);
-  // Makes `to` the leader, or the member with the longest log. If this member does not lead, it asks the
-  // leader.
+  // Transfers leadership to `to`, or by default to the member with the longest log. A follower forwards the
+  // request to the leader.
   void hand_over(raft::MemberId to = raft::kNoMember);
-  // One step towards `target` (plan_change() of raft().configuration()). kNotAllowed and kBusy: try later.
+  // Proposes `target`, which must come from plan_change() on raft().configuration(). Retry later after
+  // kNotAllowed or kBusy.
   raft::Outcome change_members(const raft::Configuration& target);
   // Whether a majority of the voters has stored that the changes of members up to `index` are committed. This
   // member must have applied `index`, and must still be a member. Returns false while the answer is pending:
@@ -151,25 +153,26 @@ class Member : private raft::LogReader {
   void report_unreachable(raft::MemberId id);
   void report_state(raft::MemberId id, bool arrived);  // whether the snapshot sent to `id` arrived
   void tick();
-  void abstain(bool on);  // this member neither votes nor leads
+  void abstain(bool on);  // While on, this member neither votes nor leads.
   // Another member has data of this history. While this member is empty, it follows and votes only for
   // members with that history, and does not lead. kUntoldHistory: no member is known to have data.
   void await_history(HistoryMark history);
   // All members compare their states now; the result will be in applied().checks. It can be refused like a
   // write.
   void check_replicas(Store::TxnDone done);
-  void upkeep();      // to be called between other calls, now and then
-  bool busy() const;  // upkeep() has more to do at once
+  void upkeep();      // Call it periodically, between other calls.
+  bool busy() const;  // whether upkeep() should be called again at once
   // Applies the entries of `log` up to `to`, committed or not, to a state that has no readers yet.
   static Result<void> replay(const raft::LogReader& log, raft::Index to, State* state, Applied* applied);
   static Result<void> replay(const std::vector<raft::Entry>& entries, State* state, Applied* applied);
-  // The memory is damaged, or the files are no longer those of this member: it stops, and checks everything
-  // at its next start.
+  // Reports that the memory is corrupt, or that this member's files were moved or replaced. The member stops,
+  // and verifies everything at its next start.
   void report_corruption(const std::string& what);
   // The state on the disk is damaged. Until it is repaired or replaced, image() reads the memory.
   void report_unreadable_state() { needs_repair_ = true; }
   bool needs_repair() const { return needs_repair_; }
-  // Replaces a damaged state by the one in memory, which has no history. After an error, call it again later.
+  // Replaces a damaged state on disk by the state in memory, which has no history. After an error, call it
+  // again later.
   Result<void> repair_state();
   // The state after applied(), for the kSnapshot message that is being sent. Its rows are verified.
   Result<std::unique_ptr<EngineImage>> image() const;
@@ -207,14 +210,14 @@ class Member : private raft::LogReader {
   const std::string& damage() const { return damage_; }
 
  private:
-  struct Planned {  // what an entry does
+  struct Planned {  // the effect of an entry
     State::Plan plan;
     std::optional<Origin> origin;
-    bool repeated = false;  // it was applied before, and does nothing now
+    bool repeated = false;  // The command was applied before, so it has no effect.
     Command::Type type = Command::Type::kTxn;
   };
 
-  static constexpr std::size_t kReplayRows = 4096;  // of one write to the engine
+  static constexpr std::size_t kReplayRows = 4096;  // rows per write to the engine
   static constexpr std::size_t kMostPending = 65536;
 
   // raft::LogReader: the log, and the entry up to which the state can be sent to others.
@@ -227,7 +230,7 @@ class Member : private raft::LogReader {
   std::vector<raft::Index> changes() const override { return log_->changes(); }
   std::optional<raft::Snapshot> snapshot() const override;
 
-  // member.cc: start, messages, time, and what the Raft core has ready
+  // member.cc: startup, messages, ticks, and the Raft core's Ready
   void start_raft();
   bool sole_voter() const;
   bool is_leader() const { return raft_->role() == raft::Role::kLeader; }
@@ -243,7 +246,7 @@ class Member : private raft::LogReader {
   Error forgetful_group_error() const;
   void set_health(Health health, std::string reason);
 
-  // writes.cc: what callers wait for
+  // writes.cc: writes and read barriers
   Result<void> accept(const std::vector<Proposal>& batch);
   void refuse_above_level(std::vector<Proposal>* batch) const;
   Result<void> number_and_submit(std::vector<Proposal>* batch);
@@ -321,25 +324,26 @@ class Member : private raft::LogReader {
   Proposals proposals_;
   ReadBarriers reads_;
   LoggedCommands logged_;
-  std::size_t refused_bytes_ = 0;                 // what the last group of commands needed in the log
-  std::pair<raft::Term, raft::MemberId> leader_;  // as of the last call
+  std::size_t refused_bytes_ = 0;                 // the log space that the last batch of commands needed
+  std::pair<raft::Term, raft::MemberId> leader_;  // the leader that follow_new_leader() saw last
   bool abstains_ = false;
-  std::uint64_t aside_tick_ = 0;       // step_aside() waits until then
+  std::uint64_t aside_tick_ = 0;       // step_aside() waits until this tick.
   raft::Index confirmed_changes_ = 0;  // confirm_changes() is true up to here
   bool confirms_changes_ = false;      // confirm_changes() waits for the entry that it has proposed
 
   OwnHistory own_history_;
-  HistoryMark told_history_ = kUntoldHistory;     // last reported to the host
-  HistoryMark awaited_history_ = kUntoldHistory;  // await_history()
-  raft::Term began_history_term_ = 0;   // as leader of this term, it has logged the number of its history...
-  std::vector<NumberedCommand> early_;  // ...and these writes wait until that number is applied
-  Level level_ = kFirstLevel;           // of the state
-  MetLevels met_levels_;                // of the other members
-  Revision restored_ = 0;               // History::restored()
+  HistoryMark told_history_ = kUntoldHistory;     // the mark last reported to the host
+  HistoryMark awaited_history_ = kUntoldHistory;  // see await_history()
+  raft::Term began_history_term_ = 0;   // the term in which this member, as leader, logged the history number
+  std::vector<NumberedCommand> early_;  // writes that wait until the history number is applied
+  Level level_ = kFirstLevel;           // the level in the state
+  MetLevels met_levels_;                // the levels that the other members reported
+  Revision restored_ = 0;               // see History::restored()
   raft::Term raised_term_ = 0;  // the term in which this member, as leader, logged the command `raise`
 
-  Confirmed logged_confirmed_;                            // what the records in the log say
-  std::pair<raft::Index, raft::Term> confirmed_read_to_;  // the last entry when they were read
+  Confirmed logged_confirmed_;  // the confirmed indexes recorded in the log
+  // The last log entry when logged_confirmed_ was read.
+  std::pair<raft::Index, raft::Term> confirmed_read_to_;
 
   ReplicaCheck check_;
   std::string damage_;
@@ -347,7 +351,7 @@ class Member : private raft::LogReader {
 
   Upkeep upkeep_{options_.limits.retention_ms};
   bool needs_room_ = false;
-  std::optional<raft::Index> deleting_up_to_;  // while the deletion of old segments has more steps to do
+  std::optional<raft::Index> deleting_up_to_;  // set while old segments are being deleted in steps
   bool deletion_failed_ = false;               // the last step failed, and the operator has been told
 
   Health health_ = Health::kServing;

@@ -5,8 +5,9 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::uint64_t kMarks = 16;       // the number of marks per `most_bytes`
-constexpr std::int64_t kAskAgainMs = 500;  // when nothing was compacted, for example because the leader died
+constexpr std::uint64_t kMarks = 16;  // the number of marks per `most_bytes`
+// The retry delay if nothing was compacted, for example because the leader died.
+constexpr std::int64_t kAskAgainMs = 500;
 
 }  // namespace
 

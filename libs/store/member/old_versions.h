@@ -31,7 +31,7 @@ class OldVersions {
   };
   std::uint64_t bytes_ = 0;     // the size of all versions that were superseded since start()
   std::deque<Mark> marks_;      // never empty after start(); the first mark is near the start of the history
-  std::int64_t ask_at_ms_ = 0;  // a compaction is under way until then
+  std::int64_t ask_at_ms_ = 0;  // the earliest time to request another compaction
 };
 
 }  // namespace coxswain::store

@@ -13,7 +13,7 @@ struct Writes {
   OldVersions old;
 
   Writes() { old.start(revision, now_ms); }
-  // Returns how many revisions are left at the most.
+  // Returns the largest number of uncompacted revisions during the run.
   Revision run(int count, std::int64_t every_ms, bool compacts = true) {
     Revision left = 0;
     for (int i = 0; i < count; ++i) {
@@ -29,10 +29,10 @@ struct Writes {
   }
 };
 
-TEST_CASE("old versions never take much more than they may") {
+TEST_CASE("old versions never exceed their size limit by much") {
   Writes writes;
   CHECK(writes.run(100, 1000) == 100);
-  CHECK(writes.compacted == 0);  // that is as much as there may be
+  CHECK(writes.compacted == 0);  // The size is exactly at the limit.
   CHECK(writes.run(10'000, 1000) <= 110);
   CHECK(writes.compacted > 10'000);
 }
@@ -40,13 +40,13 @@ TEST_CASE("old versions never take much more than they may") {
 TEST_CASE("new versions are kept for a moment, however many there are") {
   Writes writes;
   writes.run(1000, 1);
-  CHECK(writes.compacted == 0);  // all of them are newer than 2 s
+  CHECK(writes.compacted == 0);  // All versions are newer than 2 s.
   writes.run(10'000, 1);
   CHECK(writes.revision - writes.compacted >= 2000);
   CHECK(writes.revision - writes.compacted < 3000);
 }
 
-TEST_CASE("a compaction that did not take place is asked for again") {
+TEST_CASE("a compaction that did not happen is requested again") {
   Writes writes;
   writes.run(150, 100, false);
   CHECK(writes.compacted == 0);

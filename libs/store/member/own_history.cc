@@ -22,8 +22,8 @@ bool Member::read_unapplied(const std::function<void(const std::vector<raft::Ent
   return true;
 }
 
-// The last entry that `other` has confirmed, by the records that this member has; 0 if it has none. The log
-// does not change while elections fail, so it is read once for all of them.
+// Returns the last entry that `other` has confirmed according to this member's records, or 0. The log does
+// not change while elections fail, so the result of reading it is cached.
 raft::Index Member::confirmed_by(raft::MemberId other) {
   const State::Snapshot state = state_.snapshot();
   const MemberList list = read_members(state);
@@ -66,7 +66,7 @@ void Member::await_history(HistoryMark history) {
 void Member::send(raft::Message message) {
   message.history = own_history_.mark();
   if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
-    message.hint = confirmed_by(message.to);  // an old copy stops instead of voting
+    message.hint = confirmed_by(message.to);  // A receiver that lacks this entry stops instead of voting.
   host_.send(std::move(message));
 }
 
@@ -76,7 +76,7 @@ bool Member::take(raft::Message* message) const {
   const Verdict verdict = judge(own, raft_->term(), *message);
   if (verdict == Verdict::kTake) return true;
   if (verdict == Verdict::kIgnore || empty) return false;
-  message->index = message->log_term = 0;  // as if the log of the candidate were empty
+  message->index = message->log_term = 0;  // Treat the candidate's log as empty, so that the vote is refused.
   return true;
 }
 

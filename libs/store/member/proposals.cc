@@ -39,7 +39,8 @@ void Proposals::applied(const NumberedCommand& command, TxnResult* result, Answe
   const Origin& origin = command.origin;
   if (origin.member != member_) return;
   if (origin.incarnation > incarnation_) {
-    // An earlier process of this member wrote this. The group applies none of the writes that wait here.
+    // An earlier process of this member used a greater incarnation, so the group will apply none of the
+    // waiting writes.
     raise_incarnation(origin.incarnation);
     const Error error = make_error(
         ErrorCode::kUnavailable,

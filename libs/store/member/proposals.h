@@ -17,9 +17,9 @@
 namespace coxswain::store {
 
 struct Proposal {
-  std::string command;  // encode_txn(), encode_compact()
+  std::string command;  // the result of encode_txn() or encode_compact()
   Store::TxnDone done;
-  bool deletes = false;  // as in Txn
+  bool deletes = false;  // see Txn::deletes
 };
 
 // A command as it is in the log, with its number.
@@ -42,7 +42,7 @@ class Proposals {
   std::vector<NumberedCommand> number(const std::vector<Proposal>& batch);
   // Records that the commands of the last number() were sent, and that their callers wait for the results.
   void wait(std::vector<NumberedCommand> commands, std::vector<Proposal> batch, std::uint64_t tick);
-  // The commands that were sent at least `age` ticks ago. They count as sent again.
+  // Returns the commands that were sent at least `age` ticks ago, and resets their age.
   std::vector<NumberedCommand> to_resend(std::uint64_t tick, std::uint64_t age);
 
   // A command of the log was applied.
@@ -69,7 +69,7 @@ class Proposals {
   const std::uint64_t own_;
   std::uint64_t incarnation_;
   std::uint64_t next_ = 1;
-  std::map<std::uint64_t, Waiting> waiting_;  // by number
+  std::map<std::uint64_t, Waiting> waiting_;  // keyed by sequence number
 };
 
 // The commands that the leader has appended in this term and not applied yet. Members resend their commands,

@@ -12,7 +12,7 @@ constexpr std::uint64_t kProcess = (1u << 20) | 7;  // an incarnation
 
 struct Writer {
   Proposals proposals{3, kProcess};
-  std::vector<std::string> results;  // one for each write, in the order of the answers
+  std::vector<std::string> results;  // one result per write, in the order of the answers
 
   std::vector<NumberedCommand> write(int count, std::uint64_t tick) {
     std::vector<Proposal> batch;
@@ -50,15 +50,15 @@ TEST_CASE("each write gets the result of its own entry, once") {
   CHECK(numbers(commands) == std::vector<std::uint64_t>{1, 2, 3});
   writer.apply(commands[1].origin, 12);
   writer.apply(commands[1].origin, 13);       // the entry is in the log twice
-  writer.apply({4, kProcess, 1, 1}, 14);      // another member's
-  writer.apply({3, kProcess - 1, 1, 1}, 15);  // an earlier process's
+  writer.apply({4, kProcess, 1, 1}, 14);      // another member's write
+  writer.apply({3, kProcess - 1, 1, 1}, 15);  // an earlier process's write
   CHECK(writer.results == std::vector<std::string>{"12"});
   writer.apply(commands[0].origin, 16);
-  CHECK(writer.write(1, 0)[0].origin.settled == 3);  // the first two are finished
+  CHECK(writer.write(1, 0)[0].origin.settled == 3);  // The first two writes are finished.
   CHECK(writer.proposals.size() == 2);
 }
 
-TEST_CASE("writes are sent again when they are old, and each time count as new") {
+TEST_CASE("old writes are resent, which resets their age") {
   Writer writer;
   (void)writer.write(1, 10);
   (void)writer.write(1, 15);
@@ -68,7 +68,7 @@ TEST_CASE("writes are sent again when they are old, and each time count as new")
   CHECK(numbers(writer.proposals.to_resend(25, 0)) == std::vector<std::uint64_t>{1, 2});
 }
 
-TEST_CASE("writes that wait too long get an error, the others go on") {
+TEST_CASE("only writes that have waited too long get an error") {
   Writer writer;
   (void)writer.write(2, 10);
   (void)writer.write(1, 20);
@@ -79,7 +79,7 @@ TEST_CASE("writes that wait too long get an error, the others go on") {
   CHECK(writer.proposals.size() == 1);
 }
 
-TEST_CASE("an earlier process had a greater incarnation: nothing that waits will be applied") {
+TEST_CASE("an earlier process had a greater incarnation: no waiting write will be applied") {
   Writer writer;
   (void)writer.write(2, 0);
   const std::uint64_t ahead = (5u << 20) | 1;
@@ -88,10 +88,10 @@ TEST_CASE("an earlier process had a greater incarnation: nothing that waits will
   CHECK(writer.results[0].starts_with("nothing was written"));
   const Origin next = writer.write(1, 0)[0].origin;
   CHECK(next.incarnation > ahead);
-  CHECK(next.incarnation % (1u << 20) == 7);  // still that of this process
+  CHECK(next.incarnation % (1u << 20) == 7);  // The low bits still identify this process.
 }
 
-TEST_CASE("a copied state answers the writes that it has, without their results") {
+TEST_CASE("writes that a copied state contains are answered without their results") {
   Writer writer;
   const auto commands = writer.write(2, 0);
   Sessions sessions;
@@ -102,7 +102,7 @@ TEST_CASE("a copied state answers the writes that it has, without their results"
   CHECK(writer.proposals.size() == 1);
 }
 
-TEST_CASE("a read is served when the entry that the leader named is applied") {
+TEST_CASE("a read is served when the leader's read index is applied") {
   ReadBarriers reads(100);
   std::vector<int> served;
   const auto read = [&](int name) {
@@ -113,7 +113,7 @@ TEST_CASE("a read is served when the entry that the leader named is applied") {
   };
   const std::uint64_t first = read(1), second = read(2);
   serve(50);
-  CHECK(served.empty());  // without an answer of the leader, no index is enough
+  CHECK(served.empty());  // No read is served before the leader answers.
   reads.confirm(first, 7);
   reads.confirm(second, 9);
   serve(8);
@@ -122,7 +122,7 @@ TEST_CASE("a read is served when the entry that the leader named is applied") {
   CHECK(served == std::vector<int>{1, 2});
 }
 
-TEST_CASE("a read that gets no answer is asked again with a new context, and the old one no longer counts") {
+TEST_CASE("an unanswered read is retried with a new context, and the old context is ignored") {
   ReadBarriers reads(100);
   const std::uint64_t old = reads.add([](const Result<void>&) {}, 0);
   CHECK(reads.to_ask_again(9, 10).empty());

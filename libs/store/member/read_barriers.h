@@ -43,7 +43,7 @@ class ReadBarriers {
   std::vector<Done> take_if(const Test& test);
 
   std::uint64_t next_context_;
-  std::map<std::uint64_t, Waiting> waiting_;  // by context
+  std::map<std::uint64_t, Waiting> waiting_;  // keyed by context
 };
 
 }  // namespace coxswain::store

@@ -35,10 +35,10 @@ Result<std::unique_ptr<EngineImage>> Member::image() const {
       std::make_unique<CheckedImage>(std::move(rows), applied_.index, applied_.term));
 }
 
-// A running flush does no harm, because the new state has all of its entries durably.
+// A running flush is harmless, because the new state durably contains every entry that the flush covers.
 Result<void> Member::repair_state() {
   if (!needs_repair_) return {};
-  // The log of a stopped member may not fit its state.
+  // The log of a stopped member may not match its state.
   if (health_ == Health::kStopped || damaged())
     return make_error(ErrorCode::kUnavailable, "this member has stopped");
   COX_ASSIGN_OR_RETURN(std::unique_ptr<EngineCopy> copy, options_.engine->start_copy());

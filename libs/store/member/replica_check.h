@@ -21,8 +21,8 @@ struct CheckOptions {
   std::int64_t compare_ms = 5000;        // the interval between comparisons, if the state has changed
   std::int64_t scrub_ms = 600'000;       // the interval between scans of the state in memory
   std::int64_t scrub_step_ms = 10;       // the shortest interval between two steps of a scan
-  std::size_t scrub_entries = 256;       // of a step
-  std::size_t scrub_bytes = 256u << 10;  // per step, approximately
+  std::size_t scrub_entries = 256;       // entries per step
+  std::size_t scrub_bytes = 256u << 10;  // approximate bytes per step
 };
 
 class ReplicaCheck {
@@ -30,14 +30,14 @@ class ReplicaCheck {
   explicit ReplicaCheck(const CheckOptions& options) : options_(options) {}
 
   void start(std::int64_t now_ms);
-  void restart();  // the state was replaced by that of another member
+  void restart();  // Call it after a state from another member was installed.
 
   // An entry was applied.
   void applied(const State::Plan& plan) { scrub_.changed(plan); }
   // The entry `index` was a check; `state` is the hash of the state right after it.
   void check_applied(raft::Index index, const StateHash& state);
 
-  // The alarm of the group, if the operator has not been told yet; else empty.
+  // Returns the group's alarm if it has not been reported to the operator yet, otherwise an empty string.
   std::string new_alarm(const Checks& checks);
   // Returns the check, if any, which shows that the state of this member differs from the quorum's.
   std::optional<raft::Index> difference(const Checks& checks, raft::MemberId self) const;
@@ -47,7 +47,7 @@ class ReplicaCheck {
     StateHash state;
   };
   std::vector<Report> unreported(const Checks& checks);  // returns each report once
-  void report_again();                                   // makes unreported() return them once more
+  void report_again();                                   // makes unreported() return all reports again
   bool has_reports() const { return !own_.empty(); }
 
   // Whether it is time for the leader to ask all members for their states.
@@ -65,8 +65,8 @@ class ReplicaCheck {
   std::int64_t compare_at_ms_ = 0;
   std::int64_t scrub_at_ms_ = 0;
   Scrub scrub_;
-  bool alarmed_ = false;         // the operator was told of an alarm...
-  std::size_t told_marked_ = 0;  // ...and this many members differed then
+  bool alarmed_ = false;         // whether an alarm was reported to the operator
+  std::size_t told_marked_ = 0;  // the number of differing members in that alarm
 };
 
 }  // namespace coxswain::store

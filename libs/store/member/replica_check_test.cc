@@ -91,7 +91,7 @@ class Trio {
   Host& host(std::uint64_t id) { return *hosts_[id - 1]; }
   const std::shared_ptr<Engine>& engine(std::uint64_t id) { return engines_[id - 1]; }
 
-  // A key that no command wrote, and that the member's own hash contains.
+  // Adds a key that no command wrote, and includes it in the member's own hash.
   void plant_key(std::uint64_t id) {
     const auto key = make_entry("planted", "x", 1, 1, 1);
     const_cast<State&>(member(id).state()).load(key);
@@ -132,14 +132,14 @@ TEST_CASE("members with equal states agree, and compare only after a write") {
   trio.run(50);
   CHECK(trio.member(1).applied().index == index);
   CHECK(trio.member(3).applied().checks == checks);
-  trio.member(3).check_replicas([](const auto&) {});  // on demand, through any of them
+  trio.member(3).check_replicas([](const auto&) {});  // Any member can request a check.
   trio.run(5);
   CHECK(checks.points().back().index > index);
   CHECK(checks.points().back().agreed.has_value());
 }
 
-TEST_CASE("a member that differs stops, says so, and does not come back") {
-  const std::uint64_t wrong = GENERATE(1, 3);  // the leader, a follower
+TEST_CASE("a member whose state differs stops, reports why, and refuses to restart") {
+  const std::uint64_t wrong = GENERATE(1, 3);  // Member 1 is the leader, and member 3 a follower.
   const std::uint64_t right = 2;
   CAPTURE(wrong);
   Trio trio;
@@ -223,7 +223,7 @@ TEST_CASE("corrupt rows are detected at the start") {
   {
     const auto engine = open_rocksdb_engine(options.dir + "/state").value();
     EngineWrite row = row_of(*engine, meta ? Family::kMeta : Family::kVersions, meta ? "applied" : "k7");
-    const std::size_t at = meta ? 15 : row.value->size() - 1;  // the revision; the value
+    const std::size_t at = meta ? 15 : row.value->size() - 1;  // a byte of the revision or of the value
     (*row.value)[at] = static_cast<char>((*row.value)[at] ^ 1);
     REQUIRE(engine->write({row}).ok());
     REQUIRE(engine->flush().ok());
@@ -281,7 +281,7 @@ TEST_CASE("the sender of a state detects rows that differ from what it applied")
   CHECK(row_of(*engine, Family::kVersions, "k").value->back() == 'v');
 }
 
-TEST_CASE("a copied state that is not whole is refused when it is read") {
+TEST_CASE("a copied state that is incomplete or damaged is refused when it is read") {
   Trio trio;
   for (int i = 0; i < 5; ++i) REQUIRE(trio.write(1, "k" + std::to_string(i), "v").ok());
   trio.run(10);
@@ -308,7 +308,7 @@ TEST_CASE("a copied state that is not whole is refused when it is read") {
       value.back() = static_cast<char>(value.back() ^ 1);
       CHECK_FALSE(check(other));
       ++changed;
-      if (rows[b][r].key == "seal") continue;  // older releases had none
+      if (rows[b][r].key == "seal") continue;  // Older releases wrote no seal.
       other = rows;
       other[b].erase(other[b].begin() + static_cast<std::ptrdiff_t>(r));
       CHECK_FALSE(check(other));

@@ -64,11 +64,11 @@ class Restored : private MemberHost {
   Member member_;
 };
 
-// Which rule was broken; empty: none.
+// Returns the violated rule, or an empty string.
 std::string restore_often(std::uint64_t seed) {
   const auto random = seeded_random(seed);
   ManualClock clock(seed % 3 == 0 ? 1'700'000'000'000
-                                  : 1'800'000'000'000);  // 2023 is a clock without a battery
+                                  : 1'800'000'000'000);  // A clock without a battery may show 2023.
   // The clock of the machine that wrote the snapshot may have been ahead.
   const Revision snapshot = random->below(2) == 0 ? 1 + static_cast<Revision>(random->below(1000))
                                                   : (clock.unix_ms() + 86'400'000) * 1000;
@@ -96,7 +96,7 @@ std::string first_found(raft::Mutant mutant) {
   return found;
 }
 
-TEST_CASE("however often a snapshot is restored, no revision is given twice and no old watch goes on") {
+TEST_CASE("repeated restores of a snapshot reuse no revision and end all old watches") {
   CHECK(first_found(raft::Mutant::kNone).empty());
 }
 

@@ -18,14 +18,14 @@ class StateWriter {
  public:
   explicit StateWriter(std::shared_ptr<Engine> engine) : engine_(std::move(engine)) {}
 
-  // The engine has the state up to the entry `index`. `copied`: the log may not fit it yet.
+  // The engine has the state up to the entry `index`. `copied`: the log may not match it yet.
   void start(raft::Index index, bool copied);
 
-  EngineBatch& rows() { return rows_; }  // of entries that are applied, and not written yet
+  EngineBatch& rows() { return rows_; }  // the rows of applied entries, not written yet
   // Writes rows() to the engine. Returns false if there was nothing to write, or if the engine is behind.
   Result<bool> write(const Applied& applied);
 
-  raft::Index index() const { return index_; }  // of the last entry that the engine has
+  raft::Index index() const { return index_; }  // the last entry that the engine has
   // Whether the engine lacks entries. It gets no new rows until the missing entries are replayed.
   bool behind() const { return behind_; }
   void set_behind() { behind_ = true; }

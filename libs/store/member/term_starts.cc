@@ -44,7 +44,7 @@ Result<bool> lacks_entry(const Engine& state, raft::Index index, raft::Term term
     const raft::Term begun = in.varint();
     const raft::Term before = in.varint();
     if (row != encode_start(first, begun, before)) return true;
-    lacks = index >= first ? term < begun : term > before;  // terms never fall along a log
+    lacks = index >= first ? term < begun : term > before;  // Terms never decrease along a log.
     return !lacks;
   };
   COX_RETURN_IF_ERROR(state.scan(Family::kMeta, kTermStartPrefix, compare));

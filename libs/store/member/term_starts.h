@@ -14,12 +14,12 @@
 
 namespace coxswain::store {
 
-inline constexpr std::string_view kTermStartPrefix = "term-";  // of the rows, in Family::kMeta
+inline constexpr std::string_view kTermStartPrefix = "term-";  // the key prefix in Family::kMeta
 
 // Adds a row to `batch` if `entry` begins a term. `before` is the term of the entry before it.
 void record_term_start(raft::Term before, const raft::Entry& entry, EngineBatch* batch);
 
-// The rows of `state`, as far as they can be read.
+// Returns the readable term-start rows of `state`.
 EngineBatch readable_term_starts(const Engine& state);
 
 // Whether the rows of `state` prove that its log has no entry of `term` at `index`. Damaged rows are ignored.

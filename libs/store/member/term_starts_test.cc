@@ -8,7 +8,7 @@
 namespace coxswain::store::testing {
 namespace {
 
-using Terms = std::vector<raft::Term>;  // of the entries of a log
+using Terms = std::vector<raft::Term>;  // the term of each log entry
 
 raft::Message from_leader(raft::MessageKind kind, raft::Term term) {
   raft::Message message;
@@ -19,8 +19,8 @@ raft::Message from_leader(raft::MessageKind kind, raft::Term term) {
   return message;
 }
 
-// Member 3, which has applied entries of these terms. All have written the same key, so only the
-// terms show a difference between two of these states.
+// Member 3, which has applied entries of these terms. All entries write the same key, so only the terms show
+// a difference between two of these states.
 struct Machine : MemberHost {
   explicit Machine(const Terms& terms) : member(options(), *this) {
     REQUIRE(member.start().ok());
@@ -102,7 +102,7 @@ TEST_CASE("a copied state does not replace committed entries that it lacks") {
   }
 }
 
-TEST_CASE("a state that was copied passes the starts of its terms on") {
+TEST_CASE("a copied state passes its term-start rows on to the next copy") {
   Machine second({});
   second.receive_state(Machine({1, 2, 3, 3, 3}));
   Machine third({1, 2, 2});
@@ -110,7 +110,7 @@ TEST_CASE("a state that was copied passes the starts of its terms on") {
   CHECK(third.member.health() == Health::kStopped);
 }
 
-TEST_CASE("missing or damaged starts of terms stop no member") {
+TEST_CASE("missing or damaged term-start rows stop no member") {
   const Machine leader({1, 2, 2, 3, 3});
   Machine machine({1, 2, 2});
   SECTION("an earlier release has written none") {

@@ -6,7 +6,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::int64_t kRetryMs = 1000;  // after the disk was full
+constexpr std::int64_t kRetryMs = 1000;  // the retry interval on a full disk
 constexpr std::int64_t kShortRetentionMs = 2000;
 
 template <typename Time>

@@ -1,5 +1,5 @@
-// When a member does its maintenance (maintenance.cc), and how much history it keeps. Pure: time is passed
-// in.
+// Decides when a member does its maintenance (maintenance.cc), and how much history it keeps. Pure: time is
+// passed in.
 #pragma once
 
 #include <cstdint>

@@ -5,7 +5,7 @@
 namespace coxswain::store {
 namespace {
 
-TEST_CASE("history is compacted to the revision of one retention time ago") {
+TEST_CASE("history is compacted when it is older than the retention time") {
   struct Row {
     std::int64_t retention_ms;
     bool is_short;

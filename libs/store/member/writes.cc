@@ -59,8 +59,8 @@ Result<void> Member::number_and_submit(std::vector<Proposal>* batch) {
   return {};
 }
 
-// After an error, nothing was sent. Without a leader, the commands wait for resend(). The first leader of a
-// group lets them wait, too: begin_own_history().
+// After an error, nothing was sent. Without a leader, the commands wait for resend(). A group's first leader
+// also holds them back; see begin_own_history().
 Result<void> Member::log_or_forward(std::vector<NumberedCommand> commands) {
   if (is_leader() && awaits_own_history()) {
     if (early_.size() < kMostPending) std::move(commands.begin(), commands.end(), std::back_inserter(early_));
@@ -114,7 +114,7 @@ void Member::forward(const std::vector<NumberedCommand>& commands) {
   send_message();
 }
 
-// Commands from another member. That member sends them again when this one cannot take them.
+// Handles commands that another member has forwarded. The sender resends them if they are dropped here.
 void Member::take_forwarded(const raft::Message& message) {
   if (!is_leader() || health_ != Health::kServing) return;
   std::vector<NumberedCommand> commands;

@@ -12,16 +12,18 @@ Result<void> Admission::admit(raft::MemberId id, const DataLife& life, Contact c
 Result<void> Admission::judge(raft::MemberId id, const DataLife& life, Contact contact) const {
   const Result<void> admitted = roster_->admit(id, life);
   if (!admitted.ok()) {
-    // The other member would refuse this one for the same reason, but it may not know this one's address.
+    // Record the refusal as mutual: the other member would refuse for the same reason, but may not know this
+    // member's address.
     if (admitted.error().code == kOtherHistory) roster_->answered(id, admitted);
     if (admitted.error().code != kRemovedMember) return admitted;
-    // An old copy does not know of its removal. It remembers this refusal when it is started again.
+    // If the removed member is also an old copy, report that instead. The copy does not know of its removal,
+    // but it remembers a kOldCopy refusal across restarts.
     const Result<void> met = starts_->meet(life);
     return !met.ok() && met.error().code == kOldCopy ? met : admitted;
   }
   COX_RETURN_IF_ERROR(starts_->meet(life));
-  // The first members vote before the state says which directory they have. Nothing is acknowledged before
-  // the group has a history.
+  // Initial members vote before the state records their data directories, so record those locally. A
+  // directory may still change before the group has a history, because no write is acknowledged until then.
   const bool begun = history_number(roster_->history()) != kNoHistory;
   if (founders_.count(id) > 0)
     COX_RETURN_IF_ERROR(starts_->know(id, life.data_id, contact, begun, roster_->knows_directory(id)));

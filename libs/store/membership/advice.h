@@ -6,7 +6,7 @@
 
 namespace coxswain::store {
 
-// "Empty its data directory" would be dangerous: the keys of the cluster are in --data-dir, too.
+// The advice "Empty its data directory" would be dangerous: the keys of the cluster are in --data-dir, too.
 inline constexpr char kMoveStoreAway[] =
     "move the folder store and the file STORE out of its --data-dir (keep the folder pki)";
 

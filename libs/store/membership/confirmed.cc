@@ -44,7 +44,8 @@ Txn plan_confirmed(const Confirmed& recorded, const MemberList& list,
     if (member.data_id == 0 || !seen.contains(member.id)) continue;
     const raft::Index before = recorded.contains(member.data_id) ? recorded.at(member.data_id) : 0;
     const raft::Index now = std::max(before, seen.at(member.id));
-    // This write is itself an entry. If that counted, an idle group would never stop writing.
+    // Writing the record adds an entry itself. If that entry counted as progress, an idle group would never
+    // stop writing.
     has_news = has_news || now > before + 1;
     value += std::to_string(member.data_id) + " " + std::to_string(now) + "\n";
   }

@@ -7,7 +7,7 @@
 namespace coxswain::store {
 namespace {
 
-TEST_CASE("the leader records what the members have confirmed") {
+TEST_CASE("the leader records the last entry that each member has confirmed") {
   MemberList list;
   list.records = {{1, MemberRole::kVoter, "", "", "", 11},
                   {2, MemberRole::kVoter, "", "", "", 22},
@@ -35,7 +35,7 @@ TEST_CASE("the leader records what the members have confirmed") {
   }
 }
 
-TEST_CASE("records in the log count before they are applied") {
+TEST_CASE("records of confirmed entries take effect from the log, before they are applied") {
   const auto entry = [](std::string_view key, const char* value) {
     const Txn txn{{}, {{Op::Type::kPut, std::string(key), value}}};
     return raft::Entry{1, 1, raft::EntryKind::kData, std::make_shared<const std::string>(encode_txn(txn))};

@@ -33,9 +33,9 @@ class CopyCheck {
   // `self`: the data directory and the process of this member.
   CopyCheck(DataLife self, std::vector<Target> targets);
 
-  // The next address to connect to; null: the answer is known.
+  // The next address to connect to; null: the check is finished.
   const Target* next() const;
-  // Takes the answer from that address; null: there was no answer.
+  // Records the answer from the address of next(); null: there was no answer.
   void heard(const DataLife* who, std::int64_t now_ms);
 
   bool takes_part() const;
@@ -47,7 +47,7 @@ class CopyCheck {
  private:
   struct Question : Target {
     bool decided = false;
-    std::int64_t asked_ms = -1;  // when it was asked last; -1: never
+    std::int64_t asked_ms = -1;  // the time of the last attempt; -1: never
     std::int64_t silent_ms = 0;  // time without an answer, not counting pauses of this process
   };
 

@@ -16,7 +16,7 @@ TEST_CASE("a member that reaches itself takes part at once") {
   CHECK(check.next() == nullptr);
 }
 
-TEST_CASE("a member that cannot reach itself goes on soon") {
+TEST_CASE("a member that cannot reach itself takes part after a short wait") {
   CopyCheck check(kSelf, {{"a:1", 2000}});
   for (std::int64_t ms = 500; ms < 2500; ms += 500) {
     check.heard(nullptr, ms);

@@ -77,7 +77,7 @@ void OwnHistory::stored(const std::vector<raft::Entry>& entries) {
 }
 
 void OwnHistory::follow(const raft::Entry& entry) {
-  if (entry.index <= at_) {  // it replaces the uncommitted entry that had the number
+  if (entry.index <= at_) {  // This entry replaces the uncommitted entry with the history number.
     at_ = 0;
     number_ = kNoHistory;
   }
@@ -98,7 +98,7 @@ Verdict judge(HistoryMark own, raft::Term term, const raft::Message& message) {
   if (theirs == kUntoldHistory || !is_settled(own) || history_number(own) == history_number(theirs))
     return Verdict::kTake;
   if (is_settled(theirs)) return Verdict::kIgnore;
-  // The number of this member is committed. So every later leader has it in its log, and so has every
+  // This member's history number is committed. So every later leader has it in its log, and so has every
   // candidate whose log is complete. Other members may just be behind, so their answers are accepted.
   if (message.kind == raft::MessageKind::kVote || message.kind == raft::MessageKind::kPreVote)
     return Verdict::kRefuseVote;

@@ -22,7 +22,7 @@ inline constexpr std::string_view kHistoryKey = "coxswain/history";
 
 // The history number as members exchange it. The number is even, and 1 is added when it is settled.
 using HistoryMark = std::uint64_t;
-inline constexpr HistoryMark kUntoldHistory = 0;  // from a release that does not report its history
+inline constexpr HistoryMark kUntoldHistory = 0;  // The sender's release does not report its history.
 inline constexpr HistoryMark kNoHistory = 2;      // there is no number in the log or the state
 constexpr bool is_settled(HistoryMark mark) { return mark % 2 == 1; }
 constexpr std::uint64_t history_number(HistoryMark mark) { return mark - mark % 2; }
@@ -39,7 +39,7 @@ EntryPtr restored_history(const StateHash& content, Revision at);
 
 // Whether the group began without data, and not from a snapshot or with an earlier release.
 bool began_empty(const Index& state);
-// Whether the group began with the data of an api-server that was alone, or of an earlier release.
+// Whether the group began with the data of a standalone api-server, or of an earlier release.
 bool began_with_own_data(const Index& state);
 // Whether the group was restored from a snapshot, and a majority of its members has committed something
 // since.
@@ -60,7 +60,7 @@ class OwnHistory {
   void follow(const raft::Entry& entry);
 
   std::uint64_t number_ = kNoHistory;
-  raft::Index at_ = 0;  // of the entry that has the number; 0: none, or it is in the state
+  raft::Index at_ = 0;  // the entry with the history number; 0: there is none, or the number is in the state
   bool settled_ = false;
   bool applied_ = false;
 };
@@ -68,10 +68,11 @@ class OwnHistory {
 // How a member with `own` history handles a message.
 enum class Verdict {
   kTake,
-  kRefuseVote,  // it answers, and does not vote for the sender
+  kRefuseVote,  // The member answers, but does not vote for the sender.
   kIgnore,
 };
-// `term` is the receiver's. An empty member that knows of a member with data passes that history as `own`.
+// `term` is the receiver's term. An empty member that knows of a member with data passes that history as
+// `own`.
 Verdict judge(HistoryMark own, raft::Term term, const raft::Message& message);
 
 }  // namespace coxswain::store

@@ -1,4 +1,4 @@
-// Which history a log belongs to, and what members of different histories do with each other's messages.
+// Tests which history a log belongs to, and how members handle messages from another history.
 #include "libs/store/membership/group_history.h"
 
 #include <algorithm>
@@ -49,7 +49,7 @@ TEST_CASE("a history is settled when its number is applied, or when a command fo
   }
 }
 
-TEST_CASE("the state records its history, and whether that began without data") {
+TEST_CASE("the state records its history, and whether the group began without data") {
   const auto applied = [](const std::vector<EntryPtr>& entries) {
     State state;
     for (const EntryPtr& entry : entries) state.load(entry);
@@ -139,7 +139,7 @@ class Three : private MemberHost {
     machine.member = std::make_unique<Member>(std::move(options), static_cast<MemberHost&>(*this));
     REQUIRE(machine.member->start().ok());
   }
-  void crash(std::uint64_t id) {  // what was not synced is gone
+  void crash(std::uint64_t id) {  // Unsynced data is lost.
     machines_[id - 1].disk->crash_after(0);
     machines_[id - 1].member.reset();
     machines_[id - 1].disk->power_on();
@@ -167,7 +167,7 @@ class Three : private MemberHost {
     return (*this)[id].state().snapshot().index.find(key) != nullptr;
   }
   Member& operator[](std::uint64_t id) { return *machines_[id - 1].member; }
-  bool cut = false;  // no entry with data gets to another member
+  bool cut = false;  // If true, no entry with data reaches another member.
 
  private:
   struct Machine {
@@ -189,7 +189,7 @@ class Three : private MemberHost {
   std::uint64_t starts_ = 0;
 };
 
-TEST_CASE("a member keeps its data beside a majority that began again without it") {
+TEST_CASE("a member keeps its data when a majority begins a new history without it") {
   for (const int later_writes : {0, 1, 100}) {
     CAPTURE(later_writes);
     Three group;
@@ -203,7 +203,7 @@ TEST_CASE("a member keeps its data beside a majority that began again without it
     for (const std::uint64_t id : {2, 3}) group.start(id);
     group.run(60);
     for (int i = 0; i < later_writes; ++i) REQUIRE(group.write(3, "new-" + std::to_string(i)));
-    group.start(1);  // it has forgotten what was committed
+    group.start(1);  // Member 1 has forgotten its commit index.
     const HistoryMark history = group[1].history_mark();
     CHECK(is_settled(history));
     group.run(300);
@@ -213,7 +213,7 @@ TEST_CASE("a member keeps its data beside a majority that began again without it
     CHECK(group[3].history_mark() != history);
     CHECK_FALSE(group.has(1, "last"));
     CHECK_FALSE(group.has(3, "old-1"));
-    // With its old companion's data, all that was acknowledged is there.
+    // When members 2 and 3 are wiped and copy member 1's data, they get all writes of the old history.
     for (const std::uint64_t id : {2, 3}) group.wipe(id);
     for (const std::uint64_t id : {2, 3}) group.start(id);
     for (const std::uint64_t id : {2, 3}) group[id].await_history(history);
@@ -224,7 +224,7 @@ TEST_CASE("a member keeps its data beside a majority that began again without it
   }
 }
 
-TEST_CASE("the first leader takes no write before the number of the history is committed") {
+TEST_CASE("the first leader accepts no write before the history number is committed") {
   Three group;
   group.cut = true;
   for (const std::uint64_t id : {1, 2}) group.start(id);
@@ -237,7 +237,8 @@ TEST_CASE("the first leader takes no write before the number of the history is c
   CHECK(group[3 - leader].history_mark() == kNoHistory);
   group.cut = false;
   group.crash(leader);
-  group.start(3);  // with the member that has only the first entry of that leader
+  // Member 3 forms a majority with the member that has only the crashed leader's first entry.
+  group.start(3);
   group.run(60);
   REQUIRE(group.write(3, "key"));
   group.start(leader);

@@ -11,7 +11,8 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::string_view kHead = "coxswain member 1";
-// Earlier releases refuse unknown lines, but they use only the last line `cluster`.
+// The checksum is disguised as a `cluster` line: earlier releases refuse unknown lines, but ignore every
+// `cluster` line except the last.
 constexpr std::string_view kMemberChecksum = "cluster checksum-";
 constexpr std::size_t kLongestFile = 64 << 10;
 constexpr std::size_t kLongestClusterId = 64;

@@ -26,15 +26,15 @@ struct Identity {
   std::string cluster;
   std::uint64_t data_id = 0;
   std::vector<std::uint64_t> instead_of;
-  std::vector<InitialMember> voters;  // by id
+  std::vector<InitialMember> voters;  // sorted by id
 };
 
 std::string encode_identity(const Identity& identity);
-Result<Identity> decode_identity(std::string_view text);  // kCorruption
+Result<Identity> decode_identity(std::string_view text);  // fails with kCorruption
 
 // The identity of a new directory according to `options`. kInvalidArgument: the options are wrong.
 Result<Identity> plan_identity(const GroupStoreOptions& options, std::uint64_t data_id);
-// Whether a directory with the identity `found` may be used with `options`. kInvalidArgument: no, and why.
+// Checks that a directory with the identity `found` may be used with `options`. Fails with kInvalidArgument.
 Result<void> check_identity(const Identity& found, const GroupStoreOptions& options);
 
 // Returns nullopt if the file MEMBER does not exist.

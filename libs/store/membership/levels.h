@@ -48,11 +48,11 @@ Level common_level(const Levels& levels, raft::MemberId self, Level own);
 // raises the group's level when all members support it. Otherwise a member corrects its own row.
 Txn plan_levels(const Levels& levels, raft::MemberId self, Level own, bool leads);
 
-// The row of a state that was just restored: the level of this release. The first command there raises the
-// revisions (Member::raise_of_revisions()), and the snapshot may have encrypted values.
+// Returns the level row for a restored state, with this release's level. That level is needed because the
+// first command raises the revisions (Member::raise_of_revisions()), and values may be encrypted.
 EntryPtr restored_level(Revision at);
 
-// Why a member cannot go on with a state or a log of that level.
+// The error for a state or log whose level is too new for this member.
 Error newer_level_error(Level level, Level own);
 
 }  // namespace coxswain::store

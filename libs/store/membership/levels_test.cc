@@ -1,4 +1,4 @@
-// Which level a group has, which member holds it back, and what members of an older release do in it.
+// Tests the level of a group, which member keeps it from rising, and how members of an older release behave.
 #include "libs/store/membership/levels.h"
 
 #include <algorithm>
@@ -17,7 +17,7 @@ namespace coxswain::store::testing {
 namespace {
 
 constexpr Level kOld = 1, kNew = 2;
-constexpr Level kBeforeLevels = 99;  // a release that uses all that it knows in every group
+constexpr Level kBeforeLevels = 99;  // a release that ignores levels and always uses all its commands
 
 std::string describe(const Txn& txn) {
   std::string out;
@@ -27,12 +27,12 @@ std::string describe(const Txn& txn) {
   return out;
 }
 
-TEST_CASE("the level of a group rises to what all members know, and never earlier") {
+TEST_CASE("the level of a group rises only when all members support the new level") {
   struct Row {
     std::string what;
     Level group;
-    std::map<raft::MemberId, Level> said;  // 0: nothing
-    Level own;                             // of member 1
+    std::map<raft::MemberId, Level> said;  // the level that each member reported; 0: none
+    Level own;                             // the level of member 1
     bool leads;
     std::string written;
   };
@@ -101,14 +101,14 @@ TEST_CASE("added members count for the level before they have joined, and remove
   CHECK(met.members == std::map<raft::MemberId, LevelRow>{{1, {1, 0}}, {2, {1, 9}}, {3, {1, 9}}});
 }
 
-TEST_CASE("the level does not rise when something has changed since the leader looked") {
+TEST_CASE("the level does not rise if levels or members have changed since the leader read them") {
   raft::Configuration now;
   now.voters = {1, 2};
   const std::vector<std::pair<std::string, bool>> changes = {
-      {"a-pod", true},               // has nothing to do with it
-      {"coxswain/levels/2", false},  // downgraded
+      {"a-pod", true},               // an unrelated key
+      {"coxswain/levels/2", false},  // member 2 was downgraded
       {"coxswain/members-version", false},
-      {"coxswain/level", false},  // another leader did it
+      {"coxswain/level", false},  // another leader changed the level
   };
   for (const auto& [key, rises] : changes) {
     CAPTURE(key);
@@ -128,7 +128,7 @@ TEST_CASE("the level does not rise when something has changed since the leader l
   }
 }
 
-TEST_CASE("every command has a level, and a release refuses those above its own") {
+TEST_CASE("every command has a level, and a release refuses commands above its own level") {
   const std::vector<std::pair<std::string, Level>> commands = {
       {encode_txn({}), 1},       {encode_compact(7), 1}, {encode_check(), 2},
       {encode_report(3, {}), 2}, {encode_raise(9), 2},
@@ -145,7 +145,7 @@ TEST_CASE("every command has a level, and a release refuses those above its own"
   CHECK(decode_command("\x63").error().message.find("this release is too old") != std::string::npos);
 }
 
-TEST_CASE("a member whose release is too old for the group is not let in") {
+TEST_CASE("a member whose release is too old for the group is refused") {
   Roster roster({{3, MemberRole::kVoter, "three", "h:1", "", 8}});
   const auto admit = [&](std::uint64_t id, Level level) {
     const Result<void> outcome = roster.admit(id, {8, {}, level});
@@ -154,14 +154,13 @@ TEST_CASE("a member whose release is too old for the group is not let in") {
   CHECK(admit(3, kOld).empty());
   CHECK(roster.set_level(kNew));
   CHECK_FALSE(roster.set_level(kNew));
-  for (const std::uint64_t id : {3, 4}) {  // also one that was added just now
+  for (const std::uint64_t id : {3, 4}) {  // A newly added member is checked too.
     CHECK(admit(id, kOld).find("Install the release of the other members there") != std::string::npos);
     CHECK(admit(id, kNew).empty());
   }
 }
 
-// Members in one thread, on disks that survive a restart. A release of level 0: this member is not started
-// yet.
+// Members in one thread, on disks that survive a restart. Members with level 0 are not started yet.
 class Group : private MemberHost {
  public:
   explicit Group(std::vector<Level> releases, Revision restored = 0) : machines_(releases.size()) {
@@ -233,7 +232,7 @@ class Group : private MemberHost {
     }
     run(100);
   }
-  // The state of another member, which leads in the next term and has level 2.
+  // Installs a level 2 state from the leader of the next term.
   void copy_state_to(std::uint64_t id) {
     Applied applied;
     applied.index = 1000;
@@ -272,7 +271,7 @@ class Group : private MemberHost {
     History::record_applied(*applied, &batch);
     return batch;
   }
-  // As after `coxctl store snapshot restore`.
+  // Prepares the machine as `coxctl store snapshot restore` does.
   void restore(Machine* machine, Revision revision) const {
     Applied applied;
     applied.index = applied.term = 1;
@@ -298,7 +297,7 @@ class Group : private MemberHost {
   std::uint64_t incarnation_ = 0;
 };
 
-TEST_CASE("members are upgraded one by one, and use what is new when the last one knows it") {
+TEST_CASE("members are upgraded one by one, and use new commands only after the last upgrade") {
   Group group({kOld, kOld, kOld});
   for (const std::uint64_t id : {1, 2, 3}) {
     for (const std::uint64_t other : {1, 2, 3}) {
@@ -318,8 +317,8 @@ TEST_CASE("members are upgraded one by one, and use what is new when the last on
   }
 }
 
-// That release has always compared states, and its data has no level.
-TEST_CASE("a group of the release from before levels is upgraded") {
+// The release that predates levels always compares states, and stores no level.
+TEST_CASE("a group is upgraded from the release that predates levels") {
   Group group({kBeforeLevels, kBeforeLevels, kBeforeLevels});
   group.put(1, "key", "0");
   group.run(100);
@@ -354,7 +353,7 @@ TEST_CASE("a lower level in the handshake overrides the level in the member's ro
   for (const std::uint64_t id : {1, 2}) group.member(id).set_met_levels({{3, kOld}});
   group.stop(3);
   group.run(100);
-  group.put(1, "coxswain/levels/3", "2");  // by the release that it had before
+  group.put(1, "coxswain/levels/3", "2");  // Member 3 wrote this row before its downgrade.
   group.run(100);
   for (const std::uint64_t id : {1, 2}) CHECK(group.member(id).level() == kOld);
   for (const std::uint64_t id : {1, 2}) group.member(id).set_met_levels({{3, kNew}});
@@ -392,7 +391,7 @@ TEST_CASE("a member with an older release refuses a state that is too new, and c
 }
 
 // The member had reported the new level, and was downgraded while it was down.
-TEST_CASE("a member with an older release stops where the level rises, and goes on with a newer one") {
+TEST_CASE("a member with an older release stops at the entry that raises the level, until it is upgraded") {
   Group group({kOld, kNew, kNew});
   group.stop(3);
   REQUIRE(group.start(1, kNew).ok());
@@ -412,7 +411,7 @@ TEST_CASE("a member with an older release stops where the level rises, and goes 
 }
 
 TEST_CASE("a restored group has the level of its first command, and an older release does not start there") {
-  constexpr Revision kRestored = 7'000'000'000'000'000;  // above every clock
+  constexpr Revision kRestored = 7'000'000'000'000'000;  // greater than any current time in microseconds
   Group group({kNew, kNew, 0}, kRestored);
   for (const std::uint64_t id : {1, 2}) {
     CHECK(group.member(id).applied().revision >= kRestored + 1000);

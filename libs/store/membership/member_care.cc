@@ -10,8 +10,9 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::int64_t kIntroduceMs = 1000;
-constexpr std::int64_t kLeaveMs = 10'000;  // how long a removed member waits until the others know it
-constexpr std::int64_t kKeepUpMs = 1000;   // how far a member may lag, and still count for a change
+// How long a removed member waits for the others to learn of its removal.
+constexpr std::int64_t kLeaveMs = 10'000;
+constexpr std::int64_t kKeepUpMs = 1000;  // how far a member may lag, and still count for a change
 
 // The leader may close the connection before the removed member learns that it has left. That member must
 // then work out who remains: the other voters that it knows, and those that the list of members asks for.
@@ -38,7 +39,7 @@ void MemberCare::start() {
 
 void MemberCare::before_tick() {
   consider_voting();
-  remind_members();  // before this member asks for votes
+  remind_members();  // Reminders must precede this member's vote requests.
 }
 
 void MemberCare::after_tick() {
@@ -61,7 +62,7 @@ void MemberCare::read_introductions() {
   const bool all = member_.read_unapplied([&found](const auto& entries) {
     for (MemberRecord& record : introductions(entries)) found.push_back(std::move(record));
   });
-  if (!all) return;  // it is read again at the next tick
+  if (!all) return;  // The log is read again at the next tick.
   introductions_read_ = unapplied;
   introductions_found_ = !found.empty();
   roster_.set_introductions(std::move(found));
@@ -116,7 +117,8 @@ void MemberCare::consider_voting() {
 void MemberCare::tell_members() {
   const State::Snapshot now = member_.state().snapshot();
   const raft::Configuration& configuration = member_.raft().configuration();
-  if (roster_.set_level(member_.level()) && list_.has_value())  // not at every start
+  // `list_` is unset on the first call, so the level is not logged at every start.
+  if (roster_.set_level(member_.level()) && list_.has_value())
     notice("this group has level " + std::to_string(member_.level()) +
            " now: members with a release that does not know it are refused");
   const bool changed = !list_.has_value() || list_->version != members_version(now);
@@ -168,7 +170,8 @@ void MemberCare::introduce_self() {
   const raft::Raft& raft = member_.raft();
   if (raft.leader() == raft::kNoMember || options_.clock->now_ms() < introduce_at_ms_) return;
   Txn txn = plan_introduce(*list_, raft.configuration(), options_.self);
-  // A copy of the only voter would overwrite the address at which its next start has to ask for the original.
+  // A copy of the only voter must not write its record. It would overwrite the original's address, which the
+  // copy check needs at the next start.
   if (txn.ops.empty() || !options_.may_introduce()) return;
   introduce_at_ms_ = options_.clock->now_ms() + kIntroduceMs;
   // After a conflict with another member's write, this member retries at once. Until the others know its data
@@ -202,11 +205,12 @@ void MemberCare::record_confirmed() {
   const State::Snapshot state = member_.state().snapshot();
   Txn txn = plan_confirmed(read_confirmed(state.index), *list_, seen);
   if (txn.ops.empty()) return;
-  // If this member loses the lead, it sends the write to the next leader, whose newer record must stay.
+  // If this member loses leadership, it forwards the write to the next leader. The comparison keeps the write
+  // from overwriting that leader's newer record.
   const EntryPtr before = state.index.find(kConfirmedKey);
   txn.compares = {{std::string(kConfirmedKey), before != nullptr ? before->mod_revision : 0}};
   record_at_ms_ = now_ms + options_.record_ms;
-  options_.write(std::move(txn), [](const Result<TxnResult>&) {});  // after a failure, it is planned again
+  options_.write(std::move(txn), [](const Result<TxnResult>&) {});  // A failed write is planned again later.
 }
 
 // While clients write, a member may never have the newest entry. So it gets some time to reach a fixed entry.

@@ -21,10 +21,10 @@ namespace coxswain::store {
 
 struct MemberCareOptions {
   MemberRecord self;                  // this member's record; the role in it is ignored
-  std::shared_ptr<Roster> roster;     // kept up to date
+  std::shared_ptr<Roster> roster;     // MemberCare keeps the roster up to date.
   std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
   std::int64_t founding_ms = 0;       // how long an empty member waits for founders; 0: without a limit
-  std::int64_t record_ms = 2000;      // the least time between two records of the leader (confirmed.h)
+  std::int64_t record_ms = 2000;  // the minimum interval between records of confirmed entries (confirmed.h)
   Clock* clock = nullptr;
   std::function<void(const std::vector<MemberRecord>&)> on_members;  // called when the list changes
   std::function<void(const std::string&)> on_removed;                // this member was removed; called once
@@ -42,7 +42,7 @@ class MemberCare {
 
   // Call it after Member::start() and before any member connects, so that this member's data is known.
   void start();
-  void before_tick();  // of the member
+  void before_tick();  // Call it before Member::tick().
   void after_tick();
 
   // Why this member does not vote, or does not lead; empty: it may do both.
@@ -72,7 +72,7 @@ class MemberCare {
   Roster& roster_;
   Member& member_;
   std::int64_t started_ms_ = 0;
-  std::optional<MemberList> list_;  // as of its version
+  std::optional<MemberList> list_;  // the cached list of members
   raft::Configuration told_;
   // The part of the log that was last searched for introductions (the index before it, its last index, and
   // the term of that entry), and whether it had any.
@@ -80,7 +80,7 @@ class MemberCare {
   bool introductions_found_ = false;
   std::int64_t introduce_at_ms_ = 0;         // the earliest time of the next introduction
   std::int64_t record_at_ms_ = 0;            // the earliest time of the next record (confirmed.h)
-  std::optional<std::int64_t> leave_at_ms_;  // this member was removed, and leaves then at the latest
+  std::optional<std::int64_t> leave_at_ms_;  // the deadline for leaving, once this member is removed
   bool removal_is_known_ = false;
   std::map<raft::MemberId, raft::Index>
       confirmed_;         // the last committed entry of each member, from when this member was the leader
@@ -88,8 +88,8 @@ class MemberCare {
   // On the leader: the entry that a member must have to count for a change of members.
   struct Goal {
     raft::Index index = 0;
-    raft::Term term = 0;  // of that entry
-    Revision list = 0;    // the version of the list of members at that time
+    raft::Term term = 0;  // the term of that entry
+    Revision list = 0;    // the version of the member list when the goal was set
     std::int64_t until_ms = 0;
   } goal_;
   std::string why_not_to_lead_;

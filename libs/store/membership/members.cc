@@ -266,7 +266,7 @@ std::vector<MemberRecord> introductions(const std::vector<raft::Entry>& entries)
   for (const raft::Entry& entry : entries) {
     if (entry.kind != raft::EntryKind::kData || entry.data == nullptr) continue;
     const Result<Command> command = decode_command(*entry.data);
-    if (!command.ok()) continue;  // of a newer release: this member stops when it is applied
+    if (!command.ok()) continue;  // A newer release wrote the command. Applying it will stop this member.
     for (const Op& op : command->txn.ops) {
       if (op.type != Op::Type::kPut || !has_prefix(op.key, kMembersPrefix)) continue;
       Result<MemberRecord> record = decode_member(op.value);
@@ -307,8 +307,8 @@ std::optional<raft::Change> next_change(const MemberList& list, const raft::Conf
     raft::Change change{raft::Change::Kind::kRemove, record.id};
     if (record.role == MemberRole::kLearner) change.kind = raft::Change::Kind::kAddLearner;
     if (record.role == MemberRole::kVoter) {
-      // A member without a vote first copies the log. The number of its data directory shows that it was
-      // started and has applied the log; from then on, the others notice when it loses that directory.
+      // A member without a vote first copies the log. A recorded data directory id shows that it has started
+      // and applied the log. From then on, the others notice if it loses that directory.
       const bool ready = now.is_learner(record.id) && keeps_up(record.id) && record.data_id != 0;
       if (!ready && now.is_learner(record.id)) continue;
       change.kind = ready ? raft::Change::Kind::kAddVoter : raft::Change::Kind::kAddLearner;
@@ -318,9 +318,9 @@ std::optional<raft::Change> next_change(const MemberList& list, const raft::Conf
   return std::nullopt;
 }
 
-// Raft could remove one voter in one step. But that voter could then be part of the majority that commits the
-// step, and take the second of two copies of acknowledged writes with it. A joint configuration ends only
-// when a majority of the remaining voters has the whole log up to that end.
+// Raft could remove a voter in one step. But that voter could be part of the majority that commits the step,
+// which could leave only one copy of acknowledged writes. A joint configuration avoids this: it ends only
+// when a majority of the remaining voters has the whole log up to that point.
 Result<raft::Configuration> plan_configuration(const raft::Configuration& now, const raft::Change& change) {
   COX_ASSIGN_OR_RETURN(raft::Configuration next, raft::plan_change(now, {change}));
   const bool takes_vote = change.kind == raft::Change::Kind::kRemove && now.is_voter(change.id);

@@ -21,13 +21,13 @@ inline constexpr std::string_view kMembersPrefix = "coxswain/members/";
 inline constexpr std::string_view kMembersVersionKey = "coxswain/members-version";  // MemberList::version
 
 std::string encode_member(const MemberRecord& record);
-Result<MemberRecord> decode_member(std::string_view bytes);  // kCorruption
+Result<MemberRecord> decode_member(std::string_view bytes);  // fails with kCorruption
 
 // The list of members at one revision. Changes of the list are serialized: each one compares `version` and
 // changes it.
 struct MemberList {
-  std::vector<MemberRecord> records;  // by id
-  std::vector<Revision> revisions;    // of each record
+  std::vector<MemberRecord> records;  // sorted by id
+  std::vector<Revision> revisions;    // the revision of each record
   Revision version = 0;
 
   const MemberRecord* find(std::uint64_t id) const;
@@ -54,8 +54,8 @@ Result<MemberChange> plan_remove(const MemberList& list, const raft::Configurati
 // Removes a member, and adds another one with its name, its address and its vote. A second call, before the
 // new member has introduced itself, changes nothing.
 struct Replacement {
-  MemberChange change;   // its record is the new member's
-  MemberRecord removed;  // the old one, as it will be
+  MemberChange change;   // `change.record` describes the new member.
+  MemberRecord removed;  // the old member's record after the change
 };
 Result<Replacement> plan_replace(const MemberList& list, const raft::Configuration& now, std::uint64_t id);
 // The transaction that updates a member's own record. Empty: the record is current, or the member is removed.
@@ -73,7 +73,7 @@ Result<raft::Configuration> plan_configuration(const raft::Configuration& now, c
 // may be committed.
 std::vector<MemberRecord> introductions(const std::vector<raft::Entry>& entries);
 
-// Whether the group goes on without this member. A new member cannot tell while it has no configuration,
+// Whether member `id` has left the configuration. A new member cannot tell while it has no configuration,
 // which happens when a leader with an earlier release sends it the log from the start.
 bool has_left(raft::MemberId id, const raft::Configuration& now);
 // Whether the configuration gives the member the role that its record asks for.

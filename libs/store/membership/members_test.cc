@@ -42,13 +42,14 @@ TEST_CASE("a claim by a member of another cluster raises an alarm while that mem
   const std::int64_t long_before = -1'000'000'000, just_before = 0;
   roster.forget_old_claims(2'000, long_before);
   CHECK(roster.standing().claimed_by == 2);
-  roster.forget_old_claims(60'000, just_before);  // it may have lost its disk
+  // A member claimed soon after its start may have lost its disk.
+  roster.forget_old_claims(60'000, just_before);
   CHECK(roster.standing().claimed_by == 2);
   roster.forget_old_claims(60'000, long_before);
   CHECK(roster.standing().claimed_by == raft::kNoMember);
 }
 
-TEST_CASE("a member is replaced in one transaction, by one with a new id and its name, address and vote") {
+TEST_CASE("a member is replaced in one transaction, and its successor keeps the name, address and vote") {
   for (const MemberRole role : {kVoter, kLearner}) {
     const MemberList list = list_of(
         {record(1, kVoter, "a"), record(2, role, "b"), record(3, kVoter, "c"), record(6, kRemoved, "old")});
@@ -81,7 +82,7 @@ TEST_CASE("a repeated replacement returns the same new member until that member 
 
 TEST_CASE("a member that never introduced itself is still found while it is being removed") {
   Roster roster({record(1, kVoter, "a"), record(2, kVoter, "b")});
-  roster.update({record(2, kVoter, "")});  // it has no address
+  roster.update({record(2, kVoter, "")});  // The record has no address.
   CHECK(roster.records()[1].name.empty());
   CHECK(roster.records()[1].peer_address == "b:1");
   roster.update({record(2, kVoter, "c")});
@@ -121,14 +122,14 @@ TEST_CASE("a member without a configuration takes no removal for done") {
   CHECK_FALSE(is_settled(record(2, kRemoved, "b"), {}));
 }
 
-TEST_CASE("the last member that votes stays until another one votes") {
+TEST_CASE("the last voter cannot be removed until another member has its vote") {
   MemberList list = list_of({record(1, kVoter, "a"), record(2, kVoter, "b")});  // 2 was promoted a moment ago
   raft::Configuration now;
   now.voters = {1};
   now.learners = {2};
   CHECK(plan_remove(list, now, 1).error().message.find("only one with a vote") != std::string::npos);
   CHECK_FALSE(plan_replace(list, now, 1).ok());
-  CHECK(plan_remove(list, now, 2).ok());  // its machine may be lost
+  CHECK(plan_remove(list, now, 2).ok());  // Member 2 can be removed, because its machine may be lost.
   now.voters = {1, 2};
   now.learners = {};
   CHECK(plan_remove(list, now, 1).ok());

@@ -82,7 +82,7 @@ Result<void> check_state_is_folder(const std::string& dir) {
 }
 
 Result<void> check_can_be_moved(const std::string& dir) {
-  const std::string log = dir + "/raft";  // it may be alone on a disk of its own
+  const std::string log = dir + "/raft";  // The log may be on a separate disk.
   if (is_mount_point(log)) {
     return make_error(
         ErrorCode::kInvalidArgument,
@@ -136,7 +136,7 @@ Result<std::unique_ptr<FileLock>> lock_replaced(Env& env, const ReplacedMember& 
 Result<std::string> replace_directory(Env& env, const ReplacedMember& member, std::uint64_t fresh) {
   drop_held_space(env, member.dir);
   const std::string made = member.dir + ".replacing";
-  COX_RETURN_IF_ERROR(remove_tree(made));  // left by an earlier attempt
+  COX_RETURN_IF_ERROR(remove_tree(made));  // An earlier attempt may have left this directory.
   COX_RETURN_IF_ERROR(env.make_dir(made));
   Identity identity;
   identity.member = fresh;
@@ -146,7 +146,7 @@ Result<std::string> replace_directory(Env& env, const ReplacedMember& member, st
   COX_RETURN_IF_ERROR(save_identity(env, made, identity));
   const std::string parent = fs::path(member.dir).parent_path().string();
   COX_RETURN_IF_ERROR(give_to_owner_of(
-      made, has_store(env, member.dir) ? member.dir : parent));  // the api-server may not run as root
+      made, has_store(env, member.dir) ? member.dir : parent));  // The api-server may be a non-root user.
   std::string kept;
   if (has_store(env, member.dir)) {
     kept = free_name(member.dir + ".replaced-" + std::to_string(member.old));

@@ -22,7 +22,7 @@ struct ReplacedMember {
 
 // Locks `member.dir` if it may be replaced: no process uses it, and it belongs to the old member, to an
 // earlier member at the same address, or to no member. The lock is held for as long as the caller keeps it.
-// Errors: kUnavailable (in use), kInvalidArgument (of another member or cluster).
+// Errors: kUnavailable (in use), kInvalidArgument (belongs to another member or cluster).
 Result<std::unique_ptr<FileLock>> lock_replaced(Env& env, const ReplacedMember& member);
 
 // Renames the directory with the old data, so that it can be examined, and makes an empty one for member

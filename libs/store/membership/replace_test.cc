@@ -14,7 +14,7 @@ using namespace coxswain::store;  // NOLINT
 
 namespace fs = std::filesystem;
 
-TEST_CASE("the new directory of a member: nothing of what is mounted in the old one is deleted") {
+TEST_CASE("the new directory of a member: files on a volume mounted in the old directory are not deleted") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -25,12 +25,14 @@ TEST_CASE("the new directory of a member: nothing of what is mounted in the old 
   fs::create_directory(disk);
   std::ofstream(disk + "/file") << "kept";
   const ReplacedMember member{home + "/store", "a cluster", 7};
-  const std::string left = GENERATE(".replacing/raft", "");  // of an earlier attempt; of the member itself
+  // The mount point is a leftover of an earlier attempt, or the member's directory itself.
+  const std::string left = GENERATE(".replacing/raft", "");
   INFO(left);
   const std::string point = member.dir + left;
   fs::create_directories(point);
   REQUIRE(::mount(disk.c_str(), point.c_str(), nullptr, MS_BIND, nullptr) == 0);
-  if (left.empty()) fs::rename(disk + "/file", disk + "/LOCK");  // as good as empty
+  // A directory with only LOCK counts as empty.
+  if (left.empty()) fs::rename(disk + "/file", disk + "/LOCK");
   CHECK_FALSE(replace_directory(posix_env(), member, 8).ok());
   CHECK(fs::exists(disk + (left.empty() ? "/LOCK" : "/file")));
 
@@ -42,7 +44,7 @@ TEST_CASE("the new directory of a member: nothing of what is mounted in the old 
   fs::remove_all(home);
 }
 
-TEST_CASE("a directory is not moved while a volume is mounted there, or where its log or its state is") {
+TEST_CASE("a directory is not moved while a volume is mounted at it, its log or its state") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -60,7 +62,7 @@ TEST_CASE("a directory is not moved while a volume is mounted there, or where it
     REQUIRE_FALSE(refused.ok());
     CHECK(refused.error().message.find("mounted at " + point) != std::string::npos);
     CHECK(refused.error().message.find("copy its files into the folder") !=
-          std::string::npos);  // force-alone
+          std::string::npos);  // the advice for force-alone
     REQUIRE(unmount(point));
   }
   fs::remove_all(home);
@@ -99,10 +101,10 @@ TEST_CASE("a member that is replaced again and again is started with the flags o
   SECTION("it is damaged") {}
   replace({dir, "blue", 4, {2}}, 5);
   CHECK(started_with(2) == 5);
-  CHECK(started_with(4) == 5);  // the operator has changed them
+  CHECK(started_with(4) == 5);  // The operator has changed the flags.
   CHECK(started_with(5) == 5);
-  CHECK(started_with(3) == 3);       // of another member: it is refused when the store is opened
-  replace({dir, "blue", 5, {}}, 6);  // the directory knows it, too
+  CHECK(started_with(3) == 3);       // Another member's id is refused later, when the store is opened.
+  replace({dir, "blue", 5, {}}, 6);  // The old directory also records the earlier ids.
   CHECK(started_with(2) == 6);
   fs::remove_all(home);
 }

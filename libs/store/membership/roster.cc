@@ -10,7 +10,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::int64_t kRecentMs = 10'000;  // members call each other several times a second
+constexpr std::int64_t kRecentMs = 10'000;  // members connect to each other several times a second
 
 Error other_history_error(const std::string& name) {
   return make_error(
@@ -184,7 +184,8 @@ void Roster::claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_m
   if (first) first_claim_ms_ = now_ms;
   if (first || standing_.claimed_by == by || !has_less(objects, standing_.claimed_objects)) {
     standing_.claimed_by = by;
-    // A member that has stopped for a cluster must not serve again because objects were deleted there.
+    // Keep the maximum, so that a member that has stopped for a larger cluster does not resume when objects
+    // are deleted in that cluster.
     standing_.claimed_objects = std::max(standing_.claimed_objects, objects);
     standing_.claimed_by_earlier_group =
         same_id &&

@@ -23,8 +23,9 @@ class Roster {
 
   // Takes the records in the state. Known members that have no record yet are kept.
   void update(const std::vector<MemberRecord>& records);
-  std::vector<MemberRecord> records() const;  // by id
-  // Takes the records in unapplied log entries (see introductions()). They replace those of the last call.
+  std::vector<MemberRecord> records() const;  // sorted by id
+  // Takes the records in unapplied log entries (see introductions()). They replace the records of the
+  // previous call.
   void set_introductions(std::vector<MemberRecord> records);
 
   // Whether member `id` may connect with this data directory and this release. Its certificate was checked
@@ -60,9 +61,9 @@ class Roster {
   // Records a claim: member `by` belongs to another cluster, which has `objects` objects, and counts this
   // member as a member of that cluster. `same_id`: both clusters have the same id.
   void claimed(std::uint64_t by, std::uint64_t objects, std::int64_t now_ms, bool same_id = false);
-  // Forgets claims that have stopped. A member that had served for a long time before the claims then
-  // continues, because probably an old machine was switched on for a while. A member that was claimed soon
-  // after its start (`started_ms`) may have lost its disk, and does not continue.
+  // Forgets claims that are no longer repeated. A member that had served for a long time before the claims
+  // resumes, because they probably came from an old machine that was briefly switched on. A member that was
+  // claimed soon after its start (`started_ms`) may have lost its disk, and stays stopped.
   void forget_old_claims(std::int64_t now_ms, std::int64_t started_ms);
   // Returns a warning for the operator if this member was claimed in the last seconds, which means that two
   // clusters run on the same machines.
@@ -89,10 +90,10 @@ class Roster {
   std::string refusal_;                      // guarded by mutex_
   std::set<std::uint64_t> refused_;          // guarded by mutex_
   Standing standing_;                        // guarded by mutex_
-  std::uint64_t caller_ = 0;                 // guarded by mutex_; the last member that claimed this one...
-  std::int64_t called_ms_ = 0;               // guarded by mutex_; ...and when
-  std::int64_t first_claim_ms_ = 0;          // guarded by mutex_; the first claim that is not forgotten
-  std::int64_t claimed_ms_ = 0;              // guarded by mutex_; when Standing::claimed_by called last
+  std::uint64_t caller_ = 0;                 // guarded by mutex_; the last member that claimed this member
+  std::int64_t called_ms_ = 0;               // guarded by mutex_; the time of that claim
+  std::int64_t first_claim_ms_ = 0;          // guarded by mutex_; the time of the oldest remembered claim
+  std::int64_t claimed_ms_ = 0;              // guarded by mutex_; when Standing::claimed_by last connected
 };
 
 }  // namespace coxswain::store

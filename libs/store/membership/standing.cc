@@ -73,8 +73,8 @@ std::string why_other_history(const std::string& self, const std::string& by) {
          kMoveStoreAway;
 }
 
-// A member that began alone and added the others later may have flags that do not name them. So when it has
-// lost its disk, it cannot ask them, and begins alone again. But they connect to it.
+// A member that began alone and added the others later may not have them in its flags. If it loses its disk,
+// it cannot ask them, and starts a new cluster. It learns of the old cluster only when they connect to it.
 std::string why_claimed(const std::string& self, const std::string& by, const Beginner& beginner,
                         std::uint64_t their_objects) {
   const std::string sizes = their_objects == 0 ? ""
@@ -108,7 +108,7 @@ std::string why_undecided(const Standing& standing, const Beginner& beginner) {
          kMoveStoreAway + ", and start it again. Then restart this member";
 }
 
-// Returns an empty text when all have answered.
+// Returns an empty string when all awaited members have answered.
 std::string why_waiting(const Standing& standing, const Beginner& beginner) {
   std::string silent;
   for (const raft::MemberId id : beginner.strangers)
@@ -130,7 +130,7 @@ void Standing::answered(raft::MemberId by, const Result<void>& outcome) {
                                   [by](const Refusal& refusal) { return refusal.by == by; });
   if (outcome.ok()) {
     welcomed_by.insert(by);
-    if (known != refusals.end()) refusals.erase(known);  // the reason is gone
+    if (known != refusals.end()) refusals.erase(known);  // The refusal no longer applies.
     if (old_copy_by == by) old_copy.clear();
     return;
   }
@@ -190,7 +190,8 @@ std::string why_not_to_vote(const Standing& standing, const Beginner& beginner) 
     return refusal->error.code == kOtherDirectory ? why_other_data(self, by, beginner)
                                                   : why_refused(self, by, refusal->error.message);
   }
-  // Its own state may be a copy from before the removal. With other such copies it would be a majority.
+  // Trust a reported removal: this member's state may be a copy from before the removal, and several such
+  // copies could form a majority.
   for (const Standing::Refusal& refusal : standing.refusals) {
     if (refusal.error.code != kRemovedMember || beginner.empty) continue;
     std::string why = self + " neither votes nor serves: " + refusal.error.message;

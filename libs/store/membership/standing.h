@@ -16,24 +16,25 @@
 
 namespace coxswain::store {
 
-// The answers of the other members to the introduction of this one.
+// The other members' answers to this member's handshake.
 struct Standing {
   struct Refusal {
     raft::MemberId by = raft::kNoMember;
     Error error;
   };
   std::set<raft::MemberId> welcomed_by;
-  std::vector<Refusal> refusals;  // in their order, without those of members that accepted this one later
+  std::vector<Refusal> refusals;  // oldest first; a refusal is dropped when its sender accepts this member
   std::string old_copy;           // why this directory is an old copy; empty: no member has said so
-  raft::MemberId old_copy_by = raft::kNoMember;     // the member that said so, and can withdraw it
-  std::map<raft::MemberId, HistoryMark> histories;  // of the data of the other members
+  // The member that reported `old_copy`, and can withdraw that report.
+  raft::MemberId old_copy_by = raft::kNoMember;
+  std::map<raft::MemberId, HistoryMark> histories;  // the history of each other member's data
   raft::MemberId claimed_by = raft::kNoMember;      // a member of another cluster that claims this one
   std::uint64_t claimed_objects = 0;                // the number of objects in that cluster; 0: not reported
-  // The claiming cluster began with the same flags, and this one does not know the member. So it was added to
-  // an earlier group whose first members have lost their disks.
+  // The claiming cluster began with the same flags, but this cluster does not know the claiming member. So
+  // that member was added to an earlier group whose initial members have lost their disks.
   bool claimed_by_earlier_group = false;
   std::string silence;   // why this member refuses connections with other members
-  bool is_copy = false;  // the reason is that its original has answered (copy_check.h)
+  bool is_copy = false;  // The silence is because the original member has answered (copy_check.h).
 
   void answered(raft::MemberId by, const Result<void>& outcome);
 };
@@ -43,10 +44,10 @@ struct Beginner {
   raft::MemberId self = raft::kNoMember;
   std::set<raft::MemberId> strangers;  // see strangers_of()
   bool empty = false;                  // nothing was ever stored here
-  bool waited = false;                 // the operator has limited its wait for others, and the time is over
+  bool waited = false;                 // The operator's time limit on waiting for other members has expired.
   bool began_empty = false;         // its group began without data or a snapshot (membership/group_history.h)
-  bool alone = false;               // it is the only voter
-  std::uint64_t objects = 0;        // in its data
+  bool alone = false;               // This member is the only voter.
+  std::uint64_t objects = 0;        // the number of objects in this member's data
   bool has_had_others = false;      // its group has a learner, or has removed a member
   bool runs_after_restore = false;  // see membership/group_history.h
   bool began_with_own_data = false;  // see membership/group_history.h
@@ -60,8 +61,8 @@ inline bool began_alone(const Beginner& beginner) {
          (beginner.empty || beginner.began_empty || beginner.began_with_own_data);
 }
 
-// If two clusters count the same member as theirs, the one with fewer objects has to stop. Returns whether
-// that is the one with `own` objects. `theirs` 0: unknown.
+// If two clusters claim the same member, the cluster with fewer objects must stop. Returns whether the
+// cluster with `own` objects must stop. `theirs` is 0 if unknown.
 constexpr bool has_less(std::uint64_t own, std::uint64_t theirs) { return theirs == 0 || own <= theirs; }
 
 // Returns the `founders` (the members with which the group begins) that have never taken part in it, as far

@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::string_view kHead = "coxswain starts 1";
 constexpr std::string_view kLifeHead = "coxswain life 1";
-// Earlier releases refuse unknown lines in STARTS, but they use only its last line `self`.
+// The checksum is disguised as a `self` line: earlier releases refuse unknown lines in STARTS, but ignore
+// every `self` line except the last.
 constexpr std::string_view kStartsChecksum = "self 00";
 constexpr std::string_view kLifeChecksum = "checksum ";
 constexpr std::size_t kLongestFile = 1u << 20;
@@ -71,8 +72,9 @@ bool comes_after(const DataLife& life, const Start& known) {
   return back >= life.before.size() || life.before[back] == 0 || life.before[back] == known.process;
 }
 
-// Whether the directory may have had the start `known`, although the present start could not be counted. If
-// it lists earlier starts, `known` must be among them, because an old copy may have a full disk, too.
+// Whether `known` may be an earlier start of a directory that could not count its current start, for example
+// on a full disk. An old copy may have a full disk too, so if `life` lists earlier starts, `known` must be
+// among them.
 bool may_remember(const DataLife& life, const Start& known) {
   const auto names = [&life](std::uint64_t process) {
     return std::find(life.before.begin(), life.before.end(), process) != life.before.end();
@@ -175,7 +177,8 @@ Result<Start> Starts::introduce(std::uint64_t to) {
 }
 
 // A start number that is not durable might be used twice, and the second process would be taken for an old
-// copy. So the number is written first. If the process number is then lost, the start merely has none.
+// copy. So the number is written first. If the process number is then lost, the start merely lacks a process
+// number.
 void Starts::count() {
   if (std::exchange(introduced_, true)) return;
   const std::uint64_t before = std::exchange(counts_.self, own_.number);
@@ -195,7 +198,7 @@ void Starts::note_log() {
   const std::lock_guard lock(mutex_);
   if (life_.has_log) return;
   life_.has_log = true;
-  (void)save_life();  // if the disk is full, the next start saves it
+  (void)save_life();  // If the disk is full, the next start saves LIFE.
 }
 
 Result<void> Starts::count_log(const std::string& folder) {
@@ -255,11 +258,11 @@ Result<void> Starts::know(std::uint64_t member, std::uint64_t data_id, Contact c
   } else if (life_.met.size() >= kMostOthers) {
     return {};
   }
-  // A caller has not voted or acknowledged anything here. It may still have its directory from before a
-  // restore, and its restored directory must not be refused because of that.
+  // A member that has only sent its hello has not voted or acknowledged anything here. It may still have its
+  // directory from before a restore, and its restored directory must not be refused because of that.
   if (contact == Contact::kCaller) return {};
   life_.met[member] = data_id;
-  (void)save_life();  // if the disk is full, only this process remembers it
+  (void)save_life();  // If the disk is full, the id is kept only in memory.
   return {};
 }
 
@@ -295,7 +298,7 @@ Result<void> Starts::meet(const DataLife& life) {
   }
   if (counts_.others.size() >= kMostOthers && known == counts_.others.end()) return {};
   counts_.others[life.data_id] = life.start;
-  (void)save();  // if the disk is full, only this process remembers it
+  (void)save();  // If the disk is full, the start is kept only in memory.
   return {};
 }
 

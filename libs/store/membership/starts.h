@@ -46,7 +46,7 @@ namespace coxswain::store {
 
 struct Start {
   std::uint64_t number = 0;   // 0: the release does not count starts, or the disk was full
-  std::uint64_t process = 0;  // two copies may have the same number
+  std::uint64_t process = 0;  // distinguishes two copies that have the same start number
   bool operator==(const Start&) const = default;
 };
 
@@ -56,15 +56,16 @@ struct DataLife {
   std::uint64_t data_id = 0;
   Start start;
   Level level = kFirstLevel;
-  // The processes of the starts before `start`, the latest first. 0: this one and older ones are not known.
+  // The process numbers of the starts before `start`, latest first. A 0 means that this start and older
+  // starts are unknown.
   std::vector<std::uint64_t> before = {};
-  HistoryMark history = kUntoldHistory;  // of its data, now
+  HistoryMark history = kUntoldHistory;  // the current history of the member's data
 };
 
 // The stage of the handshake with another member.
 enum class Contact {
-  kCaller,  // it has only sent its hello, and may refuse this member when it gets the answer
-  kMutual,  // it has accepted this member: it has answered the hello of this one, or has sent a message
+  kCaller,  // The peer has only sent its hello, and may still refuse this member.
+  kMutual,  // The peer has accepted this member: it has answered the hello or sent a message.
 };
 
 // The error codes of refusals to which the refused member reacts. Other refusals have other codes.
@@ -75,24 +76,24 @@ inline constexpr ErrorCode kRemovedMember = ErrorCode::kNotFound;      // the re
 
 struct StartCounts {
   std::uint64_t self = 0;
-  std::map<std::uint64_t, Start> others;  // by data_id
+  std::map<std::uint64_t, Start> others;  // keyed by data_id
 };
 std::string encode_starts(const StartCounts& counts);
-Result<StartCounts> decode_starts(std::string_view text);  // kCorruption
+Result<StartCounts> decode_starts(std::string_view text);  // fails with kCorruption
 
 inline constexpr std::size_t kKeptStarts = 64;  // how many starts are kept with their processes
 
 struct OwnLife {
-  std::map<std::uint64_t, std::uint64_t> starts;  // from the number of a start to its process
-  std::string address;  // at the latest start that was counted; empty: written by an earlier release
+  std::map<std::uint64_t, std::uint64_t> starts;  // maps a start number to its process number
+  std::string address;  // the address at the last counted start; empty: an earlier release wrote the file
   bool has_log = false;
   std::uint64_t log_starts = 0;
-  std::uint64_t refused_by = 0;  // the member that refused it; 0: none
+  std::uint64_t refused_by = 0;  // the member that refused this directory; 0: none
   std::string refusal;
-  std::map<std::uint64_t, std::uint64_t> met;  // from the id of a member to that of its directory
+  std::map<std::uint64_t, std::uint64_t> met;  // maps a member id to its data directory id
 };
 std::string encode_life(const OwnLife& life);
-Result<OwnLife> decode_life(std::string_view text);  // kCorruption
+Result<OwnLife> decode_life(std::string_view text);  // fails with kCorruption
 
 class Starts {
  public:
@@ -101,7 +102,7 @@ class Starts {
                                                std::uint64_t process, std::string address = "");
 
   // Whether this member may connect to `member`. kUnavailable: another member says that this directory is an
-  // old copy. Then this member connects only to that one, to ask again. Any thread.
+  // old copy. Then this member connects only to the refusing member, to ask again. Any thread.
   Result<void> speaks_with(std::uint64_t member) const;
   // Must be called before this member introduces itself to another one. The first call counts this start and
   // writes it to the disk. If the disk is full, the member takes part nevertheless. Any thread.
@@ -115,7 +116,7 @@ class Starts {
   // volume that is rolled back alone. kCorruption: the log is older than at the last start. Call it before
   // the log is opened.
   Result<void> count_log(const std::string& folder);
-  // Takes the answer of member `by` to the introduction of this one. Any thread.
+  // Records the answer of member `by` to this member's handshake. Any thread.
   void answered(std::uint64_t by, const Result<void>& outcome);
   // Durably records the id of a member's data directory. kOtherDirectory: the member had another directory
   // before, and may have lost acknowledged writes. This is not an error if the group has not `begun`, or if
@@ -137,7 +138,7 @@ class Starts {
   std::vector<std::uint64_t> before_;
   OwnLife life_then_;
   mutable std::mutex mutex_;
-  std::string address_;      // of this process, HOST:PORT
+  std::string address_;      // this process's HOST:PORT
   Start own_;                // guarded by mutex_
   bool introduced_ = false;  // guarded by mutex_
   StartCounts counts_;       // guarded by mutex_

@@ -17,7 +17,7 @@ std::shared_ptr<Env> files() {
   return {&posix_env(), [](Env*) {}};
 }
 
-TEST_CASE("a new group stops for a member of an earlier one that has more data") {
+TEST_CASE("a new group stops when it meets a member of an earlier group with more data") {
   struct Row {
     raft::MemberId by;
     bool same_id;
@@ -36,7 +36,7 @@ TEST_CASE("a new group stops for a member of an earlier one that has more data")
   }
 }
 
-TEST_CASE("each start of a directory is counted, and an old copy of it is told apart") {
+TEST_CASE("each start of a directory is counted, and an old copy is detected") {
   const testing::TempDir two, other;
   const std::uint64_t data = 77;
   const auto start = [&](std::uint64_t process) {
@@ -50,11 +50,12 @@ TEST_CASE("each start of a directory is counted, and an old copy of it is told a
   CHECK(seen->meet({data, second}).ok());
   CHECK(seen->meet({data, second}).ok());  // another connection of the same process
   CHECK(seen->meet({data, first}).error().code == kOldCopy);
-  CHECK(seen->meet({data, {2, 12}}).error().code == kOldCopy);  // a copy of the first life, started
-  CHECK(seen->meet({data, {}}).ok());                           // of a release that does not count
+  // A copy made after the first start is started.
+  CHECK(seen->meet({data, {2, 12}}).error().code == kOldCopy);
+  CHECK(seen->meet({data, {}}).ok());  // a release that does not count starts
   CHECK(seen->meet({data + 1, first}).ok());
-  const auto again = Starts::begin(files(), other.path(), 2).value();  // it remembers
-  CHECK(again->introduce(1)->number == 1);  // the process before it spoke with no other member
+  const auto again = Starts::begin(files(), other.path(), 2).value();  // The known starts survive a restart.
+  CHECK(again->introduce(1)->number == 1);  // The previous process introduced itself to no member.
   CHECK(again->meet({data, first}).error().code == kOldCopy);
   CHECK(again->meet({data, {3, 13}}).ok());
 }
@@ -93,13 +94,14 @@ TEST_CASE("starts that end before they meet a member do not make an old copy acc
       directory.path(), copy.path(),
       std::filesystem::copy_options::recursive | std::filesystem::copy_options::overwrite_existing);
   CHECK(seen->meet(start(directory, 11)).ok());
-  for (std::uint64_t i = 0; i < 2 * kKeptStarts; ++i)  // its port is in use, and it is started again
+  // The process keeps failing because its port is in use.
+  for (std::uint64_t i = 0; i < 2 * kKeptStarts; ++i)
     REQUIRE(Starts::begin(files(), copy.path(), 20 + i).ok());
   CHECK(seen->meet(start(copy, 300)).error().code == kOldCopy);
 }
 
-TEST_CASE("a member that starts while others still believe in its earlier process is let in") {
-  const testing::TempDir other;  // a machine lost its power, and a proxy keeps its connections
+TEST_CASE("a restarted member is admitted while its previous process still seems connected") {
+  const testing::TempDir other;  // Scenario: a machine lost power, and a proxy keeps its connections open.
   const auto seen = Starts::begin(files(), other.path(), 1).value();
   const DataLife before{77, {1, 10}}, restarted{77, {2, 11}, kFirstLevel, {10}};
   CHECK(seen->meet(before).ok());
@@ -114,7 +116,7 @@ TEST_CASE("an old copy is also refused when its disk is full") {
   const Start uncounted;
   CHECK(seen->meet({77, uncounted, kFirstLevel, {40, 30}}).error().code == ErrorCode::kPermissionDenied);
   CHECK(seen->meet({77, uncounted, kFirstLevel, {60, 50, 40}}).ok());
-  CHECK(seen->meet({77, uncounted, kFirstLevel, {0, 40}}).ok());  // one of them could not be named
+  CHECK(seen->meet({77, uncounted, kFirstLevel, {0, 40}}).ok());  // One start has no process number.
   CHECK(seen->meet({77, uncounted, kFirstLevel, {}}).ok());       // an earlier release
 }
 
@@ -134,7 +136,7 @@ TEST_CASE("a start with an earlier release has no process number, and breaks not
   CHECK(upgraded.start == Start{7, 70});
   CHECK(upgraded.before.empty());
   CHECK(seen->meet(upgraded).ok());
-  write("coxswain starts 1\nself 8\n");  // the earlier release again
+  write("coxswain starts 1\nself 8\n");  // Simulates another start with the earlier release.
   CHECK(seen->meet({77, {8, 80}}).ok());
   const DataLife again = start(90);
   CHECK(again.before == std::vector<std::uint64_t>{0, 70});
@@ -159,13 +161,13 @@ TEST_CASE("a directory remembers that it had a log, and that it was refused") {
     CHECK(starts->life_then().refusal == "an old copy");
     CHECK_FALSE(starts->speaks_with(3).ok());
     CHECK_FALSE(starts->introduce(3).ok());
-    CHECK(starts->introduce(2)->number == 1);  // it asks again, and does not count that
+    CHECK(starts->introduce(2)->number == 1);  // The member asks again without counting a start.
   }
   {
     const auto starts = begin();
     starts->answered(3, {});
     CHECK_FALSE(starts->speaks_with(3).ok());
-    starts->answered(2, {});  // the one that said it has let it in
+    starts->answered(2, {});  // The member that refused the directory now admits it.
     CHECK(starts->speaks_with(3).ok());
   }
   CHECK(begin()->life_then().refused_by == 0);
@@ -177,14 +179,14 @@ TEST_CASE("a directory remembers that it had a log, and that it was refused") {
   CHECK(decode_life("coxswain life 1\nof a later release\nlog\n")->has_log);
 }
 
-TEST_CASE("a directory remembers where its member was when it last took part") {
+TEST_CASE("a directory remembers the address at which its member last took part") {
   const testing::TempDir directory;
   const auto begin = [&](const std::string& address) {
     return Starts::begin(files(), directory.path(), 5, address).value();
   };
   CHECK(begin("10.0.0.1:2380")->introduce(2).ok());
   CHECK(begin("10.0.0.2:2380")->life_then().address == "10.0.0.1:2380");
-  const auto moved = begin("10.0.0.2:2380");  // the one before has spoken with none
+  const auto moved = begin("10.0.0.2:2380");  // The previous process connected to no member.
   CHECK(moved->life_then().address == "10.0.0.1:2380");
   CHECK(moved->introduce(2).ok());
   CHECK(begin("")->life_then().address == "10.0.0.2:2380");
@@ -204,12 +206,13 @@ TEST_CASE("a member remembers the first data directory of another member") {
   CHECK(starts->know(2, 71, Contact::kMutual, true, false).ok());
   CHECK(starts->know(2, 72, Contact::kMutual, true, false).error().code == kOtherDirectory);
   CHECK(starts->know(3, 81, Contact::kMutual, true, false).error().code == kOtherDirectory);
-  CHECK(starts->know(3, 81, Contact::kMutual, true, true).ok());  // the state says so, and it is right
+  CHECK(starts->know(3, 81, Contact::kMutual, true, true).ok());  // The state confirms the new directory.
   CHECK(starts->know(3, 80, Contact::kMutual, true, false).error().code == kOtherDirectory);
 }
 
-TEST_CASE("a member does not record the directory of a member that has only called it") {
-  const testing::TempDir directory;  // restored; the others still have the data from before
+TEST_CASE("a member does not record the directory of a member that has only sent its hello") {
+  // This directory was restored, but the other members still have their old data.
+  const testing::TempDir directory;
   {
     const auto starts = Starts::begin(files(), directory.path(), 5).value();
     CHECK(starts->know(2, 70, Contact::kCaller, true, false).ok());
@@ -266,22 +269,24 @@ TEST_CASE("a member with an empty directory asks the others before it votes") {
   beginner.waited = true;
   CHECK(why_not_to_vote(standing, beginner).empty());
   beginner.waited = false;
-  standing.answered(3, make_error(ErrorCode::kPermissionDenied, "its clock is wrong"));  // not about its data
+  // This refusal is not about the member's data.
+  standing.answered(3, make_error(ErrorCode::kPermissionDenied, "its clock is wrong"));
   CHECK(!why_not_to_vote(standing, beginner).empty());
   standing.answered(3, {});
   CHECK(why_not_to_vote(standing, beginner).empty());
   standing.answered(3, make_error(kOtherDirectory, "another one"));
   beginner.waited = true;
   CHECK(why_not_to_vote(standing, beginner).find("member 3 has data of this group") != std::string::npos);
-  beginner.empty = false;  // they were two, and began without the third, which comes back with what it had
+  beginner.empty = false;  // Two members began without member 3, which now returns with its old data.
   CHECK(why_not_to_vote(standing, beginner).find("member 3 has data of this group") != std::string::npos);
-  beginner.strangers = {2};  // it had taken part
+  beginner.strangers = {2};  // Member 3 has taken part in this group.
   CHECK(why_not_to_vote(standing, beginner).empty());
   beginner.strangers = {2, 3};
   const std::string said = why_not_to_vote(standing, beginner);
   standing.answered(2, make_error(kOtherDirectory, "another one"));
-  CHECK(why_not_to_vote(standing, beginner) == said);  // one line in the log, not one from each in turn
-  standing.answered(3, {});                            // with a new directory
+  // The reason stays the same, so it is logged only once.
+  CHECK(why_not_to_vote(standing, beginner) == said);
+  standing.answered(3, {});  // Member 3 has a new directory now.
   CHECK(why_not_to_vote(standing, beginner).find("member 2 has data of this group") != std::string::npos);
   standing.answered(2, {});
   CHECK(why_not_to_vote(standing, beginner).empty());
@@ -289,7 +294,7 @@ TEST_CASE("a member with an empty directory asks the others before it votes") {
   CHECK(!why_not_to_vote(standing, beginner).empty());
 }
 
-TEST_CASE("a restored member that a member of an earlier restore refuses says how to keep its writes") {
+TEST_CASE("a restored member that is refused by an earlier restore explains how to keep its writes") {
   for (const ErrorCode code : {kOtherDirectory, kRemovedMember}) {
     Standing standing;
     standing.answered(1, make_error(code, "refused"));
@@ -308,7 +313,7 @@ TEST_CASE("a restored group that has begun to work goes on when a member of an e
   CHECK(!why_not_to_vote(standing, beginner).empty());
 }
 
-TEST_CASE("of two clusters that count a member as theirs, the one with less data stops") {
+TEST_CASE("if two clusters claim the same member, the cluster with less data stops") {
   struct Row {
     std::uint64_t own, theirs;
     bool stops;
@@ -337,7 +342,7 @@ TEST_CASE("a member that has stopped for another cluster stays stopped when obje
   CHECK_FALSE(why_not_to_vote(roster.standing(), beginner).empty());
 }
 
-TEST_CASE("a group of one that began empty stops when it is a member of a cluster with data") {
+TEST_CASE("a single member that began empty stops when a cluster with data claims it") {
   Standing standing;
   Beginner beginner;
   beginner.self = 1;
@@ -346,18 +351,18 @@ TEST_CASE("a group of one that began empty stops when it is a member of a cluste
   standing.claimed_by = 2;
   CHECK(why_not_to_vote(standing, beginner).find("member 2 has data of another cluster") !=
         std::string::npos);
-  beginner.alone = false;  // others have the same data: a disk of another cluster must not stop them
+  beginner.alone = false;  // A disk from another cluster must not stop a group of several members.
   CHECK(why_not_to_vote(standing, beginner).empty());
-  beginner.alone = beginner.has_had_others = true;  // it is the last one of a larger group
+  beginner.alone = beginner.has_had_others = true;  // the last member of a larger group
   CHECK(why_not_to_vote(standing, beginner).empty());
   beginner.has_had_others = false;
-  beginner.began_empty = false;  // it was restored, or went on alone (coxctl store member force-alone)
+  beginner.began_empty = false;  // The data comes from a restore or from `coxctl store member force-alone`.
   CHECK(why_not_to_vote(standing, beginner).empty());
 }
 
 TEST_CASE("an empty member that another member refuses does not start a new group") {
   struct Row {
-    std::string why;  // what member 3 says, which has the data
+    std::string why;  // the refusal from member 3, which has the data
     Error error;
   };
   const auto refusal = [](const std::string& why) {
@@ -373,26 +378,27 @@ TEST_CASE("an empty member that another member refuses does not start a new grou
     CAPTURE(row.why);
     Standing standing;
     Beginner beginner{1, {2, 3}, true, true};
-    standing.answered(2, {});  // it is empty, too
+    standing.answered(2, {});  // Member 2 is empty too.
     CHECK(why_not_to_vote(standing, beginner).empty());
     standing.answered(3, row.error);
     const std::string said = why_not_to_vote(standing, beginner);
     CHECK(said.find("member 3 refuses it: " + row.why) != std::string::npos);
     standing.answered(3, make_error(row.error.code, "the same, a minute later"));
-    CHECK(why_not_to_vote(standing, beginner) == said);  // not a line in the log each minute
-    beginner.empty = false;  // these reasons say nothing about the data of a group that has some
+    // The reason stays the same, so it is logged only once.
+    CHECK(why_not_to_vote(standing, beginner) == said);
+    beginner.empty = false;  // These refusals do not stop a member that has data.
     CHECK(why_not_to_vote(standing, beginner).empty());
     beginner.empty = true;
-    standing.answered(3, {});  // the reason is gone
+    standing.answered(3, {});  // Member 3 withdraws its refusal.
     CHECK(why_not_to_vote(standing, beginner).empty());
   }
 }
 
-TEST_CASE("an empty member leaves the lead to members with data, and does not choose between two histories") {
+TEST_CASE("an empty member lets members with data lead, and does not choose between two histories") {
   Standing standing;
   for (const raft::MemberId id : {2, 3, 4}) standing.answered(id, {});
   Beginner beginner{1, {2, 3}, true, true};
-  standing.histories = {{2, kNoHistory}, {3, 8}, {4, 11}};  // 4 is no first member
+  standing.histories = {{2, kNoHistory}, {3, 8}, {4, 11}};  // Member 4 is not an initial member.
   CHECK(data_elsewhere(standing, beginner).history == kUntoldHistory);
   standing.histories[3] = 9;
   CHECK(data_elsewhere(standing, beginner).history == 9);
@@ -406,11 +412,11 @@ TEST_CASE("an empty member leaves the lead to members with data, and does not ch
   CHECK(why_not_to_vote(standing, beginner).empty());
 }
 
-TEST_CASE("a group that began without data stops when a first member has that of another cluster") {
+TEST_CASE("a group that began empty stops when an initial member has another cluster's data") {
   Standing standing;
   Beginner beginner{1, {3}};
   standing.answered(3, make_error(kOtherHistory, "other data"));
-  CHECK(why_not_to_vote(standing, beginner).empty());  // restored: a majority has the same data
+  CHECK(why_not_to_vote(standing, beginner).empty());  // After a restore, a majority has the same data.
   beginner.began_empty = true;
   CHECK(why_not_to_vote(standing, beginner).find("member 1 and member 3 have the data of two clusters") == 0);
   beginner.strangers = {};
@@ -445,7 +451,7 @@ TEST_CASE("a member asks the others until each has taken part in the group") {
   CHECK(strangers_of({2, 3}, {record(2, 7), record(3, 8)}).empty());
 }
 
-TEST_CASE("a member with data that the state does not know may have replaced a founder") {
+TEST_CASE("a member that has data but is unknown to the state may have replaced an initial member") {
   Standing standing;
   standing.histories = {{2, 9}, {3, kNoHistory}, {4, 9}, {5, 8}};
   standing.answered(6, make_error(kOtherDirectory, "another one"));
@@ -455,7 +461,7 @@ TEST_CASE("a member with data that the state does not know may have replaced a f
   CHECK(heirs_of_founders(standing, records) == std::set<raft::MemberId>{4, 6, 7});
 }
 
-TEST_CASE("members of the previous release and of this one understand each other") {
+TEST_CASE("the previous release and this release understand each other's handshake") {
   Hello hello{Purpose::kMail, "blue", 1, 5, 2, 1000, {4, 9}};
   CHECK(decode_hello(encode_hello(hello))->start == Start{4, 9});
   hello.version = 2;
@@ -466,7 +472,7 @@ TEST_CASE("members of the previous release and of this one understand each other
   CHECK(encode_hello(hello) == old);
   CHECK(decode_hello(old)->start == Start{});
   const std::string welcome = encode_welcome(DataLife{5, {4, 9}}, 2);
-  CHECK(decode_answer(welcome).value() == 5);  // as that release reads it
+  CHECK(decode_answer(welcome).value() == 5);  // The previous release decodes the answer this way.
   CHECK(decode_answer(encode_welcome(make_error(kOldCopy, "why"), 2)).error().message == "why");
   CHECK(decode_welcome(encode_welcome(make_error(kOldCopy, "why"), 3)).error().code == kOldCopy);
   CHECK(decode_welcome(encode_welcome(make_error(kOtherDirectory, "why"), 3)).error().code ==

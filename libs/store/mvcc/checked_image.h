@@ -21,7 +21,7 @@ class StateSum {
 
  private:
   std::shared_ptr<Engine> meta_;  // the metadata rows of the state
-  std::string key_;               // of the last version
+  std::string key_;               // the key of the last version
   StateHash content_;
 };
 

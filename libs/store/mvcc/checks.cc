@@ -86,7 +86,7 @@ void Checks::judge(Point* point, const raft::Configuration& members) {
   };
   if (!point->agreed.has_value()) {
     point->split =
-        vote_for(std::nullopt) == raft::Vote::kLost;  // not even with the members that have not reported
+        vote_for(std::nullopt) == raft::Vote::kLost;  // Even the missing reports cannot form a quorum.
     for (const auto& [member, hash] : point->reports) {
       const raft::Vote vote = vote_for(hash);
       if (vote == raft::Vote::kWon) point->agreed = hash;

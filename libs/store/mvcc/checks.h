@@ -20,10 +20,10 @@ namespace coxswain::store {
 
 class Checks {
  public:
-  static constexpr std::size_t kKept = 4;  // members that are behind report late
+  static constexpr std::size_t kKept = 4;  // Several checks are kept, because lagging members report late.
 
   struct Point {
-    std::uint64_t index = 0;  // of the check's entry
+    std::uint64_t index = 0;  // the index of the check's entry
     Revision revision = 0;
     Revision compacted = 0;
     std::map<raft::MemberId, StateHash> reports;
@@ -50,7 +50,7 @@ class Checks {
 
   bool empty() const { return points_.empty() && marked_.empty(); }
   std::string encode() const;
-  static Result<Checks> decode(std::string_view bytes);  // kCorruption
+  static Result<Checks> decode(std::string_view bytes);  // fails with kCorruption
   bool operator==(const Checks&) const = default;
 
  private:

@@ -18,7 +18,7 @@ raft::Configuration voters(std::vector<raft::MemberId> ids) {
   return members;
 }
 
-TEST_CASE("every part of an entry is in its hash, and the order of entries is not") {
+TEST_CASE("the hash covers every field of an entry, but not the order of entries") {
   const auto hash = [](const std::string& key, const std::string& value, Revision created, Revision modified,
                        std::int64_t version) {
     return hash_entry(*make_entry(key, value, created, modified, version));
@@ -57,7 +57,7 @@ TEST_CASE("every flipped bit of a value changes the hash") {
   }
 }
 
-TEST_CASE("what a quorum says is right, and a member that differs is marked") {
+TEST_CASE("the hash that a quorum reports counts as correct, and a member that differs is marked") {
   Checks checks;
   const raft::Configuration members = voters({1, 2, 3});
   checks.begin(10, 7, 2);
@@ -92,7 +92,7 @@ TEST_CASE("what a quorum says is right, and a member that differs is marked") {
   }
 }
 
-TEST_CASE("a quorum of both halves while the members change, and learners do not count") {
+TEST_CASE("a check in a joint configuration needs both majorities, and learners do not count") {
   Checks checks;
   raft::Configuration members = voters({1, 2, 3});
   members.outgoing = {1, 4, 5};
@@ -102,7 +102,7 @@ TEST_CASE("a quorum of both halves while the members change, and learners do not
   CHECK_FALSE(checks.find(10)->agreed.has_value());
   checks.report(10, 5, kRight, members);
   CHECK(checks.find(10)->agreed == kRight);
-  checks.report(10, 6, kWrong, members);  // it has reported
+  checks.report(10, 6, kWrong, members);  // A member's second report is ignored.
   CHECK(checks.marked().empty());
 }
 
@@ -121,7 +121,7 @@ TEST_CASE("when the only two members differ, there is an alarm and neither is ma
   CHECK(checks.alarm().empty());
 }
 
-TEST_CASE("a member judges a check once it knows the other members") {
+TEST_CASE("a member evaluates a check once it knows the other members") {
   Checks late, early;
   const raft::Configuration members = voters({1, 2, 3});
   for (Checks* checks : {&late, &early}) {

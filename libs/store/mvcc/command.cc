@@ -7,10 +7,10 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::uint64_t kWithOrigin = 3;  // beside the types of commands
+constexpr std::uint64_t kWithOrigin = 3;  // a tag that no Command::Type uses
 
 Level level_of_type(std::uint64_t type) {
-  constexpr std::uint64_t kMost = 255;  // fits Command::Type
+  constexpr std::uint64_t kMost = 255;  // the largest value that fits Command::Type
   return type > kMost ? std::numeric_limits<Level>::max() : level_of(static_cast<Command::Type>(type));
 }
 

@@ -18,11 +18,11 @@ struct Command {
   // The value 3 is reserved for a command with an origin.
   enum class Type : std::uint8_t { kTxn = 1, kCompact = 2, kCheck = 4, kReport = 5, kRaise = 6 };
   Type type = Type::kTxn;
-  Txn txn;  // kTxn
+  Txn txn;  // used by kTxn
   Revision compact_to =
       0;  // kCompact; kRaise: the revision from which a restored state goes on, without history
-  std::uint64_t check = 0;  // kReport: the index of the check...
-  StateHash hash;           // ...and the state that the origin's member had there
+  std::uint64_t check = 0;  // kReport: the index of the check
+  StateHash hash;           // kReport: the reporting member's state hash at that index
   std::optional<Origin> origin;
 };
 
@@ -37,9 +37,9 @@ constexpr Level level_of(Command::Type type) {
     case Command::Type::kRaise:
       return 2;
   }
-  return std::numeric_limits<Level>::max();  // of a release that is newer than this one
+  return std::numeric_limits<Level>::max();  // The command is from a newer release.
 }
-// The same for an encoded command without an origin.
+// The level of an encoded command that has no origin.
 Level level_of(std::string_view command);
 
 // kInvalidArgument: a key is empty, repeated or contains NUL, a splice is outside of its value, or a value or
@@ -53,7 +53,7 @@ std::string encode_check();
 std::string encode_report(std::uint64_t check, const StateHash& hash);
 // Prefixes an encoded command with its origin.
 std::string encode_with_origin(const Origin& origin, std::string_view command);
-// kCorruption; kInvalidArgument: a command above the level that this release knows.
+// Fails with kCorruption, or with kInvalidArgument if the command's level is above `known`.
 Result<Command> decode_command(std::string_view bytes, Level known = this_release().level);
 
 }  // namespace coxswain::store

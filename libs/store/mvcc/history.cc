@@ -95,7 +95,8 @@ StateHash seal_of(const Applied& applied) {
   for (const std::uint64_t number : {digest.low, digest.high, static_cast<std::uint64_t>(applied.swept)})
     put_big64(&bytes, number);
   put_bytes(&bytes, raft::encode_configuration(applied.configuration));
-  // Earlier releases must refuse such a state, because their watches would skip the missing events.
+  // Earlier releases must refuse a state without history, because their watches would skip the missing
+  // events.
   if (applied.swept > applied.compacted) bytes += "without history";
   return hash_bytes(bytes + applied.checks.encode());
 }
@@ -392,7 +393,7 @@ Result<History::Page> History::events(Revision after, std::string_view prefix, s
                                       std::size_t max_scan) const {
   const std::uint64_t began = rebuilds_;
   Result<Page> page = read_events(after, prefix, max_events, max_scan);
-  COX_RETURN_IF_ERROR(check_read(after, began));  // even if `page` is an error
+  COX_RETURN_IF_ERROR(check_read(after, began));  // This check takes precedence over an error in `page`.
   return page;
 }
 

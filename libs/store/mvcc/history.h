@@ -1,5 +1,5 @@
-// Versions and events in the engine: what a restart loads, what reads of old revisions and late watchers
-// use, and what compaction removes. The row formats are in docs/store.md. Thread-safe.
+// Stores versions and events in the engine. A restart loads them, reads of old revisions and lagging watchers
+// use them, and compaction removes them. The row formats are in docs/store.md. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -17,9 +17,10 @@ namespace coxswain::store {
 
 // The metadata of the state in the engine. It is written in the same batch as the rows that it covers.
 struct Applied {
-  std::uint64_t index = 0;            // the last applied log entry...
-  std::uint64_t term = 0;             // ...and its term
-  raft::Configuration configuration;  // as of that entry; empty: the log has had no configuration entry
+  std::uint64_t index = 0;  // the last applied log entry...
+  std::uint64_t term = 0;   // ...and its term
+  // The configuration at that entry; empty: the log has had no configuration entry.
+  raft::Configuration configuration;
   Revision revision = 0;
   Revision compacted = 0;
   Sessions sessions;
@@ -47,17 +48,18 @@ class History {
 
   // One row of Family::kVersions, for copies of a state. An entry of version 0 is a tombstone.
   static EngineWrite version_row(const Entry& entry);
-  static Result<EntryPtr> read_version_row(std::string_view key, std::string_view value);  // kCorruption
+  // Fails with kCorruption.
+  static Result<EntryPtr> read_version_row(std::string_view key, std::string_view value);
   // Returns the versions that a row of events names, without their values.
   static std::vector<EntryPtr> read_event_row(std::string_view key, std::string_view value);
-  static Family family_of(std::string_view key);  // for rows from a damaged file
+  static Family family_of(std::string_view key);  // classifies a row from a damaged file
 
-  // Whether the state was copied from another member, and the log may not fit it yet.
+  // Whether the state was copied from another member, and the log may not match it yet.
   static void record_copied(bool copied, EngineBatch* batch);
   Result<bool> copied() const;
 
-  // After a restore from a snapshot: the minimum increase of the revision, if the clock is behind.
-  // The lost store may have used higher revisions than the snapshot has. 0: they have risen already, or
+  // After a restore from a snapshot: the minimum increase of the revision, if the clock is behind. The lost
+  // store may have used higher revisions than the snapshot has. 0: the revision was already raised, or
   // nothing was restored.
   static void record_restored(Revision rise, EngineBatch* batch);
   Result<Revision> restored() const;
@@ -88,8 +90,8 @@ class History {
   Result<void> range(const RangeRequest& request, RangeResult* result, std::size_t max_bytes) const;
 
   struct Page {
-    std::vector<EventPtr> events;  // matching, whole transactions
-    Revision upto = 0;             // every event up to here was looked at
+    std::vector<EventPtr> events;  // the matching events; transactions are never split
+    Revision upto = 0;             // All events up to this revision were scanned.
   };
   Result<Page> events(Revision after, std::string_view prefix, std::size_t max_events,
                       std::size_t max_scan) const;

@@ -40,7 +40,7 @@ TEST_CASE("the keys after a page of an old revision are counted if they are few"
   CHECK(remaining(10'002) == 1);
 }
 
-TEST_CASE("the keys after a page of an old revision are not counted if that would read much") {
+TEST_CASE("the keys after a page of an old revision are not counted if that is expensive") {
   const History history = history_of(100, 10'000);
   RangeResult page;
   REQUIRE(history.range({"k", "", 1, 1}, &page, 100'000).ok());
@@ -109,7 +109,7 @@ TEST_CASE("earlier releases accept the seal of a state only if it has its histor
   applied.revision = 9;
   applied.compacted = 5;
   applied.swept = GENERATE(4, 5, 9);
-  std::string covered;  // as they compute it
+  std::string covered;  // the bytes that earlier releases hash for the seal
   for (const std::uint64_t number :
        {applied.digest().low, applied.digest().high, static_cast<std::uint64_t>(applied.swept)})
     coxswain::put_big64(&covered, number);

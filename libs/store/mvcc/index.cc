@@ -13,9 +13,9 @@ constexpr std::size_t kSpare = 8;  // a leaf's capacity grows by this much; doub
 struct Index::Node {
   std::atomic<std::uint32_t> refs{1};
   bool leaf = true;
-  std::int64_t count = 0;         // entries below
+  std::int64_t count = 0;         // the number of entries in this subtree
   std::vector<EntryPtr> entries;  // leaf: sorted by key
-  std::vector<Node*> children;    // branch: one reference each
+  std::vector<Node*> children;    // branch: owns one reference to each child
   std::vector<std::string> lows;  // branch: no key of child i is below lows[i]; lows[0] is unused
 
   std::size_t size() const { return leaf ? entries.size() : children.size(); }
@@ -130,7 +130,7 @@ Split insert(Node* node, EntryPtr entry, bool* added) {
   return split_if_full(node, at_end);
 }
 
-// Folds child i + 1 into child i when both fit into one.
+// Merges child i + 1 into child i if both fit into one node.
 void merge_children(Node* branch, std::size_t i) {
   if (branch->children[i]->size() + branch->children[i + 1]->size() > kMaxFanout) return;
   Node* left = own(&branch->children[i]);

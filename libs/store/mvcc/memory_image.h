@@ -8,8 +8,9 @@
 
 namespace coxswain::store {
 
-// The image has no old versions and no events, and its `swept` says so. Its metadata has the hash of the
-// entries, so a reader notices damage in the memory. `metadata` are further rows of Family::kMeta.
+// The image has no old versions and no events, and its `swept` revision records that. Its metadata has the
+// hash of the entries, so a reader notices damage in the memory. `metadata` are further rows of
+// Family::kMeta.
 std::unique_ptr<EngineImage> image_of_memory(Applied applied, Index entries, EngineBatch metadata = {});
 
 }  // namespace coxswain::store

@@ -22,7 +22,7 @@ class Scrub {
 
  private:
   bool walking_ = false;
-  std::string at_;  // everything up to here is in the sum
+  std::string at_;  // All keys up to this key are in the sum.
   StateHash sum_;
 };
 

@@ -27,7 +27,7 @@ TEST_CASE("a scan finds the same hash as the writes, also with concurrent writes
   Fixture fixture;
   const auto random = seeded_random(5);
   const auto any_key = [&] { return "k" + std::to_string(random->below(40)); };
-  CHECK(fixture.step() == StateHash{});  // nothing is there
+  CHECK(fixture.step() == StateHash{});  // The state is empty.
   int walks = 0;
   for (int i = 0; i < 5000; ++i) {
     fixture.write(any_key(), random->below(3) != 0);

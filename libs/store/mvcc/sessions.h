@@ -19,7 +19,7 @@ namespace coxswain::store {
 struct Origin {
   std::uint64_t member = 0;
   std::uint64_t incarnation = 0;
-  std::uint64_t sequence = 0;  // from 1
+  std::uint64_t sequence = 0;  // starts at 1
   std::uint64_t settled = 0;   // no caller waits for a smaller number
   bool operator==(const Origin&) const = default;
 };
@@ -37,17 +37,17 @@ class Sessions {
 
   bool empty() const { return sessions_.empty(); }
   std::string encode() const;
-  static Result<Sessions> decode(std::string_view bytes);  // kCorruption
+  static Result<Sessions> decode(std::string_view bytes);  // fails with kCorruption
   bool operator==(const Sessions&) const = default;
 
  private:
   struct Session {
     std::uint64_t incarnation = 0;
-    std::uint64_t low = 1;         // everything below is applied or given up...
-    std::set<std::uint64_t> done;  // ...and these are applied
+    std::uint64_t low = 1;         // All commands below this number are applied or abandoned.
+    std::set<std::uint64_t> done;  // the applied commands from `low` on
     bool operator==(const Session&) const = default;
   };
-  std::map<std::uint64_t, Session> sessions_;  // by member
+  std::map<std::uint64_t, Session> sessions_;  // keyed by member
 };
 
 }  // namespace coxswain::store

@@ -13,7 +13,7 @@ TEST_CASE("a command is admitted once, in whatever order and however often it co
   for (const std::uint64_t number : {1, 2, 5, 4, 9}) CHECK(sessions.admit({7, 100, number, 1}));
   for (const std::uint64_t number : {1, 2, 5, 4, 9}) CHECK_FALSE(sessions.admit({7, 100, number, 1}));
   CHECK(sessions.admit({7, 100, 3, 1}));
-  CHECK(sessions.admit({8, 100, 3, 1}));  // another member's
+  CHECK(sessions.admit({8, 100, 3, 1}));  // another member's command
   for (const std::uint64_t number : {1, 2, 3, 4, 5, 9}) CHECK(sessions.applied(7, 100, number));
   for (const std::uint64_t number : {6, 7, 8, 10}) CHECK_FALSE(sessions.applied(7, 100, number));
   CHECK_FALSE(sessions.applied(7, 99, 1));
@@ -23,15 +23,15 @@ TEST_CASE("a command is admitted once, in whatever order and however often it co
 TEST_CASE("a command that no caller waits for any more is never admitted") {
   Sessions sessions;
   CHECK(sessions.admit({1, 5, 1, 1}));
-  CHECK(sessions.admit({1, 5, 10, 8}));       // 2 to 7 were given up
-  CHECK_FALSE(sessions.admit({1, 5, 4, 1}));  // and come late
+  CHECK(sessions.admit({1, 5, 10, 8}));       // Commands 2 to 7 were abandoned.
+  CHECK_FALSE(sessions.admit({1, 5, 4, 1}));  // An abandoned command arrives late.
   CHECK(sessions.admit({1, 5, 8, 8}));
   CHECK(sessions.admit({1, 5, 9, 8}));
   CHECK_FALSE(sessions.admit({1, 5, 10, 8}));
-  CHECK(sessions.encode().size() < 10);  // nothing but where it is
+  CHECK(sessions.encode().size() < 10);  // Only the session's position is stored.
 }
 
-TEST_CASE("a process that is started again begins at 1, and late commands of the old one do not count") {
+TEST_CASE("a restarted process numbers its commands from 1, and the old process's commands are ignored") {
   Sessions sessions;
   CHECK(sessions.admit({1, 5, 1, 1}));
   CHECK(sessions.admit({1, 6, 1, 1}));

@@ -14,7 +14,7 @@ void State::load_revisions(Revision revision, Revision compacted) {
 }
 
 void State::replace(State&& other) {
-  Index old;  // freed without the lock
+  Index old;  // The old index is freed outside the lock.
   const std::lock_guard lock(mutex_);
   old = std::move(index_);
   index_ = std::move(other.index_);
@@ -133,7 +133,7 @@ void read_range(const Index& index, const Overlay& overlay, const RangeRequest& 
     ++next;
   };
   index.scan(from, [&](const EntryPtr& entry) {
-    // The ranks have counted the keys, so the limit ends the scan before the first key without the prefix.
+    // The limit was computed from the ranks, so the scan ends before the first key without the prefix.
     while (next != overlay.end() && next->first < entry->key && !full()) emit_overlay();
     if (full()) return false;
     if (next != overlay.end() && next->first == entry->key) {

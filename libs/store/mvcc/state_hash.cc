@@ -13,7 +13,7 @@ namespace {
 constexpr std::uint64_t kA = 0x6a09e667f3bcc909, kB = 0xbb67ae8584caa73b, kC = 0x3c6ef372fe94f82b,
                         kD = 0xa54ff53a5f1d36f1, kE = 0x510e527fade682d1, kF = 0x9b05688c2b3e6c1f;
 
-// 64 x 64 bits, both halves of the product: every bit of the result depends on every bit of both.
+// Combines both halves of the 128-bit product, so that every result bit depends on every input bit.
 std::uint64_t fold(std::uint64_t a, std::uint64_t b) {
   const auto product = static_cast<unsigned __int128>(a) * b;
   return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64);
@@ -26,7 +26,7 @@ std::uint64_t read64(const char* at) {
   return word;
 }
 
-// Two chains side by side, 32 bytes a step.
+// Runs two hash chains in parallel, and consumes 32 bytes per step.
 class Hasher {
  public:
   void add(std::string_view bytes) {

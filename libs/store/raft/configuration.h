@@ -20,15 +20,15 @@ inline constexpr std::size_t kMaxMembers = 64;
 struct Configuration {
   std::vector<MemberId> voters;
   std::vector<MemberId> outgoing;       // while joint: the old voters; both majorities must agree
-  std::vector<MemberId> learners;       // get entries, have no vote
-  std::vector<MemberId> learners_next;  // still in `outgoing`; they become learners after the joint phase
+  std::vector<MemberId> learners;       // members that get entries but have no vote
+  std::vector<MemberId> learners_next;  // members of `outgoing` that become learners after the joint phase
 
   bool operator==(const Configuration&) const = default;
   bool joint() const { return !outgoing.empty(); }
-  bool is_voter(MemberId id) const;  // in either half
+  bool is_voter(MemberId id) const;  // checks both `voters` and `outgoing`
   bool is_learner(MemberId id) const;
   bool contains(MemberId id) const { return is_voter(id) || is_learner(id); }
-  std::vector<MemberId> members() const;  // all, sorted
+  std::vector<MemberId> members() const;  // voters and learners, sorted
 };
 
 struct Change {
@@ -48,7 +48,7 @@ std::string encode_configuration(const Configuration& configuration);
 Result<Configuration> decode_configuration(std::string_view bytes);
 
 enum class Vote { kWon, kLost, kPending };
-// `vote`: what a member answered, if it did.
+// `vote` returns a member's answer, or nullopt if it has not answered.
 Vote count_votes(const Configuration& configuration,
                  const std::function<std::optional<bool>(MemberId)>& vote);
 // The greatest value that a quorum has reached.

@@ -43,7 +43,7 @@ Term Raft::next_term() {
 
 // A pre-vote always asks for the next term, so a member that is cut off does not raise its term.
 void Raft::start_election(Role role, bool transfer) {
-  // A member that has not applied a committed change yet could win with a majority from before it.
+  // A member that has not applied a committed change yet could win with a majority of the old configuration.
   if (log_.change_unapplied()) return;
   if (planted(Mutant::kStuckAtHigherTerm)) role = Role::kCandidate;
   const bool pre_vote = role == Role::kPreCandidate;
@@ -58,8 +58,8 @@ void Raft::start_election(Role role, bool transfer) {
   question.log_term = log_.last_term();
   question.transfer = transfer;
   attach_commit(&question);
-  // Learners have no vote, but one of them may be the only one that knows of a committed change: a leader
-  // that was made a learner, and removed the other voters.
+  // Pre-votes also go to learners, because a learner may be the only member that knows of a committed change:
+  // a former leader that demoted itself and removed the other voters.
   for (const MemberId id : configuration_.members()) {
     if (id == options_.id || (!pre_vote && !configuration_.is_voter(id))) continue;
     question.to = id;
@@ -96,10 +96,10 @@ void Raft::handle_vote(const Message& m) {
 }
 
 // A change takes effect when it is applied, so members that do not know that it is committed may wait
-// forever. One example is the only voter of the newest configuration, whom a former voter with a longer log
-// refuses. Another is a new voter that does not know that it is one, and has a longer log than the candidate.
-// So vote requests and responses carry the commit index. If the receiver has the same entry, it has all
-// earlier ones, too.
+// forever. For example, a former voter with a longer log may refuse the only voter of the newest
+// configuration. Or a new voter may not know of its promotion, and have a longer log than the candidate. So
+// vote requests and replies carry the commit index. A receiver with the same entry has all earlier entries
+// too.
 void Raft::attach_commit(Message* m) const {
   m->commit = log_.committed();
   m->commit_term = log_.term(m->commit).value_or(0);
@@ -143,9 +143,9 @@ bool Raft::alone_lacks_commit(const Message& m) const {
   return m.commit > log_.last() || m.commit_term != term_;
 }
 
-// A sole voter that leads from an old copy has no majority behind it. So a member whose log it contradicts
-// neither stops nor takes its term, but tells that leader what is committed, and the leader stops. Returns
-// true if the message is dropped.
+// A sole voter that leads from an old copy has no majority behind it. If its log contradicts this member's
+// log, this member neither stops nor adopts its term. It replies with its commit index, which stops that
+// leader. Returns true if the message is dropped.
 bool Raft::refuse_old_sole_voter(const Message& m) {
   if (!is_from_leader(m.kind) || m.hint == 0 || planted(Mutant::kOldSoleVoterFollowed)) return false;
   // The log cannot show the difference if the entries in question are deleted. A leader with a past term
@@ -181,7 +181,8 @@ void Raft::watch_commits() {
 void Raft::handle_vote_reply(const Message& m) {
   const bool about_pre_vote = m.kind == MessageKind::kPreVoteReply;
   if (about_pre_vote != (role_ == Role::kPreCandidate)) return;
-  if (!m.reject && m.term != (about_pre_vote ? term_ + 1 : term_)) return;  // of an earlier round
+  // Ignore a vote from an earlier round.
+  if (!m.reject && m.term != (about_pre_vote ? term_ + 1 : term_)) return;
   votes_.emplace(m.from, !m.reject);
   const Vote result = count_votes(configuration_, [this](MemberId id) -> std::optional<bool> {
     const auto it = votes_.find(id);

@@ -1,4 +1,4 @@
-// What a follower confirms to a leader, message by message.
+// Tests a follower's replies to a leader, message by message.
 #include <algorithm>
 
 #include <catch2/catch.hpp>
@@ -9,7 +9,7 @@ using namespace coxswain::store::raft;  // NOLINT: a test
 
 namespace {
 
-// Entries of these terms.
+// A log whose entries have the given terms.
 struct StoredLog : LogReader {
   explicit StoredLog(std::vector<Term> of) : terms(std::move(of)) {}
   Index first_index() const override { return first; }
@@ -33,7 +33,7 @@ Raft follower_of_three(const StoredLog& log, Index committed, Options options = 
   return {options, log, start};
 }
 
-// From member 1, which leads term 3.
+// Returns a message from member 1, the leader of term 3.
 Message from_leader(MessageKind kind) {
   Message out;
   out.kind = kind;
@@ -58,9 +58,9 @@ TEST_CASE("§3.5: a follower commits only entries that it has compared with the 
   CHECK(follower.committed() == 2);
 }
 
-// The others have forgotten what they had acknowledged, and were elected without this member.
+// The other members have lost acknowledged entries, and elected a leader without this member.
 TEST_CASE("a follower does not acknowledge entries that contradict its committed ones") {
-  const StoredLog log({1, 1, 2, 2, 2});  // all of them are committed
+  const StoredLog log({1, 1, 2, 2, 2});  // All entries are committed.
   const auto entries = [](Index index, const std::vector<Term>& terms) {
     std::vector<Entry> out;
     for (const Term term : terms) out.push_back({term, ++index, EntryKind::kData, nullptr});
@@ -70,7 +70,7 @@ TEST_CASE("a follower does not acknowledge entries that contradict its committed
     const char* name;
     Index index;
     Term log_term;
-    std::vector<Term> terms;  // of the entries
+    std::vector<Term> terms;  // the terms of the entries
     std::optional<Index> confirmed;
   };
   const std::vector<Row> rows = {
@@ -161,7 +161,7 @@ TEST_CASE("a member that has heard of committed entries helps no member without 
   SECTION("it hears of them in the middle of its election") {
     member.raft.campaign();
     member.raft.step(member.from(3, MessageKind::kPreVoteReply, 3));
-    member.hear_of_commit(5, 2);  // this term is over
+    member.hear_of_commit(5, 2);  // The message is from an earlier term.
     member.raft.step(member.from(3, MessageKind::kVoteReply, 3));
     CHECK(member.raft.role() != Role::kLeader);
   }
@@ -181,7 +181,7 @@ TEST_CASE("a member that has heard of committed entries helps no member without 
   }
 }
 
-TEST_CASE("a member that starts without a leader asks what is committed before its first election") {
+TEST_CASE("a member that starts without a leader asks for the commit index before its first election") {
   Forgetful member;
   for (int i = 1; i < Options().election_ticks; ++i) member.raft.tick();
   std::vector<Message> questions = member.sent();
@@ -203,7 +203,7 @@ TEST_CASE("a member that starts without a leader asks what is committed before i
   }
 }
 
-TEST_CASE("an election has at least the term of the floor, and a pre-vote changes no term") {
+TEST_CASE("an election's term is at least the term floor, and a pre-vote changes no term") {
   const StoredLog log({1, 1, 2});
   for (const auto& [floor, term] : {std::pair<Term, Term>{0, 3}, {2, 3}, {3, 3}, {5000, 5000}}) {
     CAPTURE(floor);
@@ -237,7 +237,7 @@ TEST_CASE("processes that start from the same disk choose different terms, whate
   CHECK(terms.size() == 20);
 }
 
-TEST_CASE("a heartbeat commits no entry that an old copy has in the place of the leader's") {
+TEST_CASE("a heartbeat does not commit an old copy's entry that differs from the leader's entry") {
   const StoredLog log({1, 1, 2, 2});
   Raft follower = follower_of_three(log, 2);
   Message heartbeat = from_leader(MessageKind::kHeartbeat);
@@ -260,7 +260,7 @@ TEST_CASE("a heartbeat of an earlier release commits only entries of its own ter
   CHECK_FALSE(follower.has_lost_entries());
 }
 
-TEST_CASE("a heartbeat commits only an entry whose term it can name") {
+TEST_CASE("a heartbeat commits only an entry whose term the leader still knows") {
   StoredLog log({1, 1, 2});
   Options options;
   options.id = 2;
@@ -283,11 +283,11 @@ TEST_CASE("a heartbeat commits only an entry whose term it can name") {
   CHECK(heartbeat->log_term == (deleted ? 0 : 1));
 }
 
-TEST_CASE("a follower tells the only voter of an old configuration what is committed, and goes on") {
+TEST_CASE("a follower sends its commit index to the only voter of an old configuration, and keeps running") {
   const StoredLog log({1, 1, 2, 2});
   Raft follower = follower_of_three(log, 4);
   Message heartbeat = from_leader(MessageKind::kHeartbeat);
-  heartbeat.hint = GENERATE(3, 5);  // where its term begins
+  heartbeat.hint = GENERATE(3, 5);  // the first index of the sender's term
   follower.step(heartbeat);
   const bool old = heartbeat.hint == 3;
   CHECK(follower.leader() == (old ? kNoMember : 1));
@@ -312,17 +312,17 @@ TEST_CASE("the only voter of an old configuration cannot take over the term of a
   REQUIRE(member.term() == 3);
   Message heartbeat = from_leader(MessageKind::kHeartbeat);
   heartbeat.from = 3;
-  heartbeat.hint = 4;  // where its term begins
+  heartbeat.hint = 4;  // the first index of the sender's term
   member.step(heartbeat);
   CHECK(member.leader() == (leads ? 2 : 1));
 }
 
-TEST_CASE("the only voter of an old configuration hears of the commit, also if its term is over") {
+TEST_CASE("the only voter of an old configuration learns the commit index, even if its term is over") {
   const StoredLog log({1, 1, 2});
   Raft member = follower_of_three(log, 3);
   Message heartbeat = from_leader(MessageKind::kHeartbeat);
   heartbeat.term = 1;
-  heartbeat.hint = 1;  // where its term begins
+  heartbeat.hint = 1;  // the first index of the sender's term
   member.step(heartbeat);
   const std::vector<Message> answers = member.ready().after_persist;
   REQUIRE(answers.size() == 1);

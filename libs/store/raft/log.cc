@@ -60,8 +60,8 @@ std::optional<Term> Log::term(Index index) const {
 
 bool Log::contradicts(Index index, Term term) const {
   if (index > committed_) return false;
-  // For deleted entries, we only know that their terms are not newer than that of the entry before the first
-  // one. That is enough, because a leader commits by counting replicas only for entries of its own term.
+  // For deleted entries, we only know that their terms are at most the term at first() - 1. That is enough,
+  // because a leader commits by counting replicas only for entries of its own term.
   const Index oldest = first() - 1;
   const std::optional<Term> here = this->term(std::max(index, oldest));
   return here.has_value() && (index < oldest ? term > *here : term != *here);
@@ -115,7 +115,7 @@ Index Log::merge(Index after, const std::vector<Entry>& entries) {
     ++index;
   }
   if (i == entries.size()) return index - 1;
-  COX_CHECK(index > committed_ || planted(Mutant::kAppendCutsMatching));  // what is committed never changes
+  COX_CHECK(index > committed_ || planted(Mutant::kAppendCutsMatching));  // Committed entries never change.
   durable_ = std::min(durable_, index - 1);
   if (!unstable_.empty()) {
     const Index base = unstable_.front().index;

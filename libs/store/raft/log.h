@@ -15,7 +15,7 @@ namespace coxswain::store::raft {
 class LogReader {
  public:
   virtual ~LogReader() = default;
-  virtual Index first_index() const = 0;  // the oldest entry there; last_index() + 1 when there is none
+  virtual Index first_index() const = 0;  // the oldest stored entry; last_index() + 1 if the log is empty
   virtual Index last_index() const = 0;
   // Valid for first_index() - 1 .. last_index(). nullopt: the entry was deleted.
   virtual std::optional<Term> term(Index index) const = 0;

@@ -1,4 +1,5 @@
-// Changes of the membership (§4): one at a time, joint when more than one vote moves, in effect when applied.
+// Membership changes (§4). They happen one at a time, and take effect when applied. A change of several
+// voters uses a joint configuration.
 #include <algorithm>
 
 #include "libs/common/base/check.h"
@@ -41,7 +42,7 @@ void Raft::switch_configuration(const Configuration& next) {
   // §4.2.2: a leader that is no longer a voter leads until the change is committed, and not longer.
   sync_progress();
   if (!configuration_.is_voter(options_.id)) {
-    broadcast_append();  // tells the remaining members that it is committed
+    broadcast_append();  // tells the remaining members that the change is committed
     return become_follower(term_, kNoMember);
   }
   if (transferee_ != kNoMember && !configuration_.is_voter(transferee_)) transferee_ = kNoMember;

@@ -36,7 +36,7 @@ Entry read_entry(WireReader& reader, Index index) {
   return entry;
 }
 
-// Terms never fall, from the entry before the first one up to the message's own.
+// Terms must not decrease, from the message's `log_term` through its entries to its `term`.
 void read_entries(WireReader& reader, Message* m) {
   const std::uint64_t count = reader.varint();
   if (m->index > std::numeric_limits<Index>::max() - count) reader.fail();

@@ -27,7 +27,8 @@ inline constexpr std::uint8_t kMessageVersion = 1;
 
 std::string encode_message(const Message& message);
 
-// kCorruption: not a message. kUnimplemented: of a newer version; the error says which.
+// Fails with kCorruption for malformed bytes, or with kUnimplemented and the version number for a newer
+// format.
 Result<Message> decode_message(std::string_view bytes);
 
 }  // namespace coxswain::store::raft

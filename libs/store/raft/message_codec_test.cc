@@ -98,9 +98,9 @@ TEST_CASE("an inconsistent message is refused") {
   CHECK(refused(with(append(), [](Message& m) { m.from = 0; })));
   CHECK(refused(with(append(), [](Message& m) { m.to = 0; })));
   CHECK(refused(with(append(), [](Message& m) { m.term = 0; })));
-  CHECK(refused(with(append(), [](Message& m) { m.term = 6; })));             // an entry of the future
-  CHECK(refused(with(append(), [](Message& m) { m.log_term = 6; })));         // a term that falls
-  CHECK(refused(with(append(), [](Message& m) { m.entries[1].term = 4; })));  // the same, within
+  CHECK(refused(with(append(), [](Message& m) { m.term = 6; })));      // an entry from a later term
+  CHECK(refused(with(append(), [](Message& m) { m.log_term = 6; })));  // log_term above an entry's term
+  CHECK(refused(with(append(), [](Message& m) { m.entries[1].term = 4; })));  // decreasing entry terms
   CHECK(refused(with(append(), [](Message& m) { m.entries[0].term = 0; })));
   CHECK(refused(with(append(), [](Message& m) { m.index = ~0ull - 1; })));  // indexes that overflow
   CHECK(refused(with(append(), [](Message& m) { m.entries[2].data = bytes("?"); })));
@@ -140,7 +140,7 @@ TEST_CASE("the error names a newer version, and a false length allocates nothing
   Message m = append();
   m.entries.clear();
   std::string lies = encode_message(m);
-  lies.pop_back();  // the count
+  lies.pop_back();  // Removes the entry count.
   put_varint(&lies, 1ull << 60);
   CHECK_FALSE(decode_message(lies).ok());
 }

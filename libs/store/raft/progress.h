@@ -33,7 +33,8 @@ class Progress {
   State state() const { return state_; }
   Index match() const { return match_; }
   Index next() const { return next_; }
-  bool recently_active() const { return recently_active_; }  // since the last check of the quorum
+  // Whether the follower has answered since the last quorum check.
+  bool recently_active() const { return recently_active_; }
   // The number of consecutive quorum checks without a message from the follower.
   int silent_rounds() const { return silent_rounds_; }
   // Whether the follower's connection broke, and it has not answered since. It may have lost entries that it
@@ -75,7 +76,7 @@ class Progress {
   Index match_ = 0;
   Index next_;
   Index pending_snapshot_ = 0;
-  Index snapshot_index_ = 0;  // of the last snapshot sent in this term; 0: none
+  Index snapshot_index_ = 0;  // the index of the last snapshot sent in this term; 0: none
   bool settling_ = false;     // the follower took a snapshot, and has not caught up since
   bool recently_active_ = false;
   bool cut_off_ = false;

@@ -61,7 +61,8 @@ void Raft::become_leader() {
   role_ = Role::kLeader;
   leader_ = options_.id;
   sync_progress();
-  // There may be a change among the old entries: none may be proposed until they are applied.
+  // The inherited entries may contain a membership change, so no new change is allowed until they are
+  // applied.
   pending_change_ = log_.last();
   term_start_ = log_.last() + 1;
   // §6.4, §5.4.2 of the paper: no old entry is committed, and no read is served, before this entry commits.
@@ -77,7 +78,8 @@ void Raft::tick() {
       election_elapsed_ = 0;
       start_election(Role::kPreCandidate, false);
     } else if (election_elapsed_ >= election_timeout_ && leader_ != kNoMember) {
-      become_follower(term_, kNoMember);  // cannot campaign, so it only forgets the silent leader
+      // This member cannot campaign, so it only forgets the silent leader.
+      become_follower(term_, kNoMember);
     }
     return;
   }
@@ -95,7 +97,7 @@ void Raft::tick() {
 
 void Raft::send(Message message) {
   message.from = options_.id;
-  // Votes carry the term that they are about.
+  // Vote messages already have the term of their election.
   if (message.term == 0) message.term = term_;
   if (is_from_leader(message.kind) && leads_alone()) message.hint = term_start_;
   messages_.push_back(std::move(message));
@@ -105,13 +107,13 @@ void Raft::step(Message message) {
   if (message.to != options_.id || message.from == options_.id) return;
   const bool question = message.kind == MessageKind::kVote || message.kind == MessageKind::kPreVote;
   if ((question || message.kind == MessageKind::kHeartbeatReply) && message.hint > log_.last()) {
-    // A member that has lost its disk does not vote, and has its own message for the operator.
+    // A member that has lost its disk already abstains, and reports that to the operator separately.
     if (abstains_ && log_.last() == 0) return;
     has_lost_entries_ = true;
   }
-  note_commit(message);  // what is committed stays committed, so the term of the message does not matter
+  note_commit(message);  // Committed entries stay committed, so the message's term does not matter.
   if (alone_lacks_commit(message)) has_lost_entries_ = true;
-  // A leader without other members would go on serving reads.
+  // Step down, because a sole voter would otherwise keep serving reads.
   if (has_lost_entries_ && role_ == Role::kLeader) become_follower(term_, kNoMember);
   if (has_lost_entries_ || refuse_old_sole_voter(message) || !step_term(message)) return;
   if (question || message.kind == MessageKind::kVoteReply || message.kind == MessageKind::kPreVoteReply)
@@ -214,8 +216,8 @@ void Raft::step_follower(const Message& m) {
   }
 }
 
-// `commit` never covers entries that are written together with it. A crash might store it without them, and
-// it would then cover the entries that they replace.
+// `commit` never covers entries of the same write. A crash might store the commit index without the new
+// entries, and it would then cover the old entries that they were to replace.
 HardState Raft::hard_state() const {
   Index commit = std::min(log_.committed(), log_.durable());
   if (planted(Mutant::kCommitBeforeItsEntries)) commit = log_.committed();

@@ -25,17 +25,17 @@ namespace coxswain::store::raft {
 
 struct Options {
   MemberId id = kNoMember;
-  int election_ticks = 10;        // a time-out is drawn from [election_ticks,
-  int election_spread_ticks = 0;  // election_ticks + this); 0: election_ticks
+  int election_ticks = 10;        // the minimum election time-out
+  int election_spread_ticks = 0;  // the range of the random addition to the time-out; 0: election_ticks
   int heartbeat_ticks = 1;
-  std::uint64_t seed = 0;  // of the election time-outs and the terms
+  std::uint64_t seed = 0;  // the random seed for election time-outs and terms
   Term term_spread = 0;    // an election skips a random number of terms below this; see next_term()
   FlowLimits flow;
   std::size_t max_message_bytes = 1u << 20;
-  std::size_t max_apply_bytes = 8u << 20;          // handed out with one Ready
-  std::size_t max_uncommitted_bytes = 256u << 20;  // proposed here, not committed yet
+  std::size_t max_apply_bytes = 8u << 20;          // the limit on committed entries per Ready
+  std::size_t max_uncommitted_bytes = 256u << 20;  // the limit on this leader's uncommitted proposals
   std::size_t max_waiting_reads = 4096;
-  // See Raft::note_commit(). That rule would hide planted bugs, so the search for them switches it off.
+  // Enables the rule in Raft::note_commit(). Mutation tests disable it, because it would hide planted bugs.
   bool heeds_commits = true;
 };
 
@@ -43,7 +43,7 @@ struct Options {
 struct Start {
   HardState hard_state;
   Index applied = 0;
-  Configuration configuration;  // as of `applied`
+  Configuration configuration;  // the configuration at `applied`
 };
 
 struct Ready {
@@ -65,7 +65,7 @@ enum class Outcome : std::uint8_t {
   kAccepted,
   kNotLeader,   // leader() may name the leader
   kBusy,        // a bound is reached, or leadership is being handed over: retry
-  kNotAllowed,  // a change while one is in flight, a transfer to a member without a vote
+  kNotAllowed,  // Another change is in flight, or the target of a transfer is not a voter.
 };
 
 class Raft {
@@ -76,9 +76,9 @@ class Raft {
   void tick();
   void step(Message message);
 
-  // All or nothing. The entries get the indexes last_index() - n + 1 to last_index(), and the present term.
-  // They are committed when `committed` has these entries. If it has an entry of another term at such an
-  // index, they were replaced.
+  // Appends all payloads or none. The entries get the indexes last_index() - n + 1 to last_index(), and the
+  // present term. They are committed when `committed` has these entries. If it has an entry of another term
+  // at such an index, they were replaced.
   Outcome propose(std::vector<Payload> payloads);
   // `target` must come from plan_change() with the current configuration().
   Outcome propose_configuration(const Configuration& target);
@@ -86,7 +86,7 @@ class Raft {
   // the contexts.
   Outcome read_index(std::uint64_t context);
   Outcome transfer_leadership(MemberId to);
-  void campaign();        // without waiting for the time-out
+  void campaign();        // starts an election without waiting for the time-out
   void abstain(bool on);  // the member follows, but neither votes nor leads
   void yield(bool on);    // the member votes, but does not lead
   // Elections that this member starts have at least this term. See next_term(). `chance` is mixed into the
@@ -113,7 +113,7 @@ class Raft {
   Index committed() const { return log_.committed(); }
   Index applied() const { return log_.applied(); }
   const Configuration& configuration() const { return configuration_; }
-  const std::map<MemberId, Progress>& progress() const { return progress_; }  // the leader's
+  const std::map<MemberId, Progress>& progress() const { return progress_; }  // leader only
   const Log& log() const { return log_; }
   Index needed_by_others() const;  // leader only: followers that take a snapshot need the log from here
   // Whether the log lacks entries that this member has acknowledged. If so, the member must stop.
@@ -201,31 +201,31 @@ class Raft {
   MemberId vote_ = kNoMember;
   MemberId leader_ = kNoMember;
   Role role_ = Role::kFollower;
-  HardState offered_;    // as handed out with the last Ready
-  HardState persisted_;  // as known to be durable
+  HardState offered_;    // the hard state in the last Ready
+  HardState persisted_;  // the hard state that is known to be durable
   std::uint64_t random_;
 
   int election_elapsed_ = 0;
   int heartbeat_elapsed_ = 0;
   int election_timeout_ = 0;
-  std::map<MemberId, bool> votes_;  // a candidate's
+  std::map<MemberId, bool> votes_;  // the answers that this member got as a candidate
   bool has_lost_entries_ = false;
   bool group_forgot_ = false;
   bool abstains_ = false;
   bool yields_ = false;
-  std::pair<Term, Index> heard_commit_;  // the latest committed entry that another member has named...
-  int heard_commit_ticks_ = 0;           // ...and for how long it still counts
+  std::pair<Term, Index> heard_commit_;  // the latest committed entry that another member has reported
+  int heard_commit_ticks_ = 0;           // the ticks until heard_commit_ expires
   int first_ticks_ = 0;                  // ticks as a voter, until watch_commits() asks for commits
 
   // Used only by the leader.
-  std::map<MemberId, Progress> progress_;  // of all other members
+  std::map<MemberId, Progress> progress_;  // the progress of all other members
   MemberId transferee_ = kNoMember;
-  Index term_start_ = 0;      // its first entry in this term
-  Index pending_change_ = 0;  // no other change before this is applied
+  Index term_start_ = 0;      // the leader's first entry in this term
+  Index pending_change_ = 0;  // No new change is allowed until this index is applied.
   std::size_t uncommitted_bytes_ = 0;
-  std::deque<PendingRead> reads_;  // waiting for a quorum, oldest first
+  std::deque<PendingRead> reads_;  // reads that wait for a quorum, oldest first
   std::vector<std::pair<MemberId, std::uint64_t>>
-      postponed_reads_;  // until something of this term is committed
+      postponed_reads_;  // reads that wait for the first commit in this term
   std::uint64_t read_round_ = 0;
 
   // These are handed out with the next Ready.

@@ -432,7 +432,7 @@ expect 3 values a,b,c
   });
 }
 
-// Member 1 leads, and has just sent 3 the state of entry 2.
+// Member 1 leads, and has just sent member 3 a snapshot at entry 2.
 constexpr const char* kStateOnItsWay = R"(
 group 1,2,3
 start
@@ -487,7 +487,8 @@ expect 1 keeps 2
   const std::string loaded = "heal\ntick 1\ndeliver\nexpect 3 values a,b,c\nexpect 1 keeps 4\n" +
                              std::string("cut 3\npropose 1 d\ndeliver\n");
   CHECK(play(sent + "arrived 1 3\n" + silence(3) + "expect 1 keeps 2\n") == "");
-  CHECK(play(sent + "arrived 1 3 no\n" + silence(3) + "expect 1 keeps 2\n") == "");  // the rest of it follows
+  // The leader also keeps the log after an interrupted transfer.
+  CHECK(play(sent + "arrived 1 3 no\n" + silence(3) + "expect 1 keeps 2\n") == "");
   CHECK(play(sent + "arrived 1 3\n" + silence(kMostSilentRounds + 2) + "expect 1 keeps 4\n") == "");
   CHECK(play(sent + "arrived 1 3 no\n" + loaded + silence(3) + "expect 1 keeps 5\n") == "");
 }
@@ -729,7 +730,7 @@ expect outcome notallowed
   });
 }
 
-TEST_CASE("a quorum of two configurations is one of each") {
+TEST_CASE("a joint quorum needs a majority of each configuration") {
   const Configuration joint{{1, 2, 3}, {3, 4, 5}, {}, {}};
   const auto granted = [&](std::set<MemberId> by) {
     return count_votes(joint, [&](MemberId id) -> std::optional<bool> {

@@ -110,7 +110,8 @@ void Raft::send_heartbeat(MemberId to, std::uint64_t context) {
   send(std::move(m));
 }
 
-// §3.6.2: only entries of the leader's own term are committed by counting; those before them follow.
+// §3.6.2: only entries of the leader's own term are committed by counting replicas. Earlier entries are
+// committed with them.
 bool Raft::maybe_commit() {
   const auto reached = [this](MemberId id) -> Index {
     if (id == options_.id) return log_.durable();
@@ -153,7 +154,7 @@ void Raft::handle_append_reply(const Message& m) {
   if (progress.state() == Progress::State::kProbe) {
     if (news || m.index == progress.match()) progress.become_replicate();
   } else if (progress.state() == Progress::State::kSnapshot && progress.match() + 1 >= log_.first()) {
-    progress.become_replicate();  // it can go on from the log, with or without the snapshot
+    progress.become_replicate();  // The follower can continue from the log, with or without the snapshot.
   }
   if (news && maybe_commit()) {
     broadcast_append();
@@ -175,7 +176,8 @@ void Raft::handle_heartbeat_reply(const Message& m) {
   if (it == progress_.end()) return;
   Progress& progress = it->second;
   progress.heard_of();
-  if (!m.overtakes_entries) {  // otherwise they would be sent again with each heartbeat and each read
+  // Entries that are still in flight must not be resent with each heartbeat and each read.
+  if (!m.overtakes_entries) {
     progress.resume();
     // This detects lost appends: the follower refuses an empty append, and the back-off finds where to
     // continue.
@@ -206,12 +208,12 @@ void Raft::report_snapshot(MemberId id, bool arrived) {
   if (it == progress_.end() || it->second.state() != Progress::State::kSnapshot) return;
   if (!arrived) it->second.become_snapshot(0);
   it->second.become_probe();
-  it->second.sent(0, 0);  // wait for a sign of life
+  it->second.sent(0, 0);  // Pause until the follower answers.
 }
 
 // ---- the follower ----
 
-// Every leader has what was committed before (§3.6.3), unless members have forgotten what they acknowledged.
+// Every leader has all committed entries (§3.6.3), unless members have lost entries that they acknowledged.
 bool Raft::contradicts_committed(const Message& m) const {
   if (planted(Mutant::kForgetfulGroupFollowed)) return false;
   if (m.snapshot.has_value()) return log_.contradicts(m.snapshot->index, m.snapshot->term);
@@ -242,15 +244,15 @@ void Raft::handle_append(const Message& m) {
 }
 
 void Raft::handle_heartbeat(const Message& m) {
-  // This member has acknowledged the entry at the commit index. If it has none there, or another one, it has
-  // lost entries.
+  // This member has acknowledged the entry at the commit index. If that entry is missing or differs, this
+  // member has lost entries.
   const bool differs = m.index > log_.committed() && !log_.matches(m.index, m.log_term);
   if ((m.commit > log_.last() || differs) && !planted(Mutant::kHeartbeatCommitsUnmatched)) {
     has_lost_entries_ = true;
     return;
   }
-  // An earlier release names no entry. Then only an entry of the leader's own term is known to be the
-  // leader's.
+  // A heartbeat from an earlier release lacks the term of the committed entry. In that case, only an entry of
+  // the leader's own term is known to match the leader's log.
   if (log_.matches(m.commit, m.index == m.commit ? m.log_term : m.term)) log_.commit_to(m.commit);
   if (planted(Mutant::kHeartbeatCommitsUnmatched)) log_.commit_to(std::min(m.commit, log_.last()));
   Message reply;

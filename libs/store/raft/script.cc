@@ -26,7 +26,7 @@ constexpr std::array<const char*, 4> kOutcomes = {"accepted", "notleader", "busy
 
 std::uint64_t number(const std::string& word) { return parse_uint64(word).value_or(0); }
 
-// A disk that never fails: what the core would find after a restart.
+// A disk that never fails. The core reads it after a restart.
 struct Disk : LogReader {
   HardState hard_state;
   Index base = 0;
@@ -34,7 +34,7 @@ struct Disk : LogReader {
   std::vector<Entry> log;
   Index applied = 0;
   Configuration configuration;
-  std::vector<std::string> values;  // the state: what was applied, in order
+  std::vector<std::string> values;  // the state: the applied values, in order
 
   Index first_index() const override { return base + 1; }
   Index last_index() const override { return base + log.size(); }
@@ -84,14 +84,14 @@ struct Member {
   Disk disk, saved;
   std::unique_ptr<Raft> raft;
   bool slow_disk = false;
-  std::optional<Ready> writing;       // handed out, and not stored yet
+  std::optional<Ready> writing;       // the Ready that is not stored yet
   std::vector<std::string> incoming;  // the values of a snapshot that was delivered
   std::vector<ReadState> reads;
 };
 
 struct Envelope {
   Message message;
-  std::vector<std::string> values;  // of a snapshot
+  std::vector<std::string> values;  // the values of a snapshot
 };
 
 class Play {
@@ -264,7 +264,7 @@ std::string Play::expect(const Words& words) {
   if (what == "values") return compare(wanted, join(member.disk.values, ","));
   if (what == "members") return compare(wanted, text(raft.configuration()));
   std::vector<std::string> list;
-  if (what == "log") {  // the terms of all entries that there are
+  if (what == "log") {  // the terms of all entries in the log
     for (Index i = raft.log().first(); i <= raft.last_index(); ++i)
       list.push_back(std::to_string(*raft.log().term(i)));
   } else if (what == "reads") {  // CONTEXT@INDEX,...
@@ -279,7 +279,7 @@ std::string Play::expect(const Words& words) {
 // The commands that set up the members and their disks.
 bool Play::set_up(const Words& words) {
   const std::string& command = words[0];
-  if (command == "group") {  // group 1,2,3 [LEARNERS]: they start with this configuration
+  if (command == "group") {  // group 1,2,3 [LEARNERS]: sets the initial configuration
     Configuration configuration;
     configuration.voters = ids(words[1]);
     if (words.size() > 2) configuration.learners = ids(words[2]);
@@ -293,7 +293,7 @@ bool Play::set_up(const Words& words) {
     if (words.size() > 3) disk.hard_state.commit = number(words[3]);
   } else if (command == "term") {  // term 1 9: before the start, member 1 has reached term 9
     at(words[1]).disk.hard_state.term = number(words[2]);
-  } else if (command == "start") {  // all members, or one (again)
+  } else if (command == "start") {  // start [ID]: starts all members, or (re)starts one member
     if (words.size() > 1) return start(number(words[1])), true;
     for (auto& [id, member] : members_) start(id);
   } else if (command == "stop") {
@@ -326,7 +326,7 @@ bool Play::set_up(const Words& words) {
 // Messages are on their way until they are delivered or dropped.
 bool Play::network(const Words& words) {
   const std::string& command = words[0];
-  const auto which = [&](const Message& m) {  // all, or FROM->TO, or a kind
+  const auto which = [&](const Message& m) {  // matches all messages, or FROM->TO, or a kind
     return words.size() == 1 || words[1] == kKinds[static_cast<std::size_t>(m.kind)] ||
            words[1] == std::to_string(m.from) + "->" + std::to_string(m.to);
   };

@@ -1,4 +1,4 @@
-// The values that the Raft core takes and gives. No behaviour, no I/O.
+// The input and output types of the Raft core. No behaviour, no I/O.
 //
 // Source: D. Ongaro, "Consensus: Bridging Theory and Practice" (the thesis; sections are cited as §n), and
 // the documented behaviour of etcd-io/raft where it and the thesis differ.
@@ -15,7 +15,7 @@
 namespace coxswain::store::raft {
 
 using Term = std::uint64_t;
-using Index = std::uint64_t;  // of a log entry; the first one is 1
+using Index = std::uint64_t;  // the position of a log entry, starting at 1
 
 // The terms of a group count microseconds (decision 0046). Returns the first term of a Unix time.
 constexpr Term term_at(std::int64_t unix_ms) { return unix_ms > 0 ? static_cast<Term>(unix_ms) * 1000 : 0; }
@@ -37,7 +37,7 @@ std::size_t payload_bytes(const Entry& entry);
 // The state that must survive a crash besides the entries (§3.8). `commit` may be lost: it is learnt again.
 struct HardState {
   Term term = 0;
-  MemberId vote = kNoMember;  // in `term`
+  MemberId vote = kNoMember;  // the vote cast in `term`
   Index commit = 0;
   bool operator==(const HardState&) const = default;
 };
@@ -55,7 +55,7 @@ enum class MessageKind : std::uint8_t {
   kVote,            // §3.4: index, log_term: the candidate's last entry
                     // commit, commit_term: what it knows to be committed
                     // hint: a committed entry that the receiver has confirmed to any leader
-  kVoteReply,       // commit, commit_term: what the voter knows to be committed
+  kVoteReply,       // commit, commit_term: the last entry that the voter knows to be committed
   kPreVote,         // §9.6: like kVote, but changes no state; term: the term of the planned election
   kPreVoteReply,    // like kVoteReply
   kHeartbeat,       // commit: at most the follower's match index; context: a read that waits for a quorum
@@ -65,7 +65,7 @@ enum class MessageKind : std::uint8_t {
   kTimeoutNow,      // §3.10: campaign at once
   kReadIndex,       // §6.4: a follower asks the leader for a read index
   kReadIndexReply,  // index: the read index
-  kForward,         // entries: what another member wants the leader to propose; not for the core
+  kForward,         // entries: commands for the leader to propose; handled outside the core
   kTransfer,        // context: the new leader (kNoMember: the member with the longest log); not for the core
 };
 
@@ -81,7 +81,7 @@ struct Message {
   Index index = 0;
   Term log_term = 0;
   Index commit = 0;
-  Term commit_term = 0;  // of the entry at `commit`
+  Term commit_term = 0;  // the term of the entry at `commit`
   Index hint = 0;        // from a leader that is the only voter: the first entry of its term
   std::uint64_t context = 0;
   bool reject = false;
