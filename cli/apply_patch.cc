@@ -38,7 +38,8 @@ class Elements {
   }
 
  private:
-  std::vector<std::pair<std::string, const json::Value*>> all_;  // with their ids; "": without a merge key
+  // Pairs of id and element. The id is empty if the element has no merge key.
+  std::vector<std::pair<std::string, const json::Value*>> all_;
   TextMap<const json::Value*> by_id_;
   bool repeats_ = false;
 };
@@ -171,7 +172,7 @@ json::Value with_last_applied(json::Value object, const json::Value& last) {
   if (!annotations.is_object()) return object;  // the server will refuse it and say why
   annotations.erase(kLastApplied);
   std::string text = compact_json(object) + "\n";
-  // An annotation with the same meaning is kept, so that another spelling does not count as a change.
+  // An equivalent annotation is kept, so that a difference in formatting does not count as a change.
   if (last.is_string()) {
     const auto before = json::parse(last.as_string());
     if (before.ok() && *before == object) text = last.as_string();

@@ -24,7 +24,7 @@ class Shape {
   // The shape of a whole object; `schema` is part of the document of `api`, and null when the kind is
   // unknown.
   Shape(const OpenApi& api, const json::Value* schema) : api_(&api), schema_(schema) {}
-  // The shape of a field. The shape of a list is also that of its elements.
+  // The shape of a field. A list and its elements have the same shape.
   Shape field(std::string_view name) const;
 
   std::string merge_key;      // the elements of the list are merged by this member; "": they are not merged

@@ -14,7 +14,7 @@ json::Value doc(const char* text) {
   return *parsed;
 }
 
-// What a server says about one of its kinds.
+// A kind and its OpenAPI document.
 struct Described {
   Described(json::Value openapi, cli::ServedKind kind)
       : document(std::move(openapi)),
@@ -107,7 +107,7 @@ TEST_CASE("three-way patches") {
   }
 }
 
-TEST_CASE("fields that fit only the old value are deleted, also the server's defaults") {
+TEST_CASE("a patch deletes the fields that only the old type allows, including server defaults") {
   struct Row {
     const char* last;
     const char* wanted;
@@ -141,7 +141,7 @@ TEST_CASE("the last-applied annotation does not contain itself") {
   CHECK(text.back() == '\n');
 }
 
-TEST_CASE("the annotation is what kubectl writes, to the letter") {
+TEST_CASE("the last-applied annotation matches kubectl's byte for byte") {
   const json::Value map = cli::with_last_applied(doc(
       R"({"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"m","namespace":"d"},"data":{"b":"<&>\u2028\u001b","a":"é"}})"));
   CHECK(map.find_path({"metadata", "annotations", cli::kLastApplied})->as_string() ==
@@ -150,7 +150,7 @@ TEST_CASE("the annotation is what kubectl writes, to the letter") {
         "\n");
 }
 
-TEST_CASE("apply: what changed since the file was read is not lost") {
+TEST_CASE("apply: changes made since the file was read are not lost") {
   const auto patch = [](const char* file, const char* live) {
     return cli::apply_patch(doc(file), doc(live), {});
   };
@@ -171,7 +171,7 @@ TEST_CASE("apply after another tool changes nothing") {
   CHECK(cli::apply_patch(file, live, {}).is_null());
 }
 
-TEST_CASE("a kind that only the server knows is merged as the server says") {
+TEST_CASE("a kind that only the server knows is merged according to its OpenAPI schema") {
   const char* document = R"({
     "paths":{"/apis/kitchen/v1/namespaces/{namespace}/pots/{name}":{"patch":{"requestBody":{"content":{CONTENT:{}}}}}},
     "components":{"schemas":{"Pot":{

@@ -21,7 +21,7 @@ using Target = std::variant<bool*, std::int64_t*, std::uint64_t*, std::string*, 
 
 // The completions that the shell offers for an argument's value.
 enum class Offer : std::uint8_t {
-  kNothing,  // only Rules::one_of
+  kNothing,  // only the values of Rules::one_of
   kFiles,
   kPods,
   kKinds,
@@ -32,7 +32,7 @@ struct Rules {
   bool required = false;
   bool positive = false;            // a number above 0
   bool one_value = false;           // for a list: each use of the flag gives one value
-  bool show_default = false;        // in the help
+  bool show_default = false;        // the help shows the default
   std::vector<std::string> one_of;  // the allowed values; if empty, any value is allowed
   std::string without_value;        // the value if the flag is given without one; empty: a value is required
   Offer offer = Offer::kNothing;

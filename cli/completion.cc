@@ -9,7 +9,7 @@ namespace {
 // The completions for a command. `offer` completes its positional arguments.
 struct Following {
   std::vector<std::string> flags;
-  std::vector<std::string> file_flags;  // those whose value is a file
+  std::vector<std::string> file_flags;  // the flags whose value is a file
   std::string offer;
 };
 

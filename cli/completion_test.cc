@@ -22,7 +22,7 @@ coxctl() {
 cd tests/fuzz
 )";
 
-// What is offered for the last of `words`, one space between each.
+// Returns the completions for the last of `words`, separated by spaces.
 std::string offered(const std::string& words) {
   const std::string run = completion_script("bash", all_commands()) + kServer + "COMP_WORDS=(" + words +
                           ")\nCOMP_CWORD=$((${#COMP_WORDS[@]} - 1))\n_coxctl\necho \"${COMPREPLY[*]}\"\n";
@@ -38,7 +38,7 @@ std::string offered(const std::string& words) {
 
 }  // namespace
 
-TEST_CASE("the shell completes commands, flags and what a command says of its arguments") {
+TEST_CASE("the shell completes commands, flags and argument values") {
   struct Case {
     const char* words;
     const char* offered;
@@ -51,11 +51,12 @@ TEST_CASE("the shell completes commands, flags and what a command says of its ar
       {"coxctl get ''", "pods nodes"},
       {"coxctl get pods ''", "web db"},
       {"coxctl -n other get pods ''", "far"},
-      {"coxctl get events ''", "web.17f"},  // users choose the names, and bash would run some of them
+      // Users choose object names, so names that bash would execute are not offered.
+      {"coxctl get events ''", "web.17f"},
       {"coxctl get -n ''", "default"},
       {"coxctl explain pods ''", ""},
       {"coxctl logs ''", "web db"},
-      {"coxctl logs -f w", "web"},  // here it is --follow, which takes no file
+      {"coxctl logs -f w", "web"},  // for `logs`, -f is --follow and takes no file
       {"coxctl apply -f corp", "corpus"},
       {"coxctl store snapshot verify corp", "corpus"},
       {"coxctl store member force-alone --data-dir corp", "corpus"},

@@ -4,7 +4,7 @@
 
 using namespace coxswain;
 
-TEST_CASE("what a deletion waits for is named") {
+TEST_CASE("the reason for a pending deletion is reported") {
   struct Row {
     const char* live;
     const char* said;

@@ -70,7 +70,7 @@ Amounts pod_resources(const json::Value& pod, const char* which) {
   return spec == nullptr ? Amounts() : api::pod_amounts_with_overhead(*spec, which);
 }
 
-// For example "250m (12%)": an amount, and its share of what the node has.
+// For example "250m (12%)": an amount, and its share of the node's allocatable amount.
 std::string share(const Amounts& used, const std::string& name, const Amounts& allocatable) {
   const auto found = used.find(name);
   const api::Quantity quantity = found == used.end() ? api::Quantity() : found->second;

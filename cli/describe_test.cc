@@ -73,9 +73,9 @@ TEST_CASE("a node's pods and what they request") {
   const std::string text = cli::describe_node_pods(node, {pod, pod}, now());
   INFO(text);
   CHECK(has(text, "(2 in total)"));
-  CHECK(has(text, "1 (50%)"));                       // an init container beside the sidecar needs most
-  CHECK(has(text, "128Mi (12%)"));                   // one pod
-  CHECK(has(text, "cpu                 2 (100%)"));  // both
+  CHECK(has(text, "1 (50%)"));                       // the init container plus the sidecar is the peak
+  CHECK(has(text, "128Mi (12%)"));                   // the row of one pod
+  CHECK(has(text, "cpu                 2 (100%)"));  // the sum of both pods
   CHECK(has(text, "256Mi (25%)"));
   CHECK_FALSE(has(text, "pods  "));
 }

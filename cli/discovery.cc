@@ -46,7 +46,7 @@ const ServedKind* find_kind_in(const std::vector<ServedKind>& kinds, std::string
   return nullptr;
 }
 
-// All kinds of Kubernetes, also those that the server does not have.
+// All kinds of Kubernetes, including kinds that the server does not serve.
 std::vector<ServedKind> kinds_of_kubernetes() {
   std::vector<ServedKind> kinds;
   for (const api::schema::Resource& resource : api::schema::tables().resources) {

@@ -35,7 +35,7 @@ TEST_CASE("kinds are found by every name") {
   CHECK(discovery.category("all").size() == 2);
 }
 
-TEST_CASE("a wrong kind gets a suggestion when one is near") {
+TEST_CASE("a mistyped kind gets a suggestion if a similar kind exists") {
   const cli::Discovery discovery = sample();
   const auto message = [&](const char* name) {
     return cli::parse_targets(discovery, "d", {name}).error().message;
@@ -77,7 +77,7 @@ TEST_CASE("the server says why it lacks a kind of Kubernetes") {
             .message.find("api-resources") != std::string::npos);
 }
 
-TEST_CASE("targets") {
+TEST_CASE("command-line targets are parsed into object references") {
   const cli::Discovery discovery = sample();
   CHECK(cli::parse_targets(discovery, "d", {"pods"})->size() == 1);
   CHECK(cli::parse_targets(discovery, "d", {"po,deploy"})->size() == 2);

@@ -9,8 +9,8 @@
 namespace coxswain::cli {
 namespace {
 
-constexpr std::size_t kWidth = 76;      // of a description, without its indentation
-constexpr std::size_t kMostValues = 4;  // of an enum, in a list of fields
+constexpr std::size_t kWidth = 76;      // the width of a description, without its indentation
+constexpr std::size_t kMostValues = 4;  // the most enum values shown in a list of fields
 
 class Explainer {
  public:

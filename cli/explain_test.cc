@@ -49,7 +49,7 @@ TEST_CASE("a kind and its fields are explained") {
   for (const Case& one : cases) CHECK(explain(document, pot(), one.path, false).value() == head + one.text);
 }
 
-TEST_CASE("a field that does not exist is named, and where to look") {
+TEST_CASE("the error for an unknown field names the field and says where to look") {
   const json::Value document = json::parse(kDocument).value();
   const auto wrong = explain(document, pot(), {"lids", "colour"}, false);
   REQUIRE_FALSE(wrong.ok());

@@ -21,7 +21,7 @@ struct ContainerChoice {
   std::vector<std::string> names;
   std::string notice;  // says which container was chosen when there are several; else ""
 };
-// Without `wanted`: the container that the pod names in its annotation, else the first one.
+// If `wanted` is empty, chooses the pod's annotated default container, or else its first container.
 Result<ContainerChoice> choose_containers(const json::Value& pod, const std::string& wanted, bool all);
 
 }  // namespace coxswain::cli

@@ -22,7 +22,7 @@ TEST_CASE("workloads name their pods by selector") {
       {"key":"x","operator":"In","values":["1","2"]},{"key":"y","operator":"NotIn","values":["3"]},
       {"key":"z","operator":"Exists"},{"key":"q","operator":"DoesNotExist"}]}})") ==
         "a=b,!q,x in (1,2),y notin (3),z");
-  // Never all pods of the namespace.
+  // A missing or empty selector must not match all pods of the namespace.
   for (const char* none :
        {"{}", R"({"selector":{}})", R"({"selector":{"matchLabels":{}}})", R"({"selector":null})"}) {
     INFO(none);

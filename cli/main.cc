@@ -40,7 +40,7 @@ flags::Syntax syntax_of(const Command& command, GlobalOptions& global) {
   for (const Argument& argument : command.arguments) syntax.flags.push_back(flag_of(argument));
   for (const Command& below : command.commands) syntax.commands.push_back(syntax_of(below, global));
   syntax.needs_command = command.run == nullptr;
-  syntax.inherits_flags = false;  // a command that works on this machine must not seem to obey --context
+  syntax.inherits_flags = false;  // a local command must reject --context instead of ignoring it
   if (command.all_namespaces)
     syntax.flags.push_back(
         {"-A,--all-namespaces", &global.all_namespaces, "Show the objects of all namespaces"});

@@ -12,7 +12,7 @@ json::Value doc(const char* text) {
 }
 }  // namespace
 
-TEST_CASE("objects as kubectl writes them") {
+TEST_CASE("objects are formatted as in kubectl") {
   const json::Value object =
       doc(R"({"kind":"Pod","metadata":{"name":"web"},"a":[],"b":{},"c":[1,"<\u009b"]})");
   CHECK(*cli::format_object(object, "jsonpath={.kind}") == "Pod");
@@ -24,7 +24,7 @@ TEST_CASE("objects as kubectl writes them") {
         "apiVersion: v1\nitems:\n- kind: Pod\nkind: List\nmetadata:\n  resourceVersion: \"\"\n");
 }
 
-TEST_CASE("formats that do not exist") {
+TEST_CASE("unknown output formats are refused") {
   for (const char* good : {"", "wide", "yaml", "json", "name", "jsonpath={.a}", "custom-columns=A:.a"}) {
     INFO(good);
     CHECK(cli::check_format(good).ok());

@@ -1,4 +1,4 @@
-// Reads what the server says about its kinds, in the OpenAPI documents (version 3) of their API groups.
+// Reads the schemas of the server's kinds from the OpenAPI v3 documents of their API groups.
 #pragma once
 
 #include <map>
@@ -22,7 +22,7 @@ class OpenApi {
   static std::string reference(const json::Value& schema);
   // The schema that `schema` refers to, or `schema` itself.
   const json::Value& resolve(const json::Value& schema) const;
-  // The schema of the values in a list or map; for any other schema, the one that it refers to.
+  // Returns the schema of the values of a list or map. Any other schema is only resolved.
   const json::Value& element(const json::Value& schema) const;
 
  private:

@@ -11,7 +11,7 @@ namespace {
 
 using Row = std::vector<std::string>;
 
-constexpr std::size_t kLeastWidth = 6;  // of a column with its spaces, as kubectl's
+constexpr std::size_t kLeastWidth = 6;  // the minimum column width, including padding, as in kubectl
 // A wider cell does not widen its column. Otherwise one large object would add its size to every row.
 constexpr std::size_t kMostWidth = 1000;
 

@@ -16,7 +16,7 @@ std::string align(const std::vector<std::vector<std::string>>& rows, std::vector
 std::string align(const std::vector<std::vector<std::string>>& rows);
 
 struct TableOptions {
-  bool wide = false;  // with the columns that only -o wide shows
+  bool wide = false;  // adds the columns of -o wide
   bool headers = true;
   bool with_namespace = false;             // a NAMESPACE column in front
   std::vector<std::string> label_columns;  // a column for each of these labels

@@ -28,7 +28,7 @@ struct Session {
   kubeconfig::Config config;
   std::shared_ptr<client::ApiClient> api;
   std::string ns;            // from -n, else from the context of the kubeconfig, else "default"
-  bool ns_is_given = false;  // by -n: then files may not name other namespaces
+  bool ns_is_given = false;  // -n was given, so files may not name other namespaces
 };
 
 Result<Session> connect(const GlobalOptions& options, std::int64_t timeout_ms = 30'000);

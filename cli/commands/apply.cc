@@ -49,8 +49,8 @@ struct Patch {
   const char* content_type = nullptr;
 };
 
-// The server says how it merges objects of this kind. A kind that it does not describe gets a JSON merge
-// patch, as with kubectl, and so does a kind that supports no strategic merge.
+// The OpenAPI schema determines how objects are merged. A kind without a schema gets a JSON merge patch, as
+// with kubectl, and so does a kind that supports no strategic merge.
 api::ApiResult<Patch> make_patch(ApplySession& session, const ServedKind& kind, const json::Value& object,
                                  const json::Value& live) {
   const api::ApiResult<json::Value>& document = session.documents.get(kind);

@@ -25,7 +25,8 @@ struct LogsOptions {
   std::string since;
 };
 
-constexpr std::size_t kMostFollowed = 5;  // as in kubectl: each one keeps a connection open
+// Each followed log keeps a connection open. kubectl has the same limit.
+constexpr std::size_t kMostFollowed = 5;
 
 // The log of one container.
 struct Source {

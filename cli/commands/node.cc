@@ -18,7 +18,8 @@ Command on_this_machine(const SharedNodeOptions& o, Command command, Run run) {
                                {.show_default = true, .offer = Offer::kFiles}});
   command.connects = false;
   command.run = [o, run](const GlobalOptions&) {
-    // Daemons run in another folder, and the kubelet marks its containers with the path without links.
+    // The path must be canonical: the daemons have another working directory, and the kubelet marks its
+    // containers with the path after resolving symlinks.
     std::error_code error;
     std::string dir = std::filesystem::weakly_canonical(std::filesystem::absolute(o->data_dir, error), error);
     while (dir.ends_with('/')) dir.pop_back();

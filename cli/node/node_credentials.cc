@@ -103,7 +103,7 @@ Result<void> ask_for_certificate(const kubeconfig::Config& as, const NodeCertifi
   return write_file_atomic(path + ".crt", certificate, 0644);
 }
 
-// Daemons make new connections when one of their files is written.
+// Skips unchanged files, because a daemon reconnects whenever one of its files is written.
 Result<void> write_when_changed(const std::string& path, const std::string& text, int mode) {
   if (read_file(path).value_or("") == text) return {};
   return write_file_atomic(path, text, mode);
@@ -148,7 +148,7 @@ Result<std::string> find_pinned_ca(const NodeOptions& options) {
   }
   http::ClientOptions server;
   server.base_url = options.server;
-  server.insecure_skip_verify = true;  // nothing secret is sent, and the hash proves the answer
+  server.insecure_skip_verify = true;  // nothing secret is sent, and the CA's hash is checked below
   COX_ASSIGN_OR_RETURN(const auto client, http::make_client(server));
   COX_ASSIGN_OR_RETURN(const http::ClientResponse answer,
                        client->send({.target = "/cacerts", .max_body_bytes = 64 * 1024}));

@@ -7,7 +7,7 @@
 
 namespace coxswain::cli {
 
-// The CA of the cluster in PEM, if it has the hash of the options. Changes nothing.
+// Returns the cluster's CA in PEM format, if it matches the hash in `options`. Changes nothing.
 Result<std::string> find_pinned_ca(const NodeOptions& options);
 
 // Returns the name with which the node in this folder has joined, or "" if no node has joined.

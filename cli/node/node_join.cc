@@ -89,7 +89,8 @@ Result<void> run_daemons(const NodeOptions& options, const NodeMachine& machine)
   COX_RETURN_IF_ERROR(write_file_atomic(dir + kNodeMarker, options.docker_socket, 0644));
   std::vector<NodeDaemon> daemons = plan_node_daemons(options, machine);
   for (NodeDaemon& daemon : daemons) {
-    daemon.wanted += "stamp=" + stamp_of_files({daemon.program}) + "\n";  // a new release restarts it
+    // The stamp changes with a new release, which makes the supervisor restart the daemon.
+    daemon.wanted += "stamp=" + stamp_of_files({daemon.program}) + "\n";
     COX_RETURN_IF_ERROR(write_file_atomic(dir + "/run/wanted/" + daemon.name, daemon.wanted, 0644));
   }
   COX_RETURN_IF_ERROR(start_supervisor(machine.programs, dir));

@@ -77,13 +77,13 @@ Result<void> remove_pods(const std::string& socket, const std::string& owner) {
     const Result<std::string> removed = ask_socket(socket, "DELETE", path + "?force=1&v=1");
     if (!removed.ok() && removed.error().code != ErrorCode::kNotFound) return removed.error();
   }
-  // This leaves a network alone while a container of the user is in it.
+  // Pruning skips a network that one of the user's containers still uses.
   COX_RETURN_IF_ERROR(ask_socket(socket, "POST", "/networks/prune" + filter));
   return {};
 }
 
 Result<void> remove_packet_rules() {
-  if (a_kubelet_runs()) {  // such as that of ./dev up, started after a reboot
+  if (a_kubelet_runs()) {  // for example, ./dev up may have started a kubelet after a reboot
     say("Another kubelet runs on this machine, so the packet rules and routes stay.\n");
     return {};
   }
@@ -128,7 +128,7 @@ Result<void> leave_cluster(const NodeOptions& options) {
   const std::string name = joined_name(dir);
   remove_node_unit(dir);
   COX_RETURN_IF_ERROR(stop_daemons(dir));
-  if (!socket->empty()) {  // else join has never started a daemon
+  if (!socket->empty()) {  // without a socket path, `join` has never started a daemon
     if (const Result<void> removed = remove_pods(*socket, name + "@" + dir + "/kubelet"); !removed.ok())
       return make_error(removed.error().code, "the pods were not removed: " + removed.error().message +
                                                   ". Check that Docker runs, then run this again");

@@ -139,7 +139,7 @@ Result<void> start_supervisor(const std::string& programs, const std::string& da
   if (supervisor_runs(data_dir)) return {};
   const std::string program = programs + "/coxswain-supervisor", run = data_dir + "/run";
   const std::string log = data_dir + "/logs/supervisor.log";
-  // systemd may end the processes of a user who logs out. It leaves a scope alone.
+  // systemd may kill the processes of a user who logs out, but not processes in a separate scope.
   std::vector<const char*> command{"systemd-run",
                                    "--quiet",
                                    "--scope",

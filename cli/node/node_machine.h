@@ -28,10 +28,12 @@ Result<NodeMachine> find_node_machine();  // fails when a program is missing
 Result<Descriptor> take_node_dir(const std::string& data_dir);
 
 bool supervisor_runs(const std::string& data_dir);
-Result<void> start_supervisor(const std::string& programs, const std::string& data_dir);  // unless it runs
+// Does nothing if the supervisor is already running.
+Result<void> start_supervisor(const std::string& programs, const std::string& data_dir);
 Result<void> stop_supervisor(const std::string& data_dir);
 
 Result<void> install_node_unit(const std::string& programs, const std::string& data_dir);
-void remove_node_unit(const std::string& data_dir);  // if it belongs to this folder
+// Removes the systemd unit only if it belongs to `data_dir`.
+void remove_node_unit(const std::string& data_dir);
 
 }  // namespace coxswain::cli

@@ -10,8 +10,10 @@
 namespace coxswain::cli {
 namespace {
 
-constexpr std::size_t kLongestNodeName = 52;  // a certificate has 64 characters for "system:node:NAME"
-constexpr std::size_t kLongestDataDir = 80;   // it contains Unix sockets, whose paths must be short
+// "system:node:NAME" must fit into the 64 characters of a certificate's common name.
+constexpr std::size_t kLongestNodeName = 52;
+// The data directory contains Unix sockets, whose paths must be short.
+constexpr std::size_t kLongestDataDir = 80;
 constexpr const char* kPodRange = "10.244.0.0/16";
 constexpr const char* kNameServer = "10.96.0.10";
 

@@ -28,7 +28,7 @@ struct NodeMachine {
 struct NodeDaemon {
   std::string name;
   std::string program;
-  std::string health_socket;  // empty: it has none
+  std::string health_socket;  // empty: the daemon has no health socket
   std::string wanted;         // see services/supervisor/plan.h
 };
 std::vector<NodeDaemon> plan_node_daemons(const NodeOptions& options, const NodeMachine& machine);

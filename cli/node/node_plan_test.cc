@@ -37,7 +37,7 @@ TEST_CASE("options of a join cannot add lines to the files of the supervisor") {
   CHECK_FALSE(check_join_options(options).ok());
 }
 
-TEST_CASE("no flag for the kubelet hides its pods from leave") {
+TEST_CASE("no kubelet flag can hide the kubelet's pods from node leave") {
   for (const char* flag : {"root-dir=/data", "node-name=other", "docker-socket=/run/other.sock"}) {
     NodeOptions options = good_join_options();
     options.kubelet_flags = {"max-pods=50", flag};
@@ -45,7 +45,7 @@ TEST_CASE("no flag for the kubelet hides its pods from leave") {
   }
 }
 
-TEST_CASE("the supervisor needs no other program to ask a daemon") {
+TEST_CASE("the supervisor checks a daemon's health without a helper program") {
   CHECK_THAT(plan_node_daemons(good_join_options(), {"/bin", "/etc/resolv.conf"}).at(0).wanted,
              Catch::Contains("check=/bin/coxswain-supervisor\ncheck=ask\ncheck=--any-status\ncheck=/"));
 }

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::int64_t kChangeTimeoutMs = 90'000;  // the server gives up earlier
 constexpr std::int64_t kHashTimeoutMs = 300'000;
-constexpr int kHashTries = 20;  // while a member catches up; half a second between
+constexpr int kHashTries = 20;  // attempts, half a second apart, while a member catches up
 
 int print(const json::Value& document, const std::string& output) {
   const Result<std::string> text = format_object(document, output);

@@ -39,8 +39,8 @@ inline constexpr std::int64_t kAskTimeoutMs = 5'000;
 // A table of the members, and a line for each member that is not healthy.
 std::string status_table(const StoreMembers& group);
 json::Value status_document(const StoreMembers& group);  // the same for -o json and -o yaml
-// Return why the operator has probably named the wrong member. The text is empty if the change looks right,
-// or if the server will refuse it anyway.
+// These functions return why the operator has probably named the wrong member. The text is empty if the
+// change looks right, or if the server will refuse it anyway.
 std::string doubt_about_removal(const StoreMembers& group, std::uint64_t id);
 std::string doubt_about_replacement(const StoreMembers& group, std::uint64_t id);
 // The table of `coxctl store member list`.
@@ -48,7 +48,7 @@ std::string member_table(const json::Value& members);
 
 // The hash of all data of a member at one revision.
 struct HashAnswer {
-  json::Value record;  // of the member
+  json::Value record;  // the member's record
   json::Value answer;  // its answer to GET /store/v1/hash; null when it did not answer
   std::string error;   // why it did not answer
 };

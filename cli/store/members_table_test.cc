@@ -78,7 +78,7 @@ TEST_CASE("the store's members are shown side by side") {
         "member 5: unreachable: it has not reported the address of its api-server yet\n");
 }
 
-TEST_CASE("another member at an address is not taken for the one that should be there") {
+TEST_CASE("a different member at an address is not mistaken for the expected member") {
   const cli::StoreMembers group = ask(status(7, "follower", 94));
   CHECK_FALSE(group.members[1].reachable());
   CHECK(group.members[1].error == "member 7 answers there");
@@ -117,7 +117,7 @@ TEST_CASE("the problems of a member are reported as text and as JSON") {
   CHECK_FALSE(document.find("members")->as_array()[2].get_bool("reachable", true));
 }
 
-TEST_CASE("a removal or replacement that looks like a typing error is doubted") {
+TEST_CASE("a removal or replacement that looks like a typing error needs confirmation") {
   // One letter for each member: a voter that is up or down, a learner that is down, or one that is being
   // removed.
   const auto group_of = [](std::string_view letters) {
@@ -164,14 +164,14 @@ TEST_CASE("the level of the group is shown, with the members that hold it back")
   };
   const std::string one = R"(,"level":1)", two = R"(,"level":2)";
   CHECK(said("", {"", ""}).empty());
-  CHECK(said(R"("level":2,)", {two, two, ""}) == "level: 2\n");  // the last one was removed
+  CHECK(said(R"("level":2,)", {two, two, ""}) == "level: 2\n");  // the last member was removed
   CHECK(said(R"("level":1,)", {one, one}) == "level: 1\n");
   CHECK(said(R"("level":1,)", {two, one, one}) ==
         "level: 1\nlevel 2 waits for member 2, member 3: install the new release there, too, or remove "
         "members that are gone\n");
 }
 
-TEST_CASE("an error of the member that is asked first is the answer") {
+TEST_CASE("an error from the first member is returned to the caller") {
   const auto first = client_of([](const http::ClientRequest&) -> Result<http::ClientResponse> {
     return client::answer_of(403, R"({"kind":"Status","code":403,"reason":"Forbidden","message":"no"})");
   });
@@ -202,7 +202,7 @@ TEST_CASE("sizes are formatted for people, and lists of members for flags") {
         std::string::npos);
 }
 
-TEST_CASE("members that differ, or that cannot be asked, are not called equal") {
+TEST_CASE("hashes are not reported as equal if a member differs or does not answer") {
   const auto says = [](int id, const char* hash) {
     return cli::HashAnswer{parse(record(id, "")),
                            json::Value::object({{"revision", 7}, {"keys", 3}, {"hash", hash}}), ""};

@@ -135,7 +135,8 @@ class PartFile {
       if (errno == EEXIST)
         return make_error(ErrorCode::kAlreadyExists,
                           path_ + " was made by another program meanwhile: choose another name");
-      COX_RETURN_IF_ERROR(store::posix_env().rename(name_, path_));  // a file system without that flag
+      // The fallback for file systems that do not support the rename flag.
+      COX_RETURN_IF_ERROR(store::posix_env().rename(name_, path_));
     }
     file_.reset();
     const std::string parent = fs::path(path_).parent_path().string();
@@ -160,7 +161,7 @@ Result<store::SnapshotSummary> finish_saving(store::SnapshotDecoder& decoder, Pa
   return summary;
 }
 
-// `status` is that of the member, from before the snapshot. After a crash, a member without a quorum does not
+// `status` is the member's status from before the snapshot. After a crash, a member without a quorum does not
 // know whether the end of its log is committed.
 void warn_of_missing_writes(const json::Value& status, const store::SnapshotHeader& header) {
   if (!status.get_bool("serving"))

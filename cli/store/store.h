@@ -10,7 +10,7 @@ namespace coxswain::cli {
 
 struct StoreOptions {
   std::string output;  // "", json, yaml
-  std::string name;    // of the new member
+  std::string name;    // the name of the new member
   std::string peer_address;
   std::uint64_t member = 0;   // id; 0: not given
   std::int64_t revision = 0;  // 0: now

@@ -1,13 +1,13 @@
-# The consensus core: values in, values out (raft/raft.h).
+# The Raft core, which does no I/O (raft/raft.h).
 set(RAFT_SRCS raft/configuration.cc raft/election.cc raft/log.cc raft/membership.cc raft/message_codec.cc
   raft/progress.cc raft/raft.cc raft/reads.cc raft/replication.cc)
 coxswain_library(raft SRCS ${RAFT_SRCS} DEPS cox_base)
-# The same with bugs that can be switched on, to prove that the simulation finds them.
+# The Raft core with bugs that can be switched on, to prove that the simulation finds them.
 coxswain_library(raft_mutants SRCS ${RAFT_SRCS} raft/mutants.cc DEPS cox_base)
 target_compile_definitions(cox_raft_mutants PUBLIC COXSWAIN_MUTANTS)
 
 # One member: everything but threads, sockets and the operating system.
-set_source_files_properties(release.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # tests/chaos links another one in its place
+set_source_files_properties(release.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # tests/chaos replaces this file at link time
 set(MEMBER_SRCS release.cc store.cc
   backup/restored_state.cc backup/survivor.cc engine/engine_memory.cc env/small_file.cc
   log/raft_log.cc log/record.cc log/wal.cc
@@ -22,7 +22,7 @@ set(MEMBER_SRCS release.cc store.cc
 coxswain_library(store_member SRCS ${MEMBER_SRCS} DEPS cox_raft cox_base)
 coxswain_library(store_member_mutants SRCS ${MEMBER_SRCS} DEPS cox_raft_mutants cox_base)
 
-# Members over TLS.
+# The TLS transport between members.
 coxswain_library(store_peer
   SRCS engine/rows.cc peer/call.cc peer/door.cc peer/member_mail.cc peer/state_transfer.cc peer/tls_stream.cc peer/tls_transport.cc
   DEPS cox_store_member cox_base
@@ -37,14 +37,14 @@ coxswain_library(store
   DEPS cox_store_member cox_store_peer cox_base
   PRIVATE_DEPS cox_files cox_rocksdb)
 
-# In an external etcd.
+# The store in an external etcd.
 coxswain_library(store_etcd
   SRCS etcd/client.cc etcd/copy.cc etcd/etcd_store.cc etcd/freshness.cc etcd/layout.cc etcd/link.cc
        etcd/messages.cc etcd/session.cc etcd/target.cc etcd/upkeep.cc etcd/write.cc etcd/writes.cc
   DEPS cox_store_member cox_grpc cox_base
   PRIVATE_DEPS cox_tls OpenSSL::SSL)
 
-# Snapshots as files; and new data directories from them.
+# Saves and restores snapshot files.
 coxswain_library(store_backup
   SRCS backup/live_entries.cc backup/sha256.cc backup/snapshot_file.cc
   DEPS cox_store_member cox_base
@@ -66,7 +66,7 @@ coxswain_test(store_unit_test SRCS mvcc/checks_test.cc mvcc/history_test.cc mvcc
   mvcc/sessions_test.cc membership/copy_check_test.cc membership/group_history_test.cc member/incarnation_test.cc membership/levels_test.cc membership/members_test.cc member/old_versions_test.cc member/upkeep_test.cc member/proposals_test.cc replica/room_test.cc membership/starts_test.cc
   membership/confirmed_test.cc member/term_starts_test.cc watch/hub_test.cc etcd/wire_test.cc etcd/copy_test.cc
   DEPS cox_store_testing)
-# With planted bugs.
+# This test links the library with planted bugs.
 coxswain_test(store_restores_test SRCS member/restores_test.cc DEPS cox_store_member_mutants cox_store_faults)
 coxswain_test(store_hub_race_test SRCS watch/hub_race_test.cc DEPS cox_store_member_mutants)
 coxswain_test(raft_test SRCS raft/follower_test.cc raft/raft_test.cc raft/script.cc raft/message_codec_test.cc DEPS cox_raft)

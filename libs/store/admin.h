@@ -51,10 +51,10 @@ struct GroupStatus {
   std::uint64_t member = 0;  // the id of this member
   std::uint64_t leader = 0;  // 0: this member knows no leader
   std::uint64_t term = 0;
-  std::uint64_t last_index = 0;       // of its log
-  std::uint64_t committed_index = 0;  // as far as it knows
+  std::uint64_t last_index = 0;       // the last index in this member's log
+  std::uint64_t committed_index = 0;  // the highest index known to be committed
   std::uint64_t applied_index = 0;
-  std::uint64_t applied_term = 0;  // of that entry
+  std::uint64_t applied_term = 0;  // the term of the last applied entry
   std::uint64_t log_first_index = 0;
   std::int64_t log_bytes = 0;
   std::int64_t state_bytes = 0;
@@ -79,7 +79,8 @@ class StoreAdmin {
   // kUnavailable (there is no leader, and nothing has changed), kDeadlineExceeded (the change was requested,
   // and may still happen).
   using MemberDone = std::function<void(Result<MemberRecord>)>;
-  virtual void add_member(std::string name, std::string peer_address, MemberDone done) = 0;  // as a learner
+  // The new member joins as a learner.
+  virtual void add_member(std::string name, std::string peer_address, MemberDone done) = 0;
   virtual void promote_member(std::uint64_t id, MemberDone done) = 0;
   virtual void remove_member(std::uint64_t id, MemberDone done) = 0;
   // Replaces a member whose data is lost or damaged by a new one with the same name and address, which votes

@@ -21,7 +21,8 @@ struct NotedEntry {
 struct Note {
   bool on_volume = false;  // The mount point may hide an old copy of the store.
   Revision revision = 0;
-  // One for each of the last folders, the latest one first. An operator may try an earlier folder in between.
+  // One entry for each recently used folder, the latest first. An operator may switch back to an earlier
+  // folder.
   std::vector<NotedEntry> entries;
 
   NotedEntry entry_of(std::uint64_t data_id) const;  // The index is 0 if the folder is unknown.

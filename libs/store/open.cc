@@ -27,7 +27,8 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::size_t kKeptBytes = 16u << 20;  // of entries in memory, for members that are a little behind
+// The bytes of log entries that stay in memory for slightly lagging members.
+constexpr std::size_t kKeptBytes = 16u << 20;
 constexpr int kElectionTicks = 20;
 constexpr raft::Term kTermSpread = 1'000'000;  // one second (decision 0046)
 constexpr std::int64_t kLogPauseMs = 10'000;   // the same refusal may come many times a second
@@ -118,10 +119,10 @@ Result<std::unique_ptr<Store>> open_and_trim(ReplicaOptions replica) {
   return store;
 }
 
-// The store has started with this log and this state.
+// Records that the store has started with this log and this state.
 void note_accepted(Env& env, const std::string& dir, Starts& starts) {
   starts.note_log();
-  (void)tie_log_to_store(env, dir);  // if the disk is full, a later start does it
+  (void)tie_log_to_store(env, dir);  // if the disk is full, a later start retries
   remove_uncut_state(dir + "/state");
 }
 
@@ -301,7 +302,8 @@ Result<std::unique_ptr<TlsTransport>> open_transport(const GroupStoreOptions& op
   return transport;
 }
 
-// Adds what to do about a full disk. Its error has the same code as a lack of file descriptors.
+// Adds advice for a full disk. It checks the message, because a lack of file descriptors has the same error
+// code.
 Error with_room(Error error, const std::string& dir) {
   if (error.message.find("No space left") != std::string::npos)
     error.message +=
@@ -409,8 +411,8 @@ Result<void> follow_replacement(GroupStoreOptions* options) {
   if (!found.has_value() || std::find(found->instead_of.begin(), found->instead_of.end(),
                                       options->member_id) == found->instead_of.end())
     return {};
-  // Earlier releases gave ids again after `force-alone`: the flags may name an earlier member with the same
-  // one.
+  // Earlier releases reused ids after `force-alone`, so the flags may name an earlier member with this
+  // member's id.
   std::erase_if(options->members, [&](const InitialMember& member) { return member.id == found->member; });
   for (InitialMember& member : options->members)
     if (member.id == options->member_id) member.id = found->member;

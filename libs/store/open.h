@@ -20,12 +20,13 @@ class Env;  // libs/store/env/env.h: the operating system's files; tests inject 
 
 // Bounds that every implementation keeps. The defaults suit a whole api-server in 150 MiB.
 struct StoreLimits {
-  std::size_t max_queued_txns = 16384;  // more waiting: kResourceExhausted
+  std::size_t max_queued_txns = 16384;  // a longer queue causes kResourceExhausted
   std::size_t max_queued_bytes = 64u << 20;
-  std::size_t max_value_bytes = 3u << 19;  // 1.5 MiB, as etcd has it; more: kInvalidArgument
-  std::size_t max_txn_bytes = 8u << 20;    // keys and values of one transaction; more: kInvalidArgument
-  std::size_t history_events = 32768;      // committed events kept in memory for watchers...
-  std::size_t history_bytes = 16u << 20;   // ...and what they may hold beyond the current values
+  std::size_t max_value_bytes = 3u << 19;  // 1.5 MiB, as in etcd; larger values get kInvalidArgument
+  // The limit on the keys and values of one transaction. Larger transactions get kInvalidArgument.
+  std::size_t max_txn_bytes = 8u << 20;
+  std::size_t history_events = 32768;     // committed events kept in memory for watchers
+  std::size_t history_bytes = 16u << 20;  // the memory of these events, excluding current values
   // Superseded versions are kept at least this long, at most twice as long; 0: until compact(). When they
   // take too much of the disk, the oldest ones go earlier.
   std::int64_t retention_ms = 5 * 60 * 1000;
@@ -49,12 +50,12 @@ struct LocalStoreOptions {
   StoreLimits limits;
   Clock* clock = nullptr;                        // not owned; null: system_clock()
   Env* env = nullptr;                            // not owned; null: the real operating system
-  std::size_t log_segment_bytes = 16u << 20;     // each log file; allocated ahead
+  std::size_t log_segment_bytes = 16u << 20;     // the preallocated size of each log file
   std::size_t checkpoint_log_bytes = 32u << 20;  // flush state and shorten the log when it has grown by this
   // How many applied entries a member keeps in its log for lagging members. A member that is further behind
   // gets the whole state.
   std::uint64_t keep_entries = 20'000;
-  std::uint64_t keep_log_bytes = 256u << 20;         // ... unless the log has more than that
+  std::uint64_t keep_log_bytes = 256u << 20;         // a larger log keeps fewer than `keep_entries`
   std::function<void(const std::string&)> on_event;  // one line for the log; any thread
   Revision noted_revision = 0;                       // see MemberOptions
   std::uint64_t noted_index = 0, noted_term = 0;     // see MemberOptions
@@ -72,32 +73,33 @@ Result<std::vector<InitialMember>> parse_initial_cluster(const std::string& text
 struct GroupStoreOptions {
   LocalStoreOptions local;
   std::uint64_t member_id = 0;
-  std::string name;                    // for people; empty: member-ID
+  std::string name;                    // the display name; empty: member-ID
   std::vector<InitialMember> members;  // Includes this member. If the directory has a state, these addresses
                                        // are used only until the state provides them.
   bool join = false;                   // the group exists already, and has added this member
-  std::string cluster_id;      // empty: derived from `members`, or random for one member; required to join
-  std::string client_url;      // of this process, told to the others
-  std::string listen_address;  // for the other members; empty: the host of this member's peer address
-  std::string ca_path;         // PEM: a member shows a certificate of this authority
+  std::string cluster_id;  // empty: derived from `members`, or random for one member; required to join
+  std::string client_url;  // this api-server's URL, reported to the other members
+  // The address for connections from other members. Empty: the host of this member's peer address.
+  std::string listen_address;
+  std::string ca_path;  // the CA that signs the members' certificates, in PEM format
   std::string certificate_path;
   std::string key_path;
   std::int64_t election_timeout_ms = 1000;
   // A first member without data waits until all other first members have answered, because one of them may
   // have the data (decision 0028). Above 0, it waits only this long, and may then begin an empty cluster.
   std::int64_t founding_timeout_ms = 0;
-  Release release = this_release();                    // for tests: as if this were an older one
+  Release release = this_release();                    // tests set this to simulate an older release
   std::function<void(const std::string&)> on_removed;  // called with the reason after a removal; any thread
 };
 
 // Opens a store that keeps its data only in memory. For tests, and for measuring the cost of durability.
 Result<std::unique_ptr<Store>> open_memory_store(MemoryStoreOptions options = {});
 
-// The built-in store, one member: RocksDB for the state, our own log for durability.
-// Recovers what was acknowledged before a crash. Errors: kUnavailable (another process holds the
-// directory), kInvalidArgument (made by a newer release), kCorruption (damaged: the message says how to
-// rebuild), kIo and kResourceExhausted (the operating system said no). Destroying the store stops its
-// threads, fails what is still queued with kUnavailable, and makes the next start fast.
+// The built-in store, one member: RocksDB for the state, our own log for durability. Recovers what was
+// acknowledged before a crash. Errors: kUnavailable (another process holds the directory), kInvalidArgument
+// (made by a newer release), kCorruption (damaged: the message says how to rebuild), kIo and
+// kResourceExhausted (a system call failed). Destroying the store stops its threads, fails what is still
+// queued with kUnavailable, and makes the next start fast.
 Result<std::unique_ptr<Store>> open_local_store(LocalStoreOptions options);
 
 // A member that has replaced another one (`coxctl store member replace`) is started with the old member's

@@ -34,7 +34,7 @@ struct Entry {
   Revision mod_revision = 0;
   std::int64_t version = 0;  // 1 on creation; 0 for a tombstone
 
-  // A slot for what the layer above derives from `value` (labels, owner references), shared by all
+  // A slot for data that the layer above derives from `value` (labels, owner references), shared by all
   // readers and never stored. The first attachment that is set stays, and later ones are dropped. Any thread.
   std::shared_ptr<const void> attachment() const {
     const auto* held = attachment_.load(std::memory_order_acquire);
@@ -86,10 +86,11 @@ struct Txn {
 
 struct TxnResult {
   bool succeeded = false;
-  Revision revision = 0;           // of this commit; of the store when !succeeded
-  std::vector<EntryPtr> entries;   // succeeded: one per op (tombstones for deletes; null: no-op)
-  std::size_t failed_compare = 0;  // !succeeded: which compare...
-  EntryPtr current;                // ...and what is there now (null: absent)
+  Revision revision = 0;  // the commit's revision, or the store's revision on failure
+  // On success, one entry per op: a tombstone for a deletion, and null for a no-op.
+  std::vector<EntryPtr> entries;
+  std::size_t failed_compare = 0;  // on failure, the index of the compare that failed
+  EntryPtr current;                // on failure, the current entry of the compared key; null if absent
 };
 
 struct RangeRequest {
@@ -101,21 +102,22 @@ struct RangeRequest {
 struct RangeResult {
   std::vector<EntryPtr> entries;  // in key order
   Revision revision = 0;          // the revision that was read
-  bool more = false;              // also without a limit: a large range at an old revision comes in parts
-  std::int64_t remaining = 0;     // keys after the last entry, if `more` is set; 0: not counted
+  // Whether more entries follow. Even without a limit, a large range at an old revision comes in parts.
+  bool more = false;
+  std::int64_t remaining = 0;  // keys after the last entry, if `more` is set; 0: not counted
 };
 
 struct Event {
   enum class Type { kPut, kDelete };
   Type type = Type::kPut;
   EntryPtr entry;     // kDelete: a tombstone (value = final state)
-  EntryPtr previous;  // what was there before; null on creation
+  EntryPtr previous;  // the previous version; null on creation
   Revision revision = 0;
 };
 
 struct WatchBatch {
   std::vector<std::shared_ptr<const Event>> events;  // ordered; a transaction is never split
-  // Everything up to and including this revision has been handed over: a bookmark may say so.
+  // All events up to and including this revision have been delivered, so a bookmark may use it.
   Revision progress = 0;
 };
 

@@ -1,12 +1,11 @@
-"""Whether a history can be one of a linearizable store with exact watches. Pure: a History in, violations out.
+"""Checks that a history is linearizable and that its watches are exact. Pure: takes a History, returns violations.
 
-Every change has a revision, and watchers see every change: so the order of all changes is known, and with it the state as
-of every revision. What is left to decide is where each request took effect. A write: at its revision. Anything else:
-at some revision at which the state was as it was told. Requests are placed in the order in which they began, each as early
-as the ones allow that had ended before: an earlier place never takes anything away from a later request, so this greedy
-choice finds a placement whenever there is one, and there is no search that could end undecided. What cannot be decided
-because no watcher covered it counts as a violation.
-"""
+Every change has a revision, and watchers see every change. So the order of all changes and the state at every revision
+are known, and it remains to decide where each request took effect. A write takes effect at its revision. Any other
+request takes effect at a revision whose state matches its answer. Requests are placed in the order in which they began,
+each at the earliest revision that the already finished requests allow. An earlier placement never restricts a later
+request, so this greedy choice finds a valid placement whenever one exists. A request that cannot be checked because no
+watcher covered it counts as a violation."""
 import bisect
 import heapq
 import sys
@@ -26,7 +25,7 @@ class Change:
     type: str
     value: str
     seen_at: int
-    before: int = 0  # the revision of what it replaced; 0: nothing was there
+    before: int = 0  # the revision of the replaced version; 0: the key was absent
     op: object = None
 
 
@@ -36,7 +35,7 @@ class Checker:
         self.violations = []
         self.changes = {}                   # revision -> Change
         self.versions = defaultdict(list)   # key -> [(revision, value or None)], ascending
-        self.deletes = defaultdict(list)    # (key, revision of what was deleted) -> the delete operations of it
+        self.deletes = defaultdict(list)    # (key, revision of the deleted version) -> its delete operations
         self.by_value = {}                  # (key, value) -> the operation that wrote it
 
     def wrong(self, rule, text):
@@ -63,7 +62,7 @@ class Checker:
                 self.by_value[op.key, op.value] = op
 
     def collect_changes(self):
-        """All watchers together know every change; none contradicts another one."""
+        """Merges the changes that the watchers saw, and checks that the watchers agree."""
         for stream in self.history.streams:
             for event in stream.events:
                 known = self.changes.get(event.revision)
@@ -130,7 +129,7 @@ class Checker:
         return None
 
     def check_acknowledged(self):
-        """What was acknowledged is in the history, as it was acknowledged."""
+        """Checks that every acknowledged write is in the history, and matches its answer."""
         deleted = {(c.key, c.before) for c in self.changes.values() if c.type == "DELETED"}
         for op in self.history.ops:
             if op.outcome == "refused" and op.reason not in ("AlreadyExists", "Conflict", "NotFound"):
@@ -157,7 +156,7 @@ class Checker:
 
     # --- the state as of a revision ------------------------------------------------------------
     def state_at(self, key, revision):
-        """(revision, value) of that key then; None: absent."""
+        """Returns the key's (revision, value) at `revision`, or None if the key was absent."""
         versions = self.versions.get(key, [])
         at = bisect.bisect_right(versions, revision, key=lambda v: v[0]) - 1
         return versions[at] if at >= 0 and versions[at][1] is not None else None
@@ -221,7 +220,7 @@ class Checker:
 
     # --- real time -------------------------------------------------------------------------------
     def place_in_time(self):
-        """An operation that begins after another one has ended sees at least what that one did."""
+        """Checks that no operation sees an older state than an operation that ended before it began."""
         ended = [(event.at, event.revision, stream.watcher) for stream in self.history.streams for event in stream.events]
         heapq.heapify(ended)
         happened = {change.op.id: change.revision for change in self.changes.values() if change.op is not None}
@@ -238,12 +237,13 @@ class Checker:
                 heapq.heappush(ended, (op.ended, place, op.id))
 
     def place(self, op, floor, happened):
-        """The earliest revision, at or after `floor`, at which `op` can have taken effect. -1: it tells nothing; None: there
-        is none."""
+        """Returns the earliest revision, at or after `floor`, at which `op` can have taken effect.
+
+        Returns -1 if `op` gives no information, and None if no revision fits."""
         if op.id in happened:
             return happened[op.id] if happened[op.id] > floor else None
         if op.outcome == "ok" and op.kind in WRITES:
-            return -1  # reported already: it is not in the history
+            return -1  # the missing write was already reported
         if op.outcome == "ok" and op.kind == "list":
             return op.revision if op.revision >= floor or not op.fresh else None
         test = self.what_it_saw(op)
@@ -284,7 +284,7 @@ def check_history(history):
     return Checker(history).check()
 
 
-if __name__ == "__main__":  # a history that a failed run left behind
+if __name__ == "__main__":  # checks the saved history of a failed run
     found = check_history(History.load(sys.argv[1]))
     print("\n".join(found) or "no violation")
     sys.exit(1 if found else 0)

@@ -1,8 +1,7 @@
-"""Writers and watchers: threads with TLS connections of their own to random api-servers, which write down what they did.
+"""Writers and watchers: threads that connect to random api-servers over TLS, and record their requests.
 
-A request has one of four outcomes (history.py). Nothing is sent twice: a retry is a request of its own, with a value of its
-own, so that whatever the store did twice can be told from what a client asked for twice.
-"""
+A request has one of four outcomes (history.py). A retry is a new request with a new value. So a write that the store
+applied twice can be distinguished from a client's retry."""
 import http.client
 import json
 import random
@@ -14,10 +13,10 @@ import time
 from history import Event, Op, Stream
 
 CONNECT_S = 0.7
-ANSWER_S = 2.5     # more than an election takes
-STREAM_S = 1.0     # without an event: the server may be cut off; resume elsewhere
-AVOID_S = 0.7      # a server that did not answer
-PAUSE_S = 0.02     # between two requests of a writer, at most
+ANSWER_S = 2.5     # the request timeout, which is longer than an election
+STREAM_S = 1.0     # a watch that is silent for this long resumes on another server
+AVOID_S = 0.7      # how long clients avoid a server that did not answer
+PAUSE_S = 0.02     # the longest pause between two requests of a writer
 LOST = (OSError, ssl.SSLError, http.client.HTTPException, ValueError, socket.timeout)
 JSON = {"Content-Type": "application/json"}
 # A write that gets one of these answers was not executed.
@@ -25,7 +24,7 @@ NOTHING_HAPPENED = (429, 503, 507)
 
 
 class Settings:
-    """What all clients of one schedule share."""
+    """The settings that all clients of one schedule share."""
 
     def __init__(self, cluster, namespace, keys, seed):
         self.cluster, self.namespace, self.keys, self.seed = cluster, namespace, keys, seed
@@ -45,7 +44,7 @@ class Client(threading.Thread):
     def run(self):
         try:
             self.work()
-        except Exception as error:  # an error of the test itself: told by run.py
+        except Exception as error:  # a bug in the test itself, which run.py reports
             self.failure = error
             raise
         finally:
@@ -58,7 +57,7 @@ class Client(threading.Thread):
         return self.rng.choice(good or self.settings.slots)
 
     def connect(self, slot):
-        """None: no server answered."""
+        """Returns a connection, or None if no server answered."""
         if slot in self.connections:
             return self.connections[slot]
         try:
@@ -77,12 +76,12 @@ class Client(threading.Thread):
             connection.close()
 
     def ask(self, op, method, target, body=None, record=True):
-        """Does the request and fills in times, outcome and reason. The parsed answer; None: there was none."""
+        """Sends the request, and records its times, outcome and reason. Returns the parsed answer, or None."""
         op.slot = self.choose()
         connection = self.connect(op.slot)
         if connection is None:
             time.sleep(0.01)
-            return None  # nothing was sent: no operation
+            return None  # nothing was sent, so no operation is recorded
         if record:
             self.ops.append(op)
         op.began = time.monotonic_ns()
@@ -114,7 +113,7 @@ class Client(threading.Thread):
         self.count = getattr(self, "count", 0) + 1
         return Op(f"{self.name}-{self.count}", kind, key, **more)
 
-    # --- one method a kind of request --------------------------------------------------------------
+    # --- one method for each kind of request ---------------------------------------------------------
     def body(self, op):
         meta = {"name": op.key, **({"resourceVersion": str(op.expect)} if op.expect else {})}
         return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta,
@@ -151,7 +150,7 @@ class Client(threading.Thread):
         return op
 
     def paged_list(self):
-        """One list, its second page from another server."""
+        """Makes a paged list request, and gets the second page from another server."""
         op = self.new_op("list")
         answer = self.ask(op, "GET", self.settings.maps + "?limit=5")
         if op.outcome != "ok":
@@ -161,7 +160,7 @@ class Client(threading.Thread):
         while token:
             page = Op(op.id, "list")
             answer = self.ask(page, "GET", f"{self.settings.maps}?limit=5&continue={token}", record=False)
-            if page.outcome != "ok":  # half a list says nothing
+            if page.outcome != "ok":  # an incomplete list cannot be checked
                 op.outcome, op.reason = "refused" if page.outcome == "refused" else "unknown", page.reason
                 return op
             op.ended = page.ended
@@ -219,7 +218,7 @@ class Writer(Client):
             for key, (revision, _) in op.items.items():
                 self.known[key] = revision
             if op.key:
-                self.known[op.key] = op.revision  # of a delete: 0
+                self.known[op.key] = op.revision  # 0 after a delete
         elif op.reason == "NotFound":
             self.known[op.key] = 0
         elif op.outcome != "failed":

@@ -15,7 +15,7 @@ from network import ip_of, run
 
 PORT, PEER_PORT = 6443, 2380
 DISK_MIB = 96
-# Small, so that every schedule sees checkpoints, shortened logs and members that need the whole state.
+# These sizes are small, so that every schedule has checkpoints, log truncations and state transfers.
 STORE_FLAGS = ["--store-log-segment-bytes", 128 << 10, "--store-checkpoint-log-bytes", 256 << 10,
                "--store-keep-entries", 150]
 START_SECONDS = 30
@@ -29,7 +29,7 @@ class Member:
         self.ip, self.data = ip_of(slot), self.home / "data"
         self.peer = f"{self.ip}:{PEER_PORT}"
         self.process, self.expected_exit, self.joins = None, False, []
-        self.binary = None  # None: the cluster's binary; otherwise that of an older release
+        self.binary = None  # an older release's binary, or None for the cluster's binary
         self.filler, self.room = None, None
 
     def running(self):
@@ -109,7 +109,7 @@ class Cluster:
         self.wait_ready(START_SECONDS)
 
     def make_authority(self):
-        """One authority for all, and a client certificate of an administrator that outlives every member."""
+        """Creates the shared CA, and an administrator's client certificate that outlives every member."""
         seed = self.work / "seed"
         run(self.binary, "--data-dir", str(seed), "--advertise-address", "127.0.0.1", "--log-level", "error",
             "issue-node", "clients")
@@ -155,7 +155,7 @@ class Cluster:
         return [m.slot for m in self.members
                 if m.process is not None and m.process.poll() is not None and not m.expected_exit]
 
-    # --- talking to it ---------------------------------------------------------------------------
+    # --- requests ------------------------------------------------------------------------------------
     def tls(self):
         if self.context is None:
             pki = self.members[0].data / "pki"
@@ -172,7 +172,7 @@ class Cluster:
         return connection
 
     def call(self, slot, method, path, body=None, timeout_s=5.0):
-        """(status, parsed body or text). Raises OSError or http.client.HTTPException."""
+        """Returns (status, parsed body or text). Raises OSError or http.client.HTTPException."""
         connection = self.connect(slot, timeout_s)
         try:
             headers = {"Content-Type": "application/json"} if body is not None else {}
@@ -196,7 +196,7 @@ class Cluster:
                        lambda slot=member.slot: self.ready(slot), 0.05)
 
     def try_call(self, slot, method, path, body=None, timeout_s=2.0):
-        """The parsed answer; None: there was none, or a refusal."""
+        """Returns the parsed answer, or None if the request failed or was refused."""
         try:
             code, answer = self.call(slot, method, path, body, timeout_s)
         except (OSError, http.client.HTTPException):
@@ -204,7 +204,7 @@ class Cluster:
         return answer if code < 300 and isinstance(answer, dict) else None
 
     def status(self, slot):
-        """What a member says of the group; None: nothing."""
+        """Returns the group's status as one member reports it, or None."""
         return self.try_call(slot, "GET", "/store/v1/status", timeout_s=0.5)
 
     def leader(self):
@@ -216,9 +216,9 @@ class Cluster:
         return next((m.slot for m in self.members if str(m.id) == latest["leader"]), None)
 
     def levels(self):
-        """What each member says: the level of the group (docs/store.md), and the level that each release knows, by id."""
+        """Returns each member's report: the group's level (docs/store.md), and the supported levels by member id."""
         answers = [self.status(member.slot) for member in self.members]
-        # A release from before levels reports none.
+        # A release that predates levels reports no level.
         return [(answer["level"], {int(m["id"]): m["level"] for m in answer["members"] if m["inGroup"]})
                 for answer in answers if answer and "level" in answer]
 
@@ -257,7 +257,7 @@ class Cluster:
             raise Failure(f"{failure}: {last[-1:]}") from None
 
     def replace(self, slot):
-        """Removes the member, destroys what it had, and puts another one with an empty directory in its place."""
+        """Removes the member, deletes its data, and starts a new member with an empty directory in its slot."""
         member, others = self.member(slot), self.others(slot)
         member.kill()
         member.binary = None  # a new member begins with the new release

@@ -1,5 +1,4 @@
-"""Faults in the middle of the copy of a large state: one member needs the state of the leader, and while it is on its way,
-one of the two is killed or paused, or cut off from the other."""
+"""Faults during the transfer of a large state: the sender or the receiver is killed, paused or partitioned."""
 import base64
 import os
 import signal
@@ -8,14 +7,14 @@ import time
 import nemesis
 from checks import Failure, wait_until
 
-STATE_MIB = 64          # in ConfigMaps of a namespace of its own, which no client of the test lists
-DISK_MIB = 640          # of each member: two states, and what the engine has not removed yet
+STATE_MIB = 64          # The size of the state. It consists of ConfigMaps in a namespace that no test client lists.
+DISK_MIB = 640          # each member's disk must hold two states and the engine's obsolete files
 INTERRUPTED = "copy of a state interrupted"
 SECONDS = 60            # the timeout of each wait in this file
 
 
 def fill(cluster):
-    """Values that no compression makes smaller."""
+    """Fills the store with incompressible values."""
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "large"}}
     wait_until("a namespace for the large state", SECONDS, lambda: write(cluster, "/api/v1/namespaces", namespace))
     for n in range(STATE_MIB):
@@ -43,7 +42,7 @@ def arriving(member):
 
 
 def begin_copy(world):
-    """The sender and the receiver of a copy that has just begun. The receiver was down until the log was too short for it."""
+    """Starts a state transfer by keeping a member down until the log is truncated. Returns sender and receiver."""
     def index(name, slot):
         return int((world.cluster.status(slot) or {name: 0})[name])
     for _ in range(5):

@@ -1,4 +1,4 @@
-"""What was asked, what was answered and what was seen, as the checker needs it. Times are of one clock, in ns."""
+"""The requests, answers and watch events that the checker reads. All times are nanoseconds on one clock."""
 import dataclasses
 import json
 from dataclasses import dataclass, field
@@ -8,25 +8,25 @@ WRITES = ("create", "update", "put", "delete")
 
 @dataclass(slots=True)
 class Op:
-    """One request. `kind`: create, update (compare-and-swap of `expect`), put (whatever is there), delete (of the version
-    `expect`), get, list.
+    """One request. `kind` is create, update (compare-and-swap on `expect`), put (unconditional), delete (of the version
+    `expect`), get or list.
 
-    `outcome`: ok; refused (it was looked at, and the state forbade it: `reason` says how); failed (surely not done);
-    unknown (perhaps done: no answer, or 504)."""
+    `outcome` is ok, refused (the state did not allow it, see `reason`), failed (certainly not executed) or unknown
+    (possibly executed: no answer, or 504)."""
     id: str
     kind: str
     key: str = ""
-    value: str = ""           # of a write: unique
-    expect: int = 0           # the revision that it is about; 0: none
-    fresh: bool = True        # of a read: must see everything that was acknowledged before
-    slot: int = 0             # of the api-server that was asked
+    value: str = ""           # the written value, which is unique
+    expect: int = 0           # the expected revision; 0: none
+    fresh: bool = True        # whether a read must be linearizable
+    slot: int = 0             # the slot of the api-server that got the request
     began: int = 0
     ended: int = 0
     outcome: str = "unknown"
-    reason: str = ""          # refused: AlreadyExists, Conflict, NotFound; else what went wrong
-    revision: int = 0         # ok: of the write; of what was read
-    seen: str = ""            # ok, get: the value
-    items: dict = field(default_factory=dict)  # ok, list: key -> (revision, value)
+    reason: str = ""          # AlreadyExists, Conflict or NotFound if refused; otherwise the error
+    revision: int = 0         # the revision that was written or read
+    seen: str = ""            # the value that a successful get returned
+    items: dict = field(default_factory=dict)  # the result of a successful list: key -> (revision, value)
 
 
 @dataclass(slots=True)
@@ -34,13 +34,13 @@ class Event:
     revision: int
     type: str  # ADDED, MODIFIED, DELETED
     key: str
-    value: str  # DELETED: the last one
+    value: str  # for DELETED, the last value
     at: int
 
 
 @dataclass(slots=True)
 class Stream:
-    """What a watcher saw since one list, over however many connections."""
+    """The events that a watcher saw after one list, across all reconnects."""
     watcher: str
     start: int                 # revision of the list
     only: str = ""             # the one key that was asked for; empty: all
@@ -58,7 +58,7 @@ class History:
     ops: list = field(default_factory=list)
     streams: list = field(default_factory=list)
     finals: dict = field(default_factory=dict)  # slot -> (revision, items), all asked for the same revision
-    final_revision: int = 0                     # of the last write; every watcher must get there
+    final_revision: int = 0                     # the revision of the last write, which every watcher must reach
     short_of_disk: bool = False                 # a disk was full: then old revisions are kept for 2 s only
 
     def save(self, path):

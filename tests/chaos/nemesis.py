@@ -1,8 +1,8 @@
-"""What is done to the cluster: a schedule of faults, drawn from a seed, and how each is done and undone.
+"""The faults, and their schedule, which is drawn from a seed.
 
-A fault is a generator: up to its `yield` it is done, behind it it is undone. Roles (the leader, a follower) are looked up
-when the fault strikes; everything else - which faults, when, for how long, which of the followers - is the seed's.
-"""
+A fault is a generator: the code before `yield` injects the fault, and the code after it reverts the fault. Roles (the
+leader, a follower) are looked up at injection. The seed determines everything else: the faults, their times and
+durations, and the choice of follower."""
 import os
 import random
 import shutil
@@ -11,9 +11,9 @@ import time
 from dataclasses import dataclass, field
 
 FAULTS = {}   # name -> (generator, shortest and longest duration in s)
-COPIES = {}   # in the middle of the copy of a large state: copies.py
-UPGRADES = {}  # what happens once in the life of a cluster
-PLANTED = {}  # what no store survives: for proving that the checker sees it
+COPIES = {}   # faults during the transfer of a large state (copies.py)
+UPGRADES = {}  # upgrades, which happen once in the life of a cluster
+PLANTED = {}  # faults that no store survives, to prove that the checker detects violations
 
 
 def fault(shortest_s, longest_s, kinds=None):
@@ -37,14 +37,14 @@ class Strike:
 
 @dataclass
 class Mark:
-    """Something that clients may notice, to measure what it cost them."""
+    """An event whose effect on clients is measured."""
     at: int
     name: str
 
 
 @dataclass
 class World:
-    """What faults act on."""
+    """The cluster and the network that faults act on."""
     cluster: object
     rng: random.Random
     marks: list = field(default_factory=list)
@@ -76,7 +76,9 @@ def draw_upgrade(seconds):
 
 
 def draw(seed, seconds, only=""):
-    """The faults of that seed, in a load of `seconds`: the first kind goes round, others may join it. Or `only` one."""
+    """Returns the seed's faults for a run of `seconds`, or just the fault `only`.
+
+    The first fault is chosen round-robin by seed, and up to two random faults are added."""
     rng = random.Random(seed)
     names = sorted(FAULTS)
     chosen = [names[seed % len(names)]] + [rng.choice(names) for _ in range(rng.choice((0, 0, 1, 1, 2)))]
@@ -315,7 +317,7 @@ def replace_member(world):
 
 @fault(0.1, 0.1, UPGRADES)
 def upgrade_one(world):
-    """As an operator installs a new release: stop, replace the program, start."""
+    """Upgrades a member as an operator would: stops it, replaces the program, and starts it."""
     older = [member for member in world.cluster.members if member.binary is not None]
     if older:
         older[0].terminate()

@@ -1,8 +1,6 @@
-"""The machines' network: one bridge, one network namespace a member, and nftables rules that cut them off.
+"""The test network: one bridge, one network namespace per member, and nftables rules for partitions.
 
-Everything lives in the network and mount namespaces that run.py made for itself: nothing of it is seen by, or can
-reach, the machine.
-"""
+Everything is inside the network and mount namespaces of run.py, and so is isolated from the host."""
 import subprocess
 
 CLIENT_IP = "10.77.0.1"
@@ -18,7 +16,7 @@ def run(*command, **more):
 
 
 class Network:
-    """Slots are 1, 2, ...: places for a member. Not thread-safe: one nemesis at a time."""
+    """Each member occupies a slot, numbered from 1. Not thread-safe: only one nemesis may use the network."""
 
     def __init__(self, slots):
         self.slots = list(slots)
@@ -38,10 +36,10 @@ class Network:
             run("ip", "-n", name, "addr", "add", f"{ip_of(slot)}/24", "dev", "eth0")
             run("ip", "-n", name, "link", "set", "eth0", "up")
             run("ip", "-n", name, "link", "set", "lo", "up")
-            self.apply(slot)  # fails here rather than in the middle of a schedule where there is no nftables
+            self.apply(slot)  # without nftables, fail here and not in the middle of a schedule
 
     def inside(self, slot):
-        """What to put before a command so that it runs in that member's network."""
+        """Returns the command prefix that enters the member's network namespace."""
         return ["nsenter", f"--net=/run/netns/m{slot}"]
 
     def apply(self, slot):
@@ -64,26 +62,26 @@ class Network:
                 self.rules[slot].clear()
                 self.apply(slot)
 
-    # --- what a fault consists of: (slot that drops, rule) ---------------------------------------
+    # --- the rules of faults, as pairs (slot that drops packets, rule) -------------------------------
     def deaf(self, slot, to):
-        """`slot` does not hear `to`: one way only."""
+        """Drops packets from `to` to `slot`, but not in the other direction."""
         return slot, f"ip saddr {ip_of(to)} drop"
 
     def cut(self, slot, others):
-        """Neither hears the other."""
+        """Drops packets between `slot` and `others` in both directions."""
         return [rule for other in others for rule in (self.deaf(slot, other), self.deaf(other, slot))]
 
     def alone(self, slot):
-        """Cut off from members and clients alike."""
+        """Isolates `slot` from both members and clients."""
         return [(slot, "iifname eth0 drop")]
 
     def lossy(self, percent):
-        """Every member loses that part of what other members send."""
+        """Drops `percent` percent of the packets between members."""
         members = ", ".join(ip_of(slot) for slot in self.slots)
         return [(slot, f"ip saddr {{ {members} }} numgen random mod 100 < {percent} drop") for slot in self.slots]
 
     def thin(self, kbytes_per_second):
-        """What other members send beyond that rate is dropped."""
+        """Drops the traffic between members that exceeds the given rate."""
         members = ", ".join(ip_of(slot) for slot in self.slots)
         return [(slot, f"ip saddr {{ {members} }} limit rate over {kbytes_per_second} kbytes/second drop")
                 for slot in self.slots]

@@ -1,5 +1,5 @@
-// What an earlier release knew. Linked into an api-server in place of libs/store/release.cc, it
-// makes one that behaves like that release (docs/decisions/0018).
+// The features of an earlier release. An api-server that links this file instead of libs/store/release.cc
+// behaves like that release (docs/decisions/0018).
 #include "libs/store/release.h"
 
 namespace coxswain::store {

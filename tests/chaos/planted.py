@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The whole run must fail when something is broken on purpose: else its success would mean nothing."""
+"""Checks that the chaos run detects planted bugs. Otherwise its success would prove nothing."""
 import pathlib
 import subprocess
 import sys
@@ -13,7 +13,7 @@ PLANTED = {
 }
 
 
-ATTEMPTS = 6  # chance decides what one schedule meets
+ATTEMPTS = 6  # a single schedule may miss the bug by chance
 
 
 def find(api_server, name):

@@ -1,4 +1,4 @@
-"""One schedule after the other on one cluster: load, faults, healing, and the verdict."""
+"""Runs schedules on a cluster. Each schedule applies load, injects faults, recovers, and checks the history."""
 import http.client
 import json
 import pathlib
@@ -20,9 +20,9 @@ from network import Network
 WRITERS, WATCHERS = 8, 8
 ALL_KINDS = len(nemesis.FAULTS)
 KEYS = [f"key-{i}" for i in range(12)]
-FRESH_EVERY = 16       # schedules with one cluster; then a new one, with empty disks
-RECOVERY_S = 15        # from the end of all faults to three members that serve and take writes
-CATCH_UP_S = 10        # of watchers, from the last write
+FRESH_EVERY = 16       # the number of schedules before the cluster is recreated with empty disks
+RECOVERY_S = 15        # the time for all members to accept writes again after the last fault
+CATCH_UP_S = 10        # the time for watchers to catch up after the last write
 LEAST_RATE = 100       # requests answered per second of load, faults included, over all schedules
 
 
@@ -58,7 +58,7 @@ class Load:
         return time.monotonic() - began
 
     def end(self):
-        """The last writes, through every server; then all clients must see the same."""
+        """Makes a last write through every server. After that, all clients must see the same state."""
         self.settings.stop_writers.set()
         for writer in self.writers:
             writer.join()
@@ -115,10 +115,10 @@ class Numbers:
     """Measurements over all schedules. The cost of a fault is measured only when no other fault is injected."""
 
     def __init__(self):
-        self.after = {}  # what -> [ms]
+        self.after = {}  # event name -> [ms]
         self.operations, self.answered, self.load_s = 0, 0, 0.0
         self.states, self.elections, self.interrupted = 0, 0, 0
-        self.levels = {True: set(), False: set()}  # of the group, with and without a member of the older build
+        self.levels = {True: set(), False: set()}  # the group's levels, by whether a member runs the older build
 
     def rate(self):
         return self.answered / max(self.load_s, 0.001)
@@ -213,7 +213,7 @@ def keep(cluster, load, seed, strikes, violations, results):
 
 
 def age_of(seed):
-    """How many schedules a cluster has seen: by the seed alone, so that one schedule can be repeated."""
+    """Returns the cluster's age in schedules. It depends only on the seed, so that a schedule can be repeated."""
     return (seed - 1) % FRESH_EVERY
 
 
@@ -279,7 +279,7 @@ def run_all(options):
     network = Network([1, 2, 3])
     network.create()
     numbers, failed, cluster = Numbers(), [], None
-    if options.only or options.plant:  # they measure, or look for, something else
+    if options.only or options.plant:  # these modes do not test upgrades
         options.older = ""
     if options.large is None:
         few = options.schedules < ALL_KINDS or options.only or options.plant

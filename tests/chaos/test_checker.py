@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The checker accepts what a linearizable store does, and refuses each thing that such a store would never do."""
+"""Tests that the checker accepts linearizable histories, and detects each kind of violation."""
 import copy
 import pathlib
 import random
@@ -14,7 +14,7 @@ from history import Event, History, Op, Stream  # noqa: E402
 
 
 def good():
-    """Two keys, four writers, two watchers; times are ten apart, revisions begin behind 10."""
+    """A valid history with two keys, four writers and two watchers. Times are ten apart, and revisions start at 11."""
     ops = [
         Op("w1", "create", "a", "v1", slot=1, began=10, ended=20, outcome="ok", revision=11),
         Op("w2", "update", "a", "v2", expect=11, slot=2, began=30, ended=40, outcome="ok", revision=12),
@@ -138,7 +138,7 @@ class Rules(unittest.TestCase):
     def test_a_read_beside_the_write_may_see_either(self):
         self.op("r1").began, self.op("r1").revision, self.op("r1").seen = 38, 11, "v1"
         for event in self.history.streams[0].events[:2]:
-            event.at = 61  # no client had seen the second one
+            event.at = 61  # no client had seen the second write yet
         self.assertEqual(check_history(self.history), [])
 
     def test_a_read_that_denies_what_a_watcher_has_seen(self):
@@ -167,12 +167,12 @@ class Rules(unittest.TestCase):
         self.assertEqual(check_history(self.history), [])
 
     def test_a_write_at_a_revision_before_one_that_was_answered(self):
-        self.op("w3").began, self.op("w3").ended = 200, 210  # began last, revision 14
+        self.op("w3").began, self.op("w3").ended = 200, 210  # this write begins last, but has revision 14
         self.history.streams[0].events[2].at = self.history.streams[1].events[0].at = 205
         self.refuse("linearizability")
 
     def test_an_unknown_write_that_takes_effect_in_the_past(self):
-        self.op("w5").began, self.op("w5").ended = 172, 176  # at revision 16, and 18 was answered before
+        self.op("w5").began, self.op("w5").ended = 172, 176  # w5 has revision 16, but 18 was already acknowledged
         self.refuse("linearizability")
 
     def test_reads_that_go_back_in_time(self):

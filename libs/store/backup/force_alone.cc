@@ -61,7 +61,8 @@ Result<std::unique_ptr<ForceAlone>> ForceAlone::open(std::string dir) {
   }
   std::unique_ptr<ForceAlone> alone(new ForceAlone(std::move(dir), *std::move(identity)));
   const Result<void> read = alone->read();
-  // Also after a failure: RocksDB has made files, and the api-server may not run as root.
+  // Restore file ownership even after a failure: RocksDB has created files, and the api-server may not run as
+  // root.
   COX_RETURN_IF_ERROR(give_to_owner_of(alone->dir_, alone->dir_));
   if (!read.ok() && (read.error().code == ErrorCode::kCorruption || read.error().code == ErrorCode::kIo)) {
     return make_error(
@@ -78,7 +79,7 @@ Result<void> ForceAlone::read() {
   COX_ASSIGN_OR_RETURN(lock_, env.lock(dir_ + "/LOCK"));
   COX_ASSIGN_OR_RETURN(const std::int64_t format, check_format(env, dir_));
   OwnLife life;
-  life.has_log = true;  // a member without a log has nothing to continue with
+  life.has_log = true;  // a missing log is an error, because recovery needs it
   COX_RETURN_IF_ERROR(check_log_is_there(env, dir_, life));
   COX_RETURN_IF_ERROR(check_log_is_own(env, dir_));
   COX_ASSIGN_OR_RETURN(const std::shared_ptr<Engine> engine, open_stopped_engine(dir_));
@@ -121,7 +122,7 @@ Result<Restored> ForceAlone::write(const std::string& to) const {
   RestoreOptions options;
   options.dir = to;
   options.member_id = identity_.member;
-  options.instead_of = identity_.instead_of;  // it is started with the same flags as before
+  options.instead_of = identity_.instead_of;  // the api-server keeps its old flags
   COX_ASSIGN_OR_RETURN(std::string address, own_address());
   options.removed = removed_beside_survivor(identity_.member, address, identity_.instead_of, records_,
                                             applied_.configuration);
@@ -139,7 +140,7 @@ Result<ForcedAlone> ForceAlone::finish() {
   COX_ASSIGN_OR_RETURN(out.restored, write(out.kept));
   OwnHistory history;
   history.applied(state_.snapshot().index);
-  // The members of a cluster that an earlier run has given up may still come back, too.
+  // Keep the clusters that earlier runs of force-alone abandoned, because their members may also return.
   COX_ASSIGN_OR_RETURN(std::vector<std::string> former, read_former_clusters(posix_env(), dir_));
   former.insert(former.begin(), former_cluster_text(identity_.cluster, history.mark()));
   COX_RETURN_IF_ERROR(note_former_clusters(posix_env(), out.kept, former));

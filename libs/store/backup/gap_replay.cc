@@ -9,7 +9,8 @@ namespace {
 
 bool is_live(const EntryPtr& entry) { return entry != nullptr && entry->version != 0; }
 
-// Leaves out the entries before a gap that the state covers. The gap may have deleted what they have written.
+// Skips the entries before a gap in the applied part of the log. The missing entries may have deleted keys
+// that the skipped entries wrote.
 std::span<const raft::Entry> usable(std::span<const raft::Entry> entries, raft::Index applied) {
   auto first = std::ranges::upper_bound(entries, applied, {}, &raft::Entry::index);
   for (; first != entries.begin() && (first - 1)->index == applied; --applied) --first;
@@ -25,7 +26,8 @@ bool has_written(const Op& op, const EntryPtr& version) {
 
 // For a state that has lost its newest metadata, returns the entry that wrote its last revision, or 0.
 raft::Index find_position(const StateRemains& stored, const std::vector<raft::Entry>& entries) {
-  // A flush writes the events after the versions. Without them, it may have been interrupted.
+  // A flush writes the events after the versions. If the events are missing, the flush may have been
+  // interrupted.
   if (stored.revision == stored.applied.revision || stored.last_event != stored.revision) return 0;
   raft::Index position = 0;
   Revision replaced = -1;
@@ -35,7 +37,7 @@ raft::Index find_position(const StateRemains& stored, const std::vector<raft::En
     if (txn.ops.empty() || txn.compares.empty() || txn.compares[0].key != txn.ops[0].key) continue;
     const EntryPtr version = stored.newest.find(txn.ops[0].key);
     if (!has_written(txn.ops[0], version) || version->mod_revision != stored.revision) continue;
-    // Earlier and later updates may have the same value.
+    // Other updates may have written the same value, so the compared revision identifies the entry.
     const Revision compared = txn.compares[0].mod_revision;
     if (compared <= replaced || compared >= stored.revision) continue;
     position = entry.index;
@@ -44,8 +46,9 @@ raft::Index find_position(const StateRemains& stored, const std::vector<raft::En
   return position;
 }
 
-// A backup may have writes that a restore has given up. So it replaces a readable version only if the events
-// show that a later one is lost. A key without any version may be lost, or deleted and swept; it comes back.
+// Whether to use the backup's version of a key. A backup may contain writes that a restore discarded, so it
+// replaces a readable version only if the events show that a later version is lost. A key without any stored
+// version is restored, although it may have been deleted and swept rather than lost.
 bool fills_gap(const Entry& of_backup, const StateRemains& stored, bool complete) {
   if (of_backup.mod_revision > stored.revision) return true;
   const EntryPtr found = stored.newest.find(of_backup.key);
@@ -64,7 +67,7 @@ bool events_show_loss(const StateRemains& stored) {
 
 class GapReplay {
  public:
-  // `earlier` has taken the entries that the state had applied.
+  // `earlier` is the replay of the entries that the state had already applied.
   GapReplay(const StateRemains& stored, bool complete, const GapReplay* earlier = nullptr)
       : stored_(stored), complete_(complete), earlier_(earlier) {}
 
@@ -119,7 +122,7 @@ class GapReplay {
     return found != writes_.end() && !is_live(found->second.entry) && counts(found->second);
   }
 
-  // The revision up to which the state shows that the versions of a key are replaced.
+  // Returns the revision up to which, according to the state, all versions of a key are superseded.
   Revision replaced_in_state(const EntryPtr& stored) const {
     if (stored == nullptr) return complete_ ? stored_.revision : 0;
     return is_ahead(stored) ? 0 : stored->mod_revision - (is_live(stored) ? 1 : 0);
@@ -151,7 +154,8 @@ class GapReplay {
     if (txn.ops.empty() || !std::ranges::all_of(txn.compares, [&](const Compare& c) { return holds(c); }))
       return;
     revision_ = std::max(revision_, reached_) + 1;
-    // A creation may have been refused because of a version that is lost. Later entries can still compare it.
+    // A creation may have been refused because of a version that is lost. Later entries can still compare
+    // against that version.
     const bool creates = std::ranges::count(txn.compares, 0, &Compare::mod_revision) > 0;
     for (const Op& op : txn.ops) {
       const EntryPtr stored = stored_.newest.find(op.key);
@@ -188,7 +192,7 @@ class GapReplay {
   const GapReplay* const earlier_;
   std::map<std::string, Write> writes_;
   Sessions sessions_;
-  raft::Index index_ = 0;    // of the current entry
+  raft::Index index_ = 0;    // the index of the current entry
   raft::Index gap_end_ = 0;  // the entry after the last gap
   Revision reached_ = 0;     // the store had at least this revision before the current entry
   Revision revision_ = 0;    // the estimated revision of the last write

@@ -27,7 +27,7 @@ struct RandomLog {
     Applied applied;
     applied.content.emplace();
     const raft::Index flushed = 150 + random() % 140;
-    Index seen;  // what the clients have read; it is often a little old
+    Index seen;  // the clients' view of the state, which is often slightly stale
     for (raft::Index index = 1; index <= kEntries; ++index) {
       const Index before = truth.snapshot().index;
       if (random() % 3 == 0) seen = before;
@@ -76,7 +76,7 @@ struct RandomLog {
   State truth;
   StateRemains stored;
   std::vector<raft::Entry> entries;
-  std::vector<std::string> keys;  // of each entry
+  std::vector<std::string> keys;  // the key of each entry
 };
 
 TEST_CASE("a replay over gaps affects only the keys in the gaps") {
@@ -102,7 +102,7 @@ TEST_CASE("a replay over gaps affects only the keys in the gaps") {
     log.stored.applied.swept = log.stored.revision;
   }
   SECTION("versions are lost that the log still has") {
-    for (int i = 0; i < 10; ++i) {  // the events keep the tombstones
+    for (int i = 0; i < 10; ++i) {  // tombstones stay, because events also contain them
       const EntryPtr version = log.stored.newest.find(log.any_key());
       if (version != nullptr && version->version != 0) log.stored.newest.erase(version->key);
     }
@@ -120,7 +120,7 @@ TEST_CASE("a creation that was refused does not displace a later one") {
     const Txn txn{{{key, 0}, {port, 0}}, {put(key, port), put(port, key)}};
     log.push_back(entry_of(20 + log.size(), txn));
   };
-  create("refused", "port-1");  // its port had an owner, which the state has forgotten
+  create("refused", "port-1");  // The port had an owner, which is no longer in the state.
   create("flushed", "port-2");
   create("later", "port-1");
   StateRemains stored;

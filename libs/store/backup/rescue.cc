@@ -70,7 +70,7 @@ StateRemains remains_of(const State& state, const Applied& applied, std::string 
   return {state.snapshot().index, applied, applied.revision, 0, std::move(refusal)};
 }
 
-// Reads the state as a start does.
+// Loads the state in the same way as a starting api-server.
 Result<StateRemains> load_stopped_state(const std::string& dir) {
   COX_ASSIGN_OR_RETURN(std::shared_ptr<Engine> engine, open_stopped_engine(dir));
   const History history(std::move(engine));
@@ -80,7 +80,7 @@ Result<StateRemains> load_stopped_state(const std::string& dir) {
   return remains_of(state, applied, std::move(old_copy));
 }
 
-// Reads the tables of all folders that can have the state, and returns the remains that reach furthest.
+// Reads the tables of all folders that can have the state, and returns the most recent remains.
 StateRemains read_tables(const RescueOptions& options, Warnings* warnings) {
   const std::string state = options.dir + "/state";
   std::vector folders = {state, uncut_state(state)};
@@ -108,7 +108,7 @@ Result<StateRemains> advance(const RescueOptions& options, const StateRemains& f
   return remains_of(state, applied, from.refusal);
 }
 
-// Prefers an exact state, unless the damaged tables reach further. RocksDB can open an old state without an
+// Prefers an exact state, unless the damaged tables are more recent. RocksDB can open an old state without an
 // error, so the tables are read in any case.
 Result<StateRemains> best_state(const RescueOptions& options, const Result<StateRemains>& loaded,
                                 Warnings* warnings) {
@@ -178,14 +178,14 @@ Result<Rescued> rescue_store(const RescueOptions& options, const SnapshotSink& s
     return make_error(lock.error().code, lock.error().message +
                                              ": copy the data directory to a disk that "
                                              "can be written, and rescue the copy");
-  // A damaged file FORMAT is no obstacle, but a newer format is.
+  // A damaged FORMAT file does not stop the rescue, but a newer format does.
   if (const auto format = check_format(env, dir);
       !format.ok() && format.error().code == ErrorCode::kInvalidArgument)
     return format.error();
   options.on_read(dir + "/state");
   const Result<StateRemains> loaded = load_stopped_state(dir);
-  // Also after a failure: RocksDB has made files, and the api-server may not run as root. A damaged
-  // file may refuse this, which must not prevent the rescue.
+  // Restore file ownership even after a failure: RocksDB has created files, and the api-server may not run as
+  // root. This may fail for a damaged file, which must not prevent the rescue.
   (void)give_to_owner_of(dir, dir);
   Warnings warnings;
   COX_ASSIGN_OR_RETURN(const StateRemains stored, best_state(options, loaded, &warnings));

@@ -1,4 +1,4 @@
-// Tests that a rescue loses only what was in the bad blocks of a state.
+// Tests that a rescue loses only the data in the bad blocks of a state.
 #include "libs/store/backup/rescue.h"
 
 #include <filesystem>
@@ -91,7 +91,7 @@ TEST_CASE_METHOD(RottingStore, "a rescue loses nothing if the bad blocks have on
   REQUIRE(store->txn_wait({{}, {remove(key(199))}}).ok());
   if (GENERATE(false, true)) REQUIRE(store->compact(store->revision()).ok());
   restart();
-  CHECK(rescue({GENERATE(20, 99)}).empty());  // a block of rows, and the end of the file
+  CHECK(rescue({GENERATE(20, 99)}).empty());  // damages a data block or the end of the file
   CHECK(warnings.empty());
 }
 
@@ -188,7 +188,7 @@ TEST_CASE("the rows of a table are found around damage at any place") {
   }
 }
 
-TEST_CASE("a rescue takes the log alone only if it reaches as far as the damaged state") {
+TEST_CASE("a rescue uses the log alone only if the log is as recent as the damaged state") {
   RottingStore rotting(16 << 20);  // the log keeps its first entry
   const bool spoils_log = GENERATE(false, true);
   rotting.spoil_more = [&](const std::string& copy) {

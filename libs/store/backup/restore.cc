@@ -61,7 +61,7 @@ bool is_of_a_store(const std::string& name) {
   return std::find(std::begin(kNames), std::end(kNames), name) != std::end(kNames);
 }
 
-// Nothing that could be data of a user is ever replaced.
+// Refuses a directory that could contain a user's data.
 Result<void> check_free(Env& env, const std::string& dir) {
   const auto names = env.list(dir);
   if (!names.ok())
@@ -97,7 +97,7 @@ struct Restore::Work {
   bool ours = false;                   // this restore has created `dir`
 };
 
-// Removes what an earlier restore has left, unless that restore is still running.
+// Removes the leftovers of an earlier restore, unless that restore is still running.
 Result<void> Restore::Work::prepare() {
   COX_ASSIGN_OR_RETURN(identity, plan_new_identity(options));
   COX_RETURN_IF_ERROR(check_can_be_moved(options.dir));

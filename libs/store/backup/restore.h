@@ -32,9 +32,9 @@ struct RestoreOptions {
 
 struct Restored {
   SnapshotSummary snapshot;
-  Revision revision = 0;      // of the new store, before its first start
+  Revision revision = 0;      // the new store's revision before its first start
   std::uint64_t dropped = 0;  // the store's internal keys that were not restored
-  std::string cluster_id;     // of the new group; empty: the store has no group
+  std::string cluster_id;     // the new group's id; empty: the store has no group
 };
 
 // Restores a snapshot file that arrives in pieces. It writes to DIR.restoring, and renames that to DIR at the

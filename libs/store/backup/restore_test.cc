@@ -1,4 +1,4 @@
-// Snapshots of a real store and what is restored from them.
+// Tests saving and restoring snapshots of a real store.
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -32,7 +32,7 @@ struct Directory {
 
 Revision put(Store& store, const std::string& key, const std::string& value) {
   Txn txn;
-  txn.ops.push_back({Op::Type::kPut, key, value, value.size()});  // the revision behind the value
+  txn.ops.push_back({Op::Type::kPut, key, value, value.size()});  // appends the revision to the value
   const auto done = store.txn_wait(std::move(txn));
   REQUIRE(done.ok());
   return done->revision;
@@ -173,7 +173,7 @@ TEST_CASE("a young store whose state is damaged can be rescued from its log") {
   CHECK(open(home.path + "/new")->get("key").ok());
 }
 
-TEST_CASE("a restored store has what the old one had, at a revision that no client has seen") {
+TEST_CASE("a restored store has the old store's data, at a revision that no client has seen") {
   const Original old;
   const auto restored = restore(old.file, into(old.dir()));
   INFO((restored.ok() ? std::string() : restored.error().message));
@@ -184,14 +184,15 @@ TEST_CASE("a restored store has what the old one had, at a revision that no clie
   CHECK_FALSE(std::filesystem::exists(old.dir() + ".restoring"));
   const Revision now = system_clock().unix_ms() * 1000;
   Revision first = 0;
-  for (int start = 0; start < 3; ++start) {  // and after restarts
+  for (int start = 0; start < 3; ++start) {  // the checks also hold after restarts
     INFO(start);
     const auto store = open(old.dir());
     if (start == 0) first = store->revision();
     CHECK(first >= now);
     CHECK(store->revision() == first + start);
     CHECK(store->stats().compacted == first);
-    CHECK(store->count("coxswain/") == 2);  // its level and its history, and nothing of the old group
+    // Only the level and history keys exist. The old group's keys are gone.
+    CHECK(store->count("coxswain/") == 2);
     CHECK(store->count("coxswain/level") == 1);
     RangeRequest all;
     all.prefix = "k/";
@@ -224,7 +225,7 @@ TEST_CASE("old revisions of a restored store are compacted, and compares still w
   const auto entry = store->get("k/1");
   REQUIRE(entry.ok());
   Txn txn;
-  txn.compares.push_back({"k/1", (*entry)->mod_revision});  // from before the restore
+  txn.compares.push_back({"k/1", (*entry)->mod_revision});  // a revision from before the restore
   txn.ops.push_back({Op::Type::kPut, "k/1", "next", kNoSplice});
   const auto done = store->txn_wait(txn);
   REQUIRE(done.ok());
@@ -237,7 +238,7 @@ TEST_CASE("old revisions of a restored store are compacted, and compares still w
   REQUIRE(batch.ok());
   REQUIRE(batch->events.size() == 1);
   CHECK(batch->events.front()->previous->value == (*entry)->value);
-  // What was superseded can be compacted, and is gone then.
+  // A compaction removes the superseded versions.
   CHECK(store->get("k/1", first).value()->value == (*entry)->value);
   REQUIRE(store->compact(done->revision).ok());
   CHECK(store->get("k/1", first).error().code == ErrorCode::kCompacted);
@@ -270,7 +271,8 @@ TEST_CASE("no revision is reused, however often a snapshot is restored") {
     const std::string dir = old.dir() + std::to_string(round);
     REQUIRE(restore(old.file, into(dir)).ok());
     const auto store = open(dir);
-    CHECK(store->watch("", last).error().code == ErrorCode::kCompacted);  // of a client of the store before
+    // A client of the previous store cannot resume its watch.
+    CHECK(store->watch("", last).error().code == ErrorCode::kCompacted);
     for (int i = 0; i < 60; ++i) {
       const Revision next = put(*store, "k/" + std::to_string(i), "x");
       REQUIRE(next > last);
@@ -401,7 +403,7 @@ TEST_CASE("a snapshot can be of an older revision that is still kept") {
   CHECK(keys == std::vector<std::string>{"a=1@1", "b=1@2", "c=1@3"});
 }
 
-TEST_CASE("a damaged or cut off file leaves nothing behind") {
+TEST_CASE("a restore from a damaged or truncated file leaves nothing behind") {
   const Original old;
   const auto random = seeded_random(7);
   for (int i = 0; i < 40; ++i) {
@@ -419,13 +421,13 @@ TEST_CASE("a damaged or cut off file leaves nothing behind") {
   CHECK(restore(old.file, into(old.dir())).ok());
 }
 
-TEST_CASE("a directory with anything in it is not restored into") {
+TEST_CASE("a restore refuses a directory that is not empty") {
   const Original old;
   const auto refused = restore(old.file, into(old.home.path + "/old"));
   REQUIRE_FALSE(refused.ok());
   CHECK(refused.error().code == ErrorCode::kAlreadyExists);
   CHECK(open(old.home.path + "/old")->revision() == old.revision);
-  std::filesystem::create_directory(old.dir());  // an empty one may be there
+  std::filesystem::create_directory(old.dir());  // an empty directory is allowed
   CHECK(restore(old.file, into(old.dir() + "/")).ok());
   CHECK(restore(old.file, into(old.dir())).error().code == ErrorCode::kAlreadyExists);
 }
@@ -445,7 +447,7 @@ TEST_CASE("a restore removes the files of an interrupted restore, but not those 
   CHECK(open(old.dir())->count("k/") == static_cast<std::int64_t>(old.live.size()));
 }
 
-TEST_CASE("what is mounted in a directory that an interrupted restore left is not deleted") {
+TEST_CASE("a restore does not delete a mount inside the leftovers of an interrupted restore") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -472,7 +474,7 @@ TEST_CASE("a restore does not delete files that no restore has made") {
   CHECK_FALSE(std::filesystem::exists(old.dir()));
 }
 
-TEST_CASE("the live entries of an image are those that reads of that revision see") {
+TEST_CASE("the live entries of an image match the reads at the same revision") {
   const auto random = seeded_random(20261121);
   for (int run = 0; run < 20; ++run) {
     ReplicaOptions options;
@@ -527,7 +529,7 @@ TEST_CASE("the live entries of an image are those that reads of that revision se
 TEST_CASE("a corrupt image and a changed restored state are detected") {
   const Original old;
   REQUIRE(restore(old.file, into(old.dir())).ok());
-  open(old.dir());  // it is intact
+  open(old.dir());  // the store is intact
   const std::string key = "k/1" + std::string(1, '\0');
   {
     const auto engine = open_rocksdb_engine(old.dir() + "/state");
@@ -555,7 +557,7 @@ TEST_CASE("a corrupt image and a changed restored state are detected") {
   CHECK(open_local_store(options).error().code == ErrorCode::kCorruption);
 }
 
-TEST_CASE("nothing is restored to the place of a store that is still used") {
+TEST_CASE("a restore refuses the path of a store that is still in use") {
   const Directory at;
   RestoreOptions options;
   options.dir = at.path + "/store";
@@ -565,7 +567,8 @@ TEST_CASE("nothing is restored to the place of a store that is still used") {
     const auto refused = Restore::open(options);
     REQUIRE_FALSE(refused.ok());
     CHECK(refused.error().message.find("stop it first") != std::string::npos);
-    std::filesystem::rename(at.path + "/store-lost", options.dir);  // it closes its files by their names
+    // Move the directory back, because the store uses its file paths when it closes.
+    std::filesystem::rename(at.path + "/store-lost", options.dir);
   }
   std::filesystem::rename(options.dir, at.path + "/store-lost");
   CHECK(Restore::open(options).ok());
@@ -580,7 +583,7 @@ TEST_CASE("options of a restore that make no sense are refused before anything i
   options.members = {{1, "h:1"}, {1, "h:2"}};
   options.cluster_id = "c";
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
-  options.members = {{2, "h:1"}, {3, "h:2"}};  // not this one
+  options.members = {{2, "h:1"}, {3, "h:2"}};  // the list lacks this member
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
   options.members = {{1, "h:1"}, {2, "h:2"}};
   options.cluster_id = "";
@@ -588,7 +591,7 @@ TEST_CASE("options of a restore that make no sense are refused before anything i
   options.cluster_id = "a b";
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
   options = into(old.dir());
-  options.member_id = 2;  // but there is no group
+  options.member_id = 2;  // a member id without a group
   CHECK(restore(old.file, options).error().code == ErrorCode::kInvalidArgument);
   options = into(old.dir());
   options.bump_revision = INT64_MAX;

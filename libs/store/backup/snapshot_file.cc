@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kMagic = "COXSNAP1";
 constexpr std::size_t kFrameHead = 16;
-constexpr std::size_t kMaxText = 1024;  // cluster id, created by
+constexpr std::size_t kMaxText = 1024;  // the maximum length of a text field in the header
 enum Kind : std::uint32_t { kHeader = 1, kEntries = 2, kTrailer = 3 };
 
 void put_little32(std::string* out, std::uint32_t value) {

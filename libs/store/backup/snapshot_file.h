@@ -24,7 +24,7 @@
 namespace coxswain::store {
 
 inline constexpr std::uint64_t kSnapshotVersion = 1;
-inline constexpr std::size_t kMaxSnapshotFrame = 64u << 20;  // of a payload; a longer one is corrupt
+inline constexpr std::size_t kMaxSnapshotFrame = 64u << 20;  // A frame with a longer payload is corrupt.
 
 struct SnapshotHeader {
   std::uint64_t version = kSnapshotVersion;
@@ -60,8 +60,8 @@ class SnapshotEncoder {
 struct SnapshotSummary {
   SnapshotHeader header;
   std::uint64_t entries = 0;
-  std::uint64_t bytes = 0;  // of the file
-  std::string state_hash;   // hexadecimal; of the entries (StateDigest)
+  std::uint64_t bytes = 0;  // the size of the file
+  std::string state_hash;   // the StateDigest of the entries, in hexadecimal
 };
 
 // The hash of all live entries in key order. At a given revision it is the same on all members.
@@ -82,7 +82,7 @@ class StateDigest {
 class SnapshotDecoder {
  public:
   struct Visitor {
-    std::function<Result<void>(const SnapshotHeader&)> header;  // first, once
+    std::function<Result<void>(const SnapshotHeader&)> header;  // called once, before any entry
     std::function<Result<void>(EntryPtr)> entry;                // in the order of the keys
   };
   explicit SnapshotDecoder(Visitor visitor) : visitor_(std::move(visitor)) {}

@@ -66,7 +66,7 @@ Read read(std::string_view file, std::size_t piece) {
   return out;
 }
 
-// A file whose checksums are right, with this as its frame of entries.
+// Decodes a file that contains `entries` and has valid checksums.
 Result<SnapshotSummary> read_entries_of(const std::vector<EntryPtr>& entries) {
   SnapshotEncoder encoder;
   std::string file = encoder.begin(some_header());
@@ -132,7 +132,7 @@ TEST_CASE("a snapshot that is truncated anywhere or has trailing bytes is refuse
   CHECK(read(file + file, 4096).summary.error().code == ErrorCode::kCorruption);
 }
 
-TEST_CASE("a snapshot of a newer format is told from a damaged one") {
+TEST_CASE("a snapshot of a newer format is distinguished from a damaged snapshot") {
   SnapshotHeader header = some_header();
   header.version = kSnapshotVersion + 1;
   SnapshotEncoder encoder;
@@ -144,7 +144,7 @@ TEST_CASE("a snapshot of a newer format is told from a damaged one") {
   CHECK(got.summary.error().message.find("use the release that made it") != std::string::npos);
 }
 
-TEST_CASE("frames in the wrong order or left out are refused, though each is whole") {
+TEST_CASE("reordered or missing frames are refused, even if each frame is intact") {
   SnapshotEncoder encoder;
   const std::string begin = encoder.begin(some_header());
   const std::string first = encoder.entries({entry("a", "1")});

@@ -37,7 +37,8 @@ void StateRemains::take_version(const EntryPtr& entry) {
 
 EntryPtr StateRemains::lost_version(std::string_view key) const {
   const EntryPtr named = announced.find(key), found = newest.find(key);
-  // An old table can still have a swept event, although the deletion that followed it has left no trace.
+  // Ignore swept events. An old table can still contain such an event, although the key was later deleted and
+  // its tombstone was swept.
   if (named == nullptr || named->mod_revision <= std::max(applied.swept, last_swept_event)) return nullptr;
   return found == nullptr || found->mod_revision < named->mod_revision ? named : nullptr;
 }

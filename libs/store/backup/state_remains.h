@@ -1,4 +1,5 @@
-// Collects what is left of a damaged state from its table files, for `coxctl store snapshot rescue`. Pure.
+// Collects the readable parts of a damaged state from its table files, for `coxctl store snapshot rescue`.
+// Pure.
 #pragma once
 
 #include <cstdint>
@@ -20,10 +21,11 @@ struct StateRemains {
   // null.
   EntryPtr lost_version(std::string_view key) const;
 
-  Index newest;            // the newest readable version of each key, with tombstones
-  Applied applied;         // the newest readable metadata; if a later one is lost, some versions are newer
-  Revision revision = 0;   // the greatest one in `newest` and `applied`
-  std::uint64_t rows = 0;  // how many could be read
+  Index newest;  // the newest readable version of each key, with tombstones
+  // The newest readable metadata. If later metadata is lost, some versions are newer than this.
+  Applied applied;
+  Revision revision = 0;   // the highest revision in `newest` and `applied`
+  std::uint64_t rows = 0;  // the number of readable rows
   std::string refusal;     // History::refusal()
   Index announced = {};    // the newest put of each key that an event names, without its value
   // The revisions of the newest event row, and of the newest one that a sweep has deleted.

@@ -57,7 +57,7 @@ std::string why_old_copy(const std::string& dir, Revision revision) {
     return "this api-server had reached revision " + std::to_string(noted) + ", as " + note_path(dir) +
            " says";
   const Result<std::string> life_text = read_file(dir + "/LIFE");
-  if (!life_text.ok()) return "";  // earlier releases did not write it
+  if (!life_text.ok()) return "";  // earlier releases did not write this file
   const Result<OwnLife> life = decode_life(*life_text);
   if (!life.ok()) return dir + "/LIFE is damaged, so an old copy cannot be recognised";
   if (life->refused_by != 0)

@@ -18,12 +18,12 @@ Result<Applied> load_unless_damaged(const History& history, State* state);
 
 struct Survivor {
   Applied applied;
-  bool has_unreadable_end = false;  // of its log
+  bool has_unreadable_end = false;  // the end of the member's log cannot be read
 };
 
 // Fills `state` from the engine and from the whole log, which stays unchanged. Entries that this member does
-// not know to be committed are applied, too, because the lost members may have acknowledged them. Errors:
-// those of a start.
+// not know to be committed are applied, too, because the lost members may have acknowledged them. Fails with
+// the same errors as a normal start.
 Result<Survivor> read_survivor(const std::shared_ptr<Engine>& engine, RaftLog::Options log, State* state);
 
 // The records of removed members with which the new group begins (RestoreOptions::removed). `instead_of`

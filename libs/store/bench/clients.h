@@ -13,7 +13,7 @@ namespace coxswain::store::bench {
 struct Work {
   int clients = 1;
   double seconds = 1;    // how long to measure, after a warm-up of a fifth of this time
-  std::string prefix;    // of keys
+  std::string prefix;    // the key prefix
   std::size_t keys = 0;  // how many keys are read or rewritten; 0: every write creates a new key
   std::size_t value_bytes = 0;
   // Returns the value of the n-th write to `key`. If empty, values are `value_bytes` incompressible bytes.
@@ -23,7 +23,7 @@ struct Work {
 struct Done {
   double operations = 0;
   double seconds = 0;
-  double processor_seconds = 0;  // of the whole process
+  double processor_seconds = 0;  // the CPU time of the whole process
   double per_second() const { return operations / seconds; }
   std::string processor_note() const;  // "12.3 us of processor each"
 };

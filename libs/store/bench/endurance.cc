@@ -18,7 +18,7 @@ std::unique_ptr<Store> open_in(const std::string& dir) {
   return open_local_store(options).value();
 }
 
-// Some text that is always the same for the same number.
+// Returns hexadecimal digits that depend only on `n`.
 std::string hex_of(std::uint64_t n, int digits) {
   char buffer[32];
   std::snprintf(buffer, sizeof buffer, "%016llx",

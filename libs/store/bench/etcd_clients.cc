@@ -125,7 +125,7 @@ Request put_of(const Work& work, std::uint64_t n) {
 
 // Whether the member that sent this status is the leader.
 bool says_it_leads(const std::string& status) {
-  constexpr std::uint64_t kHeader = 1, kLeader = 4;  // of StatusResponse, rpc.proto
+  constexpr std::uint64_t kHeader = 1, kLeader = 4;  // field numbers of StatusResponse in rpc.proto
   std::uint64_t leader = 0;
   etcd::FieldReader reader(status);
   while (reader.next())

@@ -35,7 +35,7 @@ void read_ranges(Store& store, const Work& work, int rounds) {
   time("page of 500, 1,000 commits ago", {work.prefix, key_of(work.prefix, kKeys / 2), old, 500});
 }
 
-// All watch one key; watchers with an event are polled and armed again.
+// Watchers of a single key. After an event, each watcher is polled and armed again.
 class Watchers {
  public:
   Watchers(Store& store, const std::string& key, std::size_t n) : all_(n) {

@@ -7,11 +7,11 @@
 
 namespace coxswain::store::bench {
 
-double now_seconds();           // of a clock that only goes forward
-double processor_seconds();     // of this process: user and system, all threads
-std::uint64_t written_bytes();  // that this process has caused to be written to disks (/proc/self/io)
+double now_seconds();           // monotonic time
+double processor_seconds();     // user and system CPU time of this process
+std::uint64_t written_bytes();  // bytes written to disk by this process (/proc/self/io)
 std::uint64_t resident_bytes();
-std::uint64_t allocated_bytes();  // that malloc has given out and not got back
+std::uint64_t allocated_bytes();  // bytes currently allocated through malloc
 
 // Sorts `values` and returns the percentile `fraction`, or 0 if there are no values.
 double percentile(std::vector<double>* values, double fraction);

@@ -10,7 +10,7 @@
 namespace coxswain::store::bench {
 namespace {
 
-constexpr std::size_t kHeaders = 64;  // of a record of the log: about what a put of 1 KiB adds to it
+constexpr std::size_t kHeaders = 64;  // the approximate log record overhead of a 1 KiB put
 
 struct Numbers {
   Done many;
@@ -22,7 +22,8 @@ Numbers ours(const Settings& settings, const Work& work) {
   options.dir = settings.dir + "/one";
   const auto store = open_local_store(options).value();
   Numbers numbers;
-  numbers.single = put_one_by_one(*store, work);  // first: RocksDB merges for a while after the many clients
+  // This runs first, because RocksDB keeps merging for a while after the run with many clients.
+  numbers.single = put_one_by_one(*store, work);
   numbers.many = put(*store, work);
   return numbers;
 }

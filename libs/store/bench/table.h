@@ -17,7 +17,7 @@ struct Row {
   std::string work;
   double measured = 0;
   std::string unit;  // "/s", "us", ...
-  std::string note;  // behind the number, in parentheses; empty: nothing
+  std::string note;  // optional; shown in parentheses after the number
   // The result of etcd in the same run, if etcd is installed. Otherwise the table shows `quoted`, an earlier
   // result from another machine. 0: there is nothing to compare with.
   std::optional<double> etcd;

@@ -29,7 +29,7 @@ TEST_CASE("an empty store") {
   CHECK(store->watch("", 1).error().code == ErrorCode::kOutOfRange);
 }
 
-TEST_CASE("revisions, versions and creation survive updates and restart with deletion") {
+TEST_CASE("an update keeps the create revision and raises the version, and a deletion resets both") {
   const TestStore store = make_store(GENERATE(from_range(kStoreKinds)));
   CHECK(must_put(store, "a", "1") == 1);
   CHECK(must_put(store, "a", "2") == 2);
@@ -92,7 +92,7 @@ TEST_CASE("bad transactions are refused and change nothing") {
   CHECK(store->revision() == 0);
 }
 
-TEST_CASE("ranges page at a revision while writes go on") {
+TEST_CASE("a paged range stays at one revision while writes continue") {
   const TestStore store = make_store(GENERATE(from_range(kStoreKinds)));
   for (int i = 10; i < 30; ++i) must_put(store, "p/" + std::to_string(i), "old");
   must_put(store, "p", "outside");
@@ -122,7 +122,7 @@ TEST_CASE("ranges page at a revision while writes go on") {
   CHECK(store->count("p") == 21);
 }
 
-TEST_CASE("watches are ordered, complete, whole transactions, and resume anywhere") {
+TEST_CASE("watches deliver all transactions whole and in order, and resume at any revision") {
   const TestStore store = make_store(GENERATE(from_range(kStoreKinds)));
   must_put(store, "a/1", "1");
   const auto live = store->watch("a/", 0).value();
@@ -165,12 +165,12 @@ TEST_CASE("an armed watcher wakes once, for its prefix only") {
   watcher->arm([count] { ++*count; });
   must_put(store, "a", "shorter");
   must_put(store, "b/1", "other");
-  CHECK(watcher->poll(10).value().progress == 3);  // still armed; a bookmark may move on
+  CHECK(watcher->poll(10).value().progress == 3);  // the watcher stays armed, but its progress advances
   CHECK(count->load() == 0);
   must_put(store, "a/1", "2");
   must_put(store, "a/1", "3");
   settle(1);
-  watcher->arm([count] { ++*count; });  // there is something to poll: at once
+  watcher->arm([count] { ++*count; });  // wakes at once, because an event is waiting
   settle(2);
   Revision progress = 0;
   CHECK(drain(watcher.get(), 10, &progress).value().size() == 2);
@@ -188,7 +188,7 @@ TEST_CASE("an armed watcher wakes once, for its prefix only") {
   CHECK(store->stats().watchers == 1);
 }
 
-TEST_CASE("every prefix of a changed key is woken, whatever else is watched") {
+TEST_CASE("the watchers of every prefix of a changed key are woken, regardless of other watchers") {
   const TestStore store = make_store(GENERATE(from_range(kStoreKinds)));
   const std::vector<std::pair<std::string, bool>> prefixes = {
       {"", true},       {"a", true},        {"a/b", true},      {"a/b/c", true}, {"a/b/cc", false},
@@ -215,7 +215,7 @@ TEST_CASE("every prefix of a changed key is woken, whatever else is watched") {
   }
 }
 
-TEST_CASE("compaction forgets what is superseded and nothing else") {
+TEST_CASE("compaction removes only superseded versions") {
   const TestStore store = make_store(GENERATE(from_range(kStoreKinds)));
   for (int i = 1; i <= 5; ++i) must_put(store, "a", std::to_string(i));
   must_put(store, "b", "6");
@@ -224,7 +224,7 @@ TEST_CASE("compaction forgets what is superseded and nothing else") {
   const auto late = store->watch("", 2).value();
   CHECK(store->compact(99).error().code == ErrorCode::kOutOfRange);
   REQUIRE(store->compact(5).ok());
-  REQUIRE(store->compact(3).ok());  // already done
+  REQUIRE(store->compact(3).ok());  // repeating a compaction succeeds
   CHECK(store->stats().compacted == 5);
   CHECK(store->revision() == 8);
   CHECK(store->get("a", 4).error().code == ErrorCode::kCompacted);
@@ -235,7 +235,7 @@ TEST_CASE("compaction forgets what is superseded and nothing else") {
   Revision progress = 0;
   CHECK(show(drain(store->watch("", 5).value().get(), 10, &progress).value()) ==
         "put 6:b=6@6/6#1<null delete 7:-b=@7<b=6@6/6#1 put 8:a=8@1/8#6<a=5@1/5#5");
-  const auto polled = late->poll(10);  // all of it or the error, never a gap
+  const auto polled = late->poll(10);  // returns all events or an error, never a gap
   if (polled.ok()) {
     CHECK(polled->events.front()->revision == 3);
   } else {

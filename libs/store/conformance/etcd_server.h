@@ -21,7 +21,7 @@ bool etcd_installed();
 
 struct EtcdOptions {
   int members = 1;
-  bool tls = false;  // for clients, which need a certificate then
+  bool tls = false;  // clients must use TLS and present a certificate
   std::vector<std::string> flags;
 };
 
@@ -32,7 +32,7 @@ class EtcdServer {
   EtcdServer(const EtcdServer&) = delete;
   EtcdServer& operator=(const EtcdServer&) = delete;
 
-  void kill(int member);  // -9
+  void kill(int member);  // sends SIGKILL
   void pause(int member, bool on);
   void start(int member);  // restarts the member with its data
   // These delete, save and restore the data of a killed member.
@@ -73,7 +73,7 @@ class Proxy {
   std::uint16_t port() const { return port_; }
   void swallow_answers(bool on) { swallow_answers_ = on; }
   void swallow_requests(bool on) { swallow_requests_ = on; }
-  void refuse(bool on) { refuse_ = on; }  // new connections
+  void refuse(bool on) { refuse_ = on; }  // refuses new connections
   void cut();                             // closes the existing connections
   // Holds requests back. cut() then leaves etcd's side open, and release() delivers them late.
   void hold_requests(bool on) { hold_requests_ = on; }
@@ -83,7 +83,7 @@ class Proxy {
   struct Pair {
     int client = -1;
     int server = -1;
-    std::string held;  // requests
+    std::string held;  // the requests that are held back
   };
   void run();
   void let_go();

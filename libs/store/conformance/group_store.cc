@@ -282,7 +282,7 @@ class Group : public GroupStore {
     options.id = id_of(member);
     options.cluster = "test";
     options.tls = {ca.certificate_path, pair.certificate_path, pair.key_path};
-    options.port = addresses_[id_of(member)].port;  // the same as before
+    options.port = addresses_[id_of(member)].port;  // a restarted member keeps its port
     options.on_refusal = [](const std::string& why) { std::fprintf(stderr, "%s\n", why.c_str()); };
     auto transport = TlsTransport::open(std::move(options)).value();
     addresses_[id_of(member)] = {"127.0.0.1", transport->port()};
@@ -322,7 +322,7 @@ class Group : public GroupStore {
   mutable std::atomic<std::size_t> turn_{0};
   std::uint64_t starts_ = 0;
   std::map<MemberId, PeerAddress> addresses_;
-  std::map<int, TlsTransport*> tls_;  // the replicas own them
+  std::map<int, TlsTransport*> tls_;  // owned by the replicas
 };
 
 }  // namespace

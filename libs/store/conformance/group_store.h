@@ -17,10 +17,10 @@ class GroupStore : public Store {
   virtual void mute(int member, bool on) = 0;     // drops only the messages from the member
   virtual void set_loss(double probability) = 0;
   virtual void stop(int member) = 0;     // also releases its directory
-  virtual void restart(int member) = 0;  // with its old data
+  virtual void restart(int member) = 0;  // keeps the member's data
   virtual int leader() = 0;              // waits for a leader that the other members follow
   virtual Store& member(int i) = 0;
-  virtual std::uint64_t applied(int member) = 0;    // the last entry
+  virtual std::uint64_t applied(int member) = 0;    // the index of the last applied entry
   virtual std::uint64_t log_first(int member) = 0;  // the oldest entry in its log
 };
 

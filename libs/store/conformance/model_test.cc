@@ -96,7 +96,8 @@ void run(const std::string& kind, std::uint64_t seed) {
       }
       case 3: {
         if (random->below(4) != 0) break;
-        check_watchers(watchers, *random);  // a late one may or may not survive: not what this test is about
+        // Drain the watchers first, because a compaction may or may not end a lagging watcher.
+        check_watchers(watchers, *random);
         REQUIRE(real->compact(any).ok() == model->compact(any).ok());
         break;
       }

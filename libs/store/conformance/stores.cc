@@ -70,7 +70,7 @@ TestStore make_store(const std::string& kind) {
     out.dir = std::make_unique<TempDir>();
     GroupOptions options;
     options.limits = limits;
-    options.patience_ticks = 3000;  // also on a slow machine, no call fails
+    options.patience_ticks = 3000;  // no call may time out, even on a slow machine
     options.tls = kind == "group-tls";
     out.store = open_group(out.dir->path(), options);
   } else if (kind.rfind("etcd", 0) == 0) {

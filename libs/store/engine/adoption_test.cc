@@ -65,7 +65,8 @@ TEST_CASE("only one copy can exist at a time, and it is adopted as a whole") {
   REQUIRE(engine->flush().ok());
   auto first = engine->start_copy().value();
   REQUIRE(first->write(rows("new", 200)).ok());
-  // The sender did not hear that all of it arrived, or another member sends as well.
+  // A second copy can be requested when the sender missed the acknowledgement, or when another member also
+  // sends its state.
   CHECK(engine->start_copy().error().code == ErrorCode::kUnavailable);
   REQUIRE(engine->adopt(std::move(first)).ok());
   CHECK(read_all(*engine).value() == expected("new", 200));
@@ -104,7 +105,7 @@ TEST_CASE("RocksDB: a power cut at any step of an adoption leaves the old state 
   CHECK(old_ones > 5);
 }
 
-TEST_CASE("RocksDB: after a power cut it has what was flushed last, all families of one moment") {
+TEST_CASE("RocksDB: after a power cut, all column families are at the last flush") {
   // Only a few cuts by default, because RocksDB waits a second after each failed flush.
   const char* const more = std::getenv("COXSWAIN_POWER_CUTS");
   const std::uint64_t seeds = more != nullptr ? std::strtoull(more, nullptr, 10) : 12;
@@ -185,7 +186,7 @@ TEST_CASE("RocksDB: a power cut at any step of a compaction changes nothing") {
 }
 
 // A power cut may leave unsynced records with zeros in the middle, followed by some later bytes.
-TEST_CASE("RocksDB: a list of files with a torn end is read up to there") {
+TEST_CASE("RocksDB: a MANIFEST with a torn end is read up to the torn record") {
   FaultEnv env(1);
   {
     const auto engine = open_rocksdb_engine(env, kDir).value();
@@ -198,7 +199,7 @@ TEST_CASE("RocksDB: a list of files with a torn end is read up to there") {
   const std::uint64_t size = env.open(path, false).value()->size().value();
   REQUIRE(size > 300);
   if (GENERATE(true, false)) {
-    REQUIRE(env.flip_bit(path, size - 10));  // the last of three flushes that wrote the same
+    REQUIRE(env.flip_bit(path, size - 10));  // damages the record of the last of three identical flushes
   } else {
     const std::string torn = std::string(300, '\0') + std::string(200, 'x');
     REQUIRE(env.open(path, false).value()->write_at(size, torn).ok());
@@ -212,7 +213,7 @@ TEST_CASE("RocksDB: a list of files with a torn end is read up to there") {
   CHECK(read_all(*open_rocksdb_engine(env, kDir).value()).value() == expected("3", 5));
 }
 
-TEST_CASE("RocksDB: a damaged list of files is refused, and no table is deleted") {
+TEST_CASE("RocksDB: a damaged MANIFEST is refused, and no table is deleted") {
   FaultEnv env(1);
   {
     const auto engine = open_rocksdb_engine(env, kDir).value();
@@ -223,13 +224,13 @@ TEST_CASE("RocksDB: a damaged list of files is refused, and no table is deleted"
   }
   const std::string path = list_of_files(env);
   const std::uint64_t size = env.open(path, false).value()->size().value();
-  REQUIRE(env.flip_bit(path, size - 300));  // there are good records behind it
+  REQUIRE(env.flip_bit(path, size - 300));  // intact records follow the damage
   CHECK(open_rocksdb_engine(env, kDir).error().code == ErrorCode::kCorruption);
   REQUIRE(env.flip_bit(path, size - 300));
   CHECK(read_all(*open_rocksdb_engine(env, kDir).value()).value() == expected("3", 5));
 }
 
-TEST_CASE("RocksDB: a read that fails is an error, never another answer, and the next one may succeed") {
+TEST_CASE("RocksDB: a failed read returns an error, never wrong data, and the next read may succeed") {
   const Content all = expected("value", 2000);
   int failed = 0;
   for (std::int64_t reads = 0; reads < 40; ++reads) {
@@ -257,7 +258,7 @@ TEST_CASE("RocksDB: a read that fails is an error, never another answer, and the
   CHECK(failed > 5);
 }
 
-TEST_CASE("RocksDB: a copy that finds no room changes nothing and gives back what it took") {
+TEST_CASE("RocksDB: a copy that runs out of disk space changes nothing and frees its space") {
   FaultEnv env(3);
   env.set_no_reservations(true);  // the write itself fails
   const auto engine = open_rocksdb_engine(env, kDir).value();
@@ -273,7 +274,7 @@ TEST_CASE("RocksDB: a copy that finds no room changes nothing and gives back wha
       large.push_back({Family::kEvents, std::to_string(random->next()), std::to_string(random->next())});
     REQUIRE(copy->write(large).ok());
     const std::uint64_t free = env.space("/").value().free;
-    env.set_space(UINT64_MAX / 2 - free + room);  // what is used, and a little
+    env.set_space(UINT64_MAX / 2 - free + room);  // leaves only `room` bytes free
     REQUIRE_FALSE(copy->rows().flush().ok());
     copy = nullptr;
     CHECK(env.list(kDir + ".copy").value().empty());
@@ -282,7 +283,7 @@ TEST_CASE("RocksDB: a copy that finds no room changes nothing and gives back wha
   }
 }
 
-TEST_CASE("RocksDB: a copy may take the space that is held back for the store") {
+TEST_CASE("RocksDB: a copy may use the store's disk reserve") {
   FaultEnv env(3);
   std::uint64_t space = 0;
   int asked = 0;
@@ -297,7 +298,7 @@ TEST_CASE("RocksDB: a copy may take the space that is held back for the store") 
   CHECK(engine->has_copy());
   REQUIRE(copy->write(rows("new", 30)).ok());
   const std::uint64_t free = env.space("/").value().free;
-  env.set_space(space = UINT64_MAX / 2 - free);  // what is used
+  env.set_space(space = UINT64_MAX / 2 - free);  // leaves no free space
   const Result<void> adopted = engine->adopt(std::move(copy));
   INFO((adopted.ok() ? std::string() : adopted.error().message));
   REQUIRE(adopted.ok());

@@ -105,7 +105,7 @@ TEST_CASE("RocksDB: a directory with leveled compaction can be read and written"
     }
     CHECK(versions_of(*engine) == rows);
   }
-  // The previous release can read it, too, after a downgrade.
+  // The previous release can still read the directory after a downgrade.
   Leveled before(state);
   std::string value;
   for (const auto& [key, expected] : rows) {
@@ -131,8 +131,8 @@ class WatchedTables : public rocksdb::FileSystemWrapper {
 };
 
 // A flush that RocksDB begins for a merge can leave out a family. No test can hit that moment reliably, so
-// this one shows that there is no such flush.
-TEST_CASE("RocksDB: what is written during a merge is not flushed by it") {
+// this test shows that there is no such flush.
+TEST_CASE("RocksDB: a merge does not flush concurrent writes") {
   const TempDir dir;
   std::atomic<Engine*> writes_to = nullptr;
   std::atomic<int> written = 0;
@@ -161,7 +161,7 @@ TEST_CASE("RocksDB: a merge frees the space of deleted rows, also while RocksDB 
   const TempDir dir;
   const auto engine = open(dir.path() + "/state");
   REQUIRE(engine->reclaim().ok());                       // there are no files yet
-  constexpr std::uint64_t kRows = 24, kBytes = 100'000;  // so many files make RocksDB begin a merge
+  constexpr std::uint64_t kRows = 24, kBytes = 100'000;  // enough files to make RocksDB begin a merge
   for (int round = 0; round < 2; ++round) {
     EngineBatch deletions;
     for (std::uint64_t n = 0; n < kRows; ++n) {
@@ -206,7 +206,8 @@ TEST_CASE("RocksDB: writes go on while a merge takes long") {
   holds_next = true;
   auto merge = std::async(std::launch::async, [&engine] { return engine->reclaim().ok(); });
   held.get_future().wait();
-  auto writes = std::async(std::launch::async, write_files, 0, 200);  // more files than RocksDB lets wait
+  // This many unmerged files would make RocksDB stop writes.
+  auto writes = std::async(std::launch::async, write_files, 0, 200);
   CHECK(writes.wait_for(std::chrono::seconds(60)) == std::future_status::ready);
   release.set_value();
   CHECK(writes.get());
@@ -217,7 +218,7 @@ TEST_CASE("RocksDB: writes go on while a merge takes long") {
   CHECK(engine->get(Family::kMeta, "applied").value() == key_of(199));
 }
 
-// Until RocksDB has nothing more to merge.
+// Waits until RocksDB has finished merging, and returns the bytes written.
 std::uint64_t settled_bytes() {
   for (std::uint64_t before = bench::written_bytes();;) {
     std::this_thread::sleep_for(std::chrono::milliseconds(700));

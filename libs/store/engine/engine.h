@@ -44,7 +44,7 @@ class EngineCopy {
  public:
   virtual ~EngineCopy() = default;
   virtual Result<void> write(const EngineBatch& batch) = 0;
-  virtual Engine& rows() = 0;  // to flush them, and to read what is there
+  virtual Engine& rows() = 0;  // gives access for flushing and reading the copy
 };
 
 class Engine {

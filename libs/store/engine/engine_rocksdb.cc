@@ -28,7 +28,7 @@ namespace coxswain::store {
 namespace {
 
 constexpr std::array<const char*, kFamilies> kFamilyNames = {"default", "versions", "events"};
-constexpr std::size_t kRowOverhead = 16;  // of a WriteBatch: tag, family, two lengths
+constexpr std::size_t kRowOverhead = 16;  // bytes per row in a WriteBatch: tag, family, two lengths
 
 rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
 
@@ -62,7 +62,7 @@ rocksdb::DBOptions db_options(rocksdb::Env* env, bool create) {
   options.env = env;
   options.create_if_missing = create;
   options.create_missing_column_families = true;
-  options.atomic_flush = true;  // the applied index and what it covers reach the disk together
+  options.atomic_flush = true;  // the applied index and its data reach the disk together
   options.avoid_flush_during_shutdown = true;
   // One flush and up to three merges. RocksDB starts more than one merge only when new files pile up behind a
   // long one. With only one merge, it would stop all writes.
@@ -172,10 +172,10 @@ class RocksEngine : public Engine {
   ~RocksEngine() override { close(); }
 
   Result<void> start() {
-    // Without the links, only a rescue is harder. So a full disk does not prevent the start.
+    // The hard links only help a rescue, so an error here, such as a full disk, does not prevent the start.
     if (env_->FileExists(dir_ + "/CURRENT").ok()) (void)keep_uncut_state(*env_, dir_);
     COX_RETURN_IF_ERROR(reopen());
-    return adoption_.drop_copy();  // left by an earlier process
+    return adoption_.drop_copy();  // an earlier process may have left a copy
   }
   Result<void> reopen() override {
     const std::unique_lock lock = lock_all();
@@ -238,7 +238,8 @@ class RocksEngine : public Engine {
     if (db_ == nullptr) return closed();
     if (reclaims_no_more_) return {};
     rocksdb::FlushOptions options;
-    options.allow_write_stall = true;  // otherwise it waits for stalls to end, forever on a full disk
+    // Otherwise Flush() waits for write stalls to end, which never happens on a full disk.
+    options.allow_write_stall = true;
     COX_RETURN_IF_ERROR(rocksdb_result(db_->Flush(options, families_)));
     for (auto* family : families_) {
       if (reclaims_no_more_) return {};
@@ -373,7 +374,7 @@ class RocksImage : public EngineImage {
     return batch;
   }
 
-  void release() {  // under the readers' mutex
+  void release() {  // the readers' mutex must be held
     if (db_ == nullptr) return;
     iterators_.clear();
     db_->ReleaseSnapshot(snapshot_);
@@ -382,7 +383,7 @@ class RocksImage : public EngineImage {
 
  private:
   const std::shared_ptr<Readers> readers_;
-  rocksdb::DB* db_;  // null: it is closed
+  rocksdb::DB* db_;  // null: the database is closed
   const rocksdb::Snapshot* const snapshot_;
   std::vector<std::unique_ptr<rocksdb::Iterator>> iterators_;
   std::size_t family_ = 0;

@@ -48,7 +48,7 @@ Result<Content> read_all(EngineImage& image) {
   }
 }
 
-// Both kinds on one disk each, which is there after reopen().
+// Persistent storage for either a memory engine or a RocksDB engine.
 struct Disk {
   explicit Disk(bool rocksdb) : rocksdb_(rocksdb) {}
   std::shared_ptr<Engine> open() {
@@ -64,7 +64,7 @@ struct Disk {
   const std::shared_ptr<MemoryDisk> memory_ = make_memory_disk();
 };
 
-TEST_CASE("an image is of one moment, whatever is written while it is read") {
+TEST_CASE("an image is unaffected by concurrent writes") {
   Disk disk(GENERATE(false, true));
   const auto engine = disk.open();
   REQUIRE(engine->write(rows(0, 300, "old-")).ok());
@@ -141,7 +141,7 @@ TEST_CASE("RocksDB: the power fails in the middle of an adoption") {
       REQUIRE(other->flush().ok());
     }
     if (step >= 1) std::ofstream(mark).close();
-    if (step == 2) fs::remove(disk.state() + "/CURRENT");  // removing it had begun
+    if (step == 2) fs::remove(disk.state() + "/CURRENT");  // the old state is partly deleted
     if (step >= 3) fs::remove_all(disk.state());
     if (step >= 4) fs::rename(copy, disk.state());
     const auto engine = disk.open();
@@ -151,7 +151,7 @@ TEST_CASE("RocksDB: the power fails in the middle of an adoption") {
   }
 }
 
-// No file of this process may grow: to RocksDB that is a disk without room.
+// Prevents all files of this process from growing, which looks like a full disk to RocksDB.
 class NoRoom {
  public:
   NoRoom() {
@@ -170,7 +170,7 @@ class NoRoom {
   void (*previous_)(int) = nullptr;
 };
 
-TEST_CASE("RocksDB: without room everything is refused and nothing is lost, as often as it is tried") {
+TEST_CASE("RocksDB: on a full disk, repeated attempts are all refused and nothing is lost") {
   Disk disk(true);
   const auto engine = disk.open();
   REQUIRE(engine->write(rows(0, 100, "kept")).ok());

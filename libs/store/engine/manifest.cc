@@ -28,7 +28,7 @@ std::uint32_t number(std::string_view bytes) {
 
 std::uint32_t masked(std::uint32_t crc) { return ((crc >> 15) | (crc << 17)) + 0xa282ead8u; }
 
-// The length of the part of a record that begins at `at`; 0: there is none, or it is damaged.
+// Returns the length of the record fragment at offset `at`, or 0 if it is missing or damaged.
 std::size_t part_at(std::string_view manifest, std::size_t at) {
   if (at + kHead > manifest.size() || at % kBlock + kHead > kBlock) return 0;
   const std::size_t length = kHead + number(manifest.substr(at + 4, 2));
@@ -82,7 +82,7 @@ void remove_uncut_state(const std::string& dir) {
 
 Result<void> keep_uncut_state(rocksdb::Env& env, const std::string& dir) {
   const std::string kept = uncut_state(dir);
-  if (env.FileExists(kept + "/CURRENT").ok()) return {};  // kept by an earlier attempt to start
+  if (env.FileExists(kept + "/CURRENT").ok()) return {};  // an earlier start has made the links
   std::vector<std::string> names;
   COX_RETURN_IF_ERROR(rocksdb_result(env.GetChildren(dir, &names)));
   COX_RETURN_IF_ERROR(rocksdb_result(env.CreateDirIfMissing(kept)));
@@ -119,7 +119,7 @@ Result<bool> cut_torn_manifest(rocksdb::Env& env, const std::string& dir) {
   if (whole == 0 || whole == bytes.size()) return false;
   COX_RETURN_IF_ERROR(keep_uncut_state(env, dir));
   bytes.resize(whole);
-  const std::string fresh = dir + "/000000.dbtmp";  // RocksDB removes it if it stays
+  const std::string fresh = dir + "/000000.dbtmp";  // RocksDB deletes leftover .dbtmp files
   COX_RETURN_IF_ERROR(rocksdb_result(rocksdb::WriteStringToFile(&env, bytes, fresh, /*should_sync=*/true)));
   COX_RETURN_IF_ERROR(rocksdb_result(env.RenameFile(fresh, path)));
   std::unique_ptr<rocksdb::Directory> directory;

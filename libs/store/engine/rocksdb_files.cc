@@ -39,7 +39,7 @@ class WritableFile : public rocksdb::FSWritableFileOwnerWrapper {
                   IODebugContext* debug) override {
     return Append(data, options, debug);
   }
-  // RocksDB would take space for all that a compaction may write, and give back what it did not need.
+  // Disables preallocation. RocksDB would reserve the maximum output size of a compaction up front.
   void PrepareWrite(std::size_t, std::size_t, const IOOptions&, IODebugContext*) override {}
 
  private:
@@ -72,7 +72,7 @@ class Files : public rocksdb::FileSystemWrapper {
   }
 
  private:
-  static constexpr std::uint64_t kName = 64u << 10;  // what a directory may grow by
+  static constexpr std::uint64_t kName = 64u << 10;  // the space that a new directory entry may need
 
   template <typename Attempt>
   IOStatus with_space(const Attempt& attempt) const {

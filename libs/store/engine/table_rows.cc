@@ -76,7 +76,7 @@ bool has_trailer(std::string_view bytes, std::size_t size, bool compressed) {
 
 // Visits the rows of the intact block with which `bytes` begin. Returns its size, or 0 if there is none.
 std::size_t read_block(std::string_view bytes, const TableRowVisitor& visit) {
-  if (bytes.front() == 0) {  // the first row shares nothing with an earlier one
+  if (bytes.front() == 0) {  // a block's first row has no shared key prefix
     const std::size_t size = walk_rows(bytes, nullptr);
     return size != 0 && has_trailer(bytes, size, false) ? walk_rows(bytes, visit) : 0;
   }

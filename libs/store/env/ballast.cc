@@ -6,7 +6,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::uint64_t kStep = 1u << 20;  // the least that is freed at once: each time costs a sync
+constexpr std::uint64_t kStep = 1u << 20;  // the minimum to free at once, because each release costs a sync
 
 constexpr std::uint64_t kFewFiles = 8;  // an unprivileged process may be unable to use the last few inodes
 
@@ -120,7 +120,7 @@ bool BallastEnv::lend(std::uint64_t bytes) {
   if (!file_->truncate(held_ - taken).ok()) return false;
   held_ -= taken;
   lent_ += taken;
-  (void)file_->sync();  // some file systems give the space to others only when its release is durable
+  (void)file_->sync();  // some file systems reuse freed space only after a sync
   return true;
 }
 

@@ -53,8 +53,8 @@ class FileLock {
 };
 
 struct DiskSpace {
-  std::uint64_t size = 0;  // of the file system
-  std::uint64_t free = 0;  // for this process
+  std::uint64_t size = 0;  // the size of the file system
+  std::uint64_t free = 0;  // the bytes available to this process
   // Total and free inodes. If `files` is 0, the file system creates inodes on demand.
   std::uint64_t files = 0;
   std::uint64_t free_files = 0;
@@ -65,7 +65,7 @@ class Env {
   virtual ~Env() = default;
   virtual Result<std::unique_ptr<File>> open(const std::string& path, bool create) = 0;
   virtual Result<std::vector<std::string>> list(const std::string& dir) = 0;  // names, sorted
-  virtual Result<void> make_dir(const std::string& dir) = 0;                  // fine when it exists
+  virtual Result<void> make_dir(const std::string& dir) = 0;  // succeeds if the directory exists
   virtual Result<void> remove(const std::string& path) = 0;
   virtual Result<void> rename(const std::string& from, const std::string& to) = 0;
   virtual Result<void> sync_dir(const std::string& dir) = 0;  // makes created and removed names durable

@@ -97,7 +97,7 @@ class PosixFile : public File {
   Result<void> allocate(std::uint64_t size) override {
     while (::fallocate(fd_.get(), 0, 0, static_cast<off_t>(size)) != 0) {
       if (errno == EINTR) continue;
-      // No reservation on this file system: writes may then meet ENOSPC, which the log handles.
+      // This file system cannot preallocate. Writes may fail with ENOSPC, which the log handles.
       if (errno == EOPNOTSUPP) return truncate(size);
       return posix_error("allocate space for", path_, errno);
     }

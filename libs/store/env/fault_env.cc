@@ -213,7 +213,7 @@ void FaultEnv::settle_moves() {
 void FaultEnv::power_on() {
   const std::lock_guard lock(mutex_);
   settle_moves();
-  // Each name that was created or removed since the last sync_dir survives by chance.
+  // Each name that was created or removed since the last sync_dir is kept or reverted at random.
   std::map<std::string, std::shared_ptr<Inode>> survivors = durable_;
   for (const auto& [path, inode] : names_) {
     if (durable_.count(path) == 0 && random_->below(2) == 0) survivors[path] = inode;

@@ -36,13 +36,13 @@ class FaultEnv : public Env {
   // The next sync fails with EIO, and its dirty pages never reach the disk. With `readable`, they can still
   // be read and later syncs succeed, as on ext4 and XFS. Otherwise reads return what is on the disk.
   void fail_next_sync(bool readable = false);
-  void fail_next_write();                    // once: EIO
+  void fail_next_write();                    // the next write fails with EIO
   void fail_read_after(std::int64_t reads);  // one EIO after `reads` good reads; -1: never
-  bool read_failed() const;                  // since fail_read_after()
+  bool read_failed() const;                  // whether a read has failed since fail_read_after()
   void break_disk();                         // nothing is read or written any more, until power_on()
   void cancel_faults();                      // cancels the crash and the errors that are scheduled
   void set_no_descriptors(bool on);          // nothing can be opened: EMFILE
-  bool flip_bit(const std::string& path, std::uint64_t offset);  // in what is on disk
+  bool flip_bit(const std::string& path, std::uint64_t offset);  // corrupts the data on disk
 
   // The durable contents of all files. Tests use it to copy a disk, and to restore one while no file is open.
   using Files = std::map<std::string, std::string>;
@@ -61,8 +61,8 @@ class FaultEnv : public Env {
   Result<std::unique_ptr<FileLock>> lock(const std::string& path) override;
 
   struct Inode {
-    std::string now;                   // what a read sees
-    std::string durable;               // what certainly survives a crash
+    std::string now;                   // the contents that reads return
+    std::string durable;               // the contents that are certain to survive a crash
     std::size_t written = 0;           // the space after this offset is reserved, but has no data
     std::set<std::size_t> clean = {};  // pages of `now` that no sync writes, because an earlier one failed
 
@@ -81,9 +81,9 @@ class FaultEnv : public Env {
   const std::size_t sector_;
   mutable std::mutex mutex_;
   std::unique_ptr<Random> random_;
-  Names names_;                                             // as a reader sees them
-  Names durable_;                                           // as the last sync_dir left them
-  std::vector<std::pair<std::string, std::string>> moved_;  // directories, since the last sync_dir
+  Names names_;                                             // the names that readers see
+  Names durable_;                                           // the names at the last sync_dir
+  std::vector<std::pair<std::string, std::string>> moved_;  // directory renames since the last sync_dir
   std::int64_t steps_ = 0;
   std::int64_t crash_at_ = -1;
   bool crashed_ = false;

@@ -96,7 +96,7 @@ void Client::advance() {
   GrpcOptions options;
   options.authority = to_string(options_.endpoints[endpoint_]);
   options.tls = credentials_ != nullptr;
-  options.headers = {{"hasleader", "true"}};  // a member that knows no leader says so at once
+  options.headers = {{"hasleader", "true"}};  // a member without a leader then fails calls at once
   session_ = open_grpc_session(std::move(options));
   connected_ = true;
   heard_ms_ = now();
@@ -153,7 +153,7 @@ void Client::dispatch(GrpcEvent event) {
   if (it == calls_.end()) return;
   if (event.type == GrpcEvent::Type::kMessage) {
     if (it->second.on_message != nullptr) {
-      const OnMessage handler = it->second.on_message;  // a copy: it may cancel the stream
+      const OnMessage handler = it->second.on_message;  // copied, because the handler may cancel the stream
       return handler(std::move(event.message));
     }
     // A unary call has one message. The call's final status decides whether that message is used.

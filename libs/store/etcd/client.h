@@ -35,11 +35,12 @@ class Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Waits for the network, for bytes on `wake_fd`, or until `most_ms` have passed, and does what is due.
+  // Waits for the network, for bytes on `wake_fd`, or until `most_ms` have passed, and then does the pending
+  // work.
   void step(int wake_fd, std::int64_t most_ms);
 
   bool connected() const { return connected_; }
-  // Only while connected. step() calls `done` once.
+  // Requires a connection. step() calls `done` once.
   void call(std::string_view path, std::string_view message, Done done);
   // Starts a server-streaming call. `on_message` gets the messages, and `done` gets an empty answer.
   StreamId stream(std::string_view path, std::string_view message, OnMessage on_message, Done done);
@@ -59,7 +60,7 @@ class Client {
   void open();
   void advance();
   void pump(std::int64_t now_ms);
-  Result<bool> read_some(std::int64_t now_ms);  // true: there is more
+  Result<bool> read_some(std::int64_t now_ms);  // returns true if more data is waiting
   Result<void> flush();
   void dispatch(GrpcEvent event);
   void check_times(std::int64_t now_ms);
@@ -71,7 +72,7 @@ class Client {
   Credentials* const credentials_;
   Events& events_;
   std::size_t endpoint_ = 0;
-  int failures_ = 0;  // since settled()
+  int failures_ = 0;  // the number of failures since settled()
   std::int64_t retry_at_ms_ = 0;
 
   std::unique_ptr<Link> link_;

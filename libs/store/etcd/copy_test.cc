@@ -1,4 +1,4 @@
-// The copy and the reads that wait for it, fed by hand.
+// Tests the in-memory copy and the reads that wait for it, with hand-made watch events.
 #include <catch2/catch.hpp>
 
 #include "libs/store/conformance/stores.h"
@@ -99,7 +99,7 @@ TEST_CASE("etcd copy: a key that another program wrote is treated as absent, and
   CHECK(show(f.copy.state().snapshot().index.find("a")) == "a=52@5/5#1");
 }
 
-TEST_CASE("etcd: a transaction that does not hold says which compare, and whether it was the fence") {
+TEST_CASE("etcd: a failed transaction reports which compare failed, and whether it was the fence") {
   const Layout layout("/c");
   const Txn txn = testing::txn({{"a", 5}, {"b", 0}}, {testing::put("a", "x")});
   const auto there = [&](const std::string& key, Revision revision) {
@@ -122,7 +122,7 @@ TEST_CASE("etcd: a transaction that does not hold says which compare, and whethe
   CHECK_FALSE(decode_refusal(layout, txn, answer, kBase).ok());
 }
 
-TEST_CASE("etcd freshness: a tick only when the revision may belong to another program, and never two") {
+TEST_CASE("etcd freshness: one tick at a time, and only if the revision may belong to another program") {
   Freshness fresh;
   int ready = 0;
   const auto then = [&ready](const Result<void>& there) { ready += there.ok() ? 1 : 100; };
@@ -136,7 +136,7 @@ TEST_CASE("etcd freshness: a tick only when the revision may belong to another p
   CHECK(fresh.tick_at_ms().has_value());
   fresh.tick_began();
   CHECK_FALSE(fresh.tick_at_ms().has_value());
-  fresh.tick_ended(0, 60);  // it failed
+  fresh.tick_ended(0, 60);  // the write of the tick key failed
   CHECK(*fresh.tick_at_ms() > 60);
   fresh.tick_began();
   fresh.tick_ended(15, 70);

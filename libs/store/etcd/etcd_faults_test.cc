@@ -1,4 +1,4 @@
-// Over a real etcd that is killed, cut off, compacted and replaced under the store.
+// Tests the store while a real etcd is killed, disconnected, compacted and replaced.
 #include <catch2/catch.hpp>
 
 #include <future>
@@ -33,8 +33,8 @@ std::string value_in(Store& store, const std::string& key) {
   return got.ok() ? std::string((*got)->value) : "";
 }
 
-// Writers whose every write would show if it were executed twice or not at all: plain puts are counted by the
-// key's version, creations fail the second time, deletions find nothing.
+// Writers that detect lost and duplicated writes. The key's version counts the puts, a repeated creation
+// fails, and a repeated deletion finds no key.
 class Writers {
  public:
   Writers(Store& store, int n) : store_(store) {
@@ -92,7 +92,7 @@ bool moves_on(const Writers& writers) {
   return soon([&] { return writers.acknowledged() > before + 20; });
 }
 
-// Follows everything from the beginning, as one client would: every event once, in order, nothing skipped.
+// Watches all keys from the beginning, and expects every event exactly once and in order.
 class Follower {
  public:
   explicit Follower(Store& store) : watcher_(store.watch("", 0).value()) {}
@@ -150,7 +150,7 @@ TEST_CASE("etcd is killed again and again: no acknowledged write is lost, none i
   check_same(*store, options);
 }
 
-TEST_CASE("three members, each of them lost in turn: the store goes on through the others") {
+TEST_CASE("the store keeps working while each of three etcd members fails in turn") {
   EtcdOptions three;
   three.members = 3;
   EtcdServer etcd(three);
@@ -217,7 +217,7 @@ struct Cut {
   }
 };
 
-TEST_CASE("a lost answer: the write is found to have been made") {
+TEST_CASE("a write whose answer was lost is recognised as executed") {
   Cut cut;
   const auto store = open_etcd_store(cut.options).value();
   const auto witness = open_etcd_store(cut.direct).value();
@@ -322,7 +322,7 @@ TEST_CASE("another program compacts while we watch: a watch that keeps up does n
   follower.check_against(*store);
 }
 
-TEST_CASE("etcd compacts what a store that was cut off has not seen: its watchers are told, and it goes on") {
+TEST_CASE("a disconnected store recovers when etcd compacts unseen events, and tells its watchers") {
   Cut cut;
   const auto store = open_etcd_store(cut.options).value();
   const auto witness = open_etcd_store(cut.direct).value();
@@ -366,7 +366,7 @@ TEST_CASE("a store that starts after a compaction finds the remaining history") 
   CHECK(show(store->get("a", 7).value()) == "a=7@1/7#7");
 }
 
-TEST_CASE("another etcd, or an older one, at the same place is not served") {
+TEST_CASE("the store stops serving when a different or older etcd appears at the same address") {
   EtcdServer etcd;
   const EtcdStoreOptions options = etcd.options();
   const auto store = open_etcd_store(options).value();
@@ -376,12 +376,12 @@ TEST_CASE("another etcd, or an older one, at the same place is not served") {
   etcd.start(0);
   REQUIRE(soon([&] { return store->stats().not_serving_reason.find("are gone") != std::string::npos; }));
   CHECK(value_in(*store, "a") == "1");
-  // Nor when another program creates new data in it.
+  // The store also refuses to serve after another process has created new data in that etcd.
   const auto other = open_etcd_store(options).value();
   REQUIRE(soon([&] { return store->stats().not_serving_reason.find("created again") != std::string::npos; }));
 }
 
-TEST_CASE("an etcd that went back is not served: revisions would be used twice") {
+TEST_CASE("the store stops serving when etcd is rolled back, because revisions would be reused") {
   EtcdServer etcd;
   const EtcdStoreOptions options = etcd.options();
   const auto store = open_etcd_store(options).value();

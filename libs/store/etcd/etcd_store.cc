@@ -209,7 +209,7 @@ Result<void> EtcdStore::compact(Revision revision) {
     return make_error(ErrorCode::kOutOfRange, "cannot compact to a revision in the future");
   if (revision <= now.compacted) return {};
   const Revision at = revision + copy_.base();
-  // Another writer, or an attempt whose answer was lost, may have been first.
+  // Another writer, or an attempt whose answer was lost, may have compacted already.
   const auto is_done = [](const Result<std::string>& answer) {
     return answer.ok() || answer.error().code == ErrorCode::kCompacted;
   };

@@ -48,7 +48,7 @@ class EtcdStore : public Store, private Client::Events {
  public:
   EtcdStore(EtcdStoreOptions options, std::unique_ptr<Credentials> credentials);
   ~EtcdStore() override;
-  Result<void> start();  // as open_etcd_store
+  Result<void> start();  // see open_etcd_store()
 
   Result<EntryPtr> get(std::string_view key, Revision revision) const override;
   Result<RangeResult> range(const RangeRequest& request) const override;
@@ -104,7 +104,7 @@ class EtcdStore : public Store, private Client::Events {
   Result<std::string> ask_wait(std::string_view path, std::string request, OnAnswer first = nullptr) const;
   Result<void> read_old(const KeyRange& range, std::size_t limit, RangeResult* result) const;
   void run();
-  bool take_mail();  // false: stop
+  bool take_mail();  // returns false if the thread must stop
   std::int64_t until_next_job() const;
   void fail_all();
   static std::int64_t now_ms();

@@ -1,4 +1,4 @@
-// Over a real etcd: what the conformance suite cannot see.
+// Tests against a real etcd for behaviour that the conformance suite does not cover.
 #include <catch2/catch.hpp>
 
 #include <future>
@@ -61,7 +61,7 @@ TEST_CASE("the next process sees the writes of the previous one, and watches res
     before = show(drain(store->watch("", 2).value().get(), 100, &progress).value());
   }
   const auto store = open_etcd_store(options).value();
-  CHECK(store->revision() >= 6);  // a slow etcd costs a tick
+  CHECK(store->revision() >= 6);  // if etcd is slow, a write of the tick key adds a revision
   CHECK(show(store->get("b").value()) == "b=<6>@6/6#1");
   CHECK(show(store->get("a", 3).value()) == "a=3@1/3#3");
   Revision progress = 0;
@@ -118,7 +118,7 @@ TEST_CASE("after a barrier a process sees the acknowledged writes of another one
     REQUIRE(other->get("a").value()->value == value);
     REQUIRE(other->revision() >= revision);
   }
-  // The writer that was later sees why.
+  // The writer that loses a conflict sees the winner's value.
   const Revision now = one->get("a").value()->mod_revision;
   REQUIRE(one->txn_wait({{{"a", now}}, {put("a", "x")}}).value().succeeded);
   const TxnResult lost = other->txn_wait({{{"a", now}}, {put("a", "y")}}).value();
@@ -168,7 +168,7 @@ TEST_CASE("a key that was written by hand is reported until it is deleted, and h
   CHECK(open_etcd_store(options).value()->stats().serving);
 }
 
-TEST_CASE("what is too much for etcd is refused, and the next write goes through") {
+TEST_CASE("a write that exceeds etcd's limits is refused, and the next write succeeds") {
   const auto store = open_etcd_store(shared_etcd().options()).value();
   Txn many;
   for (int i = 0; i < 129; ++i) many.ops.push_back(put("k" + std::to_string(i), "v"));
@@ -187,7 +187,7 @@ TEST_CASE("a full etcd is read-only until it has room") {
   const auto store = open_etcd_store(etcd.options()).value();
   must_put(*store, "a", "1");
   Result<TxnResult> last = TxnResult{};
-  // It looks at its size only now and then.
+  // etcd checks its size only periodically.
   REQUIRE(soon([&] { return !(last = store->txn_wait({{}, {put("b", std::string(100'000, 'x'))}})).ok(); }));
   CHECK(last.error().code == ErrorCode::kResourceExhausted);
   CHECK(store->stats().read_only);
@@ -215,7 +215,7 @@ TEST_CASE("one of the api-servers compacts old versions by age") {
 
 // ---- certificates ----
 
-TEST_CASE("certificates that do not fit: one line says why and what to do") {
+TEST_CASE("wrong certificates give a one-line error with the cause and the remedy") {
   EtcdOptions with_tls;
   with_tls.tls = true;
   EtcdServer etcd(with_tls);
@@ -251,7 +251,7 @@ TEST_CASE("certificates that do not fit: one line says why and what to do") {
   CHECK(says(refusal(tls_to_plain, ErrorCode::kUnavailable), "does not speak TLS"));
 }
 
-TEST_CASE("etcd's own users: the certificate's name needs a role for the prefix") {
+TEST_CASE("with etcd authentication, the certificate's user needs a role for the prefix") {
   EtcdOptions with_tls;
   with_tls.tls = true;
   EtcdServer etcd(with_tls);
@@ -288,7 +288,7 @@ TEST_CASE("etcd's own users: the certificate's name needs a role for the prefix"
   }
 }
 
-TEST_CASE("plain text leaves the machine only when it is asked to") {
+TEST_CASE("an unencrypted connection to another machine must be allowed explicitly") {
   EtcdStoreOptions options;
   options.endpoints = {{"192.0.2.1", 2379}};
   CHECK(says(refusal(options, ErrorCode::kInvalidArgument), "plain text"));

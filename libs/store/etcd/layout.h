@@ -24,13 +24,14 @@ struct Envelope {
   std::string_view value;
 };
 std::string encode_envelope(const Envelope& envelope);
-Result<Envelope> decode_envelope(std::string_view bytes);  // kCorruption; views `bytes`
+// Fails with kCorruption. The result points into `bytes`.
+Result<Envelope> decode_envelope(std::string_view bytes);
 std::string spliced(const Envelope& envelope, Revision revision);
 
 // The final states of the objects that one transaction deletes. It writes them to PREFIX/meta/last-words/N.
 struct LastWords {
   TxnId id;
-  std::vector<Op> deletions;  // key, value, splice_at
+  std::vector<Op> deletions;  // only key, value and splice_at are used
 };
 std::string encode_last_words(const LastWords& words);
 Result<LastWords> decode_last_words(std::string_view bytes);  // kCorruption

@@ -35,7 +35,7 @@ class Link {
   virtual short waits_for() const = 0;  // POLLIN or POLLOUT: what to wait for before the next call
 };
 
-// `credentials` null: without TLS. Blocks while the DNS resolver looks up the host name.
+// If `credentials` is null, TLS is not used. Blocks while the DNS resolver looks up the host name.
 Result<std::unique_ptr<Link>> open_link(const EtcdEndpoint& endpoint, Credentials* credentials);
 
 // Whether all addresses of `host` are this machine's own.

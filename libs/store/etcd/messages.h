@@ -15,7 +15,7 @@ namespace coxswain::store::etcd {
 struct ResponseHeader {
   std::uint64_t cluster_id = 0;
   std::uint64_t member_id = 0;
-  std::int64_t revision = 0;  // of the whole etcd when it answered
+  std::int64_t revision = 0;  // etcd's revision when it answered
 };
 
 struct KeyValue {
@@ -37,7 +37,7 @@ struct RangeResponse {
   ResponseHeader header;
   std::vector<KeyValue> kvs;
   bool more = false;
-  std::int64_t count = 0;  // of the range, whatever the limit
+  std::int64_t count = 0;  // the number of keys in the range, regardless of the limit
 };
 
 // A transaction: its compares, and its operations for success and for failure, in the order they are added.
@@ -60,13 +60,13 @@ class TxnRequest {
 struct TxnResponse {
   ResponseHeader header;
   bool succeeded = false;
-  bool nested_succeeded = false;      // any transaction inside of it
-  std::vector<RangeResponse> ranges;  // in the order of the operations; those of other kinds are empty
+  bool nested_succeeded = false;      // whether any nested transaction succeeded
+  std::vector<RangeResponse> ranges;  // one per operation; empty for operations that are not ranges
 };
 
 struct WatchEvent {
   bool deleted = false;
-  KeyValue kv;  // of a deletion: the key and mod_revision only
+  KeyValue kv;  // a deletion has only the key and mod_revision
 };
 struct WatchResponse {
   ResponseHeader header;
@@ -94,6 +94,6 @@ Result<RangeResponse> decode_range(std::string_view bytes);
 Result<TxnResponse> decode_txn(std::string_view bytes);
 Result<WatchResponse> decode_watch(std::string_view bytes);
 Result<StatusResponse> decode_status(std::string_view bytes);
-Result<ResponseHeader> decode_header_of(std::string_view bytes);  // of any other response
+Result<ResponseHeader> decode_header_of(std::string_view bytes);  // for all other response types
 
 }  // namespace coxswain::store::etcd

@@ -29,11 +29,13 @@ struct EtcdStoreOptions {
 
   StoreLimits limits;
   Clock* clock = nullptr;                   // not owned; null: system_clock()
-  std::int64_t start_timeout_ms = 30'000;   // until etcd answers for the first time
-  std::int64_t connect_timeout_ms = 3'000;  // to one endpoint, TLS included
-  std::int64_t request_timeout_ms = 5'000;  // of one request; then the next endpoint is tried
-  std::int64_t write_timeout_ms = 10'000;   // of a write with all its attempts, a barrier or an old read
-  std::int64_t keepalive_ms = 10'000;       // idle time before a ping, which gets half as long to return
+  std::int64_t start_timeout_ms = 30'000;   // the wait for etcd's first answer
+  std::int64_t connect_timeout_ms = 3'000;  // per endpoint, including the TLS handshake
+  std::int64_t request_timeout_ms = 5'000;  // per request; then the next endpoint is tried
+  // The timeout for a write including its retries, for a barrier, or for a read of an old revision.
+  std::int64_t write_timeout_ms = 10'000;
+  // The idle time before a ping. The ping times out after half of this time.
+  std::int64_t keepalive_ms = 10'000;
   // Called with one line of text when the store starts to serve, and when it stops, with the reason. Called
   // on the store's thread. May be empty.
   std::function<void(const std::string& what)> on_change;

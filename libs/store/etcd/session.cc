@@ -8,7 +8,7 @@
 namespace coxswain::store::etcd {
 namespace {
 
-constexpr std::int64_t kFirstPageKeys = 32;  // so many values of the maximum size fit into one message
+constexpr std::int64_t kFirstPageKeys = 32;  // this many values of the maximum size fit into one message
 constexpr std::int64_t kMostPageKeys = 2'000;
 constexpr std::int64_t kPageBytes = 4 << 20;  // the target size of a page
 
@@ -130,7 +130,8 @@ void EtcdStore::create_format() {
   client_.call(kTxnPath, request.bytes(), expect<TxnResponse>(decode_txn, [this](const TxnResponse& answer) {
                  const bool foreign =
                      !answer.succeeded && (answer.ranges.empty() || answer.ranges.front().kvs.empty());
-                 if (!foreign) return check_format();  // created by this api-server, or by a faster one
+                 // This or another api-server has created the format key.
+                 if (!foreign) return check_format();
                  client_.drop(refuse("there are keys below " + options_.prefix +
                                      " that Coxswain did not write: choose another --etcd-prefix"));
                }));

@@ -6,7 +6,7 @@
 namespace coxswain::store::etcd {
 namespace {
 
-constexpr std::size_t kMostAsked = 16;  // at once: old reads may be large
+constexpr std::size_t kMostAsked = 16;  // limits concurrent requests, because old reads may be large
 constexpr std::int64_t kStatusEveryMs = 30'000;
 
 template <typename Queue>
@@ -39,7 +39,7 @@ void EtcdStore::ask_answered(Ask ask, Client::Answer answer) {
   if (answer.ok()) return ask.done(*std::move(answer));
   Error error = error_of(answer.error());
   if (error.code != ErrorCode::kUnavailable) return ask.done(std::move(error));
-  asks_.push_back(std::move(ask));  // once more, on this connection or the next, until its deadline
+  asks_.push_back(std::move(ask));  // the request is retried until its deadline
   if (client_.connected()) client_.drop(std::move(error));
 }
 

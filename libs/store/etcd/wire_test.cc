@@ -1,4 +1,4 @@
-// What goes over the wire and what is stored, without an etcd.
+// Tests the wire format and the storage format without an etcd.
 #include <catch2/catch.hpp>
 
 #include "libs/store/etcd/grpc.h"
@@ -77,8 +77,8 @@ TEST_CASE("etcd: malformed answers are refused") {
   CHECK_FALSE(decode_range(no_key).ok());
   CHECK_FALSE(decode_range(negative).ok());
   CHECK_FALSE(decode_watch(put_without_revision).ok());
-  CHECK_FALSE(decode_range("\x0a\x05xx").ok());       // shorter than it says
-  CHECK_FALSE(decode_range("\x0b").ok());             // a group
+  CHECK_FALSE(decode_range("\x0a\x05xx").ok());       // shorter than its declared length
+  CHECK_FALSE(decode_range("\x0b").ok());             // the obsolete wire type "group"
   CHECK_FALSE(decode_range(std::string(1, 0)).ok());  // field 0
   CHECK_FALSE(decode_range(std::string(11, '\xff')).ok());
   std::string event_of_deletion;
@@ -89,7 +89,7 @@ TEST_CASE("etcd: malformed answers are refused") {
   CHECK(decode_watch(deletion).value().events.front().deleted);
 }
 
-TEST_CASE("grpc: messages are cut out of any pieces") {
+TEST_CASE("grpc: messages are reassembled from chunks of any size") {
   const std::string two = std::string("\0\0\0\0\3abc", 8) + std::string("\0\0\0\0\0", 5);
   for (std::size_t piece = 1; piece <= two.size(); ++piece) {
     MessageReader reader(100);
@@ -120,7 +120,7 @@ TEST_CASE("etcd: a stored value has the id of its transaction and the position o
   CHECK(spliced(decode_envelope(encode_envelope({id, 0, ""})).value(), 7) == "7");
   CHECK_FALSE(decode_envelope(bytes.substr(0, 16)).ok());
   CHECK_FALSE(decode_envelope("of another program").ok());
-  CHECK_FALSE(decode_envelope(id + "\x04" + "ab").ok());  // behind its end
+  CHECK_FALSE(decode_envelope(id + "\x04" + "ab").ok());  // the splice offset is past the end
 
   LastWords words{id, {{Op::Type::kDelete, "a", "bye", 3}, {Op::Type::kDelete, "b", "", kNoSplice}}};
   const LastWords back = decode_last_words(encode_last_words(words)).value();

@@ -1,4 +1,4 @@
-// Translates a transaction of the store into one of etcd, and etcd's answer into one of the store. Pure.
+// Translates store transactions into etcd transactions, and etcd's answers into store results. Pure.
 #pragma once
 
 #include <string>
@@ -28,7 +28,7 @@ Result<Refusal> decode_refusal(const Layout& layout, const Txn& txn, const TxnRe
 // Translates the events of one revision of etcd's watch into events of the store. If another program wrote a
 // value, the store treats its key as absent.
 struct Change {
-  State::Plan plan;                  // what to publish
+  State::Plan plan;                  // the changes to publish
   std::vector<TxnId> ids;            // the transactions that made the change; empty: another program did
   Revision fence = 0;                // not 0: the fence key was written
   Revision compacting = 0;           // not 0: the revision of etcd to which an api-server is about to compact

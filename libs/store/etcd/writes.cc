@@ -4,7 +4,7 @@
 namespace coxswain::store::etcd {
 namespace {
 
-constexpr std::size_t kMostSent = 200;  // at once; etcd takes 250 streams over TLS
+constexpr std::size_t kMostSent = 200;  // limits concurrent writes; etcd allows 250 streams over TLS
 constexpr std::int64_t kRetryMs = 20;
 
 bool contains(const CallEnd& end, std::string_view text) {
@@ -107,8 +107,8 @@ void EtcdStore::write_failed(const TxnId& id, Write& write, const CallEnd& end) 
   if (!surely_not_executed(end)) {
     write.state = Write::State::kLost;
     lost_ = true;
-    // The write's event or a fence will decide its outcome. The fence is sent when this or the next
-    // connection serves.
+    // The write's event or a fence will decide its outcome. The fence is sent as soon as a connection is
+    // ready.
     return;
   }
   if (!passes_by_itself(end)) return finish(writes_.find(id), error_of(end));

@@ -64,8 +64,8 @@ struct Line {
 // Connects and says hello.
 Result<Line> call(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at, raft::MemberId to,
                   Purpose purpose, std::uint8_t version);
-// Connects to an address of this member. Returns the process that answers there and what it says of its data
-// (membership/copy_check.h), or nullopt if no process answers.
+// Connects to an address of this member. Returns the process that answers there and the life of its data
+// directory (membership/copy_check.h), or nullopt if no process answers.
 std::optional<DataLife> ask_itself(TlsPeers& tls, const PeerOptions& options, const PeerAddress& at,
                                    Held& held, std::uint8_t version);
 

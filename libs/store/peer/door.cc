@@ -17,8 +17,9 @@
 namespace coxswain::store {
 namespace {
 
-constexpr int kBacklog = 4096;        // the kernel caps it; an attacker fills a short one at once
-constexpr std::size_t kAtOnce = 256;  // accepted before the waiting connections are polled again
+constexpr int kBacklog = 4096;  // the kernel caps it; an attacker would quickly fill a short backlog
+// The most connections to accept before the waiting connections are polled again.
+constexpr std::size_t kAtOnce = 256;
 constexpr auto kNoDescriptors = std::chrono::milliseconds(20);
 
 std::string host_of(const sockaddr_storage& from) {
@@ -119,7 +120,7 @@ void Door::accept_waiting() {
     const int fd = ::accept4(listener_, reinterpret_cast<sockaddr*>(&from), &size, SOCK_CLOEXEC);
     if (fd < 0 && (errno == EMFILE || errno == ENFILE)) {
       if (close_oldest(nullptr)) continue;
-      std::this_thread::sleep_for(kNoDescriptors);  // else poll() would return at once, again and again
+      std::this_thread::sleep_for(kNoDescriptors);  // avoids a busy loop around poll()
       return;
     }
     if (fd < 0) return;

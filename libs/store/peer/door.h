@@ -23,8 +23,8 @@ std::string own_listen_address(const std::string& host);
 class Door {
  public:
   struct Limits {
-    std::size_t silent = 64;             // connections that have sent nothing yet...
-    std::size_t silent_of_address = 16;  // ...and those of one address_group()
+    std::size_t silent = 64;             // the limit on connections that have sent nothing yet
+    std::size_t silent_of_address = 16;  // the same limit per address_group()
     std::chrono::milliseconds silence{1000};
   };
   // Takes ownership of `fd`. `address` is the address_group() of the client.
@@ -53,7 +53,7 @@ class Door {
   void accept_waiting();
   void hand_over_speakers(const OnSpeaker& on_speaker);
   void close_overdue();
-  bool close_oldest(const std::string* address);  // of that address, or of all
+  bool close_oldest(const std::string* address);  // null: considers all addresses
 
   const int listener_;
   const std::uint16_t port_;

@@ -10,10 +10,10 @@
 namespace coxswain::store {
 namespace {
 
-// The members of a restored group do not wait for each other, so two of them may never have met. If one of
-// them then loses its disk, the other one must not take it for new: it may have acknowledged writes. Each of
-// them begins with the snapshot, so an empty directory is never the right one. The roster judges members
-// whose directory or removal it knows.
+// Refuses an initial member of a restored group whose directory is empty. Every such member begins with the
+// snapshot, so it must have lost its disk, and it may have acknowledged writes. The roster cannot always
+// detect this: these members do not wait for each other, so two of them may never have met. Members whose
+// directory or removal the roster knows are left to the roster.
 Result<void> check_restored_founder(const Roster& roster, raft::MemberId id, const DataLife& life) {
   if (raft::planted(raft::Mutant::kRestoredMemberComesEmpty)) return {};
   if (life.history != kNoHistory || strangers_of({id}, roster.records()).empty()) return {};
@@ -80,7 +80,7 @@ Hello make_hello(const PeerOptions& options, raft::MemberId to, Purpose purpose,
 }
 
 Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
-  // The caller may look for another member: one that has replaced this one has another id.
+  // The caller may be looking for this member's replacement, which has a different id.
   const bool same_id = hello.cluster == options.cluster;
   // A copy from before the caller's group is older than that group, however many objects each of them has.
   const bool is_earlier_copy = !same_id && began_with_same_store(options.cluster, hello.cluster);
@@ -96,7 +96,7 @@ Result<void> check_cluster(const PeerOptions& options, const Hello& hello) {
                           std::to_string(options.id) + ", keep its directory, and restart the old members");
   }
   if (!same_id) {
-    // If this member has data, the other one may have begun an empty cluster because it did not know of it.
+    // If this member has data, the caller may have begun an empty cluster without knowing about that data.
     const HistoryMark own = options.history();
     if (is_settled(own) && own == hello.history) {
       return make_error(

@@ -61,14 +61,14 @@ struct Hello {
   Purpose purpose = Purpose::kMail;
   std::string cluster;
   raft::MemberId from = raft::kNoMember;
-  std::uint64_t data_id = 0;  // of the data directory of `from`
+  std::uint64_t data_id = 0;  // the id of the sender's data directory
   raft::MemberId to = raft::kNoMember;
-  std::int64_t unix_ms = 0;  // by the clock of `from`
-  Start start;               // of `from`
+  std::int64_t unix_ms = 0;  // the sender's clock
+  Start start;               // the sender's current start
   std::uint8_t version = this_release().peer_version;
   Level level = kFirstLevel;               // the level that the release of `from` supports
   std::vector<std::uint64_t> before = {};  // the processes of its earlier starts
-  HistoryMark history = kUntoldHistory;    // of its data
+  HistoryMark history = kUntoldHistory;    // the history of the sender's data
   std::string host = {};                   // the address of `from`; empty: not reported
   std::uint16_t port = 0;
   std::uint64_t objects = 0;  // the number of objects in its data; 0: not reported

@@ -22,7 +22,8 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr std::size_t kWriteBytes = 1u << 20;  // the most bytes of messages in one write
 constexpr auto kFirstPause = std::chrono::milliseconds(20);
 constexpr auto kLongestPause = std::chrono::milliseconds(250);
-constexpr std::size_t kCallsBeforeElsewhere = 7;  // without an answer; then it tries other addresses
+// The number of unanswered calls before other addresses are tried.
+constexpr std::size_t kCallsBeforeElsewhere = 7;
 constexpr std::size_t kMostElsewhere = 8;
 
 // How long messages may be in flight without a sign of their arrival, in multiples of
@@ -56,7 +57,8 @@ class Signs {
   const std::chrono::milliseconds patience_;
   SteadyClock::time_point heard_at_;
   SteadyClock::time_point read_at_;
-  std::optional<SteadyClock::time_point> waits_since_;  // of the oldest message that no sign has followed
+  // The time of the oldest message that no sign has acknowledged yet.
+  std::optional<SteadyClock::time_point> waits_since_;
 };
 
 }  // namespace
@@ -110,7 +112,7 @@ class MemberMail::Sender {
     return reached_;
   }
 
-  // Whether something waits here, or is being written.
+  // Whether messages are queued or being written.
   bool busy() {
     const std::lock_guard lock(mutex_);
     return writes_ || !queue_.empty();

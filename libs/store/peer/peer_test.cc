@@ -49,13 +49,13 @@ TEST_CASE("mail arrives in order, in both directions, and goes on after a restar
   two.reset();
   two = std::make_unique<Peer>(authority, 2, at_port);
   REQUIRE(eventually([&] {
-    one.transport->send(heartbeat(1, 2));  // what is sent into the gap is lost
+    one.transport->send(heartbeat(1, 2));  // messages are lost until the connection is back
     return two->mails() > 0;
   }));
   CHECK(one.unreached > 0);
 }
 
-TEST_CASE("a message comes with the history that its sender has then") {
+TEST_CASE("a message carries its sender's history at the time of sending") {
   for (const std::uint8_t version : {5, 6}) {
     CAPTURE(version);
     Authority authority;
@@ -70,11 +70,11 @@ TEST_CASE("a message comes with the history that its sender has then") {
       REQUIRE(eventually([&] { return two.mails() > before; }));
       CHECK(two.mail.back().history == (version == 5 ? kUntoldHistory : mark));
     }
-    CHECK(one.unreached == 0);  // the connection is the same one
+    CHECK(one.unreached == 0);  // the connection was never interrupted
   }
 }
 
-TEST_CASE("a member that is gone is reported to the others, also to those that only listened") {
+TEST_CASE("a stopped member is reported as unreachable, even to members that only received from it") {
   Authority authority;
   Peer listens(authority, 1), sends(authority, 3);
   auto dies = std::make_unique<Peer>(authority, 2);
@@ -92,7 +92,7 @@ TEST_CASE("a member that is gone is reported to the others, also to those that o
   }));
 }
 
-TEST_CASE("a state arrives whole, or the sender hears that it did not") {
+TEST_CASE("a state arrives completely, or the sender is told that the transfer failed") {
   Authority authority;
   Peer one(authority, 1), two(authority, 2);
   one.transport->set_peers({{2, two.address()}});
@@ -129,7 +129,7 @@ TEST_CASE("a heartbeat does not wait until a large entry has arrived") {
   const auto urgent = [](const raft::Message& m) { return m.context == 7; };
   raft::Message entries = heartbeat(1, 2);
   entries.kind = raft::MessageKind::kAppend;
-  REQUIRE(eventually([&] {  // what is sent before all is connected is lost
+  REQUIRE(eventually([&] {  // messages are lost until all connections are up
     one.transport->send(entries);
     return place_of(small) >= 0;
   }));
@@ -137,7 +137,7 @@ TEST_CASE("a heartbeat does not wait until a large entry has arrived") {
   entries.entries.push_back(
       {3, 1, raft::EntryKind::kData, std::make_shared<const std::string>(std::string(2u << 20, 'x'))});
   one.transport->send(entries);
-  std::this_thread::sleep_for(std::chrono::milliseconds(50));  // it is on its way
+  std::this_thread::sleep_for(std::chrono::milliseconds(50));  // lets the large entry's transfer begin
   one.transport->send(heartbeat(1, 2, 7));
   REQUIRE(eventually([&] { return place_of(large) >= 0 && place_of(urgent) >= 0; }));
   CHECK(place_of(urgent) < place_of(large));
@@ -151,7 +151,7 @@ raft::Message append_of(std::size_t bytes) {
   return message;
 }
 
-TEST_CASE("a connection whose messages do not arrive is made again, although other connections are well") {
+TEST_CASE("a connection that drops its messages is reopened, even if other connections work") {
   Authority authority;
   Peer one(authority, 1, [](PeerOptions& options) { options.mail_silence_ms = 200; });
   Peer two(authority, 2);
@@ -164,7 +164,7 @@ TEST_CASE("a connection whose messages do not arrive is made again, although oth
                            [](const raft::Message& m) { return m.kind == raft::MessageKind::kAppend; });
     };
     const auto before = count();
-    return eventually([&] {  // a leader sends both again and again
+    return eventually([&] {  // resends both messages, as a leader does
       one.transport->send(heartbeat(1, 2));
       one.transport->send(append_of(10));
       return count() > before;
@@ -172,7 +172,7 @@ TEST_CASE("a connection whose messages do not arrive is made again, although oth
   };
   REQUIRE(entries_arrive());
   proxy.swallow_newest();                                      // the connection for entries
-  std::this_thread::sleep_for(std::chrono::milliseconds(50));  // what it has passed on arrives
+  std::this_thread::sleep_for(std::chrono::milliseconds(50));  // lets already forwarded messages arrive
   CHECK(entries_arrive());
   CHECK(one.refused("are accepted and do not arrive"));
 }
@@ -183,14 +183,15 @@ TEST_CASE("a connection is kept while a large entry takes long") {
   Peer one(authority, 1, impatient), two(authority, 2);
   Relay slow(two.address(), 0, 0);
   one.transport->set_peers({{2, slow.address()}});
-  REQUIRE(eventually([&] {  // what is sent before all is connected is lost
+  REQUIRE(eventually([&] {  // messages are lost until all connections are up
     one.transport->send(append_of(10));
     return two.mails() > 0;
   }));
   slow.slow_down(25);
   const std::size_t before = two.mails();
   const int broken = one.unreached;
-  one.transport->send(append_of(2u << 20));  // takes 3 s, and 2 s without a sign are the limit
+  // This takes 3 s, but a connection is closed after 2 s without a sign (an acknowledgement).
+  one.transport->send(append_of(2u << 20));
   REQUIRE(eventually([&] {
     const std::lock_guard lock(two.mutex);
     return two.mail.size() > before && two.mail.back().entries[0].data->size() > 10;
@@ -207,13 +208,13 @@ TEST_CASE("a member knows whether entries are still being sent to another one") 
   entries.kind = raft::MessageKind::kAppend;
   entries.entries.push_back(
       {3, 1, raft::EntryKind::kData, std::make_shared<const std::string>(std::string(2u << 20, 'x'))});
-  REQUIRE(eventually([&] {  // what is sent before all is connected is lost
+  REQUIRE(eventually([&] {  // messages are lost until all connections are up
     one.transport->send(entries);
     return two.mails() > 0;
   }));
   CHECK(eventually([&] { return !one.transport->sends_entries(2); }));
   slow.slow_down(10);
-  for (int i = 0; i < 12; ++i) one.transport->send(entries);  // more than the buffers of the kernel take
+  for (int i = 0; i < 12; ++i) one.transport->send(entries);  // overflows the kernel's socket buffers
   std::this_thread::sleep_for(std::chrono::seconds(1));
   CHECK(one.transport->sends_entries(2));
   slow.slow_down(0);
@@ -269,7 +270,7 @@ TEST_CASE("the transfer of a state resumes after its connection broke") {
     REQUIRE(two->engine
                 ->scan(Family::kVersions, "", [&](std::string_view, std::string_view) { return ++there > 0; })
                 .ok());
-    CHECK(there == (one.sent == 1 ? kRows : 0));  // from the start, all of it, or nothing at all
+    CHECK(there == (one.sent == 1 ? kRows : 0));  // the state arrives completely or not at all
   }
 }
 
@@ -290,11 +291,11 @@ TEST_CASE("a state whose answer is lost arrives once") {
   REQUIRE(eventually([&] { return one.sent + one.lost == 1; }));
   CHECK(one.sent == 1);
   CHECK(two.states.size() == 1);
-  CHECK(relay.bytes() < 4'000'000);  // what had arrived was not sent again
+  CHECK(relay.bytes() < 4'000'000);  // received frames were not sent again
 }
 
-TEST_CASE("the state of a later leader replaces that of an earlier one, whichever came first") {
-  // The state that comes first takes seconds, so that the other one comes before its end.
+TEST_CASE("a later leader's state replaces an earlier leader's state, in either order of arrival") {
+  // The first transfer takes seconds, so that the second transfer overlaps with it.
   const bool earlier_first = GENERATE(true, false);
   Authority authority;
   Peer earlier(authority, 1, [](PeerOptions& options) { options.state_bytes_per_second = 500'000; });
@@ -330,8 +331,8 @@ TEST_CASE("strangers are refused with a helpful message") {
   struct Row {
     std::function<void(PeerOptions&)> change;
     MemberId claims;
-    std::string here;   // what member 1 says
-    std::string there;  // what the stranger says
+    std::string here;   // the message on member 1
+    std::string there;  // the message on the stranger's side
   };
   ManualClock ahead(system_clock().unix_ms() + 3 * 3'600'000 + 125'000);
   ManualClock behind(system_clock().unix_ms() - 26 * 3'600'000 + 30'000);
@@ -362,7 +363,7 @@ TEST_CASE("strangers are refused with a helpful message") {
     }));
     if (!row.there.empty()) REQUIRE(eventually([&] { return stranger.refused(row.there); }));
   }
-  // The right member at the wrong address.
+  // Member 2 looks for member 3 at the address of member 1.
   Peer two(authority, 2), three(authority, 3);
   two.transport->set_peers({{3, one.address()}});
   REQUIRE(eventually([&] {
@@ -372,7 +373,7 @@ TEST_CASE("strangers are refused with a helpful message") {
   CHECK(one.mails() == 0);
 }
 
-TEST_CASE("a member says that it has other data, also when another member is looked for at its address") {
+TEST_CASE("a member reports that its data differs, even to a caller that expects another member") {
   Authority authority;
   Peer four(authority, 4, [](PeerOptions& options) { options.history = [] { return HistoryMark{9}; }; });
   std::atomic<bool> other_data{false};
@@ -414,7 +415,7 @@ TEST_CASE("a process answers a check for a copy, even before it connects to othe
   const DataLife original{77, {0, 10}}, copy{77, {0, 11}};
   Peer first(authority, 1, [&](PeerOptions& options) {
     options.life = original;
-    options.address = {"127.0.0.1", 1};  // it cannot reach itself, and waits
+    options.address = {"127.0.0.1", 1};  // the member cannot reach itself, so it waits
     options.own_patience_ms = 60'000;
   });
   std::mutex mutex;
@@ -451,7 +452,7 @@ struct Rogue {
   std::unique_ptr<TlsStream> stream;
 };
 
-// OpenSSL would read all of them before it looks who signed them.
+// Without a limit, OpenSSL would parse all certificates before it verifies the chain.
 TEST_CASE("a certificate followed by twenty more is refused, even from a member") {
   Authority authority;
   Peer one(authority, 1);
@@ -505,7 +506,7 @@ TEST_CASE("a wrong clock keeps out a new member, but not the messages that expos
   CHECK(one.refused("warning: the clock of member 2") == connects);
 }
 
-TEST_CASE("clocks may be a little apart") {
+TEST_CASE("a small clock skew is tolerated") {
   constexpr std::int64_t kNow = 1'700'000'000'000;
   const auto fits = [](std::int64_t theirs) {
     return check_clock({Purpose::kMail, "blue", 2, 7, 1, theirs}, kNow).ok();
@@ -517,7 +518,7 @@ TEST_CASE("clocks may be a little apart") {
   CHECK_FALSE(fits(0));
 }
 
-TEST_CASE("a client that breaks the protocol is disconnected, and nothing of it counts") {
+TEST_CASE("a client that violates the protocol is disconnected, and its messages are ignored") {
   Authority authority;
   Peer one(authority, 1);
   const std::string good = frame(raft::encode_message(heartbeat(2, 1)));
@@ -558,7 +559,8 @@ TEST_CASE("a client that breaks the protocol is disconnected, and nothing of it 
     Rogue newer(authority, one.address());
     const int ours = this_release().peer_version;
     REQUIRE(newer.stream->write(frame("COXPEER" + std::string(1, static_cast<char>(ours + 1)))).ok());
-    const std::string answer = read_frame(*newer.stream, 30'000).value();  // it calls again, in that version
+    // The answer names this member's version, with which a real caller would reconnect.
+    const std::string answer = read_frame(*newer.stream, 30'000).value();
     CHECK(version_of_answer(answer) == this_release().peer_version);
     CHECK(decode_welcome(answer).error().message.find("it speaks version " + std::to_string(ours + 1) +
                                                       ", this member speaks version " +
@@ -568,7 +570,7 @@ TEST_CASE("a client that breaks the protocol is disconnected, and nothing of it 
   CHECK(one.states.empty());
 }
 
-// From another address than that of the members.
+// Connects without TLS, from a source address that the members do not use.
 int connect_plainly(const PeerAddress& at) {
   const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address{};
@@ -577,11 +579,12 @@ int connect_plainly(const PeerAddress& at) {
   COX_CHECK(::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0);
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   address.sin_port = htons(at.port);
-  COX_CHECK(::connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0);  // in a thread
+  // This runs in another thread, which must not use Catch's assertions.
+  COX_CHECK(::connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0);
   return fd;
 }
 
-// Keeps many connections to a member open that say nothing, or only begin to speak TLS.
+// Keeps many connections to a member open. They send nothing, or only the start of a TLS handshake.
 class Flood {
  public:
   Flood(PeerAddress at, std::string words) : at_(std::move(at)), words_(std::move(words)) {
@@ -633,7 +636,8 @@ TEST_CASE("strangers that fill the peer port do not keep a member out") {
     two.transport->send(heartbeat(2, 1));
     return one.mails() > 0;
   }));
-  CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(40));  // a stranger could stay longer
+  // The member got in without waiting for the strangers to time out.
+  CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(40));
 }
 
 TEST_CASE("a stranger has one share of the peer port for all addresses of its IPv6 network") {
@@ -649,16 +653,16 @@ TEST_CASE("a stranger has one share of the peer port for all addresses of its IP
   const std::size_t share = Door::Limits{}.silent_of_address;
   CHECK(come_from("2001:db8::") == share);
   CHECK(come_from("2001:db8:0:1::") == 2 * share);
-  CHECK(come_from("10.0.0.") == Door::Limits{}.silent);  // each of them is a stranger of its own
+  CHECK(come_from("10.0.0.") == Door::Limits{}.silent);  // each IPv4 address counts as a separate client
 }
 
-TEST_CASE("a client that has not said who it is cannot send much") {
+TEST_CASE("a client can send only small frames before its hello") {
   Authority authority;
   Peer one(authority, 1);
   const std::unique_ptr<TlsPeers> tls =
       load_peer_tls(authority.issue("system:node:a", {"system:nodes"})).value();
   const auto stream = tls->connect("127.0.0.1", one.address().port, 30'000, 30'000).value();
-  const std::string head("\x00\x00\x10\x01\0\0\0\0", 8);  // of a frame of 4097 bytes
+  const std::string head("\x00\x00\x10\x01\0\0\0\0", 8);  // the header of a frame of 4097 bytes
   REQUIRE(stream->write(head).ok());
   CHECK(eventually([&] { return one.refused("a frame of 4097 bytes, where 4096 are allowed"); }));
 }
@@ -676,7 +680,7 @@ TEST_CASE("a certificate that was renewed on disk is used for the next connectio
   const PeerTls renewed = authority.issue(member_name(7));  // another name, so that it can be told apart
   std::filesystem::copy_file(renewed.key_path, files.key_path,
                              std::filesystem::copy_options::overwrite_existing);
-  CHECK(who_answers() == member_name(1));  // half of a pair is not used
+  CHECK(who_answers() == member_name(1));  // a partly renewed certificate and key pair is not used
   std::filesystem::copy_file(renewed.certificate_path, files.certificate_path,
                              std::filesystem::copy_options::overwrite_existing);
   CHECK(eventually([&] { return who_answers() == member_name(7); }));
@@ -701,7 +705,7 @@ TEST_CASE("peers that are stuck delay no other peer, and a stop waits for none o
     one->transport->send(heartbeat(1, 3, i));
   }
   REQUIRE(eventually([&] { return three.mails() == 100; }));
-  REQUIRE(eventually([&] { return one->unreached > 0; }));  // its time is over
+  REQUIRE(eventually([&] { return one->unreached > 0; }));  // the connection attempt has timed out
   // Other clients connect and stay silent, before or after they have authenticated.
   Rogue mute(authority, one->address());
   const int plain = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -713,7 +717,7 @@ TEST_CASE("peers that are stuck delay no other peer, and a stop waits for none o
   ::close(silent);
 }
 
-TEST_CASE("a port that is taken and files that are no certificates are named") {
+TEST_CASE("a port in use and invalid certificate files are named in the error") {
   Authority authority;
   Peer one(authority, 1);
   PeerOptions options;

@@ -40,7 +40,7 @@ bool connection_failed(const Error& error) {
   return error.code == ErrorCode::kUnavailable || error.code == ErrorCode::kDeadlineExceeded;
 }
 
-// ---- out ----
+// ---- sending ----
 
 StateToSend::StateToSend(raft::Message message, std::unique_ptr<EngineImage> image, std::uint64_t transfer,
                          Limits limits)
@@ -101,7 +101,7 @@ Result<const std::string*> StateToSend::next_frame() {
   return &recent_[at_ - first_];
 }
 
-// ---- in ----
+// ---- receiving ----
 
 // Waits until no other connection is receiving a state.
 Result<void> StatesComing::enter(const Offer& offer, std::int64_t patience_ms,
@@ -135,7 +135,7 @@ Result<StatesComing::State> StatesComing::begin(const Offer& offer, std::functio
     useless.swap(kept_);
   }
   if (useless.has_value() && same(offer, useless->offer)) return *std::move(useless);
-  useless.reset();  // there is room for one copy
+  useless.reset();  // only one copy can exist at a time
   auto copy = receiver.start_copy();
   if (copy.ok()) return State{offer, *std::move(copy), 0};
   ended();
@@ -166,7 +166,7 @@ void StatesComing::arrived(const State& state) {
 void StatesComing::ended() { leave(std::unique_lock(mutex_)); }
 
 void StatesComing::expire() {
-  std::optional<State> old;  // removed without the lock
+  std::optional<State> old;  // destroyed outside the lock
   const std::lock_guard lock(mutex_);
   if (kept_.has_value() && SteadyClock::now() > kept_until_) old.swap(kept_);
 }

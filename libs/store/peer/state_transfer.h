@@ -44,7 +44,7 @@ class StateToSend {
   // early when `stopped` returns true.
   Result<void> give(TlsStream& stream, const std::function<bool()>& stopped);
 
-  std::uint64_t frames() const { return first_ + recent_.size(); }  // how many were sent in all
+  std::uint64_t frames() const { return first_ + recent_.size(); }  // the total number of frames sent
 
  private:
   Result<void> go_on_from(std::uint64_t frame);
@@ -71,17 +71,17 @@ class StatesComing {
   struct Offer {
     raft::MemberId from = raft::kNoMember;
     std::uint64_t transfer = 0;  // a number that no other transfer has
-    raft::Term term = 0;         // of the leader
-    raft::Index index = 0;       // of the last entry in the state
+    raft::Term term = 0;         // the leader's term
+    raft::Index index = 0;       // the index of the last entry in the state
   };
   struct State {
     Offer offer;
-    std::unique_ptr<EngineCopy> copy;  // null: all of it arrived before, and only the answer was lost
-    std::uint64_t frames = 0;          // how many have arrived
+    std::unique_ptr<EngineCopy> copy;  // null: the state had arrived, and only the answer was lost
+    std::uint64_t frames = 0;          // the number of frames received
   };
-  // Returns what has arrived of this transfer, or begins a new one. `stop` must end the connection of the
-  // transfer, and may be called until broke(), arrived() or ended() is called. Waits up to `patience_ms` for
-  // another connection to end.
+  // Resumes this transfer, or begins a new transfer. `stop` must end the connection of the transfer, and may
+  // be called until broke(), arrived() or ended() is called. Waits up to `patience_ms` for another connection
+  // to end.
   Result<State> begin(const Offer& offer, std::function<void()> stop, Transport::Receiver& receiver,
                       std::int64_t patience_ms);
   void broke(State state);           // the connection broke; the transfer can continue within a minute

@@ -152,7 +152,7 @@ class Relay {
     ::close(listener_);
   }
   PeerAddress address() const { return {"127.0.0.1", ntohs(address_.sin_port)}; }
-  std::size_t bytes() const { return bytes_; }  // that came from the sender
+  std::size_t bytes() const { return bytes_; }  // the bytes received from the sender
   void slow_down(int ms) { pause_ms_ = ms; }
   // Keeps the newest connection open, but discards everything that the sender writes to it.
   void swallow_newest() { swallowed_ = connections_.load(); }
@@ -216,9 +216,9 @@ class Relay {
   sockaddr_in address_{};
   std::atomic<bool> stopping_{false};
   std::atomic<int> pause_ms_{0};
-  std::atomic<int> connections_{0}, swallowed_{0};  // the first one is 1
+  std::atomic<int> connections_{0}, swallowed_{0};  // connections are numbered from 1
   std::atomic<std::size_t> bytes_{0};
-  std::vector<std::thread> threads_;  // of thread_
+  std::vector<std::thread> threads_;  // started by thread_
   std::thread thread_;
 };
 

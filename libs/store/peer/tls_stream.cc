@@ -27,8 +27,8 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::int64_t kSilenceMs = 10'000;           // of a client that has connected
-constexpr auto kLookAgain = std::chrono::seconds(1);  // between checks for renewed certificates
+constexpr std::int64_t kSilenceMs = 10'000;           // the silence timeout of incoming connections
+constexpr auto kLookAgain = std::chrono::seconds(1);  // The interval between checks for renewed certificates.
 
 // The socket does not block; every wait is a poll with a deadline, so that shut() and time-outs take effect.
 class Stream : public TlsStream {
@@ -224,8 +224,8 @@ class Peers : public TlsPeers {
 
   const PeerTls files_;
   std::mutex mutex_;
-  tls::Context context_;  // guarded by mutex_, as is what follows
-  std::string stamp_;     // of the files that context_ was built from
+  tls::Context context_;  // mutex_ guards this and the following fields
+  std::string stamp_;     // identifies the file versions behind context_
   Clock::time_point look_again_;
 };
 

@@ -36,7 +36,7 @@ class TlsStream {
   // From now on, the connection ends when the other machine acknowledges nothing for about `ms`.
   virtual void set_silence(std::int64_t ms) = 0;
   virtual void shut() = 0;  // calls that wait, and all later ones, get kUnavailable
-  virtual const std::string& common_name() const = 0;  // of the other side, verified
+  virtual const std::string& common_name() const = 0;  // the peer's verified common name
   virtual const std::vector<std::string>& organizations() const = 0;
 };
 

@@ -86,12 +86,12 @@ class TlsTransportImpl : public TlsTransport {
   }
 
  private:
-  struct Work {  // one connection, or one state on its way
+  struct Work {  // one connection, or one outgoing state transfer
     Held held;
     std::atomic<bool> done{false};
     std::thread thread;
     // For incoming connections; guarded by `mutex_`:
-    std::string address;                // of an unidentified client; empty: a member
+    std::string address;                // an unidentified client's address; empty for a member
     MemberId member = raft::kNoMember;  // set when the client is identified
   };
   using Works = std::list<std::unique_ptr<Work>>;
@@ -138,14 +138,15 @@ class TlsTransportImpl : public TlsTransport {
   std::unique_ptr<Door> door_;
   std::map<MemberId, PeerAddress> wanted_;
 
-  std::atomic<int> copy_checks_ = 0;  // the number that are running
+  std::atomic<int> copy_checks_ = 0;  // the number of running checks
   std::mutex mutex_;                  // guards the rest
   Receiver* receiver_ = nullptr;
   bool stopping_ = false;
   bool speaks_ = false;
   std::map<MemberId, std::unique_ptr<MemberMail>> senders_;
-  std::map<MemberId, PeerAddress> said_;  // where members said they are; they may not be in `wanted_` yet
-  Works works_;                           // oldest first
+  // The addresses that members have reported for themselves. These members may not be in `wanted_` yet.
+  std::map<MemberId, PeerAddress> said_;
+  Works works_;                                 // oldest first
   std::map<std::string, PeerAddress> earlier_;  // addresses of this member; empty: it has not moved
   std::set<std::string> contacts_;              // addresses of members that check_copy_again() has allowed
   std::string original_;                        // why check_copy_again() allows no more addresses
@@ -195,8 +196,8 @@ void TlsTransportImpl::add_sender(MemberId to, const PeerAddress& at) {
   senders_[to] = std::make_unique<MemberMail>(*tls_, options_, to, at, elsewhere, *receiver_);
 }
 
-// A new member may know nothing but its flags, which do not name members that came later. It must answer them
-// before it can learn from them where they are.
+// A new member may know only its flags, which do not name members that joined later. It must answer those
+// members before it gets the member list from them, so it takes their address from the hello.
 void TlsTransportImpl::learn_address(const Hello& hello) {
   if (hello.host.empty() || hello.port == 0 || hello.from == options_.id) return;
   const PeerAddress at{hello.host, hello.port};
@@ -370,7 +371,7 @@ Result<void> TlsTransportImpl::check_copy_again(const PeerAddress& contact) {
   return make_error(ErrorCode::kUnavailable, why);
 }
 
-// ---- what comes in ----
+// ---- incoming connections ----
 
 void TlsTransportImpl::accept_all() {
   constexpr auto kPause = std::chrono::milliseconds(100);
@@ -495,7 +496,7 @@ Result<void> TlsTransportImpl::take_mail(TlsStream& stream, const Hello& first) 
     }
     COX_ASSIGN_OR_RETURN(raft::Message message, message_of(hello, bytes));
     COX_RETURN_IF_ERROR(
-        options_.admit(hello.from, life, Contact::kMutual));  // it may have been removed since
+        options_.admit(hello.from, life, Contact::kMutual));  // the member may have been removed meanwhile
     if (message.kind == raft::MessageKind::kSnapshot)
       return make_error(ErrorCode::kCorruption,
                         "a snapshot came over the connection for other Raft messages");
@@ -560,7 +561,7 @@ Result<void> TlsTransportImpl::take_rows(TlsStream& stream, raft::Message messag
   return received;
 }
 
-// ---- states that go out ----
+// ---- outgoing state transfers ----
 
 void TlsTransportImpl::send_state(raft::Message message, std::unique_ptr<EngineImage> image) {
   const MemberId to = message.to;

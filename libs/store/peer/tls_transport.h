@@ -28,8 +28,8 @@ struct PeerAddress {
 
 struct PeerOptions {
   raft::MemberId id = raft::kNoMember;
-  std::string cluster;  // its id; both sides must have the same
-  DataLife life;        // of this member's data directory
+  std::string cluster;  // the cluster id, which must match on both sides
+  DataLife life;        // the life of this member's data directory
   // Whether `force-alone` has taken this member out of the cluster with this id and history. Any thread.
   std::function<bool(const std::string& cluster, HistoryMark)> has_left = [](const std::string&,
                                                                              HistoryMark) { return false; };
@@ -49,12 +49,13 @@ struct PeerOptions {
   // and at an earlier one. 0: it does not check. `on_silence` gets the reason why this member refuses
   // connections with other members, or an empty string when it accepts them. Any thread.
   std::int64_t own_patience_ms = 0, moved_patience_ms = 0;
-  std::optional<PeerAddress> earlier_address;  // as the data directory says; set_peers() may name another one
+  // The address recorded in the data directory. set_peers() may name a different address.
+  std::optional<PeerAddress> earlier_address;
   std::function<void(const std::string&, bool is_copy)> on_silence = [](const std::string&, bool) {};
   // This member has run before. While it loads its data, and while it checks for a copy, it refuses members
   // without data. If it were silent, they would stop waiting for it, and begin an empty cluster.
   bool has_data = false;
-  std::uint8_t version = this_release().peer_version;  // of the handshake
+  std::uint8_t version = this_release().peer_version;  // the handshake version
   // Other addresses at which a member may be. They are tried from time to time while it does not answer at
   // the address of set_peers(). A replacement may be at the address of the member that it replaced.
   std::map<raft::MemberId, PeerAddress> elsewhere;
@@ -81,18 +82,19 @@ struct PeerOptions {
   std::function<void(raft::MemberId, std::uint64_t objects, bool same_id)> on_claim =
       [](raft::MemberId, std::uint64_t, bool) {};
   std::string listen_address = "127.0.0.1";
-  std::uint16_t port = 0;  // 0: any free one
+  std::uint16_t port = 0;  // 0: any free port
   PeerTls tls;
   Clock* clock = &system_clock();  // not owned
   std::int64_t io_timeout_ms = 5000;
   std::int64_t mail_silence_ms = 1000;  // reconnects when nothing is acknowledged for this time
   std::size_t queue_messages = 4096;
   std::size_t queue_bytes = 64u << 20;
-  std::size_t state_bytes_per_second = 64u << 20;  // leaves room for mail and for clients
-  std::function<void(const std::string&)> on_refusal = [](const std::string&) {};  // one line; any thread
+  std::size_t state_bytes_per_second = 64u << 20;  // leaves bandwidth for mail and for clients
+  // Called with a one-line reason when a connection is refused. Any thread.
+  std::function<void(const std::string&)> on_refusal = [](const std::string&) {};
   // The same for a client without the certificate of a member. Anyone can cause this call.
   std::function<void(const std::string&)> on_stranger = [](const std::string&) {};
-  // The same for something that is wrong, but ends no connection.
+  // The same for a problem that does not end a connection.
   std::function<void(const std::string&)> on_warning = [](const std::string&) {};
 };
 

@@ -201,8 +201,8 @@ void Replica::answer_members() {
   for (MemberWait& wait : waits) {
     const raft::Configuration& group = member_.raft().configuration();
     if (wait.settled == 0 && is_settled(wait.record, group)) wait.settled = member_.applied().index;
-    // The log of a removed member has ended, so it cannot write to find out what the others know.
-    // Its own removal may never reach its log. Then it learns of it when the others refuse it.
+    // A removed member gets no more log entries, so it cannot confirm the change with a write. Its own
+    // removal may never reach its log. It then learns of the removal when the others refuse it.
     const bool is_own_removal = wait.record.id == self_.id && wait.record.role == MemberRole::kRemoved;
     const bool removal_is_known = care_ != nullptr && care_->removal_is_known();
     const bool known = (is_own_removal && removal_is_known) ||

@@ -30,7 +30,7 @@ struct Machine {
   TestClock clock;
   std::size_t log_segment_bytes = 8 << 10;
   std::size_t checkpoint_log_bytes = 6 << 10;
-  bool rocksdb = false;  // on the disk of the log, as in a real machine
+  bool rocksdb = false;  // runs RocksDB on the same disk as the log, as on a real machine
 
   Result<std::unique_ptr<Store>> boot() {
     ReplicaOptions replica;
@@ -52,10 +52,10 @@ struct Machine {
   }
 };
 
-// What the client knows: each key's value by revision, acknowledged or of unknown outcome.
+// The client's record of its writes: each key's value by revision, acknowledged or of unknown outcome.
 struct Ledger {
   std::map<std::string, std::pair<Revision, std::string>> acknowledged;
-  std::map<std::string, std::string> unknown;  // may or may not have happened
+  std::map<std::string, std::string> unknown;  // writes with an unknown outcome
   Revision highest = 0;
 };
 
@@ -140,7 +140,7 @@ void verify_history(Store& store) {
   REQUIRE(show(store.range({}).value().entries) == show(expected));
 }
 
-TEST_CASE("no acknowledged write is lost and no revision reused, wherever the power goes") {
+TEST_CASE("a power cut at any step loses no acknowledged write and reuses no revision") {
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     CAPTURE(seed);
     Machine machine(seed);
@@ -165,7 +165,7 @@ TEST_CASE("no acknowledged write is lost and no revision reused, wherever the po
   }
 }
 
-// RocksDB waits a second after each flush that failed: few seeds.
+// This test uses few seeds, because RocksDB waits a second after each failed flush.
 TEST_CASE("the same with RocksDB on the disk of the log, and when that disk breaks") {
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     CAPTURE(seed);
@@ -203,7 +203,7 @@ TEST_CASE("the same with RocksDB on the disk of the log, and when that disk brea
   }
 }
 
-TEST_CASE("a read that fails at a start refuses the start, and costs nothing") {
+TEST_CASE("a read error during a start fails the start, but loses no data") {
   Machine machine(11);
   machine.rocksdb = GENERATE(false, true);
   machine.checkpoint_log_bytes = 20 << 10;
@@ -217,7 +217,7 @@ TEST_CASE("a read that fails at a start refuses the start, and costs nothing") {
       REQUIRE(done.ok());
       ledger.acknowledged[key] = {ledger.highest = done->revision, value};
     }
-    machine.env.crash_after(0);  // no flush at the end: the log has what the state lacks
+    machine.env.crash_after(0);  // prevents the final flush, so the log is ahead of the state
   }
   machine.env.power_on();
   int refused = 0;
@@ -242,7 +242,7 @@ TEST_CASE("a read that fails at a start refuses the start, and costs nothing") {
   verify(**store, &ledger);
 }
 
-TEST_CASE("a failed fsync stops the member for good; a restart has everything acknowledged") {
+TEST_CASE("a failed fsync stops the member, and a restart recovers all acknowledged writes") {
   Machine machine(5);
   {
     const auto store = machine.boot().value();
@@ -277,7 +277,7 @@ TEST_CASE("after a failed fsync and a restart, a power cut loses nothing") {
   }
   {
     const auto store = machine.boot().value();
-    CHECK(store->get("large").ok());  // a client sees that it was written after all
+    CHECK(store->get("large").ok());  // the write took effect despite the error
     REQUIRE(store->txn_wait({{}, {put("b", "2")}}).ok());
   }
   machine.env.power_on();
@@ -288,7 +288,7 @@ TEST_CASE("after a failed fsync and a restart, a power cut loses nothing") {
   CHECK((*store)->get("b").value()->value == "2");
 }
 
-// Unsynced data is lost at the end of some runs. The failed fsync may be one of the log or one of RocksDB.
+// Unsynced data is lost at the end of some runs. The failed fsync may belong to the log or to RocksDB.
 TEST_CASE("any fsync may fail, with RocksDB on the disk of the log") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Machine machine(seed);
@@ -301,7 +301,7 @@ TEST_CASE("any fsync may fail, with RocksDB on the disk of the log") {
       const bool power_fails = random->below(2) == 0;
       {
         auto store = machine.boot();
-        if (!store.ok()) store = machine.boot();  // the fsync that was to fail was one of the start
+        if (!store.ok()) store = machine.boot();  // the injected fsync failure hit the start
         INFO((store.ok() ? "" : store.error().message));
         REQUIRE(store.ok());
         for (const std::string& key : acknowledged) REQUIRE((*store)->get(key).ok());
@@ -329,8 +329,7 @@ TEST_CASE("a failed write stops the member as well") {
   CHECK(store->txn_wait({{}, {put("a", "1")}}).error().code == ErrorCode::kUnavailable);
 }
 
-TEST_CASE(
-    "without descriptors writes go on in the spare segments, then they are refused, and nothing is broken") {
+TEST_CASE("without file descriptors, writes use the spare segments and are then refused cleanly") {
   Machine machine(6);
   const auto store = machine.boot().value();
   REQUIRE(store->txn_wait({{}, {put("a", "0")}}).ok());
@@ -342,7 +341,7 @@ TEST_CASE(
     result = store->txn_wait({{}, {put("a", std::string(1000, 'x'))}});
     if (result.ok()) last = result->revision;
   }
-  CHECK(written > 16);  // two segments of 8 KiB more than the open one
+  CHECK(written > 16);  // the writes have also filled two spare segments of 8 KiB
   REQUIRE(result.error().code == ErrorCode::kResourceExhausted);
   CHECK(result.error().message.find("too many open files") != std::string::npos);
   CHECK(health_of(*store).needs_restart.empty());
@@ -399,9 +398,9 @@ TEST_CASE("a deletion that finds the log full is told to try again") {
   CHECK_FALSE(must_retry({{}, {put("b", large)}}));
 }
 
-TEST_CASE("a start on a full disk serves what there is, and writes as soon as there is room") {
+TEST_CASE("a store that starts on a full disk serves reads, and accepts writes once there is room") {
   Machine machine(7);
-  machine.checkpoint_log_bytes = 1 << 20;  // the state has nothing: all comes from the log
+  machine.checkpoint_log_bytes = 1 << 20;  // no checkpoint, so all data is recovered from the log
   const std::string fills_a_segment(7700, 'x');
   Revision last = 0;
   {
@@ -442,9 +441,9 @@ TEST_CASE("history is compacted by age, on its own") {
   const auto store = machine.boot().value();
   for (int i = 0; i < 50; ++i) REQUIRE(store->txn_wait({{}, {put("a", std::to_string(i))}}).ok());
   REQUIRE(store->txn_wait({{}, {put("b", "1")}}).ok());
-  machine.clock.advance_ms(1001);  // the retention
+  machine.clock.advance_ms(1001);  // passes the retention time
   std::this_thread::sleep_for(std::chrono::milliseconds(700));
-  CHECK(store->stats().compacted == 0);  // kept at least that long
+  CHECK(store->stats().compacted == 0);  // history is kept for at least the retention time
   for (int i = 0; i < 1000 && store->stats().compacted == 0; ++i) {
     machine.clock.advance_ms(1001);
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
@@ -463,7 +462,7 @@ TEST_CASE("group commit: a thousand transactions in flight share one write and o
   std::atomic<bool> held{false};
   std::atomic<bool> release{false};
   std::atomic<int> committed{0};
-  // Hold the store's thread in a callback, so that all of them arrive while it is busy.
+  // Hold the store's thread in a callback, so that all transactions arrive while it is busy.
   store->txn({{}, {put("first", "1")}}, [&](const Result<TxnResult>&) {
     held = true;
     while (!release) std::this_thread::yield();
@@ -479,11 +478,11 @@ TEST_CASE("group commit: a thousand transactions in flight share one write and o
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   REQUIRE(committed == kInFlight);
   CHECK(machine.env.steps() - before == 2);
-  // Written one by one, each of them takes one write and one fsync.
+  // Sequential transactions take one write and one fsync each.
   for (int i = 0; i < 10; ++i) REQUIRE(store->txn_wait({{}, {put("one", std::to_string(i))}}).ok());
   CHECK(machine.env.steps() - before == 22);
 
-  // What was answered is durable, every one with a revision of its own.
+  // Every acknowledged transaction is durable and has its own revision.
   machine.env.crash_after(0);
   store.reset();
   machine.env.power_on();

@@ -75,13 +75,13 @@ void Replica::repair_disk() {
   const bool moved = lock_ != nullptr && !lock_->in_place();
   const Result<void> repaired =
       moved ? make_error(ErrorCode::kIo, "the data directory was moved or deleted") : member_.repair_state();
-  (void)history_->take_read_error();  // it concerns the old files
+  (void)history_->take_read_error();  // the error concerns the old files
   repair_at_ms_ = next_attempt_ms(began_ms, clock_.now_ms());
   if (repaired.ok()) disk_damage_->repaired();
   if (repaired.ok() || disk_damage_->repair_failed(repaired.error())) noticed(disk_damage_->alarm());
 }
 
-// The replica's thread has ended.
+// Runs after the replica's thread has ended.
 void Replica::check_disk_before_exit() {
   disk_check_.reset();
   if (!durable_ || member_.health() == Health::kStopped) return;

@@ -28,13 +28,13 @@ class DiskDamage : public std::enable_shared_from_this<DiskDamage> {
 
   // Returns true for the first failure since the damage was found.
   bool repair_failed(const Error& error);
-  // The damaged files have been replaced.
+  // Records that the damaged files have been replaced.
   void repaired();
 
-  // What has happened, and what to do; empty if no read has failed since the process began.
+  // Describes the damage and the remedy. Empty if no read has failed since the process began.
   std::string alarm() const;
 
-  // Call it after each change of the state, while the disk cannot give that state.
+  // Call it after each change of the state, as long as the state cannot be read from the disk.
   void keep(const Applied& applied, Index entries);
   void drop_kept();
   // An image of the state that keep() was last given, without old versions. Null if none is kept.

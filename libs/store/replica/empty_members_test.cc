@@ -1,4 +1,5 @@
-// Members that have lost their disks begin no empty cluster beside data, and different data does not mix.
+// Tests that members with lost disks do not begin an empty cluster while another member has the data, and
+// that different histories never mix.
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
@@ -44,7 +45,7 @@ void restore_three(Cluster& cluster) {
 TEST_CASE("a first member that has lost its disk starts no cluster beside the members that it added",
           "[open-group]") {
   Cluster cluster;
-  const GroupStoreOptions flags = cluster.grow_to_three()[1];  // they name no other member
+  const GroupStoreOptions flags = cluster.grow_to_three()[1];  // these flags name no other member
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   cluster.close(1);
   cluster.wipe(1);
@@ -54,7 +55,8 @@ TEST_CASE("a first member that has lost its disk starts no cluster beside the me
   CHECK(cluster.get(2, "key") == "value");
 }
 
-TEST_CASE("a first member that has lost its disk is claimed, whatever its ids are", "[open-group]") {
+TEST_CASE("the group recognises a first member that has lost its disk, regardless of its ids",
+          "[open-group]") {
   Cluster cluster;
   GroupStoreOptions flags = cluster.grow_to_three()[1];
   for (int i = 0; i < 20; ++i)
@@ -72,7 +74,7 @@ TEST_CASE("a first member that has lost its disk is claimed, whatever its ids ar
   CHECK(cluster.get(2, "key-0") == "value");
 }
 
-TEST_CASE("a first member that has lost its disk does not vote for one that has never met it",
+TEST_CASE("a first member that has lost its disk does not vote for a member that has never met it",
           "[open-group]") {
   Cluster cluster;
   cluster.open_without(3);
@@ -104,9 +106,9 @@ TEST_CASE("a member that joins with an empty directory gives no vote", "[open-gr
   cluster.wipe(2);
   std::filesystem::remove(cluster.dir(3) + "/RESTORED");  // as if an earlier release had restored it
   GroupStoreOptions joining = cluster.of_restored(2);
-  joining.join = true;  // as `member add` has printed it, before the restore
+  joining.join = true;  // the flag that `member add` printed before the restore
   cluster.open(2, joining);
-  cluster.open(3, cluster.of_restored(3));          // it has never met member 2, and accepts it
+  cluster.open(3, cluster.of_restored(3));          // member 3 has never met member 2, and accepts it
   std::this_thread::sleep_for(milliseconds(1500));  // several elections
   REQUIRE(cluster.admin(3).status().leader == 0);
   CHECK(cluster.says(2, "no leader has sent it data yet"));
@@ -114,7 +116,7 @@ TEST_CASE("a member that joins with an empty directory gives no vote", "[open-gr
   CHECK(cluster.get(3, "new") == "value");
 }
 
-TEST_CASE("a backup that is tried on a removed machine does not stop the last member", "[open-group]") {
+TEST_CASE("restoring a backup on a removed machine does not stop the last member", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
@@ -131,7 +133,7 @@ TEST_CASE("a backup that is tried on a removed machine does not stop the last me
   CHECK(cluster.put(1, "key", "still").ok());
 }
 
-TEST_CASE("a backup that is tried on the machine of a learner does not stop the only voter", "[open-group]") {
+TEST_CASE("restoring a backup on a learner's machine does not stop the only voter", "[open-group]") {
   Cluster cluster;
   cluster.open(1, cluster.options(1, {}));
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
@@ -144,7 +146,7 @@ TEST_CASE("a backup that is tried on the machine of a learner does not stop the 
   CHECK(cluster.put(1, "key", "still").ok());
 }
 
-TEST_CASE("two clusters that began with the same members do not become one", "[open-group]") {
+TEST_CASE("two clusters that began with the same members do not merge", "[open-group]") {
   Cluster cluster;
   cluster.open_without(3);
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
@@ -171,7 +173,8 @@ TEST_CASE("a third member that is started with a wrong list does not stop the tw
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   cluster.open(3, cluster.options(3, {}));
   CHECK(cluster.says(3, "has data of another cluster"));
-  std::this_thread::sleep_for(milliseconds(1000));  // the others call it several times a second
+  // The other members connect to the third member several times a second.
+  std::this_thread::sleep_for(milliseconds(1000));
   for (std::uint64_t id = 1; id <= 2; ++id) {
     CHECK(eventually([&] { return cluster.put(id, "key", "still").ok(); }));
     CHECK(eventually([&] { return cluster[id].stats().serving; }));
@@ -222,7 +225,7 @@ TEST_CASE("a group is restored a second time, one member after the other", "[ope
   Cluster cluster;
   restore_three(cluster);
   for (std::uint64_t id = 1; id <= 3; ++id) {
-    cluster.restore(id, 10);  // with the same cluster id, and the others still run
+    cluster.restore(id, 10);  // the cluster id is the same, and the other members still run
     cluster.open(id, cluster.of_restored(id));
     std::this_thread::sleep_for(milliseconds(500));
   }
@@ -234,7 +237,7 @@ TEST_CASE("a group is restored a second time, one member after the other", "[ope
   }
 }
 
-TEST_CASE("a restored member does not remember members of an earlier restore that only call it",
+TEST_CASE("a restored member does not record members of an earlier restore that only connect to it",
           "[open-group]") {
   std::atomic<bool> refused[4] = {};
   Cluster cluster;
@@ -242,7 +245,7 @@ TEST_CASE("a restored member does not remember members of an earlier restore tha
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
   for (std::uint64_t id = 2; id <= 3; ++id) {
     GroupStoreOptions unreachable = cluster.of_restored(id);
-    unreachable.listen_address = "127.0.0.2";  // so member 1 never hears that they refuse it
+    unreachable.listen_address = "127.0.0.2";  // member 1 never learns that the others refuse it
     unreachable.local.on_event = [&refused, id](const std::string& text) {
       if (text.find("member 1 had another data directory") != std::string::npos) refused[id] = true;
     };
@@ -320,7 +323,7 @@ TEST_CASE("restores of one snapshot with different members do not become one gro
   CHECK(cluster.get(1, "key") == "value");
 }
 
-TEST_CASE("a member that is restored alone a second time reports the group of the first time",
+TEST_CASE("a member that is restored alone a second time reports the group of its first restore",
           "[open-group]") {
   Cluster cluster;
   GroupStoreOptions alone = cluster.options(1, {}), joining = cluster.options(2, {1});
@@ -344,7 +347,7 @@ TEST_CASE("empty members wait for a member with data that is still starting", "[
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.wipe(id);
   cluster.move(1);
   GroupStoreOptions slow = cluster.of_three(1);
-  slow.election_timeout_ms = 60'000;  // it asks at its earlier address for 15 of these
+  slow.election_timeout_ms = 60'000;  // member 1 probes its earlier address for 15 election time-outs
   cluster.open(1, slow);
   for (std::uint64_t id = 2; id <= 3; ++id) cluster.open(id, cluster.of_three(id));
   for (std::uint64_t id = 2; id <= 3; ++id)
@@ -353,7 +356,7 @@ TEST_CASE("empty members wait for a member with data that is still starting", "[
 
 TEST_CASE("empty members wait for a restored member during its first start", "[open-group]") {
   Cluster cluster;
-  cluster.restore(1, 10);  // or: it went on alone (coxctl store member force-alone)
+  cluster.restore(1, 10);  // `coxctl store member force-alone` has the same effect
   HeldEnv disk;
   GroupStoreOptions slow = cluster.of_restored(1);
   slow.local.env = &disk;
@@ -367,7 +370,7 @@ TEST_CASE("empty members wait for a restored member during its first start", "[o
   CHECK(started.get());
 }
 
-TEST_CASE("old copies of removed members form no cluster beside the one that goes on", "[open-group]") {
+TEST_CASE("old copies of removed members form no cluster beside the surviving cluster", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "old").ok(); }));
@@ -388,7 +391,7 @@ TEST_CASE("old copies of removed members form no cluster beside the one that goe
   CHECK_FALSE(cluster.put(2, "key", "other").ok());
 }
 
-TEST_CASE("an empty cluster stops when the member that replaced a first one has data", "[open-group]") {
+TEST_CASE("an empty cluster stops when the replacement of a first member has data", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(2, "key", "value").ok(); }));
@@ -425,7 +428,7 @@ TEST_CASE("an empty cluster stops when a first member has data of another cluste
   Cluster cluster;
   cluster.open_without(1);
   REQUIRE(eventually([&] { return cluster.put(2, "new", "value").ok(); }));
-  cluster.restore(1, 10);  // or: it went on alone (coxctl store member force-alone)
+  cluster.restore(1, 10);  // `coxctl store member force-alone` has the same effect
   cluster.open(1, cluster.of_restored(1));
   for (std::uint64_t id = 2; id <= 3; ++id) CHECK(cluster.says(id, "the data of two clusters"));
   CHECK_FALSE(cluster.put(2, "new", "other").ok());
@@ -438,7 +441,7 @@ TEST_CASE("members that were restored from different snapshots do not become one
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.open(id, cluster.of_restored(id));
   for (std::uint64_t id = 1; id <= 3; ++id) CHECK(cluster.says(id, "restored from another snapshot"));
   CHECK_FALSE(cluster.put(1, "key", "value").ok());
-  cluster.restore(2, 10);  // as member 1: these two are a majority
+  cluster.restore(2, 10);  // the same snapshot as member 1, so these two are a majority
   cluster.open(2, cluster.of_restored(2));
   REQUIRE(eventually([&] { return cluster.put(2, "key", "value").ok(); }));
   CHECK(cluster.get(1, "key") == "value");
@@ -501,7 +504,7 @@ TEST_CASE("an empty member does not choose between two histories", "[open-group]
   for (std::uint64_t id = 1; id <= 3; ++id) CHECK(cluster.admin(id).status().leader == 0);
 }
 
-TEST_CASE("members that were removed begin no cluster beside the one that goes on", "[open-group]") {
+TEST_CASE("removed members begin no cluster beside the surviving cluster", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));

@@ -12,10 +12,10 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::size_t kUpgradeBytes = 4u << 20;  // of one group
+constexpr std::size_t kUpgradeBytes = 4u << 20;  // the batch size for converting the log
 constexpr std::string_view kFormatPrefix = "coxswain store ";
 constexpr std::size_t kMostFormerClusters = 16;
-constexpr std::size_t kLongestNote = kMostFormerClusters * 256;  // the file FORMER has a line for each
+constexpr std::size_t kLongestNote = kMostFormerClusters * 256;  // The file FORMER has one line per cluster.
 
 Result<void> write_note(Env& env, const std::string& dir, const std::string& name, const std::string& line) {
   return replace_small_file(env, dir, name, line + "\n");
@@ -55,7 +55,7 @@ Result<void> upgrade_log(Env& env, const std::string& root, std::size_t segment_
                           "/FORMAT says 1, but there is no log of that format; nothing "
                           "was changed. Restore a backup of the whole directory, including the file FORMAT");
   }
-  COX_RETURN_IF_ERROR(remove_files(env, dir));  // left by an earlier attempt
+  COX_RETURN_IF_ERROR(remove_files(env, dir));  // removes the leftovers of an earlier attempt
   auto log = RaftLog::open({&env, dir, segment_bytes, 0},
                            {applied.index, applied.term, raft::HardState{1, 0, applied.index}});
   if (!log.ok()) return std::move(log).error();
@@ -220,12 +220,12 @@ Result<void> prepare_log(Env& env, const std::string& dir, std::int64_t format, 
   COX_RETURN_IF_ERROR(env.make_dir(log_dir(dir)));
   COX_RETURN_IF_ERROR(env.sync_dir(dir));
   if (format == 1) {
-    COX_RETURN_IF_ERROR(env.make_dir(old_log_dir(dir)));  // a crash may have come before it was made
+    COX_RETURN_IF_ERROR(env.make_dir(old_log_dir(dir)));  // the directory may be missing after a crash
     COX_RETURN_IF_ERROR(upgrade_log(env, dir, log_segment_bytes, engine));
   } else if (format < kFormat) {
     COX_RETURN_IF_ERROR(write_format(env, dir));  // only the allowed commands differ between these formats
   }
-  return remove_files(env, old_log_dir(dir));  // what an upgrade left behind
+  return remove_files(env, old_log_dir(dir));  // removes the leftovers of an upgrade
 }
 
 }  // namespace coxswain::store

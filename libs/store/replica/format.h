@@ -23,7 +23,7 @@ inline constexpr std::int64_t kFormat = 3;
 // The file whose lock a process holds while it uses the directory, even if the directory is moved.
 std::string lock_beside(const std::string& dir);
 
-// Where the log is.
+// Returns the directory of the log.
 std::string log_dir(const std::string& dir);
 
 // Returns the directory's format, and marks a new directory with the current one. It changes nothing if it
@@ -42,7 +42,7 @@ Result<void> check_log_is_own(Env& env, const std::string& dir);
 // Gives the store and its log a common id, unless they have one. Call it when the log was accepted. It can be
 // repeated after a crash.
 Result<void> tie_log_to_store(Env& env, const std::string& dir);
-Result<std::string> read_store_id(Env& env, const std::string& dir);  // empty: it has none yet
+Result<std::string> read_store_id(Env& env, const std::string& dir);  // empty: the store has no id yet
 
 // When an api-server that was alone begins a group, the first half of the cluster id comes from the id of its
 // store, and the rest is random. So a copy of that store recognises the group that the original has become.

@@ -83,7 +83,7 @@ void verify(Store& store) {
 
 }  // namespace
 
-TEST_CASE("a store of format 1 opens, with everything, and goes on") {
+TEST_CASE("a store of format 1 opens with all its data, and keeps working") {
   for (const std::uint64_t stored : {0, 1, 17, 40}) {
     CAPTURE(stored);
     FaultEnv env(1);
@@ -111,7 +111,7 @@ TEST_CASE("the conversion of format 1 survives a power cut at any step") {
     write_format_1(env, *open_memory_engine(disk), 17);
     env.crash_after(step);
     (void)boot(env, disk);
-    if (step + 1 == steps && env.crashed()) ++steps;  // so far it does not come to its end
+    if (step + 1 == steps && env.crashed()) ++steps;  // adds steps until the conversion completes
     env.power_on();
     CAPTURE(step);
     auto store = boot(env, disk);
@@ -121,7 +121,7 @@ TEST_CASE("the conversion of format 1 survives a power cut at any step") {
   CHECK(steps > 20);
 }
 
-TEST_CASE("a FORMAT that was set back is noticed before anything is lost") {
+TEST_CASE("a FORMAT file that was rolled back is detected before any data is lost") {
   FaultEnv env(1);
   const auto disk = make_memory_disk();
   write_format_1(env, *open_memory_engine(disk), 17);

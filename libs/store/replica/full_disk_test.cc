@@ -63,7 +63,7 @@ struct Machine {
   StepClock clock;
   const std::unique_ptr<Random> random;
   std::map<std::string, std::string> there;
-  std::string unknown;  // the key whose deletion the last power cut met
+  std::string unknown;  // the key whose deletion was interrupted by the last power cut
 };
 
 // Fills the disk with objects until they are refused. Then another program takes the remaining space.
@@ -127,7 +127,7 @@ std::string delete_all(std::uint64_t seed) {
 }
 
 // The cases run in parallel, because RocksDB waits a second after each error.
-TEST_CASE("on a full disk everything can be deleted, wherever the power goes") {
+TEST_CASE("on a full disk all keys can be deleted, despite a power cut at any step") {
   std::vector<std::future<std::string>> runs;
   for (std::uint64_t seed = 1; seed <= 8; ++seed)
     runs.push_back(std::async(std::launch::async, delete_all, seed));

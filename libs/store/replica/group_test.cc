@@ -35,7 +35,7 @@ void must_put(Store& store, const std::string& key, const std::string& value) {
   }
 }
 
-// Through one of the others.
+// Writes through a member other than `gone`.
 void must_put_without(GroupStore& group, int gone, const std::string& key, const std::string& value) {
   for (int at = 0;; at = (at + 1) % 3) {
     if (at == gone) continue;
@@ -44,8 +44,8 @@ void must_put_without(GroupStore& group, int gone, const std::string& key, const
   }
 }
 
-// Whether the leader's log soon begins behind what a member has, so that this member needs the state. The log
-// is shortened after a flush, and a disk may be busy.
+// Waits until the leader's log is truncated past index `has`, so that a member at that index needs a state
+// transfer. The truncation follows a flush, which can be slow on a busy disk.
 bool soon_forgets(GroupStore& group, std::uint64_t has) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
   while (group.log_first(group.leader()) <= has + 1) {
@@ -55,7 +55,7 @@ bool soon_forgets(GroupStore& group, std::uint64_t has) {
   return true;
 }
 
-TEST_CASE("any two of three go on, and the third catches up") {
+TEST_CASE("any two of three members keep serving, and the third catches up") {
   const TempDir dir;
   GroupOptions options;
   options.tls = GENERATE(false, true);
@@ -73,7 +73,7 @@ TEST_CASE("any two of three go on, and the third catches up") {
   CHECK(content(group->member(2)) == all);
 }
 
-TEST_CASE("mail that is lost is sent again") {
+TEST_CASE("lost Raft messages are sent again") {
   const TempDir dir;
   const auto group = open_group(dir.path(), {});
   group->set_loss(0.2);
@@ -85,7 +85,7 @@ TEST_CASE("mail that is lost is sent again") {
   CHECK(content(group->member(2)) == all);
 }
 
-TEST_CASE("a leader without a quorum acknowledges nothing and serves no read that must be fresh") {
+TEST_CASE("a leader without a quorum acknowledges no write and serves no linearizable read") {
   const TempDir dir;
   const auto group = open_group(dir.path(), {});
   must_put(*group, "k", "before");
@@ -104,7 +104,7 @@ TEST_CASE("a leader without a quorum acknowledges nothing and serves no read tha
   CHECK(group->member(old).get("k").value()->value == "after");
 }
 
-TEST_CASE("a member whose entries are gone gets the state, and its watchers go on") {
+TEST_CASE("a member that is behind the leader's log gets the state, and its watches continue") {
   const TempDir dir;
   GroupOptions options;
   options.log_segment_bytes = 16 << 10;
@@ -133,7 +133,7 @@ TEST_CASE("a member whose entries are gone gets the state, and its watchers go o
   const auto events = drain(watcher.get(), 20, &progress).value();
   REQUIRE_FALSE(events.empty());
   Revision expected = seen;
-  for (const auto& event : events) REQUIRE(event->revision == ++expected);  // each once, nothing skipped
+  for (const auto& event : events) REQUIRE(event->revision == ++expected);  // no duplicates and no gaps
   CHECK(progress >= (*last)->mod_revision);
   CHECK(*woken);
   CHECK(content(group->member(behind)) == content(group->member(group->leader())));
@@ -191,7 +191,7 @@ std::int64_t waited_on_ms(GroupStore& group) {
 TEST_CASE("a read that waits for a leader goes on as soon as there is one") {
   const TempDir dir;
   GroupOptions options;
-  options.tick_ms = 100;  // a read is asked again every second
+  options.tick_ms = 100;  // a read is retried every second
   options.patience_ticks = 600;
   const auto group = open_group(dir.path(), options);
   must_put(*group, "k", "v");
@@ -221,7 +221,7 @@ TEST_CASE("a leader whose disk is full hands over to a member that can write") {
   int written = 0;
   while (written < 200 && std::chrono::steady_clock::now() < deadline)
     written += other.txn_wait({{}, {put("k", std::string(1000, 'x'))}}).ok() ? 1 : 0;
-  CHECK(written == 200);  // beyond what was left of the log's last file
+  CHECK(written == 200);  // more writes than fit into the last log segment
   CHECK(group->leader() != full);
   disks[static_cast<std::size_t>(full)]->set_space(std::nullopt);
   CHECK(content(group->member(full)) == content(other));
@@ -235,7 +235,7 @@ bool comes_to(Store& store, bool serving) {
   return store.stats().serving == serving;
 }
 
-TEST_CASE("a member that hears the leader, but is not heard, does not say that it serves") {
+TEST_CASE("a member that can receive but not send reports that it does not serve") {
   const TempDir dir;
   const auto group = open_group(dir.path(), {});
   const int leader = group->leader(), other = (leader + 1) % 3;
@@ -253,7 +253,7 @@ TEST_CASE("a follower whose disk is full soon refuses reads with the reason") {
   std::vector<std::unique_ptr<FaultEnv>> disks;
   GroupOptions options;
   options.patience_ticks = 3000;           // a read without any answer fails after 60 s
-  options.checkpoint_log_bytes = 1 << 20;  // it gets entries, not states
+  options.checkpoint_log_bytes = 1 << 20;  // the follower gets log entries, not state transfers
   for (std::uint64_t i = 0; i < 3; ++i) {
     disks.push_back(std::make_unique<FaultEnv>(i));
     options.logs.push_back(disks.back().get());
@@ -279,12 +279,12 @@ TEST_CASE("a member that is off does not keep the others from taking new data") 
   const TempDir dir;
   const auto group = open_group(dir.path(), {});
   const int lost = (group->leader() + 1) % 3, other = (group->leader() + 2) % 3;
-  // Its disk was full when it was last heard of.
+  // The member's last report says that its disk is full.
   must_put(*group, "coxswain/room/" + std::to_string(lost + 1), "3 store");
   const auto taken = [&](const std::string& key) {
     return group->member(other).txn_wait({{}, {put(key, "data")}}).ok();
   };
-  for (int i = 0; i < 500; ++i) {  // it looks at the rows now and then
+  for (int i = 0; i < 500; ++i) {  // the store reads the room reports only periodically
     const auto done = group->member(other).txn_wait({{}, {put("first-" + std::to_string(i), "data")}});
     if (!done.ok() && done.error().code == ErrorCode::kResourceExhausted) break;
   }
@@ -308,13 +308,15 @@ TEST_CASE("leadership goes to a member that answers") {
   for (int i = 0; i < 3; ++i)
     while (!barrier(group->member(i)).ok()) {
     }
-  const int off = leader == 2 ? 1 : 2;  // it has all entries, and the highest id of the followers
+  // This follower has all entries, and the highest id among the followers.
+  const int off = leader == 2 ? 1 : 2;
   group->stop(off);
-  std::this_thread::sleep_for(std::chrono::milliseconds(1000));  // so that it is missed
+  // Give the leader time to notice that the follower is down.
+  std::this_thread::sleep_for(std::chrono::milliseconds(1000));
   Result<std::uint64_t> moved = make_error(ErrorCode::kUnavailable, "not tried");
   int from = 0;
-  for (int tries = 0; tries < 3 && !moved.ok(); ++tries) {  // a slow machine may miss it later
-    from = group->leader();                                 // and may have elected another leader
+  for (int tries = 0; tries < 3 && !moved.ok(); ++tries) {  // On a slow machine, the leader may notice later.
+    from = group->leader();                                 // the leader may have changed meanwhile
     std::promise<Result<std::uint64_t>> promise;
     admin_of(group->member(from))->transfer_leader(0, [&](Result<std::uint64_t> outcome) {
       promise.set_value(std::move(outcome));
@@ -326,7 +328,7 @@ TEST_CASE("leadership goes to a member that answers") {
   CHECK(static_cast<int>(*moved) - 1 == 3 - from - off);
 }
 
-TEST_CASE("readers anywhere see what was acknowledged before they asked, while leaders come and go") {
+TEST_CASE("reads on any member see all previously acknowledged writes, across leader changes") {
   const TempDir dir;
   const auto group = open_group(dir.path(), {});
   must_put(*group, "n", "0");

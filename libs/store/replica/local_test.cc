@@ -37,7 +37,7 @@ struct StepClock : Clock {
   std::atomic<std::int64_t> now{1'000'000};
 };
 
-// Tries again and again for a minute.
+// Polls `done` for up to a minute.
 bool eventually(const std::function<bool()>& done) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
   while (!done()) {
@@ -50,7 +50,7 @@ bool eventually(const std::function<bool()>& done) {
 TEST_CASE("damage to the files of the state is repaired from memory") {
   const std::string damage =
       GENERATE("a bad block", "a deleted table", "a bad manifest", "a cut manifest", "a deleted folder");
-  const bool hourly = GENERATE(false, true);  // otherwise the check before the exit must find it
+  const bool hourly = GENERATE(false, true);  // if false, the check at exit must find the damage
   CAPTURE(damage, hourly);
   const TempDir dir;
   StepClock clock;
@@ -150,7 +150,7 @@ TEST_CASE("a store whose log is not mounted does not start with an empty one") {
   const auto options = options_in(dir.path());
   const std::string log = options.dir + "/raft", elsewhere = dir.path() + "/unmounted";
   REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());
-  std::filesystem::remove_all(options.dir + "/state");  // as if it had never been flushed
+  std::filesystem::remove_all(options.dir + "/state");  // as if the state had never been flushed
   std::filesystem::rename(log, elsewhere);
   const auto opened = open_local_store(options);
   REQUIRE_FALSE(opened.ok());
@@ -160,7 +160,7 @@ TEST_CASE("a store whose log is not mounted does not start with an empty one") {
   CHECK(open_local_store(options).value()->get("key").value()->value == "value");
 }
 
-TEST_CASE("a store whose only file of the log is empty, or ends in its header, does not begin again") {
+TEST_CASE("a store does not start afresh if its only log file is empty or has a truncated header") {
   const TempDir dir;
   const auto options = options_in(dir.path());
   REQUIRE(open_local_store(options).value()->txn_wait({{}, {put("key", "value")}}).ok());
@@ -186,7 +186,7 @@ TEST_CASE("a store that lacks RocksDB's file CURRENT keeps its tables") {
   CHECK(open_local_store(options).value()->get("key").value()->value == "value");
 }
 
-TEST_CASE("a store whose disk hangs says so, and refuses what it has not begun") {
+TEST_CASE("a store whose disk hangs reports this, and refuses the requests that it has not begun") {
   const std::unique_ptr<Store> store = std::move(open_memory_store().value());
   std::promise<void> begun, disk;
   // The thread that writes to the disk also runs the callbacks. So a callback that blocks simulates a hanging
@@ -228,12 +228,12 @@ TEST_CASE("a store whose directory or log is moved away takes no more writes") {
   REQUIRE(store->txn_wait({{}, {put("key", "value")}}).ok());
   const std::string part = GENERATE("", "/raft");
   std::filesystem::rename(options.dir + part, dir.path() + "/elsewhere");
-  // It looks several times a second.
+  // The store checks its paths several times a second.
   CHECK(eventually([&] { return !store->txn_wait({{}, {put("key", "lost")}}).ok(); }));
   CHECK(store->stats().not_serving_reason.find("was moved or deleted") != std::string::npos);
 }
 
-TEST_CASE("one data directory, one process; and only formats it knows") {
+TEST_CASE("a store refuses a data directory that is in use or has an unknown format") {
   const TempDir dir;
   const auto options = options_in(dir.path());
   {
@@ -244,7 +244,8 @@ TEST_CASE("one data directory, one process; and only formats it knows") {
     CHECK(second.error().message.find("another process") != std::string::npos);
   }
   CHECK(open_local_store(options).ok());
-  std::ofstream(options.dir + "/FORMAT") << "coxswain store 2\n";  // the same, but for what commands may be
+  // Format 2 differs only in the allowed commands.
+  std::ofstream(options.dir + "/FORMAT") << "coxswain store 2\n";
   CHECK(open_local_store(options).ok());
   std::string format;
   std::getline(std::ifstream(options.dir + "/FORMAT"), format);
@@ -269,7 +270,7 @@ TEST_CASE("old versions of objects that change all the time do not fill the disk
   options.limits.max_disk_bytes = kDisk;
   const auto store = open_local_store(options).value();
   const auto random = seeded_random(1);
-  std::vector<std::uint64_t> numbers(kValue / sizeof(std::uint64_t));  // they cannot be compressed
+  std::vector<std::uint64_t> numbers(kValue / sizeof(std::uint64_t));  // incompressible data
   for (std::size_t i = 0; i < 2 * kDisk / kValue; ++i) {
     INFO(i);
     clock.now += 100;
@@ -282,8 +283,8 @@ TEST_CASE("old versions of objects that change all the time do not fill the disk
   CHECK(store->stats().compacted > 0);
 }
 
-// A real file system that is really full: the log's preallocation and RocksDB's flushes both meet it.
-TEST_CASE("a full file system: reads go on, writes are refused, and all recovers by itself") {
+// Fills a real file system, so that both the log's preallocation and RocksDB's flushes run out of space.
+TEST_CASE("a full file system: reads continue, writes are refused, and the store recovers by itself") {
   const TempDir dir;
   const std::string mount_point = dir.path() + "/disk";
   std::filesystem::create_directory(mount_point);
@@ -296,7 +297,7 @@ TEST_CASE("a full file system: reads go on, writes are refused, and all recovers
     options.log_segment_bytes = 512 << 10;
     const auto store = open_local_store(options).value();
     Revision last = 0;
-    // Text that does not compress, over ever new keys: the log and then the state fill the disk.
+    // Writes incompressible values to new keys, until the log and then the state fill the disk.
     const auto random = seeded_random(3);
     Error refused;
     for (int i = 0; i < 20000; ++i) {
@@ -328,7 +329,7 @@ TEST_CASE("a full file system: reads go on, writes are refused, and all recovers
   CHECK(::umount2(mount_point.c_str(), MNT_DETACH) == 0);
 }
 
-// Fills what is left of a file system, as other programs on the same disk would.
+// Fills the free space of a file system, as other programs on the same disk would.
 void fill(const std::string& path) {
   std::ofstream out(path, std::ios::binary | std::ios::app);
   for (std::size_t size = 64 << 10; size >= 512; size /= 2) {
@@ -405,7 +406,7 @@ TEST_CASE(
 
 // The process that gets killed: it reports each acknowledged write through a pipe. A program of its own
 // (not a mere fork), because RocksDB's threads do not survive a fork.
-TEST_CASE("the writer that kill -9 meets", "[.child]") {
+TEST_CASE("the writer process for the kill -9 test", "[.child]") {
   const char* dir = std::getenv("COXSWAIN_TEST_DIR");
   const char* pipe_text = std::getenv("COXSWAIN_TEST_PIPE");
   REQUIRE((dir != nullptr && pipe_text != nullptr));

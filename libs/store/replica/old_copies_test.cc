@@ -1,4 +1,4 @@
-// A group whose data directories and machines are copied, set back or lost.
+// Tests a group whose data directories and machines are copied, rolled back or lost.
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
@@ -34,12 +34,13 @@ TEST_CASE("copies of the machines do not shut out members that are restarted", "
 }
 #endif
 
-TEST_CASE("a copy whose network comes late asks for its original again", "[open-group]") {
+TEST_CASE("a copied machine whose network comes up late checks for its original again", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   REQUIRE(cluster.all_have_said_who_they_are(1));
-  for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);  // for the copy, they cannot be reached
+  // To the copy, this looks like a missing network.
+  for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
   const std::unique_ptr<Store> copy = cluster.start_copy(1);
   const auto says = [&copy](const std::string& words) {
     return eventually([&] { return copy->stats().not_serving_reason.find(words) != std::string::npos; });
@@ -52,7 +53,7 @@ TEST_CASE("a copy whose network comes late asks for its original again", "[open-
   CHECK_FALSE(cluster.told("is an old copy"));
 }
 
-TEST_CASE("disks of machines that hang are used in other machines", "[open-group]") {
+TEST_CASE("the disks of hung machines can be used in other machines", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
@@ -75,7 +76,7 @@ struct Listener : Transport::Receiver {
   void state_sent(raft::MemberId, bool) override {}
 };
 
-TEST_CASE("a disk that is lost before the state knows it is noticed, too", "[open-group]") {
+TEST_CASE("a lost disk is detected even before the state has recorded its data directory", "[open-group]") {
   Cluster cluster;
   cluster.open_without(3);
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
@@ -96,7 +97,7 @@ TEST_CASE("a disk that is lost before the state knows it is noticed, too", "[ope
       if (member.id != 3) peers[member.id] = {"127.0.0.1", static_cast<std::uint16_t>(port)};
     }
     (*transport)->set_peers(peers);
-    raft::Message late;  // of an old term, so it changes nothing
+    raft::Message late;  // the message has an old term, so it changes nothing
     late.kind = raft::MessageKind::kHeartbeatReply;
     late.from = 3;
     late.term = 1;
@@ -118,7 +119,7 @@ TEST_CASE("a disk that is lost before the state knows it is noticed, too", "[ope
   REQUIRE(eventually([&] { return cluster.get(2, "key") == "value"; }));
 }
 
-// It needs no other member to lead, so it must not serve before the others had time to refuse it.
+// Such a copy can elect itself, so it must not serve before the other members have had time to refuse it.
 TEST_CASE("an old copy from when the member was alone serves nothing", "[open-group]") {
   Cluster cluster;
   cluster.open(1, cluster.options(1, {}));
@@ -130,9 +131,10 @@ TEST_CASE("an old copy from when the member was alone serves nothing", "[open-gr
   cluster.close(1);
   cluster.wipe(1);
   std::filesystem::rename(cluster.dir(1) + ".old", cluster.dir(1));
-  flags.election_timeout_ms = 4'000;  // it listens for two of them: enough for a slow machine
+  // The member listens for two election time-outs, which is enough on a slow machine.
+  flags.election_timeout_ms = 4'000;
   cluster.open(1, flags);
-  CHECK(!cluster.wait_barrier(1).ok());  // a read waits for this
+  CHECK(!cluster.wait_barrier(1).ok());  // linearizable reads wait for this barrier
   CHECK(!cluster.put(1, "key", "lost").ok());
   CHECK(cluster.says(1, "is an old copy"));
 }
@@ -160,7 +162,8 @@ TEST_CASE("a copy of a running member that the leader has recognised does not st
   const auto stopped = [&] {
     return cluster[copied].stats().not_serving_reason.find("old copy") != std::string::npos;
   };
-  // A new leader knows nothing of the earlier log. That happens on a busy machine only.
+  // A new leader cannot recognise the copy, because it never saw the member's earlier log. The leader changes
+  // only on a busy machine.
   const auto new_term = [&] { return cluster.admin(leader).status().term != term; };
   REQUIRE(eventually([&] { return stopped() || new_term() || cluster.leader() != leader; }));
   if (!stopped()) return;
@@ -230,16 +233,17 @@ TEST_CASE("a member whose clock is far ahead takes part, and can lead", "[open-g
   REQUIRE(eventually([&] { return cluster.put(3, "key", "new").ok(); }));
   REQUIRE(eventually([&] { return cluster.transfer(3, 3).ok(); }));
   REQUIRE(eventually([&] { return cluster.put(1, "key", "newer").ok(); }));
-  REQUIRE(eventually([&] { return cluster.transfer(2, 2).ok(); }));  // although its clock is behind the term
+  // Member 2 can lead although its clock is behind the term.
+  REQUIRE(eventually([&] { return cluster.transfer(2, 2).ok(); }));
   CHECK(cluster.get(2, "key") == "newer");
 }
 
-TEST_CASE("force-alone gives a member without its log no empty one", "[open-group]") {
+TEST_CASE("force-alone does not create an empty log for a member that has lost its log", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   cluster.close(1);
-  std::filesystem::remove_all(cluster.dir(1) + "/state");  // as if it had never been flushed
+  std::filesystem::remove_all(cluster.dir(1) + "/state");  // as if the state had never been flushed
   std::filesystem::rename(cluster.dir(1) + "/raft", cluster.dir(1) + ".unmounted");
   const auto forced = ForceAlone::open(cluster.dir(1));
   REQUIRE_FALSE(forced.ok());
@@ -278,7 +282,8 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
         return cluster[id].stats().not_serving_reason.find("has data of this group") != std::string::npos;
       }));
     }
-    CHECK(!cluster.put(2, "key", "of an empty cluster").ok());  // after far more than an election time-out
+    // This write comes long after an election time-out.
+    CHECK(!cluster.put(2, "key", "of an empty cluster").ok());
     CHECK(cluster.admin(3).status().leader == 0);
   }
   SECTION("an old copy") {
@@ -297,7 +302,7 @@ TEST_CASE("a lost, old or wrong data directory is refused", "[open-group]") {
     CHECK(eventually([&] { return cluster.put(1, "key", "of the others").ok(); }));
     cluster.close(1);
     cluster.close(2);
-    for (int i = 0; i < 2; ++i) {  // the copy knows it by itself now
+    for (int i = 0; i < 2; ++i) {  // the old copy now knows its status without the other members
       cluster.close(3);
       cluster.open(3, cluster.options(3, {1, 2}));
       CHECK(eventually(

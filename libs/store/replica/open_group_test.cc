@@ -1,4 +1,4 @@
-// A group in ordinary life: members come, go, are replaced, and get new releases.
+// Tests the normal operation of a group: members are added, removed, replaced and upgraded.
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
@@ -9,7 +9,7 @@
 
 namespace coxswain::store::testing {
 
-TEST_CASE("three members serve through each of them, and introduce themselves", "[open-group]") {
+TEST_CASE("all three members serve requests and introduce themselves", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   for (std::uint64_t id = 1; id <= 3; ++id)
@@ -33,7 +33,7 @@ TEST_CASE("the leader is killed or leaves, and the others continue", "[open-grou
   const std::uint64_t first = cluster.leader();
   const std::uint64_t other = first % 3 + 1;
   REQUIRE(eventually([&] { return cluster.admin(other).status().leader == first; }));
-  const auto moved = cluster.transfer(other, other);  // asked of a follower
+  const auto moved = cluster.transfer(other, other);  // the request goes to a follower
   INFO((moved.ok() ? std::string() : moved.error().message));
   REQUIRE(moved.ok());
   CHECK(*moved == other);
@@ -57,7 +57,7 @@ TEST_CASE("single-member groups that begin at the same address get different clu
   CHECK(cluster.admin(1).status().cluster_id != first);
 }
 
-TEST_CASE("the log that is kept for others has a bound in bytes", "[open-group]") {
+TEST_CASE("the log that is kept for lagging members has a size limit", "[open-group]") {
   Cluster cluster;
   GroupStoreOptions options = cluster.options(1, {});
   options.local.log_segment_bytes = 64u << 10;
@@ -112,7 +112,7 @@ TEST_CASE("a group of one grows to three and shrinks again", "[open-group]") {
   cluster.close(last);
   REQUIRE(eventually([&] { return cluster.put(stays, "one", "member").ok(); }));
   CHECK(cluster.remove(stays, stays).error().code == ErrorCode::kConflict);
-  // This is what it would find after a kill -9, or after a power cut: there is no member left to ask.
+  // The last member must recover from a kill -9 or a power cut without help from other members.
   cluster.crash(stays);
   cluster.open(stays, cluster.options(stays, {}));
   CHECK(cluster.get(stays, "one") == "member");
@@ -145,7 +145,8 @@ TEST_CASE("a member that was never started gets no vote", "[open-group]") {
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   REQUIRE(cluster.add(1, 2).ok());
   cluster.admin(1).promote_member(2, [](const Result<MemberRecord>&) {});
-  std::this_thread::sleep_for(milliseconds(3 * 300));  // a leader that misses its quorum notices it
+  // A leader without a quorum would step down within this time.
+  std::this_thread::sleep_for(milliseconds(3 * 300));
   REQUIRE(eventually([&] { return cluster.put(1, "key", "still").ok(); }));
   CHECK_FALSE(cluster.admin(1).status().members.at(1).votes);
   GroupStoreOptions joining = cluster.options(2, {1});
@@ -169,10 +170,11 @@ TEST_CASE("a member that has lost its disk gets no vote", "[open-group]") {
   REQUIRE(cluster.get(2, "key") == "value");
   cluster.close(2);
   cluster.wipe(2);
-  // The leader has heard from it a moment ago, and it had all entries then.
+  // The leader heard from member 2 a moment ago, when that member still had all entries.
   cluster.admin(1).promote_member(2, [](const Result<MemberRecord>&) {});
   cluster.open(2, joining);
-  std::this_thread::sleep_for(milliseconds(3 * 300));  // a leader that misses its quorum notices it
+  // A leader without a quorum would step down within this time.
+  std::this_thread::sleep_for(milliseconds(3 * 300));
   REQUIRE(eventually([&] { return cluster.put(1, "key", "still").ok(); }));
   CHECK_FALSE(cluster.admin(1).status().members.at(1).votes);
 }
@@ -182,7 +184,7 @@ TEST_CASE("the rescue of a member warns that others may have later writes", "[op
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
   for (std::uint64_t id = 1; id <= 3; ++id) cluster.close(id);
-  std::filesystem::remove_all(cluster.dir(1) + "/state");  // as if it had never been flushed
+  std::filesystem::remove_all(cluster.dir(1) + "/state");  // as if the state had never been flushed
   const auto rescued = rescue_store({cluster.dir(1)}, [](std::string_view) { return Result<void>(); });
   REQUIRE(rescued.ok());
   CHECK_FALSE(rescued->has_gaps);
@@ -206,7 +208,8 @@ TEST_CASE("no id is given again after force-alone", "[open-group]") {
 }
 
 // `coxctl store member replace` needs these records when the disk of the member is lost.
-TEST_CASE("the list of members still says whose place a member has after force-alone", "[open-group]") {
+TEST_CASE("after force-alone, the member list still shows which member the survivor replaced",
+          "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(eventually([&] { return cluster.put(1, "key", "value").ok(); }));
@@ -239,8 +242,8 @@ TEST_CASE("a member votes until its removal takes effect", "[open-group]") {
   REQUIRE(cluster.all_have_said_who_they_are(1));
   cluster.connect_as_stranger(2);
   cluster.close(3);
-  std::this_thread::sleep_for(milliseconds(4 * 300));  // until the leader knows that it is away
-  // Member 1 alone would be no majority of the two that are left, so this waits.
+  std::this_thread::sleep_for(milliseconds(4 * 300));  // lets the leader notice that the member is down
+  // The removal waits, because member 1 alone is not a majority of the two remaining members.
   cluster.admin(1).remove_member(2, [](const Result<MemberRecord>&) {});
   REQUIRE(eventually(
       [&] { return cluster.admin(2).status().members.at(1).record.role == MemberRole::kRemoved; }));
@@ -255,14 +258,14 @@ TEST_CASE("a member votes until its removal takes effect", "[open-group]") {
   REQUIRE(eventually([&] { return cluster.put(3, "key", "of two").ok(); }));
 }
 
-// Writes more than one message to another member can hold. The last key is "last".
+// Writes more data than fits into one Raft message. The last key is "last".
 void write_much(Cluster& cluster, std::uint64_t at) {
   for (int i = 0; i < 40; ++i)
     REQUIRE(eventually([&] { return cluster.put(at, "large", std::string(100'000, 'x')).ok(); }));
   REQUIRE(eventually([&] { return cluster.put(at, "last", "value").ok(); }));
 }
 
-TEST_CASE("a new member does not take a removal that waits for done", "[open-group]") {
+TEST_CASE("a new member does not treat a pending removal as complete", "[open-group]") {
   Cluster cluster;
   cluster.open_three();
   REQUIRE(cluster.all_have_said_who_they_are(1));
@@ -281,7 +284,8 @@ TEST_CASE("a new member does not take a removal that waits for done", "[open-gro
   REQUIRE(eventually([&] { return cluster.has(4, "coxswain/members/4") || cluster.told("removed: "); }));
   REQUIRE_FALSE(cluster.told("removed: "));
   CHECK(cluster.get(4, "last") == "value");
-  CHECK(cluster.admin(4).status().log_first_index > 1);  // it has never seen the list without the voters
+  // Member 4 began with a state transfer, so it never saw the member list without the voters.
+  CHECK(cluster.admin(4).status().log_first_index > 1);
 }
 
 TEST_CASE("new members with the flags of first members never take themselves for voters", "[open-group]") {
@@ -295,7 +299,7 @@ TEST_CASE("new members with the flags of first members never take themselves for
     cluster.open(id, flags);
     GroupStatus first;
     REQUIRE(eventually([&] { return (first = cluster.admin(id).status()).applied_index > 0; }));
-    CHECK(first.log_first_index > 1);  // it has never had only a part of the data
+    CHECK(first.log_first_index > 1);  // the member began with a complete state, not a partial log
     CHECK_FALSE(first.members.at(id - 1).votes);
     CHECK(cluster.get(id, "last") == "value");
   }
@@ -337,7 +341,7 @@ TEST_CASE("members find each other when their machines have new addresses", "[op
   for (std::uint64_t id = 1; id <= 3; ++id)
     CHECK(eventually([&] { return cluster.get(id, "key") == "value"; }));
   const std::vector<InitialMember> wanted = cluster.of_three(1).members;
-  CHECK(eventually([&] {  // from here on all members know it
+  CHECK(eventually([&] {  // the new addresses reach the member list
     const GroupStatus status = cluster.admin(2).status();
     return std::all_of(wanted.begin(), wanted.end(), [&](const InitialMember& member) {
       return status.members.at(member.id - 1).record.peer_address == member.peer_address;
@@ -396,7 +400,7 @@ TEST_CASE("a new release is installed on one member after the other", "[open-gro
 
   CHECK(cluster.has(1, "coxswain/history"));
 
-  // From here on, members with the older release are refused: those of this group, and new ones.
+  // From here on, both existing and new members with the older release are refused.
   cluster.close(3);
   const auto downgraded = open_group_store(options(3, kBefore));
   REQUIRE_FALSE(downgraded.ok());

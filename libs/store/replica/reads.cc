@@ -76,7 +76,8 @@ Stats Replica::stats() const {
   stats.serving = stats.not_serving_reason.empty();
   std::string other = checks_.alarm();
   if (other.empty() && roster_ != nullptr) other = roster_->alarm(clock_.now_ms());
-  stats.alarm = disk_damage_->alarm();  // first, because coxctl looks for it before a removal
+  // This alarm takes priority, because coxctl checks it before a removal.
+  stats.alarm = disk_damage_->alarm();
   stats.alarm += (stats.alarm.empty() || other.empty() ? "" : "; ") + other;
   return stats;
 }

@@ -118,7 +118,7 @@ Replica::~Replica() {
   const Error closing = make_error(ErrorCode::kUnavailable, "the store is closing");
   for (Member::Proposal& proposal : refused.proposals) proposal.done(closing);
   for (BarrierDone& done : refused.barriers) done(closing);
-  refused.states.clear();  // a repair needs their folder
+  refused.states.clear();  // a repair needs the folder that these states occupy
   if (started) check_disk_before_exit();
   member_.close();
   refuse_admin();

@@ -29,7 +29,7 @@ class DiskCheck;
 struct ReplicaOptions {
   MemberOptions member;
   std::unique_ptr<Transport> transport;  // null: a group of one
-  std::int64_t tick_ms = 100;            // an election time-out is MemberOptions::raft.election_ticks of them
+  std::int64_t tick_ms = 100;            // an election time-out is MemberOptions::raft.election_ticks ticks
   std::unique_ptr<FileLock> lock;        // held as long as the replica lives
   std::shared_ptr<BallastEnv> ballast;   // `member.env`, if it reserves disk space
   std::string cluster_id;
@@ -38,10 +38,12 @@ struct ReplicaOptions {
   std::set<raft::MemberId> founders;  // the other initial members; empty: the group already existed
   std::function<bool()> may_introduce = [] { return true; };  // false while this member may be a copy
   std::int64_t founding_ms = 0;  // how long an empty member waits for founders; 0: without a limit
-  std::function<void(const std::vector<MemberRecord>&)> on_members;  // on changes; the replica's thread
+  // Called on the replica's thread when the member list changes.
+  std::function<void(const std::vector<MemberRecord>&)> on_members;
   std::function<void(const std::string&)>
       on_removed;  // this member was removed; called once, on the replica's thread
-  std::function<void(const std::string&)> on_event;  // one line; the replica's thread
+  // Called on the replica's thread with one line for the log.
+  std::function<void(const std::string&)> on_event;
 };
 
 Result<std::unique_ptr<Store>> open_replica(ReplicaOptions options);
@@ -58,7 +60,7 @@ class Replica : public Store,
  public:
   explicit Replica(ReplicaOptions options);
   ~Replica() override;
-  Result<void> start();  // once; recovers, then serves
+  Result<void> start();  // Recovers the data and begins to serve. Call it once.
 
   Result<EntryPtr> get(std::string_view key, Revision revision) const override;
   Result<RangeResult> range(const RangeRequest& request) const override;
@@ -81,7 +83,7 @@ class Replica : public Store,
   Result<std::unique_ptr<EngineImage>> image() const override;
 
   struct Group {
-    raft::MemberId leader = raft::kNoMember;  // as far as this member knows
+    raft::MemberId leader = raft::kNoMember;  // the leader known to this member
     raft::Role role = raft::Role::kFollower;
     raft::Term term = 0;
     raft::Index last = 0;
@@ -90,11 +92,11 @@ class Replica : public Store,
     raft::Term applied_term = 0;
     raft::Index log_first = 0;  // the oldest entry that it can send
     raft::Configuration members;
-    std::map<raft::MemberId, raft::Index> match;  // the leader's
+    std::map<raft::MemberId, raft::Index> match;  // each member's match index; set only on the leader
   };
   Group group() const;
-  // If this member leads, another one becomes the leader. To be called before close, so that no client waits
-  // for an election.
+  // Transfers leadership if this member is the leader. Call it before closing, so that no client waits for an
+  // election.
   void hand_over(raft::MemberId to = raft::kNoMember);
 
  private:
@@ -105,7 +107,7 @@ class Replica : public Store,
   };
   struct Report {
     raft::MemberId id = raft::kNoMember;
-    std::optional<bool> state_arrived;  // none: unreachable
+    std::optional<bool> state_arrived;  // nullopt: the member is unreachable
   };
   struct Mail {
     Batch proposals;
@@ -121,7 +123,7 @@ class Replica : public Store,
     }
   };
 
-  // MemberHost: the replica's thread (and start()).
+  // The MemberHost interface, called on the replica's thread and from start().
   void send(raft::Message message) override;
   bool sends_entries(raft::MemberId to) override {
     return transport_ != nullptr && transport_->sends_entries(to);
@@ -133,7 +135,7 @@ class Replica : public Store,
   void noticed(const std::string& what) override;
   void state_unreadable(const Error& error) override { disk_damage_->record(error); }
 
-  // Transport::Receiver: the transport's threads.
+  // The Transport::Receiver interface, called on the transport's threads.
   void receive(raft::Message message) override;
   Result<std::unique_ptr<EngineCopy>> start_copy() override;
   void receive_state(raft::Message message, std::unique_ptr<EngineCopy> copy) override;
@@ -155,7 +157,7 @@ class Replica : public Store,
   void change_member(MemberPlan plan, int attempts, MemberDone done);
   void await_member(MemberRecord record, MemberDone done);
   std::string why_no_leader() const;
-  std::string why_not_serving() const;  // empty: it serves
+  std::string why_not_serving() const;  // empty if the member serves
   Result<void> check_readable() const;
 
   // admin.cc: the replica's thread
@@ -194,10 +196,10 @@ class Replica : public Store,
   const std::unique_ptr<FileLock> lock_;
   const std::shared_ptr<Engine> engine_;
   const StoreLimits limits_;
-  const std::vector<std::string> vital_keys_;  // those of `limits_` and the store's own
+  const std::vector<std::string> vital_keys_;  // the vital keys in `limits_`, plus the store's own keys
   const std::uint64_t max_data_bytes_;
   RoomKeeper keeper_;            // This and the following fields belong to the replica's thread.
-  Room room_ = Room::kEnough;    // of the group: what may be written
+  Room room_ = Room::kEnough;    // the group's room, which decides which writes are accepted
   std::int64_t look_at_ms_ = 0;  // the earliest time of the next check
   std::int64_t tell_room_at_ms_ = 0;
   std::int64_t forget_room_at_ms_ = 0;
@@ -212,15 +214,16 @@ class Replica : public Store,
   const std::shared_ptr<Roster> roster_;
   const std::function<void(const std::string&)> on_event_;
   Clock& clock_;
-  std::int64_t tick_at_ms_ = 0;                   // the replica's thread
-  raft::MemberId told_leader_ = raft::kNoMember;  // the replica's thread
-  bool reading_ = false;                          // try_to_read() is waiting; the replica's thread
-  std::int64_t read_at_ms_ = 0;                   // the earliest time of its next read; the replica's thread
+  std::int64_t tick_at_ms_ = 0;                   // used only by the replica's thread
+  raft::MemberId told_leader_ = raft::kNoMember;  // used only by the replica's thread
+  bool reading_ = false;  // Whether a read of try_to_read() is in flight. Used only by the replica's thread.
+  // The earliest time of the next read of try_to_read(). Used only by the replica's thread.
+  std::int64_t read_at_ms_ = 0;
   std::atomic<bool> alone_{false};     // no other member can write: this one is the only voter, and it leads
   std::atomic<bool> damaged_{false};   // the state must not be read; `reason_` says why
-  std::atomic<bool> withheld_{false};  // the state is not that of the cluster; `why_withheld_` says why
-  Member member_;                      // the replica's thread, except for what all threads may read
-  const std::unique_ptr<MemberCare> care_;  // the replica's thread; null: a group of one
+  std::atomic<bool> withheld_{false};  // the state is not the cluster's; `why_withheld_` says why
+  Member member_;                      // Used only by the replica's thread, except for its thread-safe parts.
+  const std::unique_ptr<MemberCare> care_;  // Used only by the replica's thread. Null in a group of one.
   const State& state_;
   const std::shared_ptr<Hub> hub_;
   const std::shared_ptr<const History> history_;
@@ -235,17 +238,17 @@ class Replica : public Store,
   std::condition_variable arrived_;
   Mail mail_;
   std::int64_t round_ms_ = 0;      // when the replica's thread last took its mail, by the system clock
-  std::size_t queued_bytes_ = 0;   // of proposals
-  std::size_t message_bytes_ = 0;  // of messages
+  std::size_t queued_bytes_ = 0;   // the size of the queued proposals
+  std::size_t message_bytes_ = 0;  // the size of the queued messages
   bool stopping_ = false;
   Health health_ = Health::kServing;
   std::string reason_;
   Checks checks_;
   std::int64_t log_bytes_ = 0;
-  std::string room_reason_;   // why new data is refused; empty: it is not
-  std::string abstains_;      // why this member does not vote, or does not lead; empty: it may
+  std::string room_reason_;   // why new data is refused; empty if it is accepted
+  std::string abstains_;      // why this member may not vote or lead; empty if it may
   std::string why_withheld_;  // MemberCare::why_not_to_read()
-  std::string no_reads_;      // why linearizable reads fail here; empty: they do not
+  std::string no_reads_;      // why linearizable reads fail here; empty if they work
   bool needs_restart_ = false;
   std::condition_variable flush_wanted_;
   bool flushing_ = false;  // a flush was requested and has not finished
@@ -254,7 +257,7 @@ class Replica : public Store,
     MemberRecord record;
     MemberDone done;
     std::int64_t until_ms = 0;
-    raft::Index settled = 0;  // the change had taken effect here after this entry; 0: not yet
+    raft::Index settled = 0;  // the index by which the change had taken effect locally; 0: not yet
   };
   struct LeaderWait {
     std::uint64_t id = 0;      // 0: any other member

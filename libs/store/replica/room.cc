@@ -8,10 +8,10 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::int64_t kStatusGrowth = 4096;      // a pod's status that becomes longer
-constexpr std::int64_t kMarkGrowth = 256;         // a deletionTimestamp
-constexpr std::uint64_t kSmallBytes = 64u << 10;  // of a write when room is scarce
-constexpr std::uint64_t kVitalBytes = 4096;       // of a lease
+constexpr std::int64_t kStatusGrowth = 4096;      // the growth allowed for a pod's status
+constexpr std::int64_t kMarkGrowth = 256;         // the growth allowed for a deletionTimestamp
+constexpr std::uint64_t kSmallBytes = 64u << 10;  // the largest write when room is scarce
+constexpr std::uint64_t kVitalBytes = 4096;       // the largest write of a vital key, such as a Lease
 constexpr std::uint64_t kRowBytes = 64;           // the size of a member's own rows
 
 // Returns how many eighths of `wanted` are there. More than 8 means that there is enough.
@@ -161,7 +161,7 @@ bool may_write(Room room, const Weight& weight) {
 Room room_of_group(std::vector<MemberRoom> voters) {
   if (voters.empty()) return Room::kEnough;
   std::sort(voters.begin(), voters.end(), [](const auto& a, const auto& b) { return a.room < b.room; });
-  Room room = voters[voters.size() / 2].room;  // what a quorum has at least
+  Room room = voters[voters.size() / 2].room;  // a quorum has at least this much room
   for (const MemberRoom& voter : voters)
     if (voter.by_store) room = std::max(room, voter.room);
   return room;

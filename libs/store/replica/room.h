@@ -22,10 +22,10 @@ enum class Room : std::uint8_t {
 };
 
 struct RoomFigures {
-  std::uint64_t data_bytes = 0;     // of all keys and values, as they are in memory
-  std::uint64_t store_bytes = 0;    // of the store's files
-  std::uint64_t disk_bytes = 0;     // of the file system; 0: the store has no files
-  std::uint64_t free_bytes = 0;     // free on the file system
+  std::uint64_t data_bytes = 0;     // the size of all keys and values in memory
+  std::uint64_t store_bytes = 0;    // the size of the store's files
+  std::uint64_t disk_bytes = 0;     // the size of the file system; 0: the store has no files
+  std::uint64_t free_bytes = 0;     // the free space on the file system
   std::uint64_t reserve_bytes = 0;  // the size of the store's reserve (env/ballast.h)
   std::uint64_t lent_bytes = 0;     // the part of the reserve that the store has had to use
   std::uint64_t disk_files = 0;     // inodes of the file system; 0: it has no limit
@@ -54,7 +54,7 @@ std::uint64_t most_old_bytes(const RoomFigures& figures, const RoomLimits& limit
 struct RoomFound {
   Room room = Room::kEnough;
   bool by_store = false;       // true: the store's data fills the disk; false: other programs do
-  std::string reason;          // empty: there is enough
+  std::string reason;          // empty if there is enough room
   bool disk_is_short = false;  // false: at most memory is short, and deleting log does not help
 };
 // `before` is the previous result. It adds hysteresis, so that the result does not flap.
@@ -62,10 +62,10 @@ RoomFound find_room(const RoomFigures& figures, const RoomLimits& limits, Room b
 
 // The effect that a transaction would have on the size of the data.
 struct Weight {
-  std::int64_t growth = 0;      // in bytes; negative: it makes room
-  std::uint64_t put_bytes = 0;  // all that it writes
+  std::int64_t growth = 0;      // in bytes; negative if the data shrinks
+  std::uint64_t put_bytes = 0;  // the total size of the puts
   bool creates = false;
-  bool vital = false;    // all its puts are of vital keys
+  bool vital = false;    // all puts write vital keys
   bool deletes = false;  // as in Txn
 };
 // A vital key that ends with '/' matches all keys with that prefix. One that ends with '-' matches the keys
@@ -86,6 +86,7 @@ Room room_of_group(std::vector<MemberRoom> voters);
 inline constexpr std::string_view kRoomPrefix = "coxswain/room/";
 std::string room_key(std::uint64_t member);
 std::string encode_room(const MemberRoom& room);
-MemberRoom decode_room(std::string_view bytes);  // unknown text, of a later release: kEnough
+// Returns kEnough for unknown text, which a later release may have written.
+MemberRoom decode_room(std::string_view bytes);
 
 }  // namespace coxswain::store

@@ -5,8 +5,8 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::int64_t kLookMs = 20;    // between two looks at the disk, while there is enough room
-constexpr std::int64_t kTellMs = 1000;  // between two reports to the other members
+constexpr std::int64_t kLookMs = 20;    // the interval of disk checks while there is enough room
+constexpr std::int64_t kTellMs = 1000;  // the interval of reports to the other members
 // RocksDB merges its files when there are two dozen, and a small disk has no room for that many. So the files
 // may be at most this many times as large as their data.
 constexpr std::uint64_t kMostWaste = 4;

@@ -8,7 +8,7 @@
 namespace coxswain::store {
 namespace {
 
-constexpr std::int64_t kRetryMs = 1000;  // until a merge that failed is tried again
+constexpr std::int64_t kRetryMs = 1000;  // the delay before a failed merge is retried
 
 }  // namespace
 

@@ -28,7 +28,7 @@ class RoomKeeper {
   RoomKeeper(const RoomKeeper&) = delete;
   RoomKeeper& operator=(const RoomKeeper&) = delete;
 
-  const RoomFound& look(std::uint64_t data_bytes, std::uint64_t log_bytes);  // measures
+  const RoomFound& look(std::uint64_t data_bytes, std::uint64_t log_bytes);  // measures the room
   const RoomFound& found() const { return found_; }
   const RoomLimits& limits() const { return limits_; }
   std::uint64_t most_old_bytes() const { return most_old_bytes_; }

@@ -1,4 +1,4 @@
-// Which writes are accepted when room is short.
+// Tests which writes are accepted when room is short.
 #include "libs/store/replica/room.h"
 
 #include <atomic>
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::uint64_t kMiB = 1u << 20;
 
-TEST_CASE("how much room there is, by memory and by disk") {
+TEST_CASE("the room is computed from memory and disk usage") {
   struct Row {
     const char* what;
     RoomFigures figures;  // data, store, disk, free, reserve: MiB
@@ -73,10 +73,10 @@ TEST_CASE("a shortage of memory is no reason to delete the log") {
   CHECK(find_room(figures, limits, Room::kEnough).disk_is_short);
 }
 
-TEST_CASE("how much of the disk is held back") {
+TEST_CASE("the size of the disk reserve depends on the data and the free space") {
   struct Row {
     const char* what;
-    std::uint64_t data, free, held, lent;  // MiB; the log may take 48
+    std::uint64_t data, free, held, lent;  // in MiB; the log may use 48 MiB
     std::uint64_t hold;
   };
   for (const Row& row :
@@ -106,7 +106,7 @@ TEST_CASE("a reserve that is larger than the data needs shrinks while room is sh
   CHECK(reserve_to_hold(figures, limits, Room::kEnough) == 388 * kMiB);
 }
 
-TEST_CASE("how many bytes of old versions fit on the disk") {
+TEST_CASE("the limit on old versions depends on the disk") {
   const RoomLimits none, quota{0, 800 * kMiB, 0};
   CHECK(most_old_bytes({0, 0, 0, 0}, none) == 0);  // the store has no files
   CHECK(most_old_bytes({0, 400 * kMiB, 9000 * kMiB, 1200 * kMiB}, none) == 100 * kMiB);
@@ -163,7 +163,7 @@ TEST_CASE("which writes are accepted at each level of room") {
   }
 }
 
-TEST_CASE("a group tolerates one disk that others filled, but not data that a member cannot hold") {
+TEST_CASE("a group tolerates one disk that other programs filled, but not data too large for a member") {
   const MemberRoom fine, full{Room::kLast, false}, low{Room::kShort, false}, too_much{Room::kShort, true};
   struct Row {
     std::vector<MemberRoom> voters;
@@ -187,7 +187,7 @@ TEST_CASE("a group tolerates one disk that others filled, but not data that a me
   for (const char* text : {"", "0 disk", "7 store", "x"}) CHECK(decode_room(text).room == Room::kEnough);
 }
 
-// An engine that can merge its tables at the second try only.
+// An engine whose first merge fails.
 class FullEngine : public Engine {
  public:
   Result<void> write(const EngineBatch&) override { return full(); }

@@ -105,7 +105,7 @@ void Cluster::crash(std::uint64_t id) {
 }
 
 void Cluster::keep_copy(std::uint64_t id, const std::string& part) {
-  REQUIRE(eventually([&] {  // a file may go while it is copied
+  REQUIRE(eventually([&] {  // retries, because a file may be deleted during the copy
     std::error_code failed;
     std::filesystem::remove_all(dir(id) + ".old");
     std::filesystem::copy(dir(id) + part, dir(id) + ".old", std::filesystem::copy_options::recursive, failed);
@@ -264,7 +264,7 @@ std::uint64_t Cluster::replace(std::uint64_t at, std::uint64_t id) {
 GroupStoreOptions Cluster::restarted(GroupStoreOptions flags) {
   GroupStoreOptions out = std::move(flags);
   REQUIRE(follow_replacement(&out).ok());
-  const GroupStoreOptions now = options(out.member_id, {});  // for its certificate
+  const GroupStoreOptions now = options(out.member_id, {});  // provides the new member's certificate
   out.certificate_path = now.certificate_path;
   out.key_path = now.key_path;
   return out;

@@ -53,7 +53,8 @@ class Cluster {
   void open(std::uint64_t id, GroupStoreOptions with, milliseconds founding_timeout = {});
   GroupStoreOptions of_three(std::uint64_t id);
   void open_three();
-  // Two of three members that do not wait for the third one: --initial-cluster-timeout-seconds.
+  // Starts two of three members, with --initial-cluster-timeout-seconds so that they do not wait for the
+  // third.
   void open_without(std::uint64_t absent);
   // Member 1 starts alone and adds the others. Returns their flags, which name only earlier members.
   std::map<std::uint64_t, GroupStoreOptions> grow_to_three();
@@ -71,7 +72,7 @@ class Cluster {
   GroupStoreOptions of_restored(std::uint64_t id);
   // Reads what the member has stored, also when it does not serve.
   bool has(std::uint64_t id, const std::string& key);
-  void move(std::uint64_t id);  // its machine gets another address, and no other machine gets the old one
+  void move(std::uint64_t id);  // gives the member a new address, and leaves the old address unused
   // Simulates a machine that hangs, and whose disk is attached to another machine: its kernel still accepts
   // connections, but nothing answers. The caller must close the returned descriptor.
   int hang(std::uint64_t id);

@@ -1,4 +1,4 @@
-// States that arrive at a replica from several threads at once, as the transport's do, while others read it.
+// Tests a replica that receives states from several transport threads at once, while other threads read it.
 #include <atomic>
 #include <thread>
 
@@ -25,7 +25,7 @@ struct Silent : Transport {
   std::atomic<Receiver*>& to_;
 };
 
-// The state after so many entries: one key says how many.
+// Makes the state after `index` entries. Its only key has `index` as its value.
 raft::Message make_state(std::uint64_t index, EngineBatch* rows) {
   const auto revision = static_cast<Revision>(index);
   const EntryPtr entry = make_entry("key", std::to_string(index), 1, revision, revision);
@@ -58,11 +58,11 @@ Result<std::unique_ptr<Store>> open(const std::string& dir, std::atomic<Receiver
   return open_replica(std::move(replica));
 }
 
-// A few states of `from`; each leader has terms of its own.
+// Sends a few states as the leader `from`. Each leader uses different terms.
 void send_states(Receiver& receiver, raft::MemberId from, std::atomic<std::uint64_t>& index) {
   const auto random = seeded_random(from);
   for (int i = 0; i < 15;) {
-    auto copy = receiver.start_copy();  // there is room for one
+    auto copy = receiver.start_copy();  // only one copy can exist at a time
     if (copy.ok()) {
       ++i;
       EngineBatch rows;
@@ -78,16 +78,16 @@ void send_states(Receiver& receiver, raft::MemberId from, std::atomic<std::uint6
   }
 }
 
-TEST_CASE("states that arrive from several members at once are taken whole, one after the other") {
+TEST_CASE("states that arrive from several members at once are installed atomically, one at a time") {
   const TempDir dir;
   std::atomic<Receiver*> receiver{nullptr};
   std::uint64_t last = 0;
-  std::atomic<std::uint64_t> index{1};  // of the last state that was made
+  std::atomic<std::uint64_t> index{1};  // the index of the last state that was made
   for (int life = 0; life < 2; ++life) {
     auto store = open(dir.path(), receiver);
     INFO((store.ok() ? "" : store.error().message));
     REQUIRE(store.ok());
-    REQUIRE((*store)->revision() == static_cast<Revision>(last));  // as it was before
+    REQUIRE((*store)->revision() == static_cast<Revision>(last));  // the restart keeps the revision
     std::atomic<bool> done{false}, wrong{false};
     std::thread reader([&] {
       for (Revision seen = 0; !done;) {
@@ -108,7 +108,8 @@ TEST_CASE("states that arrive from several members at once are taken whole, one 
     reader.join();
     CHECK_FALSE(wrong);
     CHECK_FALSE((*store)->stats().read_only);
-    while (!(*receiver).start_copy().ok()) std::this_thread::yield();  // the last one is being taken
+    // Wait until the last state is installed.
+    while (!(*receiver).start_copy().ok()) std::this_thread::yield();
     const auto now = static_cast<std::uint64_t>((*store)->revision());
     CHECK(now > last);
     last = now;

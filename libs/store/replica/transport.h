@@ -26,7 +26,7 @@ class Transport {
   };
 
   virtual ~Transport() = default;
-  virtual Result<void> start(Receiver& receiver) = 0;  // once
+  virtual Result<void> start(Receiver& receiver) = 0;  // must be called only once
   virtual void stop() = 0;                             // nothing is received once it returns
   // Sends a message to the member that it names. Any thread; never waits.
   virtual void send(raft::Message message) = 0;

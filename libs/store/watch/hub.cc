@@ -53,8 +53,8 @@ class HubWatcher : public Watcher {
       const Revision before = self_.handed;
       COX_RETURN_IF_ERROR(poll_history(max_events, &lock, &batch));
       if (!batch.events.empty()) return batch;
-      // A long history may have no events for this watcher. It returns to let others run, and arm() wakes it
-      // at once.
+      // A long history may have no events for this watcher. Return early to let other watchers run. arm()
+      // then wakes this watcher at once.
       if (self_.next < hub_->first_ && self_.handed != before) return batch;
     }
   }
@@ -121,7 +121,8 @@ class HubWatcher : public Watcher {
     const std::shared_ptr<const History> history = hub_->history_;
     if (history == nullptr) return compacted_error(self_.handed, hub_->floor_);
     if (self_.handed < hub_->compacted_) return compacted_error(self_.handed, hub_->compacted_);
-    const Revision floor = hub_->floor_;  // what is published and trimmed meanwhile comes with the next page
+    // Events that are published and trimmed during the read come with the next page.
+    const Revision floor = hub_->floor_;
     lock->unlock();
     Result<History::Page> page = history->events(self_.handed, bucket_->first, max_events, kHistoryScan);
     lock->lock();
@@ -140,7 +141,7 @@ class HubWatcher : public Watcher {
   const std::shared_ptr<Hub> hub_;
   const Hub::Buckets::iterator bucket_;
   Hub::Waiter self_;      // guarded by the hub's mutex
-  Revision scanned_ = 0;  // the revision that poll_ring is in
+  Revision scanned_ = 0;  // the revision that poll_ring() is scanning
 };
 
 void Hub::start(std::shared_ptr<const History> history, Revision revision, Revision compacted) {
@@ -154,7 +155,7 @@ Hub::Wakes Hub::disarm_all() {
   Wakes wakes;
   for (auto& [prefix, bucket] : buckets_) {
     for (Waiter* waiter : bucket.armed) {
-      waiter->handed = revision_;  // it was not woken: nothing up to here concerned it
+      waiter->handed = revision_;  // the waiter was not woken, so no event so far matched it
       wakes.push_back(std::exchange(waiter->wake, nullptr));
     }
     bucket.armed.clear();

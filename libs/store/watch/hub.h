@@ -35,8 +35,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   // Like close(), but with the reason `why`. A call with an empty reason ends the refusal.
   void refuse(std::string why);
 
-  // Commits `plan` to `state` and the ring as one step for all readers; without events, bookmarks may move
-  // on. The caller runs `wakes` later.
+  // Commits `plan` to `state` and the ring as one step for all readers; a plan without events only advances
+  // bookmarks. The caller runs `wakes` later.
   void publish(const State::Plan& plan, State* state, Wakes* wakes);
   // Drops the events that exceed the ring's bounds. The engine must have all published events.
   void trim();
@@ -53,10 +53,10 @@ class Hub : public std::enable_shared_from_this<Hub> {
  private:
   friend class HubWatcher;
   struct Waiter {
-    std::function<void()> wake;  // set: armed
-    std::size_t position = 0;    // in its bucket's list while armed
-    std::uint64_t next = 0;      // sequence number of the first event not looked at
-    Revision handed = 0;         // everything up to here is handed over or does not concern it
+    std::function<void()> wake;  // set while the waiter is armed
+    std::size_t position = 0;    // the index in the bucket's list while armed
+    std::uint64_t next = 0;      // the sequence number of the first unscanned event
+    Revision handed = 0;         // all matching events up to this revision were delivered
   };
   struct Bucket {
     std::vector<Waiter*> armed;
@@ -81,8 +81,8 @@ class Hub : public std::enable_shared_from_this<Hub> {
   std::deque<EventPtr> ring_;
   std::uint64_t first_ = 1;  // sequence number of ring_.front()
   std::size_t bytes_ = 0;
-  Revision floor_ = 0;     // the ring has every event after this revision...
-  Revision revision_ = 0;  // ...up to this one
+  Revision floor_ = 0;     // the ring has every event in (floor_, revision_]
+  Revision revision_ = 0;  // the latest published revision
   Revision compacted_ = 0;
   Buckets buckets_;
   std::int64_t watchers_ = 0;

@@ -15,7 +15,7 @@ struct Feed {
     state.load_revisions(10, 0);
     hub->start(nullptr, 10, 0);
   }
-  // An empty key: a revision without events.
+  // If `key` is empty, publishes a revision without events.
   void apply(const std::string& key, Revision revision) {
     State::Plan plan;
     plan.result.revision = revision;
@@ -42,13 +42,13 @@ TEST_CASE("revisions may skip, and may have no events") {
   CHECK(batch.events[0]->revision == 13);
   CHECK(batch.progress == 20);
   CHECK(feed.state.snapshot().revision == 20);
-  feed.apply("", 15);  // never back
+  feed.apply("", 15);  // the revision never decreases
   CHECK(feed.state.snapshot().revision == 20);
   CHECK(feed.hub->watch("", 20).ok());
   CHECK(feed.watch_error(21) == ErrorCode::kOutOfRange);
 }
 
-TEST_CASE("without a history, a watcher that is behind the ring is told so") {
+TEST_CASE("without a history, a watcher that is behind the ring gets kCompacted") {
   Feed feed(2);
   CHECK(feed.watch_error(9) == ErrorCode::kCompacted);
   const auto late = feed.hub->watch("", 10).value();
@@ -95,7 +95,7 @@ TEST_CASE("a restart of the hub ends and wakes every watcher, even one that had 
   CHECK(fresh->poll(10).value().events.size() == 1);
 }
 
-TEST_CASE("a hub that refuses ends its watches with the reason, and serves again when the reason is gone") {
+TEST_CASE("a refusing hub ends its watches with the reason, and serves again when the refusal ends") {
   Feed feed(10);
   const auto watcher = feed.hub->watch("", 10).value();
   int wakes = 0;
