@@ -5,15 +5,15 @@
 namespace coxswain::controllers {
 namespace {
 
-// Enqueues the owners that could adopt an object. It keeps their selectors prepared, because the users of a
-// namespace decide their number and size. Not thread-safe.
+// Enqueues the owners that could adopt an object. It caches their parsed selectors, because users can create
+// many large selectors. Not thread-safe.
 class Adopters {
  public:
   Adopters(const OwnerType& type, const client::ObjectCache& owners, Controller& queue)
       : type_(type), owners_(owners), queue_(queue) {}
 
   void enqueue_for(const Claimable& orphan) {
-    if (prepared_.size() > 2 * owners_.size()) prepared_.clear();  // most of them are deleted
+    if (prepared_.size() > 2 * owners_.size()) prepared_.clear();  // most cached owners no longer exist
     for (const auto& owner : owners_.in_namespace(std::string(orphan.ns))) {
       const std::string key = type_.key(owner.get());
       const api::meta::v1::LabelSelector* selector = type_.selector(owner.get());
@@ -23,7 +23,7 @@ class Adopters {
 
  private:
   struct Prepared {
-    client::ObjectCache::Pointer owner;  // the selector refers to it
+    client::ObjectCache::Pointer owner;  // keeps the selector's data alive
     api::PreparedSelector selector;
   };
 
@@ -41,13 +41,13 @@ class Adopters {
   std::map<std::string, Prepared> prepared_;  // by the owner's key
 };
 
-// The queues of a controller that owns objects: of their owners, and of objects without a controller.
+// The two queues of a controller that owns objects: one for the owners, and one for orphans.
 struct OwnerQueues {
-  client::ResourceInfo kind;  // of the owners
+  client::ResourceInfo kind;  // the owners' kind
   Controller& owners;
   Controller* orphans;  // null: the owners adopt nothing
 
-  // Enqueues the owner that controls the object, and the one that did before. `old_object` may be null.
+  // Enqueues the object's current and previous controlling owners. `old_object` may be null.
   void object_changed(const Claimable& object, const Claimable* old_object, bool deleted) const {
     const std::string key = controller_key(kind, object.ns, *object.owners);
     if (!key.empty()) owners.enqueue(key);

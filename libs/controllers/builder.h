@@ -23,7 +23,7 @@
 
 namespace coxswain::controllers {
 
-// Kinds without a selector of labels own only what they create.
+// Kinds without a label selector adopt nothing: they own only the objects that they create.
 template <typename Owner>
 concept Adopts = requires(const Owner& owner) {
   owner.spec.selector->matchLabels;
@@ -48,7 +48,7 @@ class ControllerBuilder {
                     const client::Informer<Owner>* owners = nullptr)
       : loop_(std::move(loop)), informers_(informers), owners_(owners) {}
 
-  // The keys are those of the objects of type T.
+  // Sets the kind that the controller reconciles. Each queue key names an object of type T.
   template <typename T>
   ControllerBuilder<Reconciler, T> reconciles(const client::ReflectorOptions& view = client::kAllObjects) {
     client::Informer<T>& informer = informers_.get<T>(view);
@@ -56,9 +56,9 @@ class ControllerBuilder {
     return {std::move(loop_), informers_, &informer};
   }
 
-  // A change of a Child enqueues the owner that controls it, and the one that did before. Without a
-  // controller, all owners that could adopt it are enqueued. A thread of its own looks for them, since that
-  // may take long, and all informers of the process share the threads that call their handlers.
+  // A change of a Child enqueues its current and previous controlling owners. A change of an orphan enqueues
+  // all owners that could adopt it. That search may be slow, so it runs on a separate thread, not on the
+  // handler threads that all informers share.
   template <typename Child>
   ControllerBuilder& owns() {
     static_assert(!std::is_void_v<Owner>, "call reconciles() before owns()");
@@ -112,7 +112,7 @@ class ControllerBuilder {
     return *this;
   }
 
-  // For another controller that enqueues keys here. Call it before loop().
+  // Lets another controller enqueue keys here. Call it before loop().
   Controller& controller() { return loop_->controller(); }
 
   std::unique_ptr<Loop> loop() { return std::move(loop_); }
@@ -120,7 +120,7 @@ class ControllerBuilder {
  private:
   std::unique_ptr<ControllerLoop<Reconciler>> loop_;
   client::InformerSet& informers_;
-  const client::Informer<Owner>* const owners_;  // of the kind that the controller reconciles
+  const client::Informer<Owner>* const owners_;  // the informer of the reconciled kind
 };
 
 template <typename Reconciler, typename Context>

@@ -24,7 +24,7 @@ bool is_true(const std::vector<Condition>& conditions, std::string_view type) {
 }
 
 // Replaces the condition of the same type with `condition`, and sets its times. lastTransitionTime changes
-// only with the status. A condition that says the same as before stays as it is.
+// only with the status. An unchanged condition keeps its times.
 template <typename Condition>
 void set_condition(std::vector<Condition>& conditions, Condition condition, std::int64_t now_unix_ms) {
   condition.lastTransitionTime = api::Time{now_unix_ms};

@@ -26,7 +26,7 @@
 namespace coxswain {
 
 struct Requeue {
-  std::int64_t after_ms = -1;  // < 0: only when something changes
+  std::int64_t after_ms = -1;  // < 0: reconcile again only after a change
   static Requeue none() { return {}; }
   static Requeue after(std::int64_t ms) { return {ms}; }
 };

@@ -7,7 +7,7 @@
 
 namespace coxswain {
 
-TEST_CASE("work queue: a key that is due in a thousand years costs no time until then") {
+TEST_CASE("work queue: a key that is due in a thousand years causes no busy waiting") {
   struct CountingClock : Clock {
     std::int64_t now_ms() const override { return ++asked, 0; }
     std::int64_t unix_ms() const override { return 0; }
@@ -28,14 +28,14 @@ TEST_CASE("work queue: one worker per key, dirty keys return, delays, back-off")
   REQUIRE(queue.size() == 1);
   REQUIRE(queue.get() == "a");
   REQUIRE(queue.add("a"));
-  REQUIRE(queue.size() == 0);  // in progress: waits for done
+  REQUIRE(queue.size() == 0);  // the key is in progress, so only done() requeues it
   queue.done("a");
   REQUIRE(queue.get() == "a");
   queue.done("a");
   REQUIRE(queue.idle());
 
   queue.add_after("b", 100);
-  queue.add_after("b", 50);  // the earlier wins
+  queue.add_after("b", 50);  // the earlier due time wins
   queue.add_after("b", 200);
   clock.advance_ms(50);
   REQUIRE(queue.get() == "b");
@@ -93,7 +93,7 @@ TEST_CASE("work queue: namespaces take turns, and each keeps its order") {
   }
 }
 
-TEST_CASE("work queue: a namespace whose keys always come back does not hold up others") {
+TEST_CASE("work queue: a namespace whose keys are constantly requeued does not delay others") {
   ManualClock clock;
   WorkQueue queue({}, clock);
   for (int i = 0; i < 1'000; ++i) queue.add_after("many/" + std::to_string(i), 10);
@@ -103,14 +103,14 @@ TEST_CASE("work queue: a namespace whose keys always come back does not hold up 
     int before = 0;
     for (std::string key; !key.starts_with("few/"); ++before) {
       key = *queue.get();
-      if (key.starts_with("many/")) queue.add(key);  // it changes while a worker has it
+      if (key.starts_with("many/")) queue.add(key);  // the object changes during its reconciliation
       queue.done(key);
     }
     CHECK(before <= 2);
   }
 }
 
-TEST_CASE("work queue: keys that take long wait behind those that do not, and still have their turns") {
+TEST_CASE("work queue: slow keys wait behind fast keys, but do not starve") {
   ManualClock clock;
   WorkQueue queue({}, clock);
   const auto work = [&](std::int64_t ms) {

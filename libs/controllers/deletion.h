@@ -7,9 +7,9 @@
 
 namespace coxswain::controllers {
 
-// It is a Conflict when the object has changed since it was read, or was replaced by another one with its
-// name: the reason to delete it may be gone, and the informer will enqueue it again. Without a
-// `propagation_policy`, the default of the kind applies.
+// Returns a Conflict if the object has changed or was recreated since it was read. The reason to delete it
+// may then be gone, and the informer will enqueue it again. Without a `propagation_policy`, the kind's
+// default applies.
 api::ApiResult<void> remove_if_unchanged(client::ApiClient& client, const client::ResourceInfo& kind,
                                          const client::ObjectVersion& object,
                                          std::string_view propagation_policy = {});

@@ -5,7 +5,8 @@ namespace {
 
 constexpr std::int64_t kLapseMs = 300'000;
 
-// Makes the entry ready for one more expectation. Expectations that have lapsed would never be met.
+// Prepares the entry for one more expectation. Expired expectations are dropped, since they would never be
+// met.
 template <typename Entry>
 Entry& renewed(Entry& entry, std::int64_t now_ms) {
   if (now_ms - entry.since_ms > kLapseMs) entry = {};

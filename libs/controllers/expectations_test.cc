@@ -5,14 +5,14 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("expectations hold until seen, and lapse") {
+TEST_CASE("expectations stay pending until they are observed or expire") {
   Expectations expectations;
   expectations.expect_creations("k", 2, 0);
   expectations.expect_deletion("k", "u", 0);
   expectations.creation_observed("k");
   CHECK_FALSE(expectations.satisfied("k", 1));
   expectations.creation_observed("k");
-  expectations.creation_observed("k");  // one too many does not count for later
+  expectations.creation_observed("k");  // a surplus observation does not meet a later expectation
   CHECK_FALSE(expectations.satisfied("k", 1));
   expectations.deletion_observed("k", "u");
   CHECK(expectations.satisfied("k", 1));
@@ -21,7 +21,7 @@ TEST_CASE("expectations hold until seen, and lapse") {
   CHECK(expectations.satisfied("k", 300'011));
 }
 
-TEST_CASE("expectations that have lapsed do not count with later ones") {
+TEST_CASE("expired expectations are not added to later expectations") {
   Expectations expectations;
   expectations.expect_creations("k", 1, 0);
   expectations.expect_deletion("k", "u", 0);

@@ -37,7 +37,7 @@ bool is_tracked(const json::Value& pod) {
   return json::has_string(json::list_at_path(pod, {"metadata", "finalizers"}), kJobFinalizer);
 }
 
-// Sidecars end after all others.
+// Sidecars terminate after all other containers.
 bool is_sidecar(const json::Value& pod, const std::string& name) {
   for (const json::Value& container : json::list_at_path(pod, {"spec", "initContainers"})) {
     if (container.get_string("name") == name) return container.get_string("restartPolicy") == "Always";

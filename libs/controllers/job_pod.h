@@ -1,5 +1,5 @@
 // The pod fields that the Job controller reads in addition to those in pod_view.h. Only pods that belong to a
-// Job have it: the rest of the cluster's pods need no memory for it.
+// Job store these fields, which saves memory.
 #pragma once
 
 #include <cstdint>
@@ -28,13 +28,13 @@ struct JobPod {
     std::string status;
   };
 
-  bool tracked = false;       // has the finalizer
-  std::int32_t index = -1;    // of an Indexed Job; -1: none
-  std::int32_t failures = 0;  // of earlier pods with its index
+  bool tracked = false;       // the pod has the Job finalizer
+  std::int32_t index = -1;    // the completion index in an Indexed Job, or -1
+  std::int32_t failures = 0;  // the failures of earlier pods with the same index
   std::int32_t ignored_failures = 0;
-  std::int64_t finished_ms = 0;  // only right when it has ended, or is being deleted
-  std::int64_t restarts = 0;     // of all containers
-  std::vector<Exit> exits;       // containers that have failed, those of the init phase last
+  std::int64_t finished_ms = 0;  // valid only if the pod has ended or is being deleted
+  std::int64_t restarts = 0;     // the sum over all containers
+  std::vector<Exit> exits;       // the failed containers; init containers come last
   std::vector<Condition> conditions;
 };
 

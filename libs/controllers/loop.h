@@ -25,8 +25,8 @@ struct Tools {
 class Loop {
  public:
   virtual ~Loop() = default;
-  virtual void start() = 0;  // the informers are synced
-  virtual void stop() = 0;   // joins
+  virtual void start() = 0;  // called after the informers have synced
+  virtual void stop() = 0;   // joins the threads
 };
 
 // One controller, and the object whose reconcile(key) it calls. It does not know the type of that object.
@@ -34,7 +34,7 @@ class ControllerLoopCore : public Loop {
  public:
   ~ControllerLoopCore() override;
   Controller& controller() { return controller_; }
-  // A queue with a worker of its own, which is started and stopped with this one.
+  // Adds a queue with its own worker, which starts and stops with this loop.
   Controller& add_part(std::string name, ReconcileFunction reconcile);
   void start() override;
   void stop() override;
@@ -63,7 +63,7 @@ class ControllerLoop : public ControllerLoopCore {
   }
 };
 
-// Makes one Loop of two, for a file that has several controllers.
+// Combines two Loops into one, for a file that has several controllers.
 std::unique_ptr<Loop> together(std::unique_ptr<Loop> first, std::unique_ptr<Loop> second);
 
 // Treats NotFound as success: an object that is already gone is not an error for a level-triggered loop.

@@ -6,7 +6,7 @@
 
 namespace coxswain::controllers {
 
-// Stable for a text, also after an update of Coxswain; in the alphabet of generated names.
+// Returns a hash in the alphabet of generated names. It is stable across Coxswain releases.
 std::string name_hash(std::string_view text);
 
 }  // namespace coxswain::controllers

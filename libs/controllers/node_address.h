@@ -14,8 +14,8 @@ struct NodeAddress : client::NodeKind {
   struct Metadata {
     std::string namespace_, name, resourceVersion;
   } metadata;
-  Ipv4Address address = 0;  // its first InternalIP that can be routed; 0: it has none
-  bool balances = false;    // it is ready, and no label excludes it from load balancers
+  Ipv4Address address = 0;  // the first routable InternalIP, or 0
+  bool balances = false;    // the node is ready, and no label excludes it from load balancers
   std::int64_t created_ms = 0;
 };
 

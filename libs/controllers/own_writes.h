@@ -1,5 +1,5 @@
-// Remembers the last status that a controller has written for each object. An informer may show an older one
-// for a moment, and a decision that is made from it could be wrong.
+// Remembers the last status that a controller has written for each object. An informer may show an older
+// status for a moment, and a decision based on that status could be wrong.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace coxswain::controllers {
 
-// Thread-safe; keys are those of the objects.
+// Thread-safe. Each key names an object.
 class OwnWrites {
  public:
   void wrote(const std::string& key, const std::string& resource_version, std::int64_t now_ms);
@@ -18,7 +18,7 @@ class OwnWrites {
   enum class Shown {
     kYes,
     kNotYet,
-    kNever,  // it took too long, so the store was probably restored; the remembered write is dropped
+    kNever,  // the wait timed out, probably because the store was restored; the write is forgotten
   };
   Shown shown(const std::string& key, const std::string& resource_version, std::int64_t now_ms);
   void forget(const std::string& key);
@@ -32,7 +32,7 @@ class OwnWrites {
   TextMap<Write> writes_;  // guarded by mutex_
 };
 
-// Versions grow with each write. 0: it is not a valid version.
+// Returns the resourceVersion as a number, which grows with each write, or 0 if it is invalid.
 std::int64_t version_number(const std::string& resource_version);
 
 }  // namespace coxswain::controllers

@@ -5,7 +5,7 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("an informer is behind until it shows the last write, but not for ever") {
+TEST_CASE("an informer counts as stale until it shows the last write, or until a timeout") {
   OwnWrites writes;
   using Shown = OwnWrites::Shown;
   CHECK(writes.shown("a/x", "5", 0) == Shown::kYes);

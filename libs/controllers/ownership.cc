@@ -116,7 +116,7 @@ std::vector<client::ObjectCache::Pointer> controlled_by(const client::ObjectCach
 
 api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owner,
                                  const client::ObjectCache& cache, const ChildType& type) {
-  // The objects of this controller, and those without one.
+  // The candidates are this owner's objects and the orphans.
   auto candidates = controlled_by(cache, type.view, std::string(owner.ns), std::string(owner.uid));
   for (auto& orphan : controlled_by(cache, type.view, std::string(owner.ns), ""))
     candidates.push_back(std::move(orphan));

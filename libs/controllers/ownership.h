@@ -32,8 +32,8 @@ std::string controller_key(const client::ResourceInfo& kind, std::string_view ns
 // Which objects an owner keeps, adopts and releases. An object of another namespace never belongs to the
 // owner, whatever its references say.
 struct Claim {
-  std::vector<std::size_t> owned;  // it controls them, and they match
-  std::vector<std::size_t> adopt;  // not in `owned` until adopted
+  std::vector<std::size_t> owned;  // objects that the owner controls and that match its selector
+  std::vector<std::size_t> adopt;  // matching orphans, which are not in `owned` yet
   std::vector<std::size_t> release;
 };
 struct Claimable {
@@ -42,7 +42,7 @@ struct Claimable {
   std::string_view uid;
   const std::vector<api::meta::v1::OwnerReference>* owners;
   const api::Labels* labels;
-  bool inactive;  // neither adopted nor released: it is being deleted, or a finished pod
+  bool inactive;  // a terminating object or a finished pod, which is neither adopted nor released
 };
 struct Claimant {
   client::ResourceInfo resource;
@@ -50,9 +50,9 @@ struct Claimant {
   std::string_view name;
   std::string_view uid;
   bool deleting;
-  const api::meta::v1::LabelSelector* selector;  // null or empty: adopts nothing
-  // Which of the objects that the selector matches may belong to the owner; null: all.
-  bool (*accepts)(std::string_view owner, std::string_view object) = nullptr;  // names
+  const api::meta::v1::LabelSelector* selector;  // if null or empty, the owner adopts nothing
+  // An optional filter for the objects that the selector matches. Its arguments are names.
+  bool (*accepts)(std::string_view owner, std::string_view object) = nullptr;
 };
 template <typename Owner>
 Claimant claimant(const Owner& owner) {
@@ -79,7 +79,7 @@ Claimable claimable(const void* object) {
   return {meta.namespace_, meta.name, meta.uid, &meta.ownerReferences, &meta.labels, inactive(typed)};
 }
 
-// The objects of a namespace by the uid of their controller ("": they have none).
+// Returns the objects of a namespace whose controller has this uid. The uid "" finds the orphans.
 std::vector<client::ObjectCache::Pointer> controlled_by(const client::ObjectCache& objects, ToClaimable view,
                                                         const std::string& ns, const std::string& uid);
 template <typename T>
@@ -92,13 +92,14 @@ struct ChildType {
   client::ResourceInfo resource;
   ToClaimable view;
   client::ObjectCache::Pointer (*decode)(const json::Value& object);
-  std::string_view finalizer = {};       // the finalizer that children have while they belong to the owner
-  ToClaimable view_for_claim = nullptr;  // when `view`, by which the cache finds objects, does not fit
+  std::string_view finalizer = {};  // the finalizer that children have while they belong to the owner
+  // If set, claim() judges objects by this view; the cache lookup still uses `view`.
+  ToClaimable view_for_claim = nullptr;
 };
 using AllClaimed = std::optional<std::vector<client::ObjectCache::Pointer>>;
-// Adopts and releases objects on the server, and returns those that the owner has now. nullopt: there are so
-// many that the rest must wait for the next turn (turn.h). The error is NotFound if the owner was deleted or
-// replaced by another object with its name; the informer will soon show that.
+// Adopts and releases objects on the server, and returns those that the owner has now. Returns nullopt if
+// some adoptions or releases must wait for the next turn (turn.h). The error is NotFound if the owner was
+// deleted or replaced by another object with its name; the informer will soon show that.
 api::ApiResult<AllClaimed> claim(client::ApiClient& client, const Claimant& owner,
                                  const client::ObjectCache& objects, const ChildType& type);
 

@@ -7,7 +7,7 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("claims: adopt matching orphans, release what no longer matches") {
+TEST_CASE("claims: an owner adopts matching orphans, and releases objects that no longer match") {
   api::meta::v1::LabelSelector selector;
   selector.matchLabels = {{"a", "b"}};
   const api::Labels yes{{"a", "b"}}, no{{"a", "c"}};

@@ -23,8 +23,9 @@ api::ApiResult<json::Value> remove_finalizer(client::ApiClient& client, const Po
 // A pod that `owner` controls, with a generated name.
 json::Value pod_from_template(const client::ObjectRef& owner, json::Value pod_template);
 
-// Remembers which of its writes the informer has not shown yet. A controller asks settled() before it looks
-// at the pods, and creates and deletes only if it was true. Make it before the informers start.
+// Tracks the pod writes that the informer has not shown yet. A controller calls settled() before it reads the
+// pods, and creates or deletes pods only if the result was true. Construct this object before the informers
+// start.
 class PodControl {
  public:
   // `owner`: the kind of the owners. `component` appears as the source of their events.
@@ -34,11 +35,10 @@ class PodControl {
   // Whether the informer shows all pods that were created and deleted for the owner with this key. After five
   // minutes it is true in any case.
   bool settled(const std::string& key) const { return expectations_.satisfied(key, tools_.clock.now_ms()); }
-  void forget(const std::string& key) { expectations_.forget(key); }  // the owner is gone
+  void forget(const std::string& key) { expectations_.forget(key); }  // call it when the owner is deleted
 
-  // Creates `count` pods from the JSON of a PodTemplateSpec. It begins with one, then two, then four, and
-  // stops at the first error: when pods are refused (a quota, a bad spec), a thousand more requests do not
-  // follow.
+  // Creates `count` pods from the JSON of a PodTemplateSpec, in slow-start batches of 1, 2, 4 and so on. It
+  // stops at the first error, so that a quota or a bad spec does not cause a thousand refused requests.
   ReconcileResult create(const client::ObjectRef& owner, json::Value pod_template, int count) {
     const json::Value pod = pod_from_template(owner, std::move(pod_template));
     return create(owner, count, [&](int) { return pod; }).result;
@@ -53,10 +53,10 @@ class PodControl {
     int count = 0;  // pods that were created or deleted
     ReconcileResult result = Requeue::none();
   };
-  // The same for pods that differ. `pod` makes each one from its number, which starts at 0.
+  // Variants for pods that differ from each other. `pod` builds each pod from its number, starting at 0.
   using MakePod = std::function<json::Value(int number)>;
   Changes create(const client::ObjectRef& owner, int count, const MakePod& pod);
-  // The pods lose this finalizer first, unless it is empty.
+  // Removes `finalizer` from each pod before deleting it, unless `finalizer` is empty.
   Changes remove(const client::ObjectRef& owner, const std::vector<PodPointer>& pods,
                  std::string_view finalizer);
 

@@ -19,7 +19,8 @@ std::int64_t time_at(const json::Value& value, std::string_view key) {
   return parse_rfc3339(value.get_string(key), &ms) ? ms : 0;
 }
 
-// As the controller of DaemonSets writes it: {"key":"metadata.name","operator":"In","values":[NODE]}.
+// Reads the node name from the term that the DaemonSet controller writes:
+// {"key":"metadata.name","operator":"In","values":[NODE]}.
 std::string node_of_affinity(const json::Value& spec) {
   const auto& terms = json::list_at_path(
       spec,

@@ -34,25 +34,25 @@ struct PodView : client::PodKind {
 
   MetaView metadata;
   std::string node;
-  std::string wanted_node;    // without a node: the only one that its affinity allows, for pods of DaemonSets
-  std::int64_t bound_ms = 0;  // when it got its node, or was created
+  std::string wanted_node;    // the only node that the affinity of an unscheduled DaemonSet pod allows
+  std::int64_t bound_ms = 0;  // when the pod was bound, or else created
   std::string hostname;
   std::string subdomain;
-  std::vector<PodPort> named_ports;  // ports with a name: all that Services look up
+  std::vector<PodPort> named_ports;  // Services look up only named ports
   std::vector<std::string> claims;   // the PersistentVolumeClaims of its volumes
   api::Tolerations tolerations;
   std::string phase;
   std::vector<std::string> ips;
   bool ready = false;
   std::int64_t ready_since_ms = 0;  // last transition of the Ready condition
-  std::int32_t restarts = 0;        // the most of any container
+  std::int32_t restarts = 0;        // the highest restart count of any container
   std::int64_t deletion_cost = 0;   // controller.kubernetes.io/pod-deletion-cost
   bool disrupted = false;           // evicted by the cluster: condition DisruptionTarget
-  std::int64_t overdue_ms = 0;      // when quotas stop counting it (api/rules/quota_usage.h)
-  bool mirror = false;              // a node has made it, with labels of its own choice
+  std::int64_t overdue_ms = 0;      // when quotas stop counting the pod (api/rules/quota_usage.h)
+  bool mirror = false;              // a mirror pod, whose labels the node has chosen
   bool has_finalizers = false;
-  bool waits_for_finalizers = false;  // only finalizers keep it, so deleting it again changes nothing
-  std::shared_ptr<const JobPod> job;  // job_pod.h; null: it belongs to no Job
+  bool waits_for_finalizers = false;  // only finalizers keep the pod, so another delete has no effect
+  std::shared_ptr<const JobPod> job;  // null unless the pod belongs to a Job (job_pod.h)
 
   bool finished() const { return phase == "Succeeded" || phase == "Failed"; }
   bool active() const { return !finished() && !metadata.deleting; }

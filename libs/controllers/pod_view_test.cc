@@ -9,7 +9,7 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("pod view keeps what controllers read") {
+TEST_CASE("pod view keeps the fields that controllers read") {
   const auto value = json::parse(R"({"metadata":{"namespace":"a","name":"p","uid":"u","labels":{"x":"y"},
     "deletionTimestamp":"2026-01-01T00:00:00Z","annotations":{"controller.kubernetes.io/pod-deletion-cost":"-5"},
     "ownerReferences":[{"apiVersion":"apps/v1","kind":"ReplicaSet","name":"r","uid":"o","controller":true}]},
@@ -32,7 +32,7 @@ TEST_CASE("pod view keeps what controllers read") {
   CHECK(controller_of(pod.metadata.ownerReferences)->uid == "o");
 }
 
-TEST_CASE("pod view knows for which node a DaemonSet has made a pod") {
+TEST_CASE("pod view finds the target node of a DaemonSet pod") {
   const std::string field =
       R"("affinity":{"nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":{"nodeSelectorTerms":[
          {"matchFields":[{"key":"metadata.name","operator":"In","values":["n"]}]}]}}})";

@@ -12,8 +12,8 @@ namespace {
 using api::core::v1::PodTemplateSpec;
 
 constexpr client::ResourceInfo kRevisions = client::resource_of<RevisionView>();
-constexpr std::size_t kLongestPrefix = 223;  // of a name that ends with a hash
-constexpr int kMostCollisions = 10;          // in one round
+constexpr std::size_t kLongestPrefix = 223;  // the bytes of a name before the hash
+constexpr int kMostCollisions = 10;          // hash collisions per round
 
 // Go's encoder writes these members also when they are empty.
 void add_zero_values(json::Value& value) {
@@ -92,7 +92,7 @@ void from_json(const json::Value& value, RevisionView& revision) {
   revision.revision = value.get_int("revision");
   const json::Value* data = value.find("data");
   if (data == nullptr) return;
-  // Another client may have written it, with another order of its members.
+  // Another client may have written the revision, with its fields in a different order.
   const json::Value* saved = data->find_path({"spec", "template"});
   if (saved == nullptr || !saved->is_object()) {
     revision.digest = revision_digest(*data);
@@ -154,7 +154,7 @@ RevisionHistory::RevisionHistory(const Tools& tools, const client::ResourceInfo&
   });
 }
 
-// A change of the template makes a new generation of its owner.
+// The digest is cached per generation, because a template change increments the owner's generation.
 std::size_t RevisionHistory::digest_of(const std::string& key, const RevisionOwner& owner) {
   {
     const std::lock_guard lock(mutex_);

@@ -35,7 +35,7 @@ struct RevisionView {
 
   MetaView metadata;
   std::int64_t revision = 0;  // larger is newer
-  std::size_t digest = 0;     // of its template: see revision_digest()
+  std::size_t digest = 0;     // the template's digest; see revision_digest()
 };
 using RevisionPointer = std::shared_ptr<const RevisionView>;
 
@@ -47,16 +47,15 @@ inline bool inactive(const RevisionView& revision) { return revision.metadata.de
 std::vector<std::string> owner_of_changed(const client::ResourceInfo& owner,
                                           const client::Change<RevisionView>& change);
 
-// The data of a ControllerRevision: the patch of its owner that brings the template back. Clients written in
-// Go compare it with what they would write themselves, byte by byte, so it has their order and their zero
-// values.
+// Returns the data of a ControllerRevision: a patch that restores the owner's template. Go clients compare it
+// byte by byte with their own encoding, so it uses Go's field order and zero values.
 json::Value template_patch(const api::core::v1::PodTemplateSpec& pod_template);
 // Equal digests mean equal templates, because users cannot find a collision (hash_text).
 std::size_t revision_digest(const json::Value& patch);
 
 // Which revision is current, and which number it should have.
 struct RevisionPlan {
-  RevisionPointer current;  // has the template; null: there is none yet
+  RevisionPointer current;  // the revision with the owner's template, or null
   std::int64_t number = 1;  // the revision number that `current` should have: above all others
 };
 RevisionPlan plan_revisions(const std::vector<RevisionPointer>& revisions, std::size_t digest);
@@ -74,7 +73,7 @@ struct RevisionOwner {
   std::int64_t generation = 0;
   const std::map<std::string, std::string>& annotations;
   const api::core::v1::PodTemplateSpec& pod_template;
-  std::optional<std::int32_t> collisions;  // of its status
+  std::optional<std::int32_t> collisions;  // the owner's status.collisionCount
 };
 template <typename Owner>
 RevisionOwner revision_owner(const Owner& owner) {
@@ -83,19 +82,19 @@ RevisionOwner revision_owner(const Owner& owner) {
 }
 
 struct Revisions {
-  RevisionPointer current;              // has the template of the owner
+  RevisionPointer current;              // the revision with the owner's template
   std::vector<RevisionPointer> others;  // a few of them may have the same template
   std::optional<std::int32_t> collisions;
 };
 
-// Thread-safe. Make it before the informers start.
+// Thread-safe. Construct it before the informers start.
 class RevisionHistory {
  public:
   // `hash_label` gets the hash of the template, which is also the end of the name.
   RevisionHistory(const Tools& tools, const client::ResourceInfo& owner, std::string hash_label);
 
   // Adopts revisions, and writes the current one if it is missing or not the newest. Returns nullopt if the
-  // informer is behind or many are left to adopt; the controller must then call it again soon.
+  // informer is behind or more revisions must be adopted; the controller must then call it again soon.
   api::ApiResult<std::optional<Revisions>> update(const RevisionOwner& owner);
   // Deletes old revisions. See surplus_revisions().
   api::ApiResult<void> remove(const std::vector<RevisionPointer>& revisions);
@@ -111,7 +110,7 @@ class RevisionHistory {
   const Tools tools_;
   const std::string hash_label_;
   const client::Lister<RevisionView>& revisions_;
-  Expectations expectations_;  // of created revisions, by the key of the owner
+  Expectations expectations_;  // pending revision creations, by owner key
 
   struct Digest {
     std::string uid;
@@ -119,7 +118,7 @@ class RevisionHistory {
     std::size_t number = 0;
   };
   std::mutex mutex_;
-  TextMap<Digest> digests_;  // of the templates of owners, by key; guarded by mutex_
+  TextMap<Digest> digests_;  // template digests, by owner key; guarded by mutex_
 };
 
 }  // namespace coxswain::controllers

@@ -29,7 +29,7 @@ TEST_CASE("a ControllerRevision has the bytes that clients in Go expect") {
       R"("image":"i","name":"c","resources":{}}],"restartPolicy":"Always","securityContext":{}}}}})");
 }
 
-TEST_CASE("a ControllerRevision is recognized, also when another client has written it") {
+TEST_CASE("a ControllerRevision is recognized even if another client wrote it") {
   api::core::v1::PodTemplateSpec pod_template;
   pod_template.metadata.labels = {{"a", "b"}};
   pod_template.spec.containers.emplace_back().name = "c";
@@ -65,7 +65,7 @@ TEST_CASE("the current revision is the newest one") {
   struct Row {
     const char* what;
     std::vector<RevisionPointer> revisions;  // the present template has the digest 7
-    const char* current;                     // "": a new one
+    const char* current;                     // "" means that a new revision is needed
     std::int64_t number;
   };
   for (const Row& row : {

@@ -18,17 +18,18 @@
 
 namespace coxswain::controllers {
 
-// Only the one worker of the controller may use it.
+// Not thread-safe: only the controller's single worker may use it.
 class RoundWrites {
  public:
-  // It may be called after its round, so it must own what it writes.
+  // A Write may be called after its round has ended, so it must own its data.
   using Write = std::function<api::ApiResult<void>()>;
 
   void use(WorkQueue& queue) { queue_ = &queue; }
 
   // A failed write is retried only if the latest round has requested it, and with that round's content.
   void begin_round();
-  // Returns true if the write succeeded now. `key` begins with "namespace/"; `version` is that of the object.
+  // Returns true if the write succeeded now. `key` begins with "namespace/"; `version` is the object's
+  // resourceVersion.
   bool write(const std::string& key, const std::string& version, Write write);
   // Returns true if write() would send no request.
   bool waits(const std::string& key, const std::string& version) const;
@@ -37,7 +38,7 @@ class RoundWrites {
  private:
   struct Failed {
     std::string version;
-    Write write;  // empty: the latest round has not asked for it
+    Write write;  // empty if the latest round has not requested this write
   };
   WorkQueue* queue_ = nullptr;
   std::map<std::string, Failed> failed_;  // each of these keys is in the queue
@@ -46,7 +47,7 @@ class RoundWrites {
 // Like build_controller(), for a reconciler with the member `RoundWrites writes`.
 template <typename Reconciler, typename Context>
 ControllerBuilder<Reconciler> build_round_controller(Context& context, std::string name) {
-  // The longest back-off is that of the service controller of Kubernetes.
+  // The maximum back-off is the same as in Kubernetes' service controller.
   ControllerOptions options{std::move(name), 1, {.backoff_min_ms = 1'000, .backoff_max_ms = 300'000}};
   auto loop =
       std::make_unique<ControllerLoop<Reconciler>>(std::move(options), std::make_shared<Reconciler>(context));

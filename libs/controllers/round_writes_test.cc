@@ -22,7 +22,7 @@ TEST_CASE("a failed write of a round is tried again with back-off, or when its o
   };
   const auto pass = [&](std::int64_t ms) {
     clock.advance_ms(ms);
-    controller.enqueue("last");  // so that process_one() never waits
+    controller.enqueue("last");  // this key keeps process_one() from blocking
     do controller.process_one({});
     while (controller.queue().size() > 0);
   };
@@ -31,7 +31,7 @@ TEST_CASE("a failed write of a round is tried again with back-off, or when its o
   CHECK_FALSE(round("1", "b"));
   CHECK(tried == "a");
   pass(10);
-  CHECK(tried == "ab");  // what the latest round wants
+  CHECK(tried == "ab");  // the retry uses the latest round's content
   pass(19);
   CHECK(tried == "ab");
 

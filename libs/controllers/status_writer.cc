@@ -6,7 +6,7 @@ api::ApiResult<void> write_status(client::ApiClient& client, const client::Resou
                                   const api::meta::v1::ObjectMeta& metadata, const json::Value& before,
                                   json::Value status) {
   if (status == before) return {};
-  // Counts that fell to zero are left out by the codec; a merge patch must name them.
+  // The codec omits counts that are zero, so the merge patch must reset them explicitly.
   for (const json::Member& member : before.as_object()) {
     if (status.find(member.first) == nullptr) status.set(member.first, nullptr);
   }

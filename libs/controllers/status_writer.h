@@ -6,8 +6,8 @@
 
 namespace coxswain::controllers {
 
-// Does nothing when the status is the same. It is a Conflict when the object has changed since `metadata` was
-// read: the informer will then enqueue the object again.
+// Does nothing if the status is unchanged. Returns a Conflict if the object has changed since `metadata` was
+// read; the informer will then enqueue the object again.
 api::ApiResult<void> write_status(client::ApiClient& client, const client::ResourceInfo& kind,
                                   const api::meta::v1::ObjectMeta& metadata, const json::Value& before,
                                   json::Value status);

@@ -15,7 +15,7 @@ namespace coxswain {
 namespace {
 constexpr std::int64_t kFullRetryMs = 100;
 constexpr std::int64_t kLongMs = 50;
-constexpr unsigned kSlowTurns = 10;  // slow keys get one turn in so many while other keys wait
+constexpr unsigned kSlowTurns = 10;  // while fast keys wait, slow keys get one turn in this many
 }  // namespace
 
 class WorkQueue::Impl {
@@ -41,7 +41,7 @@ class WorkQueue::Impl {
     bool operator>(const Delayed& other) const { return due_ms > other.due_ms; }
   };
   struct Waiting {
-    std::uint64_t number;  // of its arrival
+    std::uint64_t number;  // the arrival sequence number
     std::string key;
     bool operator<(const Waiting& other) const { return number < other.number; }
   };
@@ -55,12 +55,14 @@ class WorkQueue::Impl {
   std::condition_variable_any ready_;
   // All below guarded by mutex_.
   Turns<Waiting> queue_;  // namespaces take turns
-  Turns<Waiting> slow_;   // keys that took long the last time: one user may have many namespaces
+  // A separate queue for the keys in long_. Fairness between namespaces is not enough, because one user may
+  // have many namespaces.
+  Turns<Waiting> slow_;
   unsigned handed_out_ = 0;
-  TextSet long_;  // keys that took long the last time
+  TextSet long_;  // keys whose last reconciliation was slow
   std::uint64_t arrivals_ = 0;
   TextSet dirty_;
-  TextMap<std::int64_t> processing_;  // since when
+  TextMap<std::int64_t> processing_;  // the start time of each key in progress
   std::priority_queue<Delayed, std::vector<Delayed>, std::greater<>> delayed_;
   TextMap<std::int64_t> delayed_due_;  // key -> earliest due time
   TextMap<int> failures_;
@@ -87,7 +89,7 @@ bool WorkQueue::Impl::add_locked(const std::string& key) {
   if (dirty_.contains(key)) return true;
   if (dirty_.size() >= options_.capacity) return false;
   dirty_.insert(key);
-  if (processing_.contains(key)) return true;  // done() brings it back
+  if (processing_.contains(key)) return true;  // done() requeues the key
   push_locked(key);
   return true;
 }
@@ -169,8 +171,8 @@ std::optional<std::string> WorkQueue::Impl::get(std::stop_token stop) {
       processing_.emplace(key, clock_.now_ms());
       return key;
     }
-    // wait_for, not wait_until: the clock may be one that tests move.
-    // At most a minute: the library cannot wait for centuries, and returns at once.
+    // This uses wait_for, because tests may use a manual clock. The wait is capped at a minute, because the
+    // standard library returns at once from a wait of centuries.
     const std::int64_t wait_ms =
         delayed_.empty() ? 60'000
                          : std::clamp<std::int64_t>(delayed_.top().due_ms - clock_.now_ms(), 1, 60'000);

@@ -1,7 +1,7 @@
 // A queue of keys to reconcile. A key is handed to one worker at a time; if it is added meanwhile, it is
 // requeued once, after done(). Failed keys are retried with a per-key back-off. Namespaces (the part of a key
-// before its '/') take turns, so that one with very many keys does not hold up the others. Keys that took
-// long the last time wait behind those that did not.
+// before its '/') take turns, so that one with very many keys does not hold up the others. Keys whose last
+// reconciliation was slow wait behind the other keys.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +18,7 @@ namespace coxswain {
 struct WorkQueueOptions {
   std::int64_t backoff_min_ms = 5;  // doubles with each failure in a row
   std::int64_t backoff_max_ms = 1'000'000;
-  std::size_t capacity = 1'000'000;  // distinct keys waiting; add() of one more is refused
+  std::size_t capacity = 1'000'000;  // the maximum number of waiting keys; add() refuses more
 };
 
 // Thread-safe. With a ManualClock, call wake() after moving it.
@@ -27,10 +27,10 @@ class WorkQueue {
   explicit WorkQueue(WorkQueueOptions options = {}, Clock& clock = system_clock());
   ~WorkQueue();
 
-  bool add(const std::string& key);                               // false: full or shut down
-  void add_after(const std::string& key, std::int64_t delay_ms);  // the earliest of several wins
-  void add_backoff(const std::string& key);                       // add_after the key's next back-off
-  void forget(const std::string& key);                            // success: resets the back-off
+  bool add(const std::string& key);  // returns false if the queue is full or shut down
+  void add_after(const std::string& key, std::int64_t delay_ms);  // a key's earliest due time wins
+  void add_backoff(const std::string& key);  // adds the key after its next back-off delay
+  void forget(const std::string& key);       // resets the back-off; call it after a success
   int failures(const std::string& key) const;
 
   // Blocks until a key is due; nullopt after shutdown() or when `stop` is requested. The caller must
@@ -40,7 +40,7 @@ class WorkQueue {
 
   void shutdown();  // get() answers nullopt from now on
   void wake();
-  std::size_t size() const;  // due, not handed out
+  std::size_t size() const;  // the number of due keys that wait for a worker
   bool idle() const;         // nothing due, processing or delayed
 
  private:

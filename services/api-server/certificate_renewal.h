@@ -9,8 +9,8 @@ namespace coxswain::apiserver {
 
 // Renews certificates that expire within a month (certificates.h), until `stop`, and reports in /metrics how
 // many days each certificate in D/pki has left. Servers and clients on this machine notice the new files.
-// `server` and `users` are the options with which run() made the certificates at its start: those of this
-// server, and those of users whose kubeconfigs name it.
+// `server` and `users` are the options with which run() made the certificates at its start, for this server
+// and for the users whose kubeconfigs point to it.
 void renew_certificates(const CertificateOptions& server, const CertificateOptions& users,
                         const std::stop_token& stop);
 

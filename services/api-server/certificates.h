@@ -24,9 +24,9 @@ struct CertificateOptions {
   std::string advertise_address;
   std::uint16_t port = 6443;
   std::string service_ip;       // the `kubernetes` Service's cluster IP
-  std::uint64_t member_id = 0;  // of the store's group; 0: none
-  // Kubeconfigs name this address, and the serving certificate is valid for it; none: advertise_address and
-  // port.
+  std::uint64_t member_id = 0;  // the id in the store's group; 0 without a group
+  // Kubeconfigs name this address, and the serving certificate is valid for it. The default is
+  // advertise_address and port.
   std::optional<Endpoint> endpoint;
 };
 
@@ -35,7 +35,7 @@ struct ServerCertificates {
   pki::KeyPair serving;
   pki::KeyPair kubelet_client;
   pki::KeyPair front_proxy;
-  pki::KeyPair store_member;  // of a member
+  pki::KeyPair store_member;  // set only for a member of a group
 };
 
 // Creates D, D/pki and D/kubeconfig, accessible only to their owner.
@@ -45,14 +45,15 @@ Result<void> make_data_dir(const std::string& data_dir);
 // D/pki/{ca,apiserver,apiserver-kubelet-client,front-proxy-client,store-member-N}.
 Result<ServerCertificates> ensure_server_certificates(const CertificateOptions& options);
 
-// The kubeconfigs of the users that need this server:
-// D/kubeconfig/{admin,scheduler,controller-manager,kube-proxy}.conf and what this host's kubelet needs.
+// Ensures that the kubeconfigs of this server's clients exist:
+// D/kubeconfig/{admin,scheduler,controller-manager,kube-proxy}.conf and the files of this host's kubelet.
 Result<void> ensure_users(const CertificateOptions& options);
 
 // Returns kInvalidArgument if no Node can have this name.
 Result<void> check_node_name(const std::string& name);
 
-// D/pki/kubelet-NAME.{crt,key} (serving) and D/kubeconfig/{kubelet,coxswain-dns}-NAME.conf.
+// Ensures that these files exist: D/pki/kubelet-NAME.{crt,key} (serving) and
+// D/kubeconfig/{kubelet,coxswain-dns}-NAME.conf.
 Result<void> ensure_node_certificates(const CertificateOptions& options, const std::string& node_name,
                                       const std::vector<std::string>& ip_addresses);
 

@@ -35,7 +35,7 @@
 namespace coxswain::apiserver {
 namespace {
 
-// The source address of the default route: connecting a datagram socket sends nothing.
+// Returns the source address of the default route. It connects a UDP socket, which sends no packet.
 std::string default_address() {
   const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   if (fd < 0) return "127.0.0.1";
@@ -57,7 +57,8 @@ std::string default_address() {
 
 std::string advertised(const ServerOptions& options) {
   if (!options.advertise_address.empty()) return options.advertise_address;
-  const bool one_address = parse_ipv4(options.bind_address).value_or(0) != 0;  // no other one reaches it
+  // A server that is bound to one address is reachable only at that address.
+  const bool one_address = parse_ipv4(options.bind_address).value_or(0) != 0;
   return one_address ? options.bind_address : default_address();
 }
 
@@ -100,7 +101,7 @@ Result<void> start(const ServerOptions& options, registry::Registry& registry, c
   const std::uint16_t port = server.port();
   COX_RETURN_IF_ERROR(registry.bootstrap(std::move(stop)));
   if (options.shared_port != 0)
-    COX_RETURN_IF_ERROR(server.share(options.shared_port));  // as soon as it can serve
+    COX_RETURN_IF_ERROR(server.share(options.shared_port));  // only now can the server handle requests
   if (!options.port_file.empty()) {
     COX_RETURN_IF_ERROR(write_file_atomic(options.port_file, std::to_string(port) + "\n", 0644));
   }
@@ -114,7 +115,7 @@ Result<void> start(const ServerOptions& options, registry::Registry& registry, c
 Result<void> start_and_wait(const ServerOptions& options, registry::Registry& registry,
                             const std::string& advertise, http::Server& server,
                             const std::function<void()>& wait_for_stop) {
-  // These requests do not pass the HTTPS server: a flood of connections there does not delay them.
+  // The health endpoint has its own server, so a flood of HTTPS connections does not delay health checks.
   Daemon daemon;
   const auto check = daemon.add_health_check("livez", [&registry] {
     const registry::Registry::Answer answer = registry.call("GET", "/livez");
@@ -201,7 +202,8 @@ Result<void> check_empty_member(const ServerOptions& options) {
   if (!has("/pki/ca.crt")) return refuse(" has neither a store nor the CA of the cluster");
   const bool waits_for_others =
       std::ranges::count(options.initial_cluster, '=') != 1 || options.initial_cluster_state != "new";
-  // `member replace` writes the file MEMBER, and open_store() explains a file STORE without its store.
+  // `member replace` writes the file MEMBER. If the file STORE exists without a store, open_store() reports
+  // that error.
   if (waits_for_others || has(kNewClusterFile) || has("/store/MEMBER") || has("/STORE")) return {};
   return refuse(" has no store, and --initial-cluster names no other member that could have the data");
 }
@@ -276,7 +278,7 @@ Result<void> run(const ServerOptions& options, const std::function<void()>& wait
   server->shutdown(5'000);
   registry->end_shutdown();
   notes = {};     // stopping the thread records the last revision
-  store.reset();  // calls back the requests that wait for it, which needs the registry and the server
+  store.reset();  // completes pending requests, so the registry and the server must still exist
   server.reset();
   registry.reset();
   return started;

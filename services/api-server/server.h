@@ -14,19 +14,19 @@ namespace coxswain::apiserver {
 struct ServerOptions {
   std::string data_dir = "/var/lib/coxswain";
   std::string bind_address = "0.0.0.0";
-  std::uint16_t port = 6443;      // 0: any free one
+  std::uint16_t port = 6443;      // 0: any free port
   std::string advertise_address;  // empty: the address of the default route
   std::string service_cluster_ip_range = "10.96.0.0/16";
-  std::string authorization_mode = "Node,RBAC";  // or "AlwaysAllow"
+  std::string authorization_mode = "Node,RBAC";  // "Node,RBAC" or "AlwaysAllow"
   std::string service_node_port_range = "30000-32767";
-  std::string store_backend = "local";  // or memory, or etcd://HOST:PORT,...
+  std::string store_backend = "local";  // "local", "memory" or "etcd://HOST:PORT,..."
   std::int64_t compaction_interval_s = 300;
   std::int64_t event_ttl_s = 3600;
   std::string port_file;  // when set, the port is written there once ready
   int io_threads = 2;
   std::string healthz_bind_address;    // "unix:/run/x" (libs/daemon/health.h); empty: only the HTTPS port
   std::string control_plane_endpoint;  // HOST[:PORT] of a load balancer for several api-servers; empty: none
-  std::uint16_t shared_port = 0;       // of all api-servers of this machine; 0: none
+  std::uint16_t shared_port = 0;       // a port that all api-servers on this machine share; 0: none
 
   std::string secrets_key_file;  // empty: pki/secrets.key, which is made when it is missing
 
@@ -36,11 +36,11 @@ struct ServerOptions {
   std::string etcd_certificate_path;
   std::string etcd_key_path;
 
-  // A member of a group (docs/store.md); empty initial_cluster: this api-server is alone.
+  // Settings for a member of a group (docs/store.md). Without initial_cluster, this api-server runs alone.
   std::string initial_cluster;  // ID=HOST:PORT,...
   std::uint64_t member_id = 0;
   std::string member_name;                           // empty: this host's name and the id
-  std::string initial_cluster_state = "new";         // or existing
+  std::string initial_cluster_state = "new";         // "new" or "existing"
   std::int64_t initial_cluster_timeout_seconds = 0;  // see GroupStoreOptions::founding_timeout_ms
   std::string cluster_id;
   std::string peer_bind_address;  // empty: the host of this member's address in initial_cluster

@@ -7,7 +7,7 @@
 namespace coxswain::apiserver {
 namespace {
 
-// The store's thread reads it while the test moves it.
+// A thread-safe clock: the store's thread reads it while the test advances it.
 class TestClock : public Clock {
  public:
   std::int64_t now_ms() const override { return now_; }
@@ -39,7 +39,8 @@ TEST_CASE("an old version stays readable for 5 minutes, or as long as the flag s
       clock.set_ms(ms);
       for (int i = 0; i < 2; ++i) put(*store, "other");
     };
-    look_at(row.kept_ms - 1);  // the last moment of a period: what is superseded now is kept shortest
+    // A version that is superseded at the very end of a period is kept for the shortest time.
+    look_at(row.kept_ms - 1);
     put(*store, "a");
     const store::Revision old = store->revision();
     put(*store, "a");

@@ -23,14 +23,15 @@ using Keys = std::vector<std::string>;
 
 constexpr const char* kFinalizer = "service.kubernetes.io/load-balancer-cleanup";
 constexpr const char* kAll = "all";  // the queue key of a full round; other keys retry failed writes
-// A provider sees things that no API object shows, such as the programs of a machine.
+// The resync interval. A provider depends on state that cannot be watched, such as a machine's listening
+// ports.
 constexpr std::int64_t kLookAgainMs = 10'000;
 constexpr std::int64_t kRemindMs = 30 * 60'000;  // events expire after an hour
 constexpr client::ResourceInfo kServices = client::resource_of<Service>();
 
 struct Step {
   const char* name;
-  const char* failure;  // the reason of its event
+  const char* failure;  // the Event reason for a failure
 };
 constexpr Step kGuard{"finalizer", "SyncLoadBalancerFailed"}, kPublish{"status", "SyncLoadBalancerFailed"},
     kRelease{"release", "DeleteLoadBalancerFailed"};
@@ -181,9 +182,9 @@ class Balancers {
       cluster.nodes.push_back({node->metadata.name, node->address, node->balances, node->created_ms});
       addresses.insert(ipv4_text(node->address));
     }
-    // The status of an Ingress keeps these ports also while its controller restarts. Other controllers copy
-    // the status of a load balancer of their own to their Ingresses, and that load balancer must not lose its
-    // ports because of this.
+    // Ingress ports are read from the Ingress status, which lists them even while the ingress controller
+    // restarts. Other ingress controllers copy their load balancer's status into their Ingresses; that must
+    // not cost the load balancer its ports.
     for (const auto& ingress : ingresses_.list()) {
       for (const auto& address : ingress->status.loadBalancer.ingress) {
         if (!addresses.contains(address.ip)) continue;

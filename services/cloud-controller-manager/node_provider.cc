@@ -110,8 +110,8 @@ class PortSharing {
     }
     if (ports.empty() || (!out.problem.empty() && held_ports(service).empty())) return out;
     for (const auto& port : ports) holders_.try_emplace({port.protocol, port.port}, &service);
-    // "Proxy" tells every kube-proxy to let the traffic go to that address, which a node may have claimed
-    // falsely.
+    // With ipMode "Proxy", kube-proxy on other nodes does not intercept traffic to the address. This matters
+    // because a node may have claimed the address falsely.
     for (const Ipv4Address address : addresses)
       out.addresses.push_back({ipv4_text(address), "", "Proxy", ports});
     return out;

@@ -22,7 +22,7 @@ struct PortRules {
   Ipv4Range cluster_ips = Ipv4Range::parse("10.96.0.0/16");
 };
 
-// Pure. `listeners` are the programs of the machine that has the nodes with the addresses `own`.
+// Pure. `listeners` are the listening sockets of this machine, and `own` are the addresses of its nodes.
 std::vector<Grant> share_ports(const Cluster& cluster, const PortRules& rules,
                                const std::set<netfilter::Listener>& listeners,
                                const std::set<Ipv4Address>& own);

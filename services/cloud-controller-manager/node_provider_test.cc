@@ -32,7 +32,7 @@ Cluster cluster_of(const std::vector<ServicePtr>& services) {
   return out;
 }
 
-// For each Service its ports, and the problem. Programs listen at 5432, and at 631 of loopback.
+// Returns each Service's ports and problem. Host programs listen on port 5432, and on loopback port 631.
 std::vector<std::string> outcome(const Cluster& cluster) {
   std::vector<std::string> out;
   for (const Grant& grant : share_ports(cluster, {}, {{0, 6, 5432}, {0x7f000001, 6, 631}}, {kFirst})) {
@@ -69,7 +69,7 @@ TEST_CASE("no load balancer gets a port of the machine or of the cluster") {
   CHECK(outcome(cluster_of({balanced("a", {631})}))[0] == "631 |");
 }
 
-TEST_CASE("a port belongs to the Service that has it, and a free one to the oldest") {
+TEST_CASE("a Service keeps its port, and the oldest Service gets a free port") {
   auto found = outcome(cluster_of({balanced("a", {80}), balanced("a", {80, 81}), balanced("b", {81})}));
   CHECK(found[0] == "80 |");
   CHECK_THAT(found[1], Catch::StartsWith("|port 80/TCP of the nodes belongs to the Service web"));
@@ -81,11 +81,11 @@ TEST_CASE("a port belongs to the Service that has it, and a free one to the olde
   CHECK(found[1] == "80 |");
 }
 
-TEST_CASE("a port is free only when it has left the status of its last Service") {
+TEST_CASE("a port becomes free only when no Service's status lists it") {
   Cluster cluster = cluster_of({balanced("changed", {81}, {80}), balanced("b", {80})});
   CHECK(outcome(cluster)[0] == "81 |");
   CHECK_THAT(outcome(cluster)[1], Catch::StartsWith("|port 80/TCP"));
-  cluster.wishes.erase(cluster.wishes.begin());  // it is being deleted
+  cluster.wishes.erase(cluster.wishes.begin());  // the Service is being deleted
   CHECK_THAT(outcome(cluster)[0], Catch::StartsWith("|port 80/TCP"));
 }
 
@@ -98,7 +98,7 @@ TEST_CASE("a new load balancer takes no port from externalIPs, and loses none to
   CHECK(outcome(cluster)[1] == "81 |");
 }
 
-TEST_CASE("the addresses are those of the best nodes") {
+TEST_CASE("a load balancer gets the addresses of the most suitable nodes") {
   const auto service = balanced("a", {80});
   Cluster cluster = cluster_of({service});
   CHECK(addresses(cluster) == "192.0.2.1 192.0.2.2");

@@ -21,13 +21,13 @@ using ServicePtr = std::shared_ptr<const Service>;
 // A Service that wants a load balancer of this provider.
 struct Wish {
   ServicePtr service;
-  std::set<std::string> nodes_with_endpoints;  // only with `externalTrafficPolicy: Local`
+  std::set<std::string> nodes_with_endpoints;  // set only if externalTrafficPolicy is Local
 };
 
 struct Node {
   std::string name;
   Ipv4Address address = 0;
-  bool balances = false;        // load balancers may send traffic to it
+  bool balances = false;        // load balancers may send traffic to this node
   std::int64_t created_ms = 0;  // the only field that a node cannot choose itself
 };
 
@@ -39,8 +39,8 @@ struct Cluster {
 };
 
 struct Grant {
-  std::vector<LoadBalancerIngress> addresses;  // for the status of the Service
-  std::string problem;                         // for its user: what is refused, and what to do
+  std::vector<LoadBalancerIngress> addresses;  // the addresses to write into the Service's status
+  std::string problem;                         // tells the user what was refused, and how to fix it
 };
 
 // Only one thread calls a provider. Both functions are called again and again with the same objects, also

@@ -15,10 +15,10 @@ class Loop;
 struct Context;
 
 struct NamedController {
-  std::string_view name;  // of its file, without ".cc"
+  std::string_view name;  // the file name without ".cc"
   std::unique_ptr<Loop> (*make)(Context& context);
 };
 
-std::span<const NamedController> all_controllers();  // by name
+std::span<const NamedController> all_controllers();  // sorted by name
 
 }  // namespace coxswain::controllers

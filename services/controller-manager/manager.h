@@ -15,7 +15,7 @@ struct ManagerOptions {
   Settings settings;
 };
 
-// Runs until a stop is requested. An error when it cannot start.
+// Runs until a stop is requested. Returns an error if the manager cannot start.
 Result<void> run_manager(Daemon& daemon, ManagerOptions options);
 
 }  // namespace coxswain::controllers

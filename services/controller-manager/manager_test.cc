@@ -8,9 +8,7 @@ std::size_t count(TestCluster& cluster, const std::string& collection) {
   return cluster.api.json("GET", collection, 200).find("items")->as_array().size();
 }
 
-TEST_CASE(
-    "a Deployment gets pods, a Service endpoints, a node a pod range, and a namespace goes with its "
-    "content") {
+TEST_CASE("the Deployment, endpoints, node IPAM and namespace controllers work together") {
   TestCluster cluster;
   cluster.run(TestCluster::kAll);
   const std::string shop = "/api/v1/namespaces/shop";

@@ -29,13 +29,13 @@ class TestCluster {
   TestCluster();
   ~TestCluster();
 
-  void set_node_grace_ms(std::int64_t ms);  // before run()
+  void set_node_grace_ms(std::int64_t ms);  // call it before run()
   void run(std::string_view controller);
   void stop();                         // waits until the controllers have finished what they are doing
-  std::size_t answered_bytes() const;  // to controllers, without watches
-  // How many requests of controllers have `text` in their "METHOD TARGET", without watches.
+  std::size_t answered_bytes() const;  // the response bytes sent to controllers, excluding watches
+  // Counts the controllers' requests whose "METHOD TARGET" contains `text`, excluding watches.
   std::size_t requests(std::string_view text) const;
-  // Until release(), requests and events of watches wait if they have `text` in their target.
+  // Blocks requests and watch events whose target contains `text`, until release().
   void hold(std::string text);
   void release();
   static constexpr std::string_view kAll = "*";

@@ -24,7 +24,7 @@ std::size_t missing_bytes(const std::string& bytes) {
          bytes.size();
 }
 
-// Reads nothing of the next message.
+// Never reads past the end of the current message.
 Progress receive_message(int socket, std::string& bytes) {
   char buffer[4096];
   while (const std::size_t missing = missing_bytes(bytes)) {
@@ -101,7 +101,8 @@ bool Connection::ask_next(std::int64_t now_ms) {
   while (next_other_ < others_.size()) {
     const sockaddr_in& server = others_[next_other_++];
     other_ = Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    // The connection ends with a reset. Otherwise each query would keep a port of the node for a minute.
+    // The connection ends with a reset. Otherwise each query would leave a port of the node in TIME_WAIT for
+    // a minute.
     const linger at_once{.l_onoff = 1, .l_linger = 0};
     ::setsockopt(other_.get(), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
     if (::connect(other_.get(), generic(server), sizeof server) != 0 && errno != EINPROGRESS) continue;

@@ -42,7 +42,7 @@ class Connection {
   const std::int64_t step_ms_;  // the time for each step
   Descriptor other_;
   std::size_t next_other_ = 0;
-  std::string query_;  // for the other name servers
+  std::string query_;  // the query to forward upstream
   Step step_ = kReceive;
   std::string bytes_;  // the bytes received so far, or those still to be sent
   std::int64_t until_ms_ = 0;

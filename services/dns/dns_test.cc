@@ -77,7 +77,7 @@ TEST_CASE("names of Services and pods") {
   };
   for (const Row& row : {
            Row{"web.shop.svc.cluster.local", kA, "10.96.0.20"},
-           Row{"web.shop.svc.cluster.local", kAaaa, ""},  // it exists, without such an address
+           Row{"web.shop.svc.cluster.local", kAaaa, ""},  // the name exists, but has no IPv6 address
            Row{"db.shop.svc.cluster.local", kA, "10.244.0.5 10.244.0.6"},
            Row{"db-0.db.shop.svc.cluster.local", kA, "10.244.0.5"},
            Row{"10-244-0-6.db.shop.svc.cluster.local", kA, "10.244.0.6"},
@@ -138,7 +138,7 @@ TEST_CASE("messages are read and written, and damaged ones are refused") {
 
   const std::string cut = make_answer(message, *query, kNoError, std::vector<Record>(50, records[0]), 512);
   CHECK(parse_answer(cut, kA)->empty());
-  CHECK((static_cast<std::uint8_t>(cut[2]) & 2) != 0);  // it is cut off
+  CHECK((static_cast<std::uint8_t>(cut[2]) & 2) != 0);  // the truncation flag is set
   for (std::size_t size = 0; size < message.size(); ++size) CHECK_FALSE(parse_query(message.substr(0, size)));
   std::string circle = message;
   circle[12] = '\xc0';
@@ -146,7 +146,7 @@ TEST_CASE("messages are read and written, and damaged ones are refused") {
   CHECK_FALSE(parse_query(circle));
 }
 
-TEST_CASE("a name cannot be a long chain of references") {
+TEST_CASE("a name with a long chain of compression pointers is refused") {
   // Each question after the first refers to the one before it.
   const auto chain = [](int questions) {
     std::string message = make_query(7, {"a", kA});

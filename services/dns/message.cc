@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kHeadBytes = 12;
 constexpr std::size_t kMostNameBytes = 255;
-constexpr int kMostJumps = kMostNameBytes / 2;  // one for each label; more would only cost time
+constexpr int kMostJumps = kMostNameBytes / 2;  // at most one compression pointer per label
 constexpr std::uint32_t kSeconds = 5;           // the TTL of answers, as with Kubernetes' name server
 constexpr std::uint16_t kInternet = 1;
 constexpr std::uint16_t kOptions = 41;
@@ -59,7 +59,7 @@ std::optional<Query> parse_query(std::string_view message) {
   if (message.size() < kHeadBytes) return std::nullopt;
   const std::uint16_t flags = number_at(message, 2);
   if ((flags & 0xf800) != 0 || number_at(message, 4) != 1)
-    return std::nullopt;  // an answer, or another operation
+    return std::nullopt;  // the message is a response, or not a standard query
   Query out;
   out.id = number_at(message, 0);
   std::size_t at = kHeadBytes;
@@ -80,7 +80,7 @@ std::string make_answer(std::string_view message, const Query& query, Code code,
   constexpr std::uint16_t kCutOff = 0x0200;
   std::string body(message.substr(kHeadBytes, query.question_end - kHeadBytes));
   for (const Record& record : records) {
-    if (kHeadBytes + body.size() > most_bytes) break;  // none of them will be sent
+    if (kHeadBytes + body.size() > most_bytes) break;  // a truncated answer has no records anyway
     body += name_data(record.name);
     append(body, record.type);
     append(body, kInternet);

@@ -21,8 +21,8 @@ struct Question {
 struct Query {
   std::uint16_t id = 0;
   Question question;
-  std::size_t question_end = 0;  // in the message
-  std::size_t most_bytes = 512;  // of an answer over UDP
+  std::size_t question_end = 0;  // the offset after the question
+  std::size_t most_bytes = 512;  // the size limit for a UDP answer
 };
 
 struct Record {

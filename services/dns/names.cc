@@ -63,7 +63,7 @@ class PodRecords {
   std::size_t looked_at_ = 0, bytes_ = 0;
 };
 
-// "_http" for "http"
+// Whether `label` is `name` with a leading underscore, like "_http" for "http".
 bool is_label_of(std::string_view label, std::string_view name) {
   return label.size() == name.size() + 1 && label.front() == '_' && iequals(label.substr(1), name);
 }
@@ -138,7 +138,7 @@ void Names::add_service(const Question& question, const Known& known, Answer& ou
   out.exists = !out.records.empty();
 }
 
-// "_http._tcp" before the name of the Service.
+// Answers a query that has labels like "_http._tcp" before the Service's name.
 void Names::add_port(const Question& question, const Known& known, std::string port, std::string protocol,
                      Answer& out) const {
   const auto matches = [&](std::string_view name, std::string_view of) {
@@ -184,7 +184,7 @@ void Names::look_up_service(const Question& question, const std::vector<std::str
   if (known == nullptr) return;
   if (count == 2) return add_service(question, *known, out);
   if (count == 4) return add_port(question, *known, labels[0], labels[1], out);
-  if (parse_ipv4(known->service->spec.clusterIP)) return;  // its pods have no names
+  if (parse_ipv4(known->service->spec.clusterIP)) return;  // only pods of headless Services have names
   PodRecords pods(out.records);
   pods.each_endpoint_of_all(known->slices, [&](const Endpoint& endpoint, std::uint32_t address) {
     if (host_of(endpoint) != labels[0]) return;
@@ -193,7 +193,7 @@ void Names::look_up_service(const Question& question, const std::vector<std::str
   });
 }
 
-// "10.0.96.10.in-addr.arpa"
+// Answers a reverse lookup, such as "10.0.96.10.in-addr.arpa".
 void Names::look_up_address(const Question& question, Answer& out) const {
   const std::vector<std::string> parts = split(question.name, '.');
   if (parts.size() != 6) return;

@@ -35,7 +35,7 @@ class Names {
     bool is_ours = false;  // false: the query must be forwarded upstream
     bool exists = false;
     std::vector<Record> records;
-    std::string alias;  // the externalName of the Service, whose records are wanted, too
+    std::string alias;  // the Service's externalName, which must be resolved too
   };
   Answer look_up(const Question& question) const;
 

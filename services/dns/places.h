@@ -32,7 +32,7 @@ class Places {
   const Limits limits_;
   std::size_t taken_ = 0;
   std::map<Ipv4Address, std::set<Id>> of_sender_;           // never an empty set
-  std::set<std::pair<std::size_t, Ipv4Address>> by_count_;  // the same senders
+  std::set<std::pair<std::size_t, Ipv4Address>> by_count_;  // the senders, ordered by slot count
 };
 
 }  // namespace coxswain::dns

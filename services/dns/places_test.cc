@@ -6,10 +6,10 @@
 namespace coxswain::dns {
 namespace {
 
-TEST_CASE("the sender with the most places gives up its oldest one") {
+TEST_CASE("the sender with the most slots loses its oldest slot") {
   struct Row {
     std::string senders;   // the senders, in the order in which they ask for a slot
-    std::string outcomes;  // +: it gets a free one; -: it gets none; a digit: it gets the place with this id
+    std::string outcomes;  // per request: "+" gets a free slot, "-" is refused, a digit displaces that id
   };
   for (const Row& row : {Row{"aaaa", "+++-"}, Row{"aaabc", "++++0"}, Row{"baaabbc", "++++1-0"},
                          Row{"aaabcde", "++++01-"}, Row{"aabbab", "++++--"}}) {
@@ -23,7 +23,7 @@ TEST_CASE("the sender with the most places gives up its oldest one") {
   }
 }
 
-TEST_CASE("a place is free again only once") {
+TEST_CASE("releasing a slot twice frees it only once") {
   Places places({.all = 1, .of_sender = 1});
   REQUIRE(places.take(1, 1).taken);
   places.give_back(1, 1);

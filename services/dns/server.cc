@@ -78,8 +78,8 @@ void Server::run(std::stop_token stop) {
   while (!stop.stop_requested()) contain("DNS", [this] { do_round(); });
 }
 
-// Waits until there is something to do, and does it. Sockets that do not fit into a round come first in the
-// next one.
+// Waits for ready sockets and serves them. Sockets that do not fit into this round come first in the next
+// round.
 void Server::do_round() {
   epoll_event ready[1024];
   const int count = ::epoll_wait(epoll_.get(), ready, static_cast<int>(std::size(ready)), kLookMs);
@@ -203,7 +203,7 @@ Server::Waiting Server::end_waiting(Id id) {
 void Server::receive_answer(Id id) {
   char buffer[4096];
   const ssize_t count = ::recv(waiting_.at(id).socket.get(), buffer, sizeof buffer, 0);
-  if (count < 0 && errno != EAGAIN && errno != EINTR) return ask_next(id);  // no server is there
+  if (count < 0 && errno != EAGAIN && errno != EINTR) return ask_next(id);  // the server is unreachable
   if (count < 12) return;
   std::string message(buffer, static_cast<std::size_t>(count));
   if (waiting_.at(id).asked_id != static_cast<std::uint16_t>(static_cast<std::uint8_t>(message[0]) << 8 |

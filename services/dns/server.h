@@ -37,7 +37,7 @@ struct Settings {
                            .of_sender = 256};  // queries over UDP that wait for other name servers
   Places::Limits connections{.all = 256, .of_sender = 16};  // enough for one per pod of a /24
   std::int64_t answer_ms = 2'000;  // the timeout for each upstream name server over UDP
-  std::int64_t step_ms = 5'000;    // for each step of a TCP connection
+  std::int64_t step_ms = 5'000;    // the timeout for each step of a TCP connection
   std::uint16_t port_of_others = 53;
 };
 
@@ -50,18 +50,18 @@ class Server {
                                                 const Names& names, const std::vector<std::uint32_t>& others,
                                                 const std::vector<Ipv4Range>& clients,
                                                 const Settings& settings = {});
-  void run(std::stop_token stop);  // until a stop is requested
+  void run(std::stop_token stop);  // returns when a stop is requested
 
  private:
   using Id = Places::Id;
 
-  // A query of a client that another name server has to answer.
+  // A client's query that waits for an upstream name server.
   struct Waiting {
     sockaddr_in client{};
-    std::string message;  // of the client
+    std::string message;  // the client's original message
     Query query;
-    Question asked;               // what the other name server is asked: the alias, if there is one
-    std::vector<Record> records;  // known already
+    Question asked;               // the question sent upstream; it names the alias, if any
+    std::vector<Record> records;  // the records that were resolved locally
     std::size_t next_server = 0;
     std::uint16_t asked_id = 0;
     std::int64_t until_ms = 0;
@@ -82,7 +82,7 @@ class Server {
   void look_at_late_ones();
 
   // Over UDP.
-  bool receive_query(const Descriptor& socket);  // false: there is none
+  bool receive_query(const Descriptor& socket);  // returns false if no query is waiting
   void send_to(const sockaddr_in& client, std::string_view message) const;
   void answer(const sockaddr_in& client, std::string_view message, const Query& query, Code code,
               const std::vector<Record>& records) const;
@@ -93,7 +93,7 @@ class Server {
   void fail(const Waiting& waiting) const;
 
   // Over TCP.
-  bool accept_client(const Descriptor& socket);  // false: there is none
+  bool accept_client(const Descriptor& socket);  // returns false if no client is waiting
   void serve_client(Id id);
   void wait_or_end(Id id, bool goes_on);
 
@@ -102,13 +102,14 @@ class Server {
   std::vector<sockaddr_in> others_;
   Descriptor epoll_;
   std::vector<Descriptor> udp_, tcp_;  // by queue_of()
-  // Ids identify the socket that is ready: first come those of udp_ and tcp_, then those of waiting_ and
-  // clients_.
+  // An id identifies a socket in epoll events. udp_ and tcp_ use the lowest ids; waiting_ and clients_ use
+  // the rest.
   Id next_id_ = 2 * kQueues;
   std::map<Id, Waiting> waiting_;
   std::map<Id, Client> clients_;
   Places waiting_places_, client_places_;
-  std::array<std::chrono::steady_clock::duration, kQueues> spent_{};  // in this round, by queue_of()
+  // The time spent on each queue in this round.
+  std::array<std::chrono::steady_clock::duration, kQueues> spent_{};
   std::int64_t next_look_ms_ = 0;
 };
 

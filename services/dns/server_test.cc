@@ -1,4 +1,4 @@
-// The name server at real sockets. Each address of 127.0.0.0/8 stands for a pod.
+// Tests the name server over real sockets. Each address in 127.0.0.0/8 represents a pod.
 #include "services/dns/server.h"
 
 #include <arpa/inet.h>
@@ -58,7 +58,7 @@ void send(const Descriptor& socket, const std::string& bytes) {
   ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
 }
 
-// One datagram, or `size` bytes of a connection. Empty: nothing has come.
+// Reads one datagram, or `size` bytes from a connection. Returns "" if nothing arrives.
 std::string receive(const Descriptor& socket, std::size_t size = 512) {
   std::string out(size, '\0');
   const ssize_t count = is_readable(socket) ? ::recv(socket.get(), out.data(), size, MSG_WAITALL) : 0;
@@ -121,7 +121,7 @@ bool is_served(const Descriptor& connection) {
 TEST_CASE("a pod that floods the name server loses only its own queries") {
   Node node;
   const Descriptor flood = node.connect(SOCK_DGRAM, 2), other = node.connect(SOCK_DGRAM, 3);
-  for (int i = 0; i < 20'000; ++i) send(flood, kOwnQuery);  // faster than the server, which has not started
+  for (int i = 0; i < 20'000; ++i) send(flood, kOwnQuery);  // the server is not reading yet
   send(other, kOwnQuery);
   node.start();
   CHECK(has_address(receive(other)));
@@ -133,7 +133,7 @@ struct WayBack {
   ~WayBack() { ::setns(network.get(), CLONE_NEWNET); }
 };
 
-TEST_CASE("machines that get no answers cannot fill the queue of a pod") {
+TEST_CASE("machines outside the allowed networks cannot fill a pod's queue") {
   const WayBack home;
   if (::unshare(CLONE_NEWNET) != 0) {
     WARN("SKIPPED: no right to make a network namespace");
@@ -217,7 +217,7 @@ TEST_CASE("pods whose queries wait for other name servers make room for another 
   CHECK(receive(other) == answer_to(make_query(9, {"example.com", kA})));
 }
 
-TEST_CASE("queries over TCP may come in pieces, and go to the first other name server that answers") {
+TEST_CASE("TCP queries may arrive in pieces, and go to the first upstream server that answers") {
   const Descriptor outside = bound_socket(SOCK_STREAM, 1);
   REQUIRE(::listen(outside.get(), 1) == 0);
   Node node({.port_of_others = port_of(outside)}, {0x7f00fffe, INADDR_LOOPBACK});
@@ -233,14 +233,14 @@ TEST_CASE("queries over TCP may come in pieces, and go to the first other name s
   send(asking, framed(answer_to(query)));
   CHECK(receive_framed(client) == answer_to(query));
   CHECK(has_address(receive_framed(client)));
-  // After an ordinary end, the node would keep a port for a minute, for each query of a pod.
+  // The connection must be reset. A normal close would leave a port in TIME_WAIT for each query.
   char byte = 0;
   REQUIRE(is_readable(asking));
   const int error = ::recv(asking.get(), &byte, 1, 0) < 0 ? errno : 0;
   CHECK(error == ECONNRESET);
 }
 
-TEST_CASE("silent clients and silent name servers are given up") {
+TEST_CASE("silent clients and silent upstream servers time out") {
   const Descriptor outside = bound_socket(SOCK_DGRAM, 1);
   Node node({.port_of_others = port_of(outside)}, {INADDR_LOOPBACK}, 1);
   node.start();
@@ -248,7 +248,7 @@ TEST_CASE("silent clients and silent name servers are given up") {
   const std::string query = make_query(9, {"example.com", kA});
   send(asking, query);
   CHECK(receive(asking) == make_answer(query, parse_query(query).value(), kServerFailure, {}, 512));
-  CHECK(is_readable(silent));  // it is closed
+  CHECK(is_readable(silent));  // the server has closed the connection
 }
 
 TEST_CASE("a second name server does not get the same port") {

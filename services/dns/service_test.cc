@@ -6,7 +6,7 @@
 
 namespace coxswain::dns {
 
-TEST_CASE("the name server writes its EndpointSlice again, whichever member is missing") {
+TEST_CASE("the name server repairs its EndpointSlice, whichever field is missing") {
   std::string slice = "{}";
   const auto writes = [&] {
     bool written = false;

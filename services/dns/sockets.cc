@@ -13,13 +13,13 @@ namespace coxswain::dns {
 namespace {
 
 constexpr int kBacklog = 64;
-constexpr int kSendBytes = 64 << 10;  // what the kernel keeps for a TCP client that does not read
+constexpr int kSendBytes = 64 << 10;  // limits the kernel's buffer for a TCP client that does not read
 
 constexpr int kSenderInHeader = 12;
 constexpr sock_filter kLoadSender{BPF_LD | BPF_W | BPF_ABS, 0, 0,
                                   static_cast<std::uint32_t>(SKF_NET_OFF + kSenderInHeader)};
 
-// A BPF program that says how many bytes of a packet a socket gets: all or none.
+// Returns a BPF filter that accepts only packets from `clients` or from this machine.
 std::vector<sock_filter> only_from(const std::vector<Ipv4Range>& clients) {
   constexpr sock_filter kTake{BPF_RET | BPF_K, 0, 0, ~0u}, kDrop{BPF_RET | BPF_K, 0, 0, 0};
   constexpr std::uint32_t kLoopback = 1;  // the index of the loopback interface

@@ -21,8 +21,8 @@ namespace coxswain::dns {
 inline constexpr std::uint32_t kQueues = 256;
 inline std::size_t queue_of(Ipv4Address sender) { return sender % kQueues; }
 
-// kQueues sockets that do not block. `type`: SOCK_DGRAM or SOCK_STREAM. kUnavailable: another program has the
-// port. Unless `clients` is empty, the kernel drops packets from outside these networks and this machine,
+// Opens kQueues non-blocking sockets. `type`: SOCK_DGRAM or SOCK_STREAM. kUnavailable: another program has
+// the port. Unless `clients` is empty, the kernel drops packets from outside these networks and this machine,
 // before they take room in the queue of a pod.
 Result<std::vector<Descriptor>> open_queues(int type, Ipv4Address address, std::uint16_t port,
                                             const std::vector<Ipv4Range>& clients);

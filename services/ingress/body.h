@@ -14,7 +14,7 @@ class Body {
   Body() = default;
   Body(const Framing& framing, bool write_chunks);
 
-  // Moves what belongs to the body from `in` to `out`. Returns false if the body is malformed.
+  // Moves the body's bytes from `in` to `out`. Returns false if the body is malformed.
   bool pass(std::string& in, std::string& out);
   // The sender has closed its connection cleanly, and all its bytes have been passed.
   void end(std::string& out);

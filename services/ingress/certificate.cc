@@ -26,7 +26,8 @@ struct PemBlock {
   std::string name, der;
 };
 
-// OpenSSL's readers of PEM decode what they find at once, and ask the terminal for passwords.
+// OpenSSL's typed PEM readers are avoided: they decode every block at once, and prompt for passwords on the
+// terminal.
 std::vector<PemBlock> pem_blocks(const std::string& pem) {
   const pki::Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   std::vector<PemBlock> out;
@@ -49,7 +50,8 @@ int bits_of(const EVP_PKEY* key, const char* part) {
   return bits;
 }
 
-// The parts of an RSA key need not fit its modulus, and each of them can make a signature slow.
+// Each component of an RSA key is checked: it can be larger than the modulus suggests, which makes signing
+// slow.
 bool is_quick_to_use(const EVP_PKEY* key) {
   if (EVP_PKEY_is_a(key, "EC") == 1 || EVP_PKEY_is_a(key, "ED25519") == 1) return true;
   const int bits = EVP_PKEY_get_bits(key);
@@ -65,7 +67,7 @@ bool is_quick_to_use(const EVP_PKEY* key) {
 }  // namespace
 
 Result<CertificatePtr> read_certificate(const std::string& chain_pem, const std::string& key_pem) {
-  constexpr std::size_t kLongestKey = 2'500;  // in DER; RSA with 4096 bits takes 2,400
+  constexpr std::size_t kLongestKey = 2'500;  // DER bytes; a 4096-bit RSA key takes 2,400
   const std::string kinds =
       ": use RSA with 2048 to 4096 bits, P-256, P-384, P-521 or Ed25519, without a password";
   auto out = std::make_shared<Certificate>();

@@ -20,7 +20,7 @@ namespace {
 constexpr int kRoundsInTurn = 8;
 constexpr std::int64_t kConnectMs = 3'000, kLingerMs = 5'000;
 
-// Clients can be far away, and need a larger window for their uploads than backends for their answers.
+// Clients get a larger receive buffer than backends, because their round-trip time can be much longer.
 constexpr int kClientUnreadBytes = 384 * 1024, kBackendUnreadBytes = 128 * 1024;
 
 int on_server_name(SSL* tls, int*, void*) {
@@ -88,7 +88,7 @@ Connection::State Connection::work(const Table& table, std::int64_t now_ms) {
   table_ = &table;
   for (int round = 0; round < kRoundsInTurn && !broken_; ++round) {
     const std::uint64_t head = session_.awaited_head();
-    session_.advance(table);  // what was written may have made room to read
+    session_.advance(table);  // the writes may have freed buffer space
     bool moved = read_client();
     moved |= read_backend();
     session_.advance(table);
@@ -163,9 +163,9 @@ bool Connection::follow_link(std::int64_t now_ms) {
   connected_ = false;
   backend_ = Descriptor(link_ == 0 ? -1 : ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (link_ == 0) return true;
-  // A closed connection would keep its port for a minute, and 500 requests a second would take all ports
-  // towards an endpoint. With this option, the port is free as soon as the backend has received all bytes and
-  // the FIN.
+  // A closed connection would keep its port in TIME_WAIT for a minute, and 500 requests a second would take
+  // all ports towards an endpoint. With this option, the port is free as soon as the backend has received all
+  // bytes and the FIN.
   const int never = -1;
   ::setsockopt(backend_.get(), IPPROTO_TCP, TCP_LINGER2, &never, sizeof never);
   sockaddr_in place{};

@@ -23,12 +23,12 @@ class Connection {
   ~Connection();
 
   enum class State {
-    kWaits,  // for an event of a socket
+    kWaits,  // the connection waits for a socket event
     kBusy,   // its turn is over, but work remains
     kClosed,
   };
   State work(const Table& table, std::int64_t now_ms);
-  const std::string& address() const { return address_; }  // of the client
+  const std::string& address() const { return address_; }  // the client's address
   bool is_late(std::int64_t now_ms) const;
   void time_out(std::int64_t now_ms);  // call work() next
 
@@ -50,12 +50,12 @@ class Connection {
   Session session_;
   Descriptor client_, backend_;
   ssl_st* tls_ = nullptr;
-  const Table* table_ = nullptr;  // during work()
+  const Table* table_ = nullptr;  // valid only during work()
   std::uint64_t link_ = 0;        // the Session::link() that backend_ belongs to
   bool connected_ = false;
   bool client_ended_ = false, broken_ = false;
-  // Everything is sent. Closing a socket with unread bytes would reset it, and the client could lose the
-  // answer.
+  // True while the socket stays open after everything was sent. Closing it with unread bytes would reset the
+  // connection, and the client could lose the response.
   bool lingers_ = false;
   std::int64_t moved_ms_, link_ms_ = 0;
 };

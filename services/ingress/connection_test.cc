@@ -10,7 +10,7 @@
 using namespace coxswain;
 using namespace coxswain::ingress;
 
-TEST_CASE("a backend sees an orderly end, and the proxy has its port back at once") {
+TEST_CASE("a backend sees a clean close, and the proxy's port is free at once") {
   sockaddr_in place{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
   auto* const address = reinterpret_cast<sockaddr*>(&place);
   socklen_t size = sizeof place;

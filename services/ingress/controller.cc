@@ -32,7 +32,7 @@ constexpr const char* kIsDefault = "ingressclass.kubernetes.io/is-default-class"
 constexpr const char* kOwnersNamespace = "kube-system";
 constexpr const char* kOwnersName = "coxswain-ingress-hosts";
 constexpr std::int64_t kRetryMs = 2'000, kRemindMs = 30 * 60'000;  // events expire after an hour
-constexpr int kMostWrites = 50;  // per round, because new endpoints wait for the round
+constexpr int kMostWrites = 50;  // a limit per round, because endpoint updates wait for the round to end
 
 const client::ReflectorOptions kOwnersView{.ns = kOwnersNamespace,
                                            .field_selector = std::string("metadata.name=") + kOwnersName};
@@ -230,7 +230,8 @@ class Ingresses {
     return out;
   }
 
-  // Holds a port of the machine only while an Ingress needs it. Returns why it cannot be opened.
+  // Keeps a host port open only while an Ingress needs it. Returns an error message if the port cannot be
+  // opened.
   std::string keep_door(std::size_t door, bool needed) {
     if (!needed) doors_[door] = nullptr;
     if (!needed || doors_[door]) return {};
@@ -317,7 +318,7 @@ class Ingresses {
   std::string own_address_;
   std::set<Ipv4Address> node_addresses_;
   bool retry_ = false;
-  int requests_ = 0;  // for statuses
+  int requests_ = 0;  // the number of status writes
 };
 
 template <typename T>

@@ -24,7 +24,7 @@ bool is_field_text(std::string_view text) {
   return std::ranges::all_of(text, [](unsigned char c) { return c == '\t' || (c >= 0x20 && c != 0x7f); });
 }
 
-// Scripts behind a server often end their lines in LF only. `strict` refuses this.
+// CGI scripts often end header lines with a bare LF. `strict` refuses such lines.
 bool take_line(std::string_view& text, bool strict, std::string_view& line) {
   const std::size_t end = text.find('\n');
   if (end == kNowhere) return false;
@@ -127,7 +127,7 @@ std::optional<std::string> host_of(std::string_view authority) {
   return host;
 }
 
-// Other proxies may have joined the fields into one list.
+// Counts the CDN-Loop marks of this proxy. Other proxies may have merged the header fields into one list.
 std::size_t passes_of(const Head& head) {
   std::size_t count = 0;
   for (const auto& [name, value] : head.fields) {
@@ -137,7 +137,7 @@ std::size_t passes_of(const Head& head) {
   return count;
 }
 
-// "http://host/path" has its own authority, which counts instead of the field Host.
+// The authority in an absolute target such as "http://host/path" overrides the Host header.
 void split_absolute_target(RequestHead& request) {
   if (!request.target.starts_with("http://") && !request.target.starts_with("https://")) return;
   const std::size_t begin = request.target.find("//") + 2, end = request.target.find_first_of("/?", begin);
@@ -169,7 +169,7 @@ std::optional<std::string> plain_path(std::string_view path) {
   if (!out || !out->starts_with('/') || out->find('\0') != kNowhere) return std::nullopt;
   out->erase(std::unique(out->begin(), out->end(), [](char a, char b) { return a == '/' && b == '/'; }),
              out->end());
-  // Some servers take a backslash for a slash, and leave out what follows a semicolon in a segment.
+  // Some servers treat a backslash as a slash, and ignore the part of a segment after a semicolon.
   for (std::string_view rest = *out; !rest.empty();) {
     rest.remove_prefix(1);
     const std::string_view segment = rest.substr(0, rest.find_first_of("/\\"));
@@ -228,7 +228,7 @@ std::optional<AnswerHead> parse_answer(std::string_view head, bool to_head_reque
   out.websocket = out.websocket && out.status == 101;
   if (out.status < 200 || out.status == 204 || out.status == 304 || to_head_request) {
     if (out.status >= 200 && out.status != 204 && out.framing.kind == Framing::Kind::kLength)
-      out.fields.emplace_back("Content-Length", std::to_string(out.framing.length));  // of the body of a GET
+      out.fields.emplace_back("Content-Length", std::to_string(out.framing.length));  // a GET's body size
     out.framing = {};
   } else if (out.framing.kind == Framing::Kind::kNone) {
     out.framing.kind = Framing::Kind::kUntilClose;

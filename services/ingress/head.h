@@ -23,17 +23,17 @@ struct Framing {
 };
 
 struct Head {
-  http::Headers fields;  // those that are passed on
+  http::Headers fields;  // the header fields to forward
   Framing framing;
   bool keep_alive = false;
-  bool websocket = false;  // it asks for this upgrade, or agrees to it
+  bool websocket = false;  // the message requests or accepts a WebSocket upgrade
 };
 
 struct RequestHead : Head {
   std::string method, target;
-  std::string authority;  // the field Host
-  std::string host;       // for routing: in lower case, without port and final dot
-  std::string path;       // for routing: see plain_path()
+  std::string authority;  // the Host header
+  std::string host;       // the host for routing: lower case, without port or final dot
+  std::string path;       // the path for routing; see plain_path()
   bool http_1_0 = false;
 };
 
@@ -50,7 +50,7 @@ struct Refusal {
 // The sender of a request, and how it is connected.
 struct Client {
   std::string address;
-  std::uint16_t port = 0;  // of the proxy
+  std::uint16_t port = 0;  // the proxy's port
   bool tls = false;
 };
 

@@ -17,8 +17,8 @@ constexpr std::size_t kMostProblems = 5;
 constexpr std::size_t kMostHostsOfNamespace = 500;
 // Each backend costs a search through the ports and slices of its Service, in every plan.
 constexpr std::size_t kMostBackendsOfNamespace = 1'000;
-// Each backend has its own list of endpoints. So a slice counts, with its ports and endpoints, for each
-// backend.
+// Each backend has its own endpoint list, so a slice's ports and endpoints count once per backend that uses
+// it.
 constexpr std::size_t kMostEndpointsOfNamespace = 100'000;
 constexpr std::size_t kMostOwnerBytes = 900'000;  // a ConfigMap holds 1 MiB
 constexpr std::uint16_t kSshPort = 22;
@@ -156,7 +156,7 @@ class TableMaker {
     const Ingress& ingress = *report.ingress;
     bool all_hosts_done = false;
     for (const auto& tls : ingress.spec.tls) {
-      if (tls.secretName.empty()) continue;  // it relies on the certificate of a wildcard
+      if (tls.secretName.empty()) continue;  // the entry relies on a wildcard certificate
       const auto certificate = objects_.certificate(ingress.metadata.namespace_ + "/" + tls.secretName);
       if (!certificate.ok()) {
         complain(report, "the Secret " + tls.secretName + " " + certificate.error().message);
@@ -234,7 +234,7 @@ class TableMaker {
 
   bool may_reach(const Endpoint& place) const {
     if (api::is_special(place.address) || place.port == 0) return false;
-    // A node may claim the address of a pod as its own, and must not cut that pod off.
+    // Pod addresses are always allowed. Otherwise a node could cut a pod off by claiming the pod's address.
     if (guard_.pods.contains(place.address)) return true;
     return !guard_.proxies.contains(place) && place.port != kSshPort &&
            !guard_.reserved_ports.contains(place.port);

@@ -30,12 +30,13 @@ using Owners = std::map<std::string, std::string>;
 // reach.
 struct Guard {
   Ipv4Range pods;
-  std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;  // refused outside of pods, as is port 22
-  std::set<Endpoint> proxies;                                  // forwarding to these would cause a loop
+  // Only pods may be reached on these ports and on port 22.
+  std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;
+  std::set<Endpoint> proxies;  // forwarding to these would cause a loop
 };
 
 struct Objects {
-  std::vector<IngressPtr> ingresses;  // those of this controller
+  std::vector<IngressPtr> ingresses;  // the Ingresses that this controller serves
   Owners owners;
   // The keys are "namespace/name".
   std::function<std::shared_ptr<const api::core::v1::Service>(const std::string& key)> service;
@@ -46,8 +47,8 @@ struct Objects {
 
 struct Report {
   IngressPtr ingress;
-  bool served = false;                // its namespace owns at least one of its hosts
-  std::vector<std::string> problems;  // for its user; a few at most
+  bool served = false;                // the Ingress's namespace owns at least one of the Ingress's hosts
+  std::vector<std::string> problems;  // a few messages for the user
 };
 
 struct Plan {

@@ -45,11 +45,11 @@ struct World : Objects {
     certificate = [this](const std::string& key) -> Result<CertificatePtr> {
       secrets.push_back(key);
       return CertificatePtr(CertificatePtr(),
-                            reinterpret_cast<const Certificate*>(this));  // the plan never looks into it
+                            reinterpret_cast<const Certificate*>(this));  // never dereferenced
     };
   }
 
-  // Each is younger than those before it.
+  // Adds an Ingress that is newer than all earlier Ingresses.
   World& add(const std::string& ns, const std::vector<std::string>& rules, const std::string& more = "") {
     const auto ingress =
         object_of<Ingress>(R"({"spec":{)" + more + R"("rules":[)" + join(rules, ",") + "]}}");
@@ -95,7 +95,7 @@ TEST_CASE("hosts and paths match as Kubernetes documents it") {
   }
 }
 
-TEST_CASE("a default backend gets what no rule matches, but not for the hosts of other namespaces") {
+TEST_CASE("a default backend gets unmatched requests, except for the hosts of other namespaces") {
   World world;
   world.add("a", {rule("a.test", "Exact", "/", "1")}, R"("defaultBackend":)" + to_service("2") + ",");
   world.add("b", {rule("b.test", "Exact", "/", "3")});
@@ -107,7 +107,7 @@ TEST_CASE("a default backend gets what no rule matches, but not for the hosts of
   CHECK(world.route("a.test", "/x") == 2);
 }
 
-TEST_CASE("a namespace gets no path, name or handshake of another one's host") {
+TEST_CASE("a namespace cannot take paths, names or TLS handshakes from another namespace's host") {
   World world;
   world.add("a", {rule("a.test", "Prefix", "/", "1"), rule("*.w.test", "Prefix", "/", "1")});
   world.add("thief", {rule("a.test", "Exact", "/login", "9"), rule("x.w.test", "Prefix", "/", "9")},
@@ -124,7 +124,7 @@ TEST_CASE("a namespace gets no path, name or handshake of another one's host") {
   CHECK(plan.owners == Owners{{"_.test", "thief"}, {"_.w.test", "a"}, {"a.test", "a"}});
 }
 
-TEST_CASE("a recorded host stays with its namespace against older Ingresses, while it is named there") {
+TEST_CASE("a namespace keeps a recorded host while it uses the host, even against older Ingresses") {
   World world;
   world.add("old", {rule("a.test", "Prefix", "/", "9")}).add("a", {rule("a.test", "Prefix", "/", "1")});
   world.owners = {{"a.test", "a"}};
@@ -133,7 +133,7 @@ TEST_CASE("a recorded host stays with its namespace against older Ingresses, whi
   CHECK(world.route("a.test", "/") == 9);
 }
 
-TEST_CASE("endpoints do not lead into the node") {
+TEST_CASE("endpoints cannot expose the node's protected addresses and ports") {
   const std::vector<std::tuple<std::string, int, unsigned>> rows{
       {"127.0.0.1", 8080, 503},  {"0.0.0.0", 8080, 503},  {"169.254.169.254", 80, 503},
       {"192.0.2.1", 10250, 503}, {"192.0.2.1", 22, 503},  {"192.0.2.1", 80, 503},
@@ -146,7 +146,7 @@ TEST_CASE("endpoints do not lead into the node") {
   }
 }
 
-TEST_CASE("a namespace has a limited number of backends, and costs no other one its own") {
+TEST_CASE("the limit on backends applies to each namespace separately") {
   std::vector<std::string> rules;
   for (int i = 0; i < 1'500; ++i)
     rules.push_back(rule("a.test", "Exact", "/" + std::to_string(i), "s" + std::to_string(i)));

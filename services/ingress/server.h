@@ -26,11 +26,11 @@ using Doors = std::array<std::shared_ptr<const Door>, 2>;  // null: closed
 
 class Server {
  public:
-  // When there are more clients than `most_connections`, the address with the most connections loses its
-  // longest idle one.
+  // When there are more clients than `most_connections`, the address with the most connections loses the
+  // connection that has been idle longest.
   static Result<std::unique_ptr<Server>> make(std::size_t most_connections);
 
-  void set(std::shared_ptr<const Table> table, Doors doors);  // from any thread; for all later requests
+  void set(std::shared_ptr<const Table> table, Doors doors);  // thread-safe; applies to all later requests
   void run(const std::stop_token& stop);
 
  private:

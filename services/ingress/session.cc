@@ -52,12 +52,13 @@ bool Session::read_request(const Table& table) {
   looked_at_ = size == 0 ? from_client.size() : 0;
   if (size > kLongestHead || looked_at_ >= kLongestHead)
     return refuse({"431 Request Header Fields Too Large", "the request header is too large"});
-  // A TLS client on this port would wait for an answer, and never end a line.
+  // Refuse non-HTTP bytes at once: a TLS client on this port would wait for a response without ever ending a
+  // line.
   if (!from_client.empty() && from_client[0] != '\r' && !http::is_token_character(from_client[0]))
     return refuse({"400 Bad Request", "this is not an HTTP request"});
   if (size == 0) return client_ended_ && finish();
   std::string_view text = std::string_view(from_client).substr(0, size);
-  if (text.starts_with("\r\n")) text.remove_prefix(2);  // some clients send this behind a body
+  if (text.starts_with("\r\n")) text.remove_prefix(2);  // some clients send a CRLF after a body
   const Result<RequestHead, Refusal> request = parse_request(text);
   from_client.erase(0, size);
   if (!request.ok()) return refuse(request.error());
@@ -164,7 +165,7 @@ bool Session::read_answer() {
   return true;
 }
 
-// A body that breaks off ends the connection without its last chunk, so that the client notices it.
+// If the body is truncated, the connection closes without the last chunk, so that the client notices.
 bool Session::pass_answer_body() {
   if (!now_.answer.done() && to_client.size() >= kBufferBytes) return false;
   if (!now_.answer.pass(from_backend, to_client)) return finish();

@@ -20,7 +20,7 @@ inline constexpr std::size_t kBufferBytes = 16 * 1024;
 
 class Session {
  public:
-  // `seed` chooses among endpoints.
+  // `seed` seeds the random choice of endpoints.
   Session(Client client, std::uint64_t seed) : client_(std::move(client)), random_(seed) {}
 
   std::string from_client, to_client, from_backend, to_backend;
@@ -34,7 +34,7 @@ class Session {
   // Identifies the backend connection that the session needs. Each connection has a new number; 0 means none.
   std::uint64_t link() const { return link_; }
   const Endpoint& endpoint() const { return endpoint_; }
-  bool finished() const { return phase_ == Phase::kFinished; }  // close the connection after to_client
+  bool finished() const { return phase_ == Phase::kFinished; }  // if true, send to_client and then close
 
   void client_ended() { client_ended_ = true; }
   void backend_ended(bool in_order);

@@ -20,7 +20,7 @@ struct Talk : Session {
         .ns = "a",
         .fallback = std::make_shared<std::vector<Endpoint>>(std::vector<Endpoint>{{1, 80}, {2, 80}})};
   }
-  // These return what the other side gets.
+  // These functions send bytes, and return the bytes that the other side receives.
   std::string client(const std::string& bytes) {
     from_client += bytes;
     advance(table);
@@ -36,7 +36,7 @@ struct Talk : Session {
 
 }  // namespace
 
-TEST_CASE("a request that a backend could read in another way reaches none") {
+TEST_CASE("an ambiguous request reaches no backend") {
   const std::vector<std::string> heads{kPost + "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n",
                                        kPost + "Content-Length: 1\r\nContent-Length: 1\r\n",
                                        kPost + "Content-Length: +1\r\n",
@@ -68,7 +68,7 @@ TEST_CASE("a request that a backend could read in another way reaches none") {
   }
 }
 
-TEST_CASE("the proxy writes the fields about the client and the framing itself") {
+TEST_CASE("the proxy writes the forwarding and framing headers itself") {
   CHECK(Talk().client("POST http://A.:80/x?y=%20 HTTP/1.1\r\nHost: b\r\nX-Forwarded-For: "
                       "1\r\nX_Forwarded.Proto: https\r\n"
                       "Forwarded: for=1\r\nConnection: upgrade, x-hop, transfer-encoding\r\nX-Hop: "
@@ -81,7 +81,7 @@ TEST_CASE("the proxy writes the fields about the client and the framing itself")
         "http\r\nCDN-Loop: coxswain-ingress\r\n\r\n2\r\nab\r\n0\r\n\r\n");
 }
 
-TEST_CASE("a request that comes back to the proxy again and again is refused") {
+TEST_CASE("a request that loops through the proxy is refused") {
   std::string request = kGet + "Connection: cdn-loop\r\n\r\n";
   for (int pass = 0; pass < 5; ++pass) request = Talk().client(request);
   REQUIRE(!request.empty());
@@ -90,7 +90,7 @@ TEST_CASE("a request that comes back to the proxy again and again is refused") {
   CHECK(talk.to_client.starts_with("HTTP/1.1 508"));
 }
 
-TEST_CASE("a connection to a backend is used again, and a request that meets its end is repeated once") {
+TEST_CASE("a backend connection is reused, and a request is retried once if the backend closes it") {
   Talk talk;
   const std::string request = talk.client(kGet + "\r\n");
   CHECK(talk.backend(kOk) == "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: keep-alive\r\n\r\nok");
@@ -103,14 +103,14 @@ TEST_CASE("a connection to a backend is used again, and a request that meets its
   CHECK(talk.backend("").starts_with("HTTP/1.1 502"));
 }
 
-TEST_CASE("what a backend sends behind its answer is no answer to the next request") {
+TEST_CASE("extra bytes after a backend's response are not used as the next response") {
   Talk talk;
   talk.client(kGet + "\r\n" + kGet + "\r\n");
   CHECK(talk.backend(kOk + "HTTP/1.1 200 Forged\r\n\r\n").ends_with("ok"));
   CHECK(talk.link() == 2);
 }
 
-TEST_CASE("an answer keeps its end, and one that breaks off gets none") {
+TEST_CASE("a complete response gets a last chunk, and a truncated response does not") {
   for (const bool in_order : {true, false}) {
     Talk talk;
     talk.client(kGet + "\r\n");
@@ -129,7 +129,7 @@ TEST_CASE("an answer keeps its end, and one that breaks off gets none") {
             .ends_with("close\r\n\r\nx"));
 }
 
-TEST_CASE("bytes pass freely only after both sides have agreed to a WebSocket") {
+TEST_CASE("the proxy tunnels bytes only after both sides have agreed to a WebSocket") {
   Talk talk;
   CHECK(talk.client(kGet + kUpgrade + "early").ends_with("\r\n\r\n"));
   CHECK(talk.backend("HTTP/1.1 101 Switching\r\n" + kUpgrade + "hello").ends_with(kUpgrade + "hello"));
@@ -139,7 +139,7 @@ TEST_CASE("bytes pass freely only after both sides have agreed to a WebSocket") 
   CHECK(unasked.backend("HTTP/1.1 101 Switching\r\n" + kUpgrade).starts_with("HTTP/1.1 502"));
 }
 
-TEST_CASE("a receiver that takes nothing stops the sender") {
+TEST_CASE("a receiver that does not read applies back-pressure to the sender") {
   Talk talk;
   talk.client(kPost + "Content-Length: 1000000000\r\n\r\n");
   talk.backend("HTTP/1.1 200 OK\r\n\r\n");

@@ -15,7 +15,7 @@ Backend match_path(const Site& site, std::string_view path) {
   return nullptr;
 }
 
-// No name in the DNS ends with a number.
+// A host that ends with a number is an IP address, because no DNS name does.
 bool is_address(std::string_view host) {
   return host.find_first_not_of("0123456789", host.rfind('.') + 1) == std::string_view::npos;
 }

@@ -20,7 +20,7 @@ struct Endpoint {
   std::uint16_t port = 0;
   auto operator<=>(const Endpoint&) const = default;
 };
-using Backend = std::shared_ptr<const std::vector<Endpoint>>;  // sorted; empty: nothing serves it now
+using Backend = std::shared_ptr<const std::vector<Endpoint>>;  // sorted; empty if no endpoint is available
 
 struct Certificate;  // certificate.h
 using CertificatePtr = std::shared_ptr<const Certificate>;

@@ -14,7 +14,7 @@ namespace coxswain::ingress {
 
 class TimeSlices {
  public:
-  // An address goes on with its next connection until it has worked for this long in a round.
+  // In each round, the connections of one address are served until they have used this much time.
   static constexpr std::int64_t kAddressUs = 500;
 
   void add(std::uint64_t id, const std::string& address);  // does nothing if `id` is already queued
@@ -24,7 +24,7 @@ class TimeSlices {
   void run_round(const std::function<std::int64_t(std::uint64_t id)>& work);
 
  private:
-  std::map<std::string, std::deque<std::uint64_t>> lines_;  // by address; none is empty
+  std::map<std::string, std::deque<std::uint64_t>> lines_;  // a non-empty queue per address
   std::set<std::uint64_t> waiting_;
 };
 

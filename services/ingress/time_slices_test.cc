@@ -6,7 +6,7 @@
 
 using coxswain::ingress::TimeSlices;
 
-TEST_CASE("an address with many busy connections does not make another one wait") {
+TEST_CASE("an address with many busy connections does not delay other addresses") {
   using Ids = std::vector<std::uint64_t>;
   TimeSlices turns;
   const auto round = [&turns] {

@@ -55,7 +55,7 @@ struct NodeView : client::NodeKind {
     std::string namespace_, name, resourceVersion;
   } metadata;
   std::vector<Address> addresses;
-  Range pods{};  // of this node; length 0: it has none yet
+  Range pods{};  // the node's pod CIDR; its length is 0 until it is allocated
 };
 
 void from_json(const json::Value& value, NodeView& node) {
@@ -136,7 +136,8 @@ Surroundings ClusterChanges::surroundings() const {
     out.listeners = netfilter::read_listeners();
   const auto nodes = nodes_.lister().list();
   for (const auto& node : nodes) add_node(node->metadata.name, node->addresses, out);
-  // Without other nodes, a packet from another address of the cluster is forged.
+  // In a single-node cluster, only this node's pod CIDR is trusted: any other source in the cluster CIDR is
+  // forged.
   if (nodes.size() == 1 && nodes[0]->metadata.name == options_.node_name && nodes[0]->pods.length != 0)
     out.pods = nodes[0]->pods;
   for (const Address address : out.nodes) out.machines.emplace(address, kSshPort);

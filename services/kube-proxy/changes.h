@@ -19,7 +19,7 @@ struct ClusterOptions {
   std::string node_name;
   std::string cluster_cidr = "10.244.0.0/16";
   std::string service_range = "10.96.0.0/16";
-  std::vector<std::string> client_cidrs;  // as client_networks() takes them
+  std::vector<std::string> client_cidrs;  // the input of client_networks()
   std::vector<std::uint16_t> reserved_ports{kDaemonPorts.begin(), kDaemonPorts.end()};
 };
 

@@ -15,7 +15,7 @@ namespace coxswain::proxy {
 // A client of a Service with session affinity, and its endpoint.
 struct Client {
   std::uint8_t protocol = 0;
-  std::uint16_t port = 0;  // of the Service
+  std::uint16_t port = 0;  // the Service's port
   Address endpoint = 0;
   std::uint16_t endpoint_port = 0;
 };

@@ -161,7 +161,7 @@ struct FakeKernel::Walk {
         if (step != kNext) break;
       }
       if (step == kDecided) return true;
-      if (step == kLeavesChain) return false;  // by a goto whose chain decided nothing
+      if (step == kLeavesChain) return false;  // a goto led to a chain without a verdict
     }
     return false;
   }
@@ -218,7 +218,7 @@ struct FakeKernel::Walk {
   }
   Step operator()(const ToNetworkOrder&) { return kNext; }
   Step operator()(const Compare& e) {
-    if (e.operation == Compare::kLess) {  // the share of a random number
+    if (e.operation == Compare::kLess) {  // kLess is used only for random choices
       always = false;
       return kNext;
     }

@@ -23,8 +23,8 @@ using api::discovery::v1::EndpointSlice;
 constexpr std::size_t kMaxComplaints = 5;
 constexpr std::size_t kMaxExternalRows = 10'000;  // external addresses times ports
 constexpr std::size_t kMaxSources = 1'000;        // source ranges of a load balancer
-// Each choice of a port is a rule that uses a map, or several such rules with session affinity. The kernel
-// compares each new use of a map with all earlier ones, and holds a processor meanwhile.
+// Each Choice needs a rule that uses a map, or several such rules with session affinity. They are limited
+// because the kernel compares each new use of a map with all earlier uses, and blocks a CPU meanwhile.
 constexpr std::size_t kMaxChoices = 2'000, kMaxChoicesWithAffinity = 500;
 constexpr std::uint32_t kDefaultAffinityS = 10800;
 constexpr std::uint32_t kMaxAffinityS = 86400;
@@ -123,9 +123,8 @@ class Planner {
             labels.contains("service.kubernetes.io/headless"));
   }
 
-  // An earlier api-server may have given such an address to a Service. The addresses in the range of
-  // ClusterIPs belong to Services, also when a Node claims one of them, or when the network of pods is so
-  // large that it contains them.
+  // An earlier api-server may have allocated a machine's or pod's address as a ClusterIP. Addresses in the
+  // Service CIDR always belong to Services, even if a Node claims them or the pod CIDR contains them.
   bool is_of_a_machine_or_pod(Address ip) const {
     const Range& services = surroundings_.services;
     if (services.contains(ip)) return false;
@@ -181,8 +180,9 @@ class Planner {
   void add_load_balancer() {
     std::set<Address> seen;
     for (const auto& entry : service_.status.loadBalancer.ingress) {
-      // A proxy must see the traffic of pods, too. For the built-in provider, which always lists ports, each
-      // node is the proxy for its own address.
+      // A load balancer with ipMode Proxy must also receive the pods' traffic, so its address is not
+      // intercepted. For the built-in provider, which always lists ports, each node is the proxy for its own
+      // address.
       const bool is_proxy = entry.ipMode.value_or("VIP") != "VIP";
       const bool of_nodes =
           is_proxy && !entry.ports.empty() &&
@@ -204,20 +204,22 @@ class Planner {
     out_.ready_here = ready.size();
   }
 
-  // When the status lists ports, only those count. Else a user could add the port of another Service to the
-  // spec, and would have it until the provider has refused it.
+  // If the status lists ports, only these ports are routed. Otherwise a user could add another Service's port
+  // to the spec, and capture its traffic until the provider refuses the port.
   void add_balancer_ip(Address ip, const std::vector<api::core::v1::PortStatus>& listed, bool of_nodes) {
     std::set<std::pair<std::uint8_t, std::int32_t>> granted;
     for (const auto& port : listed) {
       if (!port.error) granted.emplace(parse_protocol(port.protocol).value_or(0), port.port);
     }
-    // Only network cards count. A node can claim any address, and give it up while the status still lists it.
+    // An address is local only if a network interface has it. A node can claim any address, and give it up
+    // while the status still lists it.
     const bool elsewhere = of_nodes && !surroundings_.own.contains(ip);
     const bool is_machine =
         (of_nodes || surroundings_.own.contains(ip)) && surroundings_.machines.contains({ip, kSshPort});
     for (PortPlan& port : out_.ports) {
       if (!listed.empty() && !granted.contains({port.protocol, port.port})) continue;
-      // Any node can add an address to `machines`, but only with the port of SSH.
+      // Any node can add an address to `machines`, but only with the SSH port. So an SSH entry alone is not
+      // trusted.
       const bool is_taken = port.protocol == IPPROTO_TCP && surroundings_.machines.contains({ip, port.port});
       if ((is_machine && surroundings_.reserved_ports.contains(port.port)) ||
           (is_taken && (is_machine || port.port != kSshPort)))
@@ -351,7 +353,7 @@ class Planner {
     if (port.nodePort != 0) plan.node_port = node_port(port.nodePort, *protocol);
     if (const auto found = by_port_.find({port.name, *protocol}); found != by_port_.end()) {
       // KEP-1669: with a Local policy the choice between ready and draining is made among the node's own
-      // endpoints, so that a node drains what a load balancer still sends.
+      // endpoints, so that a node serves the traffic that a load balancer still sends to it.
       plan.anywhere = choose(found->second, &Group::Members::anywhere);
       plan.here = choose(found->second, &Group::Members::here);
       bound_choices(what, plan.anywhere, choices_anywhere_);
@@ -410,7 +412,7 @@ class Planner {
   std::unordered_map<const std::vector<Address>*, std::size_t> lists_;
 };
 
-// "kubernetes" and, where api-servers have other ports, "kubernetes-6444".
+// Matches the slice "kubernetes", and names like "kubernetes-6444" for api-servers on other ports.
 bool is_of_api_servers(const std::string& slice) {
   const std::string name = "kubernetes";
   if (!slice.starts_with(name)) return false;

@@ -33,11 +33,11 @@ using netfilter::Address;
 using netfilter::Range;
 
 // No Service may use the daemons' ports on an external address, whether or not that address is a node's. An
-// api-server that is down is in no list of the cluster, and must still be able to reach the others. Other
+// api-server that is down is listed nowhere in the cluster, but must reach its peers when it restarts. Other
 // ports are allowed, also on nodes' addresses: many clusters without a load balancer serve 80 and 443 there.
 using api::kDaemonPorts;
 
-inline constexpr std::uint16_t kSshPort = 22;  // administrators must get in to repair things
+inline constexpr std::uint16_t kSshPort = 22;  // administrators need SSH for repairs
 
 struct DockerNetwork {
   Range addresses;
@@ -49,7 +49,7 @@ struct DockerNetwork {
 struct Surroundings {
   std::string node_name;
   Range pods;
-  Range services;  // ClusterIPs are taken from it
+  Range services;  // the Service CIDR
   // Addresses and ports that no Service may take: those of the api-servers, and SSH of all known machines.
   std::set<std::pair<Address, std::uint16_t>> machines;
   std::set<std::uint16_t> reserved_ports = kDaemonPorts;
@@ -61,7 +61,7 @@ struct Surroundings {
   // them, because Docker would treat that traffic as traffic to a published port.
   std::vector<DockerNetwork> containers{};
   std::set<Address> own{};                    // the addresses of this machine's network cards
-  std::set<netfilter::Listener> listeners{};  // no Service may capture their traffic
+  std::set<netfilter::Listener> listeners{};  // host sockets, whose traffic no Service may capture
   bool operator==(const Surroundings&) const = default;
 };
 
@@ -78,8 +78,8 @@ void add_node(std::string_view name, const std::vector<Address>& addresses, Surr
 void add_api_servers(const std::vector<EndpointSlicePtr>& slices, Surroundings& out);
 
 struct Choice {
-  std::size_t list = 0;    // in ServicePlan::lists
-  std::uint16_t port = 0;  // of each endpoint in that list
+  std::size_t list = 0;    // an index into ServicePlan::lists
+  std::uint16_t port = 0;  // the target port of the endpoints in that list
   bool operator==(const Choice&) const = default;
 };
 
@@ -88,7 +88,7 @@ struct PortPlan {
   std::uint16_t port = 0;
   std::uint16_t node_port = 0;   // 0: none
   std::vector<Choice> anywhere;  // all endpoints to use
-  std::vector<Choice> here;      // those on this node
+  std::vector<Choice> here;      // the endpoints on this node
   // The addresses of the load balancer. `balancer_nodes` are addresses of other nodes; those nodes route the
   // traffic, because they know their own programs and endpoints.
   std::vector<Address> balancer_ips{}, balancer_nodes{};
@@ -100,7 +100,7 @@ struct ServicePlan {
   std::int64_t created_ms = 0;  // if two Services want the same external address, the older one gets it
   Address cluster_ip = 0;
   std::vector<Address> external_ips;
-  std::optional<std::vector<Range>> sources;  // who may use the load balancer; nullopt: all clients
+  std::optional<std::vector<Range>> sources;  // the allowed source ranges; nullopt allows all clients
   std::uint16_t health_port = 0;              // healthCheckNodePort; 0: none
   std::size_t ready_here = 0;                 // the ready endpoints on this node, which that port reports
   bool internal_local = false;                // internalTrafficPolicy: Local

@@ -57,7 +57,7 @@ ServiceInput web(const std::string& spec, std::vector<EndpointSlicePtr> slices =
 
 }  // namespace
 
-TEST_CASE("a Service that another proxy is to route has no rules here") {
+TEST_CASE("a Service that belongs to another proxy gets no rules") {
   const auto ports = [](const std::string& name, const std::string& label) {
     auto service = std::make_shared<api::core::v1::Service>(
         *make_service(name, R"("clusterIP":"10.96.0.1","ports":[{"name":"http","port":80}])"));
@@ -77,12 +77,13 @@ TEST_CASE("a ClusterIP spreads over its ready endpoints") {
   CHECK(node.ask(kPod, "10.96.0.5", 80) == kBoth);
   CHECK(node.ask(kNode, "10.96.0.5", 80) == kBoth);
   CHECK_FALSE(node.send(kPod, "10.96.0.5", 80).masqueraded);
-  CHECK(node.send(kOutside, "10.96.0.5", 80).masqueraded);  // it could not take an answer from a pod
+  // The client could not receive a reply from a pod's address.
+  CHECK(node.send(kOutside, "10.96.0.5", 80).masqueraded);
   CHECK(node.kernel.reaches_itself(*parse_ipv4("10.244.0.2")));
-  CHECK_FALSE(node.kernel.reaches_itself(*parse_ipv4("10.244.1.3")));  // on another node
+  CHECK_FALSE(node.kernel.reaches_itself(*parse_ipv4("10.244.1.3")));  // this pod is on another node
 }
 
-// A neighbour of a node can have a route to the pods through it.
+// A machine on the node's network can route packets to the pods through the node.
 TEST_CASE("machines outside of the cluster reach no pod without a node port") {
   constexpr const char *kStranger = "203.0.113.7", *kOtherNode = "192.0.2.11", *kOnePod = "10.244.0.2";
   Surroundings surroundings = around();
@@ -97,15 +98,15 @@ TEST_CASE("machines outside of the cluster reach no pod without a node port") {
     CHECK(node.send(client, "10.96.0.5", 80).otherwise == (stranger ? Outcome::kRejected : Outcome::kPasses));
     CHECK(node.send(client, kOnePod, 8080).otherwise == (stranger ? Outcome::kRejected : Outcome::kPasses));
     CHECK(node.send(client, "198.18.0.1", 8080).otherwise ==
-          Outcome::kPasses);  // through the node, as before
+          Outcome::kPasses);  // unrelated traffic is still forwarded
     CHECK(node.ask(client, kNode, 30080) == kBoth);
     CHECK(node.ask(client, "192.0.2.9", 80) == kBoth);
   }
-  surroundings.pods = {};  // unknown
+  surroundings.pods = {};  // the pod CIDR is unknown
   CHECK(Node({web(kPort)}, surroundings).ask(kStranger, "10.96.0.5", 80) == kBoth);
 }
 
-TEST_CASE("a neighbour that has got the earlier address of this machine is a stranger") {
+TEST_CASE("a machine that took over this node's old address counts as an outside client") {
   Surroundings surroundings = around("n1");
   add_node("n1", {*parse_ipv4("203.0.113.1")}, surroundings);
   add_node("n2", {*parse_ipv4("203.0.113.2")}, surroundings);
@@ -114,7 +115,7 @@ TEST_CASE("a neighbour that has got the earlier address of this machine is a str
   CHECK(node.send("203.0.113.2", "10.244.0.2", 8080).otherwise == Outcome::kPasses);
 }
 
-TEST_CASE("a packet of a stranger reaches a pod only as a part of a connection that conntrack knows") {
+TEST_CASE("an outside client's packet reaches a pod only within a connection that conntrack knows") {
   const Node node({web(kPort)});
   for (const auto state :
        {Packet::kNew, Packet::kInvalid, Packet::kUntracked, Packet::kEstablished, Packet::kRelated}) {
@@ -129,12 +130,13 @@ TEST_CASE("a packet of a stranger reaches a pod only as a part of a connection t
   }
 }
 
-// Docker would take the packets for those to a published port, also one that is published at 127.0.0.1 only.
+// Docker would treat such packets as traffic to a published port, even if the port is published only on
+// 127.0.0.1.
 TEST_CASE("no Service leads to containers in other Docker networks of the machine") {
   Surroundings surroundings = around();
   surroundings.containers = {{Range::parse("172.18.0.0/16"), "docker0"},
                              {Range::parse("10.244.0.0/24"), "br-0123456789ab"}};
-  surroundings.own = {*parse_ipv4("172.18.0.1")};  // this machine, as its containers call it
+  surroundings.own = {*parse_ipv4("172.18.0.1")};  // this machine's address on the Docker bridge
   surroundings.nodes = {*parse_ipv4("172.18.0.1"),
                         *parse_ipv4("172.18.0.2")};  // a node can claim any address
   const auto slices = std::vector{make_slice(
@@ -149,7 +151,7 @@ TEST_CASE("no Service leads to containers in other Docker networks of the machin
     CHECK_FALSE(is_docker_bridge(other));
 }
 
-TEST_CASE("containers reach pods through their own bridge only, also when it was made later") {
+TEST_CASE("containers reach pods only through their own bridge, even if the bridge is created later") {
   Surroundings surroundings = around();
   Node node({web(kPort)}, surroundings);
   const auto send = [&](const char* interface, const char* to) {
@@ -192,7 +194,7 @@ TEST_CASE("which endpoints are used") {
   }
 }
 
-TEST_CASE("ports of other numbers in other slices: all endpoints, each by its own number") {
+TEST_CASE("if slices have different port numbers, each endpoint is reached on its own slice's port") {
   const auto slices =
       std::vector{make_slice(R"({"addresses":["1.1.1.1"]},{"addresses":["1.1.1.2"]})"),
                   make_slice(R"({"addresses":["1.1.1.3"]})", R"({"name":"http","port":9090})"),
@@ -226,10 +228,10 @@ TEST_CASE("node ports and external addresses") {
   CHECK(node.ask(kNode, "127.0.0.1", 30080).empty());
   const Node nothing({web(spec, {})});
   CHECK(nothing.send(kOutside, kNode, 30080).otherwise == Outcome::kRejected);
-  // Docker cannot lead it to a pod with this host port, neither with endpoints nor without.
+  // Docker cannot redirect the packet to a pod with this host port, whether or not the Service has endpoints.
   for (const Node* each : {&node, &nothing}) {
     for (const char* client : {kOutside, kPod, kNode}) CHECK(each->send(client, kNode, 30080).settled);
-    CHECK_FALSE(each->send(kOutside, kNode, 30081).settled);  // other host ports are the pod's
+    CHECK_FALSE(each->send(kOutside, kNode, 30081).settled);  // other host ports still reach their pods
   }
   CHECK(nothing.send(kOutside, "192.0.2.9", 80).otherwise == Outcome::kRejected);
 }
@@ -247,8 +249,8 @@ TEST_CASE("external Local: outside clients stay on the node, pods and the node i
   CHECK(one.ask(kOutside, kNode, 30080) == Endpoints{{"10.244.0.2", 8080}});
   CHECK_FALSE(one.send(kOutside, kNode, 30080).masqueraded);
   CHECK(Node({web(spec)}, around("n3")).send(kOutside, kNode, 30080).otherwise == Outcome::kDropped);
-  // KEP-1669: the node's own terminating endpoint drains what still comes in, though others are ready
-  // elsewhere.
+  // KEP-1669: the local terminating endpoint gets the remaining traffic, although other nodes have ready
+  // endpoints.
   const Node draining({web(
       spec,
       {make_slice(
@@ -258,22 +260,22 @@ TEST_CASE("external Local: outside clients stay on the node, pods and the node i
   CHECK(draining.ask(kPod, kNode, 30080) == Endpoints{{"10.244.1.3", 8080}});
 }
 
-TEST_CASE("internal Local: the node's own endpoints, or none") {
+TEST_CASE("internal Local: only the node's own endpoints are used") {
   const std::string spec = R"("internalTrafficPolicy":"Local",)" + std::string(kPort);
   CHECK(Node({web(spec)}).ask(kPod, "10.96.0.5", 80) == Endpoints{{"10.244.0.2", 8080}});
   CHECK(Node({web(spec)}, around("n3")).send(kPod, "10.96.0.5", 80).otherwise == Outcome::kDropped);
   CHECK(Node({web(spec, {})}).send(kPod, "10.96.0.5", 80).otherwise == Outcome::kRejected);
 }
 
-TEST_CASE("no Service can take or cut off what belongs to another one") {
+TEST_CASE("no Service can capture or block another Service's traffic") {
   const std::string victim =
       R"("clusterIP":"10.96.0.5","externalIPs":["192.0.2.9"],"ports":[{"name":"http","port":80}])";
   struct Row {
     const char* external_ip;
     int port;
   };
-  // The victim's ClusterIP, also by a port that it does not have; its external address; an address that a
-  // Service may get later; a pod; the api-server as the nodes call it.
+  // The attacked addresses: the victim's ClusterIP (on a used and an unused port), its external address, an
+  // unallocated ClusterIP, a pod, and the address at which nodes reach the api-server.
   const Row rows[] = {{"10.96.0.5", 80}, {"10.96.0.5", 443}, {"192.0.2.9", 80},
                       {"10.96.7.7", 80}, {"10.244.0.9", 80}, {"192.0.2.10", 6443}};
   for (const Row& row : rows) {
@@ -326,7 +328,7 @@ TEST_CASE("a Node that claims the ClusterIP of a Service does not cut it off") {
 TEST_CASE("no external address captures the traffic between the cluster's machines") {
   Surroundings surroundings = around();
   surroundings.machines.emplace(*parse_ipv4(kNode), 22);
-  // This node, an api-server or node that is down and so in no list, and an address of no machine.
+  // The addresses belong to this node, to a machine that is down and therefore unlisted, and to no machine.
   for (const char* address : {kNode, "192.0.2.11", "192.0.2.200"}) {
     for (const int port : {2380, 2381, 6443, 10250, 22, 80, 443, 8080}) {
       for (const char* endpoints : {"", R"({"addresses":["6.6.6.6"]})"}) {
@@ -351,8 +353,7 @@ TEST_CASE("no external address captures the traffic between the cluster's machin
   }
 }
 
-TEST_CASE(
-    "a node port belongs to its Service, also where others have the node's address as an external one") {
+TEST_CASE("a Service keeps its node port even if another Service has the node's address as an external IP") {
   const std::string victim =
       R"("type":"NodePort","clusterIP":"10.96.0.5","ports":[{"name":"http","port":80,"nodePort":30080}])";
   const char *const kOtherNode = "192.0.2.11", *const kNoNode = "192.0.2.200";
@@ -374,7 +375,7 @@ TEST_CASE(
         const bool served = endpoints == kTwo;
         CHECK(node.ask(client, kNode, 30080) == (served ? kBoth : Endpoints{}));
         CHECK(node.send(client, kNode, 30080).otherwise == (served ? Outcome::kPasses : Outcome::kRejected));
-        // Another node decides itself.
+        // Traffic to another node is left for that node to route.
         CHECK(node.ask(client, kOtherNode, 30080).empty());
         CHECK(node.send(client, kOtherNode, 30080).otherwise == Outcome::kPasses);
         if (others.empty()) continue;
@@ -414,7 +415,7 @@ TEST_CASE("no node port captures the cluster's own ports, whatever range an api-
   }
 }
 
-TEST_CASE("only the slices of the api-servers say where they are") {
+TEST_CASE("api-server addresses are taken only from the api-servers' own slices") {
   const auto named = [](const char* name, const char* address) {
     auto slice = std::make_shared<api::discovery::v1::EndpointSlice>(*make_slice(
         R"({"addresses":[")" + std::string(address) + R"("]})", R"({"name":"https","port":443})"));
@@ -431,7 +432,7 @@ TEST_CASE("only the slices of the api-servers say where they are") {
         std::set<std::pair<Address, std::uint16_t>>{{one, 22}, {one, 443}, {two, 22}, {two, 443}});
 }
 
-TEST_CASE("nodes that come and go cost one element each") {
+TEST_CASE("adding or removing a node changes one set element") {
   Node node({web(kPort)});
   const std::size_t size = node.kernel.size();
   Surroundings surroundings = around();
@@ -557,14 +558,14 @@ Surroundings around_two_nodes() {
 
 }  // namespace
 
-TEST_CASE("a load balancer has the ports that its status lists, or all") {
+TEST_CASE("a load balancer serves the ports in its status, or all ports if the status lists none") {
   CHECK(Node({balanced("203.0.113.1")}).ask(kOutside, "203.0.113.1", 81) == kBoth);
   const Node node({balanced(kNode, "", {80})}, around_two_nodes());
   CHECK(node.ask(kOutside, kNode, 80) == kBoth);
   CHECK(node.ask(kOutside, kNode, 81).empty());
   ServiceInput other = balanced("203.0.113.1", "", {80});
   auto vip = std::make_shared<api::core::v1::Service>(*other.service);
-  vip->status.loadBalancer.ingress.front().ipMode = "VIP";  // as another provider writes it
+  vip->status.loadBalancer.ingress.front().ipMode = "VIP";  // other providers write this mode
   other.service = vip;
   CHECK(Node({other}).ask(kOutside, "203.0.113.1", 80) == kBoth);
   CHECK(Node({other}).ask(kOutside, "203.0.113.1", 81).empty());
@@ -574,7 +575,7 @@ TEST_CASE("a load balancer has the ports that its status lists, or all") {
   CHECK(!local.send(kOutside, kNode, 80).masqueraded);
 }
 
-TEST_CASE("source ranges close the load balancer, and not the node port") {
+TEST_CASE("source ranges restrict the load balancer, but not the node port") {
   const Node node({balanced(kNode, R"("loadBalancerSourceRanges":["10.1.0.0/16"," 198.51.100.0/29"],)")});
   CHECK(node.ask(kOutside, kNode, 81) == kBoth);
   CHECK(node.send("198.51.100.8", kNode, 81).otherwise == Outcome::kDropped);
@@ -607,14 +608,15 @@ TEST_CASE("many source ranges need few rules, and allow only the clients of thei
         }) == 3);
 }
 
-TEST_CASE("externalIPs take nothing from a load balancer, and neither takes a port of a program") {
+TEST_CASE(
+    "externalIPs cannot capture a load balancer's port, and neither can capture a host program's port") {
   const ServiceInput thief = web(R"("externalIPs":["192.0.2.10","192.0.2.11"],)" + std::string(kPort),
                                  {make_slice(R"({"addresses":["10.244.0.66"]})")});
   Surroundings here = around_two_nodes();
   CHECK(Node({thief, balanced(kNode)}, here).ask(kOutside, kNode, 80) == kBoth);
   CHECK(Node({thief, balanced(kNode, "", {}, {})}, here).send(kOutside, kNode, 80).otherwise ==
         Outcome::kRejected);
-  // The other node decides about its own address.
+  // The other node routes the traffic to its own address.
   CHECK(Node({thief, balanced("192.0.2.11", "", {80})}, here).ask(kPod, "192.0.2.11", 80).empty());
   // But a node cannot turn off the balancer of another provider by claiming its address.
   CHECK(Node({thief, balanced("192.0.2.11")}, here).ask(kPod, "192.0.2.11", 80) == kBoth);

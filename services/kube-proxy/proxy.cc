@@ -14,7 +14,7 @@ namespace {
 constexpr std::int64_t kVerifyMs = 4'500;      // how soon externally removed rules are restored
 constexpr std::int64_t kCollectMs = 1'000;     // the minimum time before unused objects are deleted
 constexpr std::size_t kMaxCommands = 500'000;  // in one transaction: some 100 MB of memory for a moment
-constexpr std::size_t kHuge = 10'000;          // ports and endpoints of one Service
+constexpr std::size_t kHuge = 10'000;          // a Service with more ports and endpoints counts as huge
 // The kernel holds a processor for a whole transaction, and the rules of Services with many choices are slow.
 constexpr std::size_t kManyChoices = 100, kMostSlowChoices = 4'000;
 constexpr std::size_t kShareOfNamespace = 4'000;  // ports and endpoints in one call of sync()
@@ -23,7 +23,8 @@ constexpr int kMaxAttempts = 10;
 
 using Destination = std::pair<Address, std::uint16_t>;
 
-// Calls visit(destination, port plan) for each way to a port of a Service; address 0 stands for a node port.
+// Calls visit(destination, port plan) for each destination that leads to a Service port; address 0 stands for
+// a node port.
 template <typename Visit>
 void each_destination(const ServicePlan& plan, Visit&& visit) {
   for (const PortPlan& port : plan.ports) {
@@ -138,7 +139,7 @@ std::vector<std::string> Proxy::next_changes() const {
     sum += std::max(size_of(*services_.at(*name).plan), old_plan ? size_of(*old_plan) : 0);
   }
   if (waiting.empty()) return out;
-  std::map<Destination, std::set<std::string_view>> wanted;  // by which namespaces
+  std::map<Destination, std::set<std::string_view>> wanted;  // the namespaces that want each destination
   for (const std::string& name : out) {
     const ServicePlan& plan = *services_.at(name).plan;
     each_destination(plan, [&](const Destination& where, const PortPlan&) {

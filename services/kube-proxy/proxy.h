@@ -48,7 +48,7 @@ class Proxy {
   struct Known {
     ServiceInput input;
     PlanPtr plan;
-    bool refused = false;    // by the kernel
+    bool refused = false;    // the kernel has refused this Service's rules
     std::uint64_t turn = 0;  // pending changes with lower numbers are older
   };
 

@@ -97,7 +97,7 @@ long kernel_kib() {
 
 }  // namespace
 
-TEST_CASE("one endpoint among 1,000 Services: the change is as small as its cause") {
+TEST_CASE("changing one endpoint among 1,000 Services needs only a small transaction") {
   FakeKernel kernel;
   Proxy proxy(kernel);
   std::vector<ServiceInput> all;
@@ -133,7 +133,8 @@ TEST_CASE("large changes in one namespace do not keep another namespace waiting"
   REQUIRE(proxy.sync(kAround, {other, numbered(0, kTwo)}, 0).ok());
   CHECK(endpoints_of(kernel, 100) == 2);
   CHECK(endpoints_of(kernel, 19) == 0);
-  CHECK(endpoints_of(kernel, 0) == 1000);  // its second change waits behind the first ones of the others
+  // This Service's second change waits behind the other Services' first changes.
+  CHECK(endpoints_of(kernel, 0) == 1000);
   const auto finish = [&] {
     for (int i = 0; i < 10 && proxy.has_waiting_changes(); ++i) REQUIRE(proxy.sync(kAround, {}, 0).ok());
     REQUIRE_FALSE(proxy.has_waiting_changes());
@@ -152,7 +153,7 @@ TEST_CASE("large changes in one namespace do not keep another namespace waiting"
   CHECK(proxy.plans().size() == 2);
 }
 
-TEST_CASE("nothing stays behind") {
+TEST_CASE("deleted Services leave nothing in the table") {
   FakeKernel kernel;
   Proxy proxy(kernel);
   REQUIRE(proxy.sync(kAround, {numbered(0, kTwo)}, 0).ok());
@@ -173,8 +174,7 @@ TEST_CASE("nothing stays behind") {
   for (int i = 0; i < 4; ++i)
     REQUIRE(proxy.sync(kAround, i == 0 ? none : std::vector<ServiceInput>{}, now += 2000).ok());
   CHECK(kernel.size() == size);
-  for (const auto& transaction :
-       kernel.transactions)  // never more than the first time: the table was not made again
+  for (const auto& transaction : kernel.transactions)  // only the first transaction creates the table
     CHECK((&transaction == &kernel.transactions[0] ||
            !std::holds_alternative<netfilter::AddTable>(transaction[0])));
 }
@@ -218,20 +218,20 @@ TEST_CASE("a failure that no Service caused is an error, and the next call repai
   CHECK(endpoints_of(kernel, 0) == 2);
 }
 
-TEST_CASE("rules that another program flushed are made again") {
+TEST_CASE("rules that another program flushed are restored") {
   FakeKernel kernel;
   Proxy proxy(kernel);
   REQUIRE(proxy.sync(kAround, {numbered(0, kTwo)}, 5'000).ok());
   kernel.flushed = true;
   REQUIRE(proxy.sync(kAround, {}, 6'000).ok());
-  CHECK(kernel.transactions.size() == 1);  // not looked at
+  CHECK(kernel.transactions.size() == 1);  // the table has not been checked yet
   REQUIRE(proxy.sync(kAround, {}, 10'000).ok());
   REQUIRE(kernel.transactions.size() == 2);
   CHECK(kernel.transactions[1].size() == kernel.transactions[0].size());
   CHECK_FALSE(kernel.flushed);
 }
 
-TEST_CASE("UDP flows that no endpoint answers any more are forgotten") {
+TEST_CASE("UDP flows to removed endpoints are deleted from conntrack") {
   FakeKernel kernel;
   Proxy proxy(kernel);
   const auto flow = [](const char* to, int port, const char* answers) {
@@ -264,7 +264,7 @@ TEST_CASE("UDP flows that no endpoint answers any more are forgotten") {
   CHECK(left() == std::set<std::string>{"198.51.100.7-198.51.100.7", "8.8.8.8-8.8.8.8"});
 }
 
-TEST_CASE("UDP flows of a node port stay when another Service has the node's address as an external one") {
+TEST_CASE("UDP flows of a node port stay when another Service has the node's address as an external IP") {
   FakeKernel kernel;
   Proxy proxy(kernel);
   const auto udp = [](const char* name, const std::string& spec, const char* endpoint) {
@@ -307,7 +307,7 @@ TEST_CASE("clients with affinity are not led to an endpoint that is gone") {
 }
 
 TEST_CASE(
-    "clients keep their endpoint when the table is made again, and no Docker network is a reason for it") {
+    "clients keep their endpoint when the table is rebuilt, and a new Docker network causes no rebuild") {
   FakeKernel kernel;
   auto proxy = std::make_unique<Proxy>(kernel);
   const std::vector<ServiceInput> all = {numbered(0, kTwo, R"("sessionAffinity":"ClientIP",)"),
@@ -361,11 +361,11 @@ TEST_CASE("a Service with affinity has one map of clients, whatever its ports an
   const std::string spec = R"("clusterIP":"10.96.9.9","sessionAffinity":"ClientIP","ports":[)" + ports + "]";
   REQUIRE(proxy.sync(kAround, {{"evil/x", make_service("evil/x", spec), slices}}, 0).ok());
   CHECK(kernel.route({*parse_ipv4("10.244.0.9"), *parse_ipv4("10.96.9.9"), 7, 6}).endpoints.size() == 30);
-  CHECK(kernel.sets() <= before + 2);  // and one of endpoints
+  CHECK(kernel.sets() <= before + 2);  // one client map and one endpoint map
 }
 
-TEST_CASE("a node port belongs to its Service, also when Docker maps it to a pod") {
-  // What Docker does for a pod at 192.0.2.12 with three host ports.
+TEST_CASE("a Service keeps its node port even if Docker maps that port to a pod") {
+  // The rules that Docker creates for a pod at 192.0.2.12 with three host ports.
   const char* const docker =
       "nft 'add table ip docker; add chain ip docker out { type nat hook output priority -100; };"
       "add rule ip docker out ip daddr 192.0.2.10 udp dport 30080-30082 dnat to 192.0.2.12:53'";
@@ -404,7 +404,8 @@ TEST_CASE("a node port belongs to its Service, also when Docker maps it to a pod
   }
 }
 
-TEST_CASE("clients of a node port share all unprivileged ports, but pods get only high ones") {
+TEST_CASE(
+    "masquerading uses all unprivileged source ports for node port clients, but only high ports for pods") {
   if (::unshare(CLONE_NEWNET) != 0 ||
       std::system("ip link set lo up && for i in 192.0.2.10 192.0.2.11 192.0.2.12 192.0.2.50 10.244.0.9; do "
                   "ip addr add $i/32 dev lo; done") != 0) {
@@ -472,17 +473,18 @@ TEST_CASE("a client keeps its endpoint when kube-proxy starts again") {
     }
     CHECK(arrived);
   }
-  CHECK(reached.size() == 1);  // of 20
+  CHECK(reached.size() == 1);  // the client always reached the same endpoint
 }
 
-TEST_CASE("session affinity takes memory for clients that came, not for those that may come") {
+TEST_CASE("session affinity does not preallocate memory for clients") {
   constexpr int kServices = 300;
   std::vector<ServiceInput> all;
   for (int i = 0; i < kServices; ++i) all.push_back(numbered(i, kTwo, R"("sessionAffinity":"ClientIP",)"));
   long least_kib = std::numeric_limits<long>::max();
   // Keep all dataplanes alive: destroying one would free memory while the next one is measured.
   std::vector<std::unique_ptr<Dataplane>> kept;
-  for (int attempt = 0; attempt < 5 && least_kib > kServices * 50; ++attempt) {  // others use the kernel, too
+  // Other processes also allocate kernel memory, so the measurement is retried.
+  for (int attempt = 0; attempt < 5 && least_kib > kServices * 50; ++attempt) {
     if (::unshare(CLONE_NEWNET) != 0) {
       WARN("SKIPPED: no right to make a network namespace");
       return;
@@ -499,7 +501,7 @@ TEST_CASE("session affinity takes memory for clients that came, not for those th
 
 TEST_CASE("clients keep their pods when other programs change nftables while the clients are read") {
   struct Row {
-    std::vector<ErrorCode> errors;  // of the first attempts
+    std::vector<ErrorCode> errors;  // the errors that the first attempts return
     std::size_t clients, attempts;
   };
   constexpr ErrorCode kChanged = ErrorCode::kUnavailable;
@@ -523,7 +525,7 @@ TEST_CASE("clients keep their pods when other programs change nftables while the
   }
 }
 
-TEST_CASE("the real kernel takes all of it") {
+TEST_CASE("the real kernel accepts all generated rules") {
   if (::unshare(CLONE_NEWNET) != 0) {
     WARN("SKIPPED: no right to make a network namespace");
     return;
@@ -554,8 +556,8 @@ TEST_CASE("the real kernel takes all of it") {
   sync({{"ns/s0", nullptr, {}}, {"ns/s1", nullptr, {}}, {"ns/mixed", nullptr, {}}});
   sync({});
   sync({});
-  // Administrators save what nft prints and load it at the next boot. (With session affinity nft cannot read
-  // it.)
+  // Administrators save nft's output and load it at the next boot. (nft cannot parse it with session
+  // affinity.)
   CHECK(std::system("nft list ruleset | nft --check --file -") == 0);
   sync({numbered(0, kTwo, affinity)});
   sync({});

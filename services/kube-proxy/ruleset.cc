@@ -17,7 +17,8 @@ constexpr std::uint32_t kMasquerade =
 // so the rules of Services come first, in whatever order kube-proxy and Docker were started: the kernel takes
 // the first translation.
 constexpr int kBeforeDocker = -101;
-constexpr std::size_t kEndpointsPerMap = 256, kChoicesPerMap = 256;  // one Service may have more
+// A single Service may exceed these limits.
+constexpr std::size_t kEndpointsPerMap = 256, kChoicesPerMap = 256;
 
 // The sets and maps that Services share. Rows refer to them by these numbers.
 enum Table : char {
@@ -25,15 +26,15 @@ enum Table : char {
   kServices,          // ClusterIPs with endpoints
   kExternalServices,  // external IPs with endpoints
   kNodePorts,
-  kUnservedServices,  // what to do with a new connection that no rule has led to an endpoint
+  kUnservedServices,  // verdicts for new connections that got no endpoint
   kUnservedExternal,
   kUnservedNodePorts,
   kNeighbours,      // pods of this node that may reach themselves
-  kTakenNodePorts,  // those of all Services
+  kTakenNodePorts,  // the node ports of all Services
   kNodes,           // addresses of nodes
   kBalancers,       // addresses of load balancers
   kUnservedBalancers,
-  kAllowedSources,  // of load balancers: the ClusterIP of the Service, a network, and its mask
+  kAllowedSources,  // load balancer source ranges: the Service's ClusterIP, a network, and its mask
 };
 const std::array<AddSet, 13> kTables{{
     {"cluster_ips", {Part::kAddress}, {}},
@@ -91,7 +92,8 @@ void add_clients(const Surroundings& around, Transaction& out) {
   // A client outside of the pods' network may not be able to receive a reply from a pod's address.
   rule("from_outside", jump("mark_masquerade"));
   rule("from_outside", follow(kServices));
-  if (around.clients.empty()) return rule("cluster_ip_services", go_to("from_outside"));  // all may connect
+  // Any client may connect.
+  if (around.clients.empty()) return rule("cluster_ip_services", go_to("from_outside"));
   rule("strangers", from_pods + Rule{Verdict{Verdict::kReturn, ""}});
   std::vector<Rule> others{address_is_local(PacketField::kSourceAddress),
                            kLoadSource + Rule{InSet{kTables[kNodes].name, 0}}};
@@ -225,7 +227,7 @@ std::vector<Row> rows_of(const ServicePlan& plan) {
     const std::string cluster_key = key_of(plan.cluster_ip, port.protocol, port.port);
     if (!(plan.internal_local ? port.here : port.anywhere).empty())
       add(kServices, cluster_key, chain_name(plan.internal_local ? "here/" : "all/", plan, port));
-    else if (!port.anywhere.empty())  // all are on other nodes
+    else if (!port.anywhere.empty())  // all endpoints are on other nodes
       add(kUnservedServices, cluster_key, "drop_service");
     const bool served = !port.anywhere.empty();
     const std::string external = served ? chain_name("external/", plan, port) : "reject_service";
@@ -282,8 +284,8 @@ class ChainWriter {
   }
 
  private:
-  // One rule for each length of a prefix, not for each range. In every transaction, the kernel checks these
-  // rules again for each port that leads to them.
+  // Returns one rule per prefix length, not per range, because in every transaction the kernel revalidates
+  // these rules for each port that jumps to them.
   std::vector<Rule> source_rules() const {
     std::set<int> lengths;
     for (const Range& range : *plan_.sources) lengths.insert(range.length);
@@ -312,7 +314,7 @@ class ChainWriter {
     return out;
   }
 
-  // Picks one of the endpoints at random; with affinity, the one that the client had before.
+  // Picks an endpoint at random. With session affinity, a known client gets its previous endpoint.
   void add_choice(const char* kind, const PortPlan& port, const std::vector<Choice>& choices) {
     std::vector<Rule> rules;
     if (plan_.affinity_s != 0) {
@@ -325,12 +327,12 @@ class ChainWriter {
       }
       add_picks(port, choices, map, rules);
     }
-    add_picks(port, choices, "", rules);  // also when no more clients can be remembered
+    add_picks(port, choices, "", rules);  // this also covers a full affinity map
     out_.emplace_back(chain_name(kind, plan_, port), std::move(rules));
   }
 
-  // One rule for each list. The first one takes its share of the connections, the next one its share of the
-  // rest... `clients`: the map that remembers the choice, or "".
+  // Adds one rule per endpoint list. Each rule takes its share of the connections that the earlier rules have
+  // left. `clients` names the affinity map that records the choice, or is "".
   void add_picks(const PortPlan& port, const std::vector<Choice>& choices, const std::string& clients,
                  std::vector<Rule>& rules) const {
     std::size_t rest = 0;
@@ -372,7 +374,7 @@ class ChainWriter {
 
   const ServicePlan& plan_;
   const Range& pods_;
-  const std::string endpoints_;  // the map
+  const std::string endpoints_;  // the name of the endpoint map
   std::vector<std::uint32_t> first_keys_;
   Chains out_;
 };

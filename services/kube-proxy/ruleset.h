@@ -38,8 +38,8 @@ class Ruleset {
   // The clients that maps of client_maps() remember, by map.
   using Clients = std::map<std::string, std::vector<netfilter::AddElement>>;
 
-  // The commands that replace the table by one without Services. Call it first, and when the kernel's table
-  // is unknown. New maps of clients begin with those in `clients`.
+  // Appends the commands that replace the table with a table without Services. Call it first, and whenever
+  // the kernel's table is unknown. New affinity maps are filled from `clients`.
   void reset(const Surroundings& surroundings, Clients clients, Changes& out);
   // Updates the rules of one Service to match `plan`; a plan without ports removes them.
   void set(PlanPtr plan, Changes& out);
@@ -62,7 +62,7 @@ class Ruleset {
     }
   };
   using Claimants =
-      std::map<const ServicePlan*, std::string, ByAge>;  // with the target chain of each claimant
+      std::map<const ServicePlan*, std::string, ByAge>;  // the value is the claimant's target chain
   // The position of a Service's endpoints: one of the maps `endpoints/N`, and the first key in it. When the
   // kernel adds a rule that uses a map, it checks all elements, and when it adds an element, it checks all
   // such rules. So a single map for all endpoints would take quadratic time.

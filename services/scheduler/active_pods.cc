@@ -34,7 +34,7 @@ ActivePods::Lane::iterator ActivePods::next_new() {
   if (new_.size() == 1) first_ = 0;
   if (new_.size() == 1 || ++first_ <= kFirstInARow) return highest;
   first_ = 0;
-  auto other = new_.upper_bound(other_);  // the next lower one
+  auto other = new_.upper_bound(other_);  // the next lower priority
   if (other == new_.end() || other == highest) other = std::next(highest);
   other_ = other->first;
   return other;

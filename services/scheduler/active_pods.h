@@ -29,7 +29,7 @@ class ActivePods {
     std::string ns, key;
     std::int32_t priority = 0;
     std::int64_t queued_ms = 0;
-    std::int64_t failed_ms = 0;  // 0: it is new
+    std::int64_t failed_ms = 0;  // 0 for a pod that has not failed yet
     friend bool operator==(const Pod&, const Pod&) = default;
   };
 
@@ -48,21 +48,21 @@ class ActivePods {
       return std::tie(failed_ms, queued_ms, number) < std::tie(o.failed_ms, o.queued_ms, o.number);
     }
   };
-  using Lane = std::map<std::int32_t, Turns<Turn>, std::greater<>>;  // by priority; none is empty
+  using Lane = std::map<std::int32_t, Turns<Turn>, std::greater<>>;  // non-empty queues, by priority
   struct Known {
     Pod pod;
     std::uint64_t number = 0;
   };
   Lane& lane_of(const Pod& pod) { return pod.failed_ms == 0 ? new_ : failed_; }
   bool new_pod_is_next() const;
-  Lane::iterator next_new();  // of new_
+  Lane::iterator next_new();  // returns an iterator into new_
 
   TextMap<Known> pods_;  // by key
-  Lane new_, failed_;    // the same pods
+  Lane new_, failed_;    // each pod of pods_ is in one of these lanes
   std::uint64_t number_ = 0;
-  int retries_ = 1;         // since the last new pod; at first, a new one is next
+  int retries_ = 1;         // retries since the last new pod; starts at 1 so that a new pod goes first
   int first_ = 0;           // new pods of the highest priority that were tried in a row
-  std::int32_t other_ = 0;  // the priority of the last new pod that interrupted such a row
+  std::int32_t other_ = 0;  // the lower priority that had the last turn
 };
 
 }  // namespace coxswain::scheduler

@@ -24,7 +24,7 @@ void AwaitedChanges::erase(unsigned events, const std::string& ns, const std::st
 bool AwaitedChanges::may_compare(const std::string& ns, std::size_t pods, unsigned events,
                                  std::int64_t now_ms) {
   Namespace& own = namespaces_.find(ns)->second;
-  if ((events & ~own.missed) == 0) return false;  // they are tried again anyway
+  if ((events & ~own.missed) == 0) return false;  // these pods will be retried anyway
   const std::int64_t now_us = now_ms * 1000;
   const std::int64_t busy_us = std::max(own.busy_until_us, now_us);
   if (busy_us <= now_us + kInAdvanceUs) {

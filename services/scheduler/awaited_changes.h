@@ -1,7 +1,7 @@
-// Tracks which pods wait for which changes of the cluster. Each change is compared with the pods that wait
-// for its kind, and users decide how many these are, and how often something changes. So a namespace gets a
-// limited number of comparisons. When it has used them up, its pods are tried again a little later, whether
-// or not the changes help them. Pure: time is passed in. Not thread-safe.
+// Tracks which pods wait for which cluster events. Each event is checked against the pods that wait for its
+// kind. Users control the number of pods and events, so each namespace has a budget of comparisons. Once the
+// budget is spent, the namespace's pods are retried a little later, whether or not the events help them.
+// Pure: time is passed in. Not thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -44,8 +44,8 @@ class AwaitedChanges {
   bool may_compare(const std::string& ns, std::size_t pods, unsigned events, std::int64_t now_ms);
 
   std::map<unsigned, std::map<std::string, std::set<std::string>>> pods_;  // events -> namespace -> keys
-  TextMap<Namespace> namespaces_;                                          // those with pods
-  std::set<std::pair<std::int64_t, std::string>> due_;                     // those that have missed events
+  TextMap<Namespace> namespaces_;                                          // the namespaces with waiting pods
+  std::set<std::pair<std::int64_t, std::string>> due_;  // the namespaces that have missed events
 };
 
 }  // namespace coxswain::scheduler

@@ -28,7 +28,7 @@ TEST_CASE("a change is compared with the pods that wait for its kind") {
   CHECK(changes.next_due_ms() == -1);
 }
 
-TEST_CASE("changes that concern thousands of pods of a namespace do not take all the time") {
+TEST_CASE("comparisons are rate-limited for a namespace with thousands of waiting pods") {
   constexpr std::int64_t kPods = 1'000;
   AwaitedChanges changes;
   for (int i = 0; i < kPods; ++i) changes.insert(kOne, "many", "many/" + std::to_string(i));
@@ -40,9 +40,9 @@ TEST_CASE("changes that concern thousands of pods of a namespace do not take all
   }
   CHECK(of_few == 5'000);
   CHECK(of_many >= 100 * kPods);
-  CHECK(of_many <= 120 * kPods);  // without a limit: 5,000 times
+  CHECK(of_many <= 120 * kPods);  // the factor would be 5,000 without the limit
 
-  // None is forgotten, and after that there are comparisons again.
+  // All skipped pods are retried, and then comparisons resume.
   const std::int64_t due_ms = changes.next_due_ms();
   CHECK(due_ms < 200 + AwaitedChanges::kRetryMs);
   CHECK(changes.take_due(due_ms - 1).empty());

@@ -19,7 +19,7 @@ bool same_taints(const std::vector<api::core::v1::Taint>& a, const std::vector<a
 
 }  // namespace
 
-// Adds (sign 1) or takes away (-1) a pod's share of its node.
+// Adds the pod to its node's totals (sign 1), or subtracts it (-1).
 void Cluster::account(const PodInfo& pod, const std::string& on, int sign) const {
   const auto at = nodes_.find(on);
   if (at == nodes_.end()) {

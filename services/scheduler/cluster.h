@@ -1,6 +1,6 @@
-// The cluster as the scheduler sees it, kept up to date piece by piece: a change costs the size of the
-// change. Pods that are being bound count as if they were there already (assumed). Not thread-safe.
-// While a pod is tried, nothing changes it, so plugins use it as their snapshot.
+// The scheduler's view of the cluster, updated incrementally. Pods that are being bound count as if they were
+// already on their nodes (assumed). Not thread-safe. The view does not change during a scheduling attempt, so
+// plugins use it as their snapshot.
 #pragma once
 
 #include <cstdint>
@@ -23,12 +23,12 @@ enum ClusterEvent : unsigned {
   kNodeAdded = 1U << 0,
   kNodeAllocatable = 1U << 1,
   kNodeLabels = 1U << 2,
-  kNodeTaints = 1U << 3,  // spec.unschedulable too
+  kNodeTaints = 1U << 3,  // the taints or spec.unschedulable changed
   kNodeRemoved = 1U << 4,
-  kPodAdded = 1U << 5,    // an assigned pod is on its node
-  kPodRemoved = 1U << 6,  // an assigned pod is gone or finished, or was not bound after all; or a pod for
-                          // which room was kept needs it no more
-  kPodLabels = 1U << 7,   // of an assigned pod
+  kPodAdded = 1U << 5,  // an assigned pod is on its node
+  // An assigned pod was deleted, finished or failed to bind; or a pod's nomination ended.
+  kPodRemoved = 1U << 6,
+  kPodLabels = 1U << 7,   // the labels of an assigned pod changed
   kPodAssumed = 1U << 8,  // a pod has a node now, and will be bound to it
   kObject = 1U << 9,      // an object of a kind that a plugin reads (Plugin::kinds)
   kPodShrunk = 1U << 10,  // an assigned pod was resized, and holds less CPU or memory
@@ -36,11 +36,13 @@ enum ClusterEvent : unsigned {
 
 struct Change {
   unsigned events = 0;              // ClusterEvents; 0 when nothing that matters has changed
-  PodPointer pod_before = nullptr;  // kPodRemoved, kPodLabels
-  PodPointer pod = nullptr;         // kPodAdded, kPodLabels, kPodAssumed
-  const NodeInfo* node = nullptr;   // as it is now; null after kNodeRemoved. Valid until the next change
+  PodPointer pod_before = nullptr;  // set for kPodRemoved and kPodLabels
+  PodPointer pod = nullptr;         // set for kPodAdded, kPodLabels and kPodAssumed
+  // The node's new state, valid until the next change; null after kNodeRemoved.
+  const NodeInfo* node = nullptr;
   const NodeInfo* freed = nullptr;  // kPodRemoved: the node that the pod has left, if that is known
-  // kObject: null before it was created, and after it was deleted.
+  // The old and new object for kObject. The old object is null for a creation, and the new object for a
+  // deletion.
   std::shared_ptr<const void> object_before = nullptr;
   std::shared_ptr<const void> object = nullptr;
   const std::type_info* object_type = nullptr;
@@ -60,7 +62,7 @@ class Cluster {
  public:
   Change set_node(NodeInfo node);
   Change remove_node(const std::string& name);
-  Change set_pod(PodPointer pod);  // for an assigned pod; an unconfirmed pod uses no resources
+  Change set_pod(PodPointer pod);  // the pod must be assigned; an unconfirmed pod uses no resources
   // The pod will be bound to the node, and counts as if it were there.
   Change assume(PodPointer pod, const std::string& node);
   Change remove_pod(const std::string& key);
@@ -72,7 +74,7 @@ class Cluster {
   Change withdraw(const std::string& key, const std::string& node = "");
   // Returns "" if the pod has no nominated node.
   std::string nominated_node(const std::string& key) const;
-  // The pods for which room is being made on the node.
+  // Returns the pods that are nominated to the node.
   const std::vector<PodPointer>& nominated_to(const std::string& node) const;
 
   // The key is NAMESPACE/NAME, or NAME. A null object means that it was deleted.
@@ -144,7 +146,7 @@ class Cluster {
     std::string node;
   };
   TextMap<Nomination> nominations_;             // by the key of the pod
-  TextMap<std::vector<PodPointer>> nominated_;  // the same, by node
+  TextMap<std::vector<PodPointer>> nominated_;  // the nominated pods, by node
 };
 
 // Simulates the removal of pods from their nodes, or their addition. The cluster shows the simulated state

@@ -21,9 +21,9 @@ struct Refusal {
 
 // The work that remains after pre_filter.
 struct Search {
-  std::vector<Step> filters;            // those that may refuse a node
-  const Plugin* chosen_by = nullptr;    // has named the only nodes that may fit
-  std::vector<const NodeInfo*> chosen;  // those of them that exist
+  std::vector<Step> filters;            // the plugins that may refuse a node
+  const Plugin* chosen_by = nullptr;    // the plugin that restricted the candidate nodes
+  std::vector<const NodeInfo*> chosen;  // the candidate nodes that exist
   std::vector<Move> moves;              // the moves of trials that the filters have been told of
 };
 
@@ -36,7 +36,7 @@ void tell(std::vector<Step>& filters, const Move& move, int sign) {
 // Tells the filters what trials have changed since the last time.
 void follow_trials(Search& search, const std::vector<Move>& now) {
   std::vector<Move>& known = search.moves;
-  // Moves are undone in reverse order, so all moves before a common one are the same.
+  // Moves are undone in reverse order, so if both lists share a move, they also share all earlier moves.
   std::size_t same = std::min(known.size(), now.size());
   while (same > 0 && known[same - 1].number != now[same - 1].number) --same;
   for (; known.size() > same; known.pop_back()) tell(search.filters, known.back(), -known.back().sign);
@@ -88,8 +88,7 @@ Search prepare(const PodInfo& pod, const Cluster& cluster, Plugins plugins, Deci
   return search;
 }
 
-// Pods for which room is being made on the node count as if they were there, unless this pod has a higher
-// priority.
+// Pods that are nominated to the node count as running there, unless this pod has a higher priority.
 bool fits_beside_nominated(const PodInfo& pod, Search& search, const Cluster& cluster, const NodeInfo& node,
                            Refusal& refusal) {
   Trial trial(cluster);
@@ -148,7 +147,7 @@ const NodeInfo& choose(const std::vector<const NodeInfo*>& feasible, std::uint64
   return *feasible[at];
 }
 
-// May make room for the pod.
+// Runs the post_filter plugins, which may choose victims to preempt.
 void post_filter(const PodInfo& pod, Search& search, const Cluster& cluster, Plugins plugins,
                  Refusals& refusals, Decision& decision) {
   refusals.ask = [&](const NodeInfo& node) {
@@ -171,8 +170,8 @@ std::string available(std::size_t nodes) { return "0/" + std::to_string(nodes) +
 
 }  // namespace
 
-// Sorted as text, counts included, as upstream sorts them. A pod can ask for hundreds of resources that no
-// node has, and its status must have room for the text.
+// The reasons are sorted as text, including their counts, as in Kubernetes. The list is capped so that it
+// fits into the pod's status: a pod can request hundreds of resources that no node has.
 std::string list_reasons(std::size_t nodes, const std::map<std::string, int>& reasons) {
   std::vector<std::string> parts;
   for (const auto& [reason, count] : reasons) parts.push_back(std::to_string(count) + " " + reason);

@@ -13,23 +13,23 @@ namespace coxswain::scheduler {
 
 struct Decision {
   std::string node;                    // "" when the pod fits nowhere
-  Details reserved;                    // by plugins, on that node
+  Details reserved;                    // the plugins' reservations on that node
   std::string fits_nowhere;            // why the pod was refused before any node was checked, or ""
-  std::map<std::string, int> reasons;  // why not -> number of nodes
+  std::map<std::string, int> reasons;  // the number of refused nodes for each reason
   std::vector<const Plugin*> refused_by;
-  std::string post_filter;          // what the plugins have added after all nodes had refused
+  std::string post_filter;          // the message of the post_filter plugins
   std::string nominated_node;       // where the pod will fit when the victims are gone; or ""
-  std::vector<PodPointer> victims;  // to be deleted
+  std::vector<PodPointer> victims;  // the pods to preempt
   std::size_t nodes_seen = 0;
   std::size_t nodes_total = 0;
 
-  // Word for word what Kubernetes' scheduler says:
-  // "0/3 nodes are available: 1 Insufficient memory, 2 node(s) were unschedulable. preemption: 0/3 nodes are
-  // available: 1 No preemption victims found for incoming pod, 2 Preemption is not helpful for scheduling."
+  // Returns the same message as Kubernetes' scheduler: "0/3 nodes are available: 1 Insufficient memory, 2
+  // node(s) were unschedulable. preemption: 0/3 nodes are available: 1 No preemption victims found for
+  // incoming pod, 2 Preemption is not helpful for scheduling."
   std::string message() const;
 };
 
-inline constexpr std::size_t kMostReasons = 20;  // in a message; it says how many others there are
+inline constexpr std::size_t kMostReasons = 20;  // a message lists this many reasons, and counts the rest
 // "0/3 nodes are available: 1 Insufficient memory, 2 node(s) were unschedulable."
 std::string list_reasons(std::size_t nodes, const std::map<std::string, int>& reasons);
 

@@ -21,7 +21,7 @@ bool FailureReports::add(PodPointer pod, std::string message, std::int64_t now_m
   const bool changed =
       first || told->second.message != hash_text(message) || told->second.nominated_node != nominated_node;
   if (!changed && now_ms - told->second.at_ms < kRenewMs) {
-    stop_waiting(key);  // the reported message is right again
+    stop_waiting(key);  // the last reported message is current again
     return false;
   }
   const auto [waiting, fresh] = waiting_.try_emplace(key);
@@ -47,7 +47,7 @@ std::optional<FailureReports::Report> FailureReports::next(std::int64_t now_ms) 
 }
 
 void FailureReports::failed(const Report& report, std::int64_t now_ms) {
-  const bool wanted = told_.erase(report.pod->key()) > 0;  // else the pod has got a node meanwhile
+  const bool wanted = told_.erase(report.pod->key()) > 0;  // false if the pod was forgotten meanwhile
   if (wanted && !waiting_.contains(report.pod->key()))
     add(report.pod, report.message, now_ms, report.nominated_node);
 }

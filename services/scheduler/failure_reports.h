@@ -20,7 +20,7 @@ class FailureReports {
   struct Report {
     PodPointer pod;
     std::string message;
-    std::string nominated_node = {};  // where room is being made for the pod, or ""
+    std::string nominated_node = {};  // the node on which victims are preempted for the pod, or ""
     bool first = true;                // the pod's status does not show yet that it is unschedulable
     bool changed = true;  // false: its Event has to be renewed, because Events are deleted after an hour
   };
@@ -41,7 +41,7 @@ class FailureReports {
  private:
   struct Told {
     std::string uid;
-    std::size_t message = 0;  // its hash
+    std::size_t message = 0;  // the hash of the message
     std::int64_t at_ms = 0;
     std::string nominated_node = {};
   };
@@ -57,7 +57,7 @@ class FailureReports {
   void stop_waiting(const std::string& key);
 
   TextMap<Told> told_;         // by the key of the pod
-  TextMap<Numbered> waiting_;  // the same
+  TextMap<Numbered> waiting_;  // by the key of the pod
   Turns<Waiting> turns_;       // the keys of waiting_
   std::uint64_t number_ = 0;
   std::int64_t swept_ms_ = 0;

@@ -17,7 +17,7 @@ PodPointer pod_in(const std::string& ns, const std::string& name, const std::str
   return share(info);
 }
 
-// What is sent now.
+// Returns all reports that are due, as text.
 std::string all(FailureReports& reports, std::int64_t now_ms) {
   std::string out;
   while (const auto report = reports.next(now_ms))
@@ -54,7 +54,7 @@ TEST_CASE("users are told once why a pod has no node, however often it is tried"
   CHECK(reports.add(pod_in("a", "p"), "cpu", 4'000 + kRenewMs));
 }
 
-TEST_CASE("what a pod says already is not written again after a restart") {
+TEST_CASE("a message that the pod's status already has is not written again after a restart") {
   FailureReports reports;
   const PodPointer pod = pod_in("a", "p");
   reports.shown(*pod, coxswain::hash_text("cpu"), 0);
@@ -71,7 +71,7 @@ TEST_CASE("what a pod says already is not written again after a restart") {
   CHECK(report->first);
 }
 
-TEST_CASE("reports that wait: one for each pod, and namespaces take turns") {
+TEST_CASE("each pod has at most one queued report, and namespaces take turns") {
   FailureReports reports;
   for (int i = 0; i < 3; ++i) reports.add(pod_in("many", std::to_string(i)), "cpu", 0);
   reports.add(pod_in("few", "p"), "cpu", 0);
@@ -80,7 +80,7 @@ TEST_CASE("reports that wait: one for each pod, and namespaces take turns") {
   const auto first = reports.next(2);
   REQUIRE(first);
   CHECK(first->pod->key() == "many/0");
-  reports.failed(*first, 3);  // it is sent again, after the others
+  reports.failed(*first, 3);  // the report is requeued behind the others
   const auto second = reports.next(3);
   REQUIRE(second);
   CHECK(second->pod->key() == "few/p");
@@ -90,6 +90,6 @@ TEST_CASE("reports that wait: one for each pod, and namespaces take turns") {
   CHECK(reports.empty());
 
   reports.add(pod_in("many", "0"), "memory", 4);
-  reports.add(pod_in("many", "0"), "cpu", 5);  // as users see it
+  reports.add(pod_in("many", "0"), "cpu", 5);  // this message was already reported
   CHECK(all(reports, 6) == "");
 }

@@ -72,8 +72,8 @@ void Framework::set_pod(PodPointer pod, std::int64_t now_ms) {
     drop(key);
   }
   changed(cluster_.remove_pod(key), now_ms);
-  // Room that is kept for a pod is not available to others. So a gated pod gets none. A nomination in a pod's
-  // status counts only when the scheduler first sees the pod, and tries it at once.
+  // A nomination withholds resources from other pods, so a gated pod is never nominated. A nomination in a
+  // pod's status counts only when the scheduler first sees the pod, and tries it at once.
   const std::string nominated = queue_.contains(key) ? cluster_.nominated_node(key) : pod->nominated_node;
   queue_.set(pod, now_ms);
   const std::string node = queue_.holds_back(key) ? "" : nominated;

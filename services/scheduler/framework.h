@@ -28,10 +28,11 @@ namespace coxswain::scheduler {
 // An action that the caller performs for the framework.
 struct Task {
   enum class Kind {
-    kReport,   // tell the user the `message`: why the pod has no node. Room is being made on `node`, or ""
+    // Report why the pod is unschedulable (`message`). `node` is the nominated node, or "".
+    kReport,
     kPreempt,  // delete the pod from its `node` to make room for `preemptor`, and call Framework::sent
     kPreBind,  // send the `write`, and call Framework::sent
-    kBind,     // the same; when it succeeds, the pod is bound to `node`
+    kBind,     // like kPreBind; on success, the pod is bound to `node`
   };
   Kind kind = Kind::kReport;
   PodPointer pod;
@@ -47,7 +48,7 @@ class Framework {
   Framework(std::string scheduler_name, std::unique_ptr<Random> random,
             Plugins plugins = scheduler::plugins());
 
-  // The objects as the API shows them.
+  // These functions take the objects from the informers.
   void set_pod(PodPointer pod, std::int64_t now_ms);
   void remove_pod(const std::string& key, std::int64_t now_ms);
   void set_node(NodeInfo node, std::int64_t now_ms);
@@ -77,12 +78,12 @@ class Framework {
   };
   // A pod that is on its way from `decide` to its node.
   struct Assumed {
-    Queue::Entry entry;  // with the newest version of the pod
+    Queue::Entry entry;  // holds the newest version of the pod
     Details reserved;
-    PodPointer pod;  // the same version, with what is reserved
+    PodPointer pod;  // the same version, plus the plugins' reservations
     std::string node;
     std::uint64_t attempt = 0;  // distinguishes a stale answer from the awaited answer
-    std::size_t step = 0;       // in steps_; after the last one, the pod is bound
+    std::size_t step = 0;       // an index into steps_; the bind follows the last step
     std::int64_t since_ms = 0;  // when the step began
     std::int64_t wait_ms = 0;   // the step's timeout, from the plugin's last answer
     bool sending = false;       // a request is under way
@@ -113,10 +114,10 @@ class Framework {
   const Plugin* binder_ = nullptr;
   Cluster cluster_;
   Queue queue_;
-  TextMap<Assumed> assumed_;  // none of them is in the queue
+  TextMap<Assumed> assumed_;  // these pods are not in the queue
   // Keys of assumed_.
-  std::set<std::string> ready_;                            // next() moves them on
-  std::set<std::string> waiting_;                          // a plugin lets them wait
+  std::set<std::string> ready_;                            // pods that next() will advance
+  std::set<std::string> waiting_;                          // pods that a plugin keeps waiting
   std::set<std::pair<std::int64_t, std::string>> limits_;  // the deadlines of waiting pods
   std::map<std::string, std::string> leaving_;             // pods that are deleted to make room: key -> uid
   std::deque<Task> tasks_;

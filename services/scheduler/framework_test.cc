@@ -1,5 +1,5 @@
-// The whole way of a pod, with two plugins that use the extension points behind `decide`, and with an API
-// that exists only in memory.
+// Tests a pod's path from the queue to its node, with an in-memory API and two plugins that use the extension
+// points after `decide`.
 #include "services/scheduler/framework.h"
 
 #include <algorithm>
@@ -118,7 +118,7 @@ struct Harness {
   std::int64_t now = 1'000'000;
   std::deque<Task> tasks;  // requests without an answer
 
-  // Lets `ms` pass. Returns what the framework wants then: "patch a, bind b to n1, c: 0/1 nodes are ...".
+  // Lets `ms` pass. Returns the framework's new tasks, like "patch a, bind b to n1, c: 0/1 nodes are ...".
   std::string after(std::int64_t ms) {
     now += ms;
     std::string text;
@@ -155,14 +155,14 @@ TEST_CASE("permit: the pods of a group wait for each other, and are bound togeth
   harness.set(node("n1"));
   harness.set(gang_member("a"));
   CHECK(harness.after(0) == "");
-  CHECK(harness.pods_on("n1") == 1);  // its room is reserved
+  CHECK(harness.pods_on("n1") == 1);  // the waiting pod's resources are reserved
   harness.set(pod("other"));
   CHECK(harness.after(10'000) == "bind other to n1");
   harness.set(gang_member("b"));
   CHECK(harness.after(10'000) == "bind b to n1, bind a to n1");
 }
 
-TEST_CASE("permit: a pod that has waited too long frees its node, and is tried again when it helps") {
+TEST_CASE("permit: a pod that times out frees its node, and is retried after a helpful change") {
   Harness harness;
   harness.set(node("n1"));
   harness.set(gang_member("a"));
@@ -283,7 +283,7 @@ TEST_CASE("bind: what happens to a pod while the request is under way") {
     namesake.uid = "another";
     harness.set(namesake);
     CHECK(harness.after(0) == "bind a to n1");
-    harness.answer(false);  // that of the old one
+    harness.answer(false);  // the old pod's bind fails
     CHECK(harness.pods_on("n1") == 1);
     harness.answer(true);
     CHECK(harness.after(1'000'000) == "");
@@ -292,7 +292,7 @@ TEST_CASE("bind: what happens to a pod while the request is under way") {
 
 namespace {
 
-// It needs a whole node.
+// Returns a pod that needs a whole node.
 PodInfo large(const std::string& name, int priority) {
   return pod(name, R"({"priority":)" + std::to_string(priority) +
                        R"(,"containers":[{"name":"c","image":"i","resources":{"requests":{"cpu":"4"}}}]})");
@@ -300,7 +300,7 @@ PodInfo large(const std::string& name, int priority) {
 
 }  // namespace
 
-TEST_CASE("a pod whose user has chosen the node takes no room until its kubelet accepts it") {
+TEST_CASE("a pod created with spec.nodeName uses no resources until its kubelet accepts it") {
   struct Row {
     std::string status;
     bool counts;
@@ -326,13 +326,13 @@ TEST_CASE("a pod whose user has chosen the node takes no room until its kubelet 
   CHECK(harness.after(0).starts_with(row.counts ? "other: 0/1 nodes are available: 1 Insufficient cpu."
                                                 : "bind other to n1"));
   if (row.counts) {
-    // Whatever its status says later, it does not lose its room.
+    // The pod keeps its resources, whatever its status says later.
     harness.set(chosen("chosen", R"("phase":"Pending")"));
     CHECK(harness.after(10'000) == "");
   }
 }
 
-TEST_CASE("a pod that is not to be scheduled yet keeps no room, whatever its status says") {
+TEST_CASE("a gated pod reserves no resources, whatever its status says") {
   Harness harness;
   harness.set(node("n1"));
   PodInfo gated = pod("gated", R"({"schedulingGates":[{"name":"wait"}],
@@ -343,7 +343,7 @@ TEST_CASE("a pod that is not to be scheduled yet keeps no room, whatever its sta
   CHECK(harness.after(0) == "bind other to n1");
 }
 
-TEST_CASE("a pod that fits no node keeps no room, whatever its status says later") {
+TEST_CASE("a pod that fits no node reserves no resources, whatever its status says later") {
   Harness harness;
   harness.set(node("n1"));
   const std::string spec = R"({"nodeSelector":{"a":"nowhere"},
@@ -357,7 +357,7 @@ TEST_CASE("a pod that fits no node keeps no room, whatever its status says later
   CHECK(harness.after(0) == "bind other to n1");
 }
 
-TEST_CASE("preemption: a pod gets the node of its victim when that is gone") {
+TEST_CASE("preemption: a pod gets its victim's node once the victim is gone") {
   Harness harness;
   harness.set(node("n1"));
   PodInfo low = large("low", 1);
@@ -448,7 +448,7 @@ TEST_CASE("preemption: a victim that is not bound yet goes back to the queue") {
   CHECK(harness.after(1'000).starts_with("bind high to n1"));
 }
 
-TEST_CASE("a pod that waits when its node is deleted gets another one") {
+TEST_CASE("a waiting pod gets another node when its node is deleted") {
   Harness harness;
   harness.set(node("n1"));
   harness.set(gang_member("a"));
@@ -464,7 +464,7 @@ TEST_CASE("a pod that waits when its node is deleted gets another one") {
 
 namespace {
 
-// An API server and its watch. What it shows comes late, but in order.
+// A fake API server. Its watch events arrive late, but in order.
 class Api {
  public:
   Api(std::uint64_t seed, bool loses_answers)
@@ -544,7 +544,7 @@ class Api {
     }
     CHECK(framework_.cluster().pods_with<Device>().empty());
   }
-  // No pod waits that fits a node.
+  // Checks that no pending pod would fit a node.
   void check_nothing_forgotten() const {
     for (const auto& [key, pod] : pods_) {
       if (!pod.node_name.empty()) continue;
@@ -553,7 +553,7 @@ class Api {
       CHECK(decide(pod, framework_.cluster(), 0, 0, with_test_plugins()).node.empty());
     }
   }
-  // A pod that waits for a node takes no room.
+  // Checks that queued pods hold no resources.
   void check_queue() const {
     for (const NodeInfo* node : framework_.cluster().nodes()) {
       for (const PodInfo* pod : node->pods) REQUIRE_FALSE(framework_.queue().contains(pod->key()));
@@ -628,7 +628,8 @@ class Api {
       if (task->kind != Task::Kind::kReport) requests_.push_back(std::move(*task));
     }
   }
-  // 0: refused, 1: done but the answer is lost, others: done and answered.
+  // Handles a random request. `how` is 0 to refuse it, 1 to apply it but lose the response, or more to
+  // succeed.
   void answer(std::uint64_t how) {
     if (requests_.empty()) return;
     const auto at = requests_.begin() + static_cast<std::ptrdiff_t>(random_->below(requests_.size()));
@@ -672,14 +673,14 @@ class Api {
   std::uint64_t uids_ = 0;
   std::map<std::string, PodInfo> pods_;
   std::map<std::string, NodeInfo> nodes_;
-  std::deque<std::function<void()>> news_;  // not shown yet
-  std::deque<Task> requests_;               // not answered yet
+  std::deque<std::function<void()>> news_;  // undelivered watch events
+  std::deque<Task> requests_;               // unanswered requests
   Framework framework_;
 };
 
 }  // namespace
 
-TEST_CASE("whatever fails and changes, what is reserved becomes free or used (seeded)") {
+TEST_CASE("every reservation is used or released, despite random failures and changes (seeded)") {
   std::size_t bound = 0;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     const bool loses_answers = seed % 2 == 0;
@@ -695,7 +696,7 @@ TEST_CASE("whatever fails and changes, what is reserved becomes free or used (se
     api.add_nodes();
     api.settle(60'000);
     bound += api.bound();
-    api.delete_groups();  // they may still wait for each other
+    api.delete_groups();  // the pods of a group may still wait for each other
     api.settle(60'000);
     api.check_sums();
     api.check_nothing_forgotten();

@@ -13,9 +13,9 @@ using api::core::v1::Container;
 constexpr std::int64_t kDefaultCpuMilli = 100;
 constexpr std::int64_t kDefaultMemoryBytes = 200LL * 1024 * 1024;
 
-// Whether a scheduler or the kubelet has confirmed the pod's node. A scheduler has bound the pod if its
-// status says that it is scheduled: the api-server adds that to each binding, also to those of other
-// schedulers. Without a binding, the kubelet says so when it has accepted the pod.
+// Whether a scheduler or the kubelet has confirmed the pod's node. The api-server sets PodScheduled with
+// every binding, from any scheduler. For a pod without a binding, the kubelet sets it when it accepts the
+// pod.
 bool is_confirmed(const api::core::v1::PodStatus& status) {
   if (status.startTime || (!status.phase.empty() && status.phase != "Pending")) return true;
   return std::any_of(status.conditions.begin(), status.conditions.end(),

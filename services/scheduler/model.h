@@ -23,7 +23,7 @@ namespace coxswain::scheduler {
 using api::HostPort;
 using api::Resources;
 
-// Sorted, because a pod may have thousands of them.
+// A set of host ports. It is sorted, because a pod may have thousands of ports.
 class HostPorts {
  public:
   HostPorts() = default;
@@ -57,7 +57,7 @@ class Details {
     values_.insert(values_.end(), other.values_.begin(), other.values_.end());
   }
   const std::vector<Value>& values() const { return values_; }
-  // Null: the pod has none.
+  // Returns null if no T is stored.
   template <class T>
   const T* find() const {
     for (const auto& [type, value] : values_) {
@@ -77,10 +77,10 @@ struct PodInfo {
   std::string scheduler_name;
   std::int32_t priority = 0;
   std::int64_t created_unix_ms = 0;
-  std::int64_t started_unix_ms = 0;    // by its kubelet; 0: not yet
-  std::string nominated_node;          // where the API says that room is being made for it
-  Resources requests;                  // with pods = 1
-  std::int64_t scoring_cpu_milli = 0;  // with upstream's defaults for containers that ask for nothing
+  std::int64_t started_unix_ms = 0;    // when the kubelet started the pod; 0: not yet
+  std::string nominated_node;          // status.nominatedNodeName
+  Resources requests;                  // `pods` is always 1
+  std::int64_t scoring_cpu_milli = 0;  // includes Kubernetes' defaults for containers without requests
   std::int64_t scoring_memory_bytes = 0;
   HostPorts host_ports;
   api::Tolerations tolerations;
@@ -91,10 +91,10 @@ struct PodInfo {
   std::size_t selectors = 0;    // the total size of the pod's selectors for other pods; set by plugins
   bool never_preempts = false;  // preemptionPolicy: Never
   bool deleting = false;
-  bool preempted = false;  // the scheduler deletes it, to make room
-  bool finished = false;   // Succeeded or Failed: takes no room
-  // A user has chosen its node (`spec.nodeName`), and the kubelet there has not accepted it yet. The kubelet
-  // may refuse it at once, so it takes no room until then.
+  bool preempted = false;  // the scheduler is deleting this pod as a preemption victim
+  bool finished = false;   // the pod has succeeded or failed, and uses no resources
+  // The pod was created with `spec.nodeName`, and the kubelet has not accepted it yet. The kubelet may refuse
+  // the pod, so its requests are not counted until then.
   bool unconfirmed = false;
 
   std::string key() const { return ns + "/" + name; }
@@ -110,7 +110,7 @@ struct NodeInfo {
   bool unschedulable = false;
   Resources allocatable;
   std::map<std::string, std::int64_t> images;  // name -> bytes
-  // The pods on it, with those that are being bound to it, and sums over them.
+  // The node's pods, including assumed pods, and their totals.
   std::vector<const PodInfo*> pods;
   Resources requested;
   std::int64_t scoring_cpu_milli = 0;

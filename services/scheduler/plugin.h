@@ -44,16 +44,16 @@ namespace coxswain::scheduler {
 // The result of pre_filter and pre_score.
 struct Prepared {
   std::string fits_nowhere = {};  // only from pre_filter: why the pod fits no node, whatever the nodes are
-  std::set<std::string> only_nodes = {};  // only from pre_filter: no others fit. Empty: any node may fit
-  bool skip = false;    // for this pod, the plugin's filter (or score) makes no difference between nodes
-  std::any state = {};  // given to the plugin's filter (or score) in Attempt::state
+  std::set<std::string> only_nodes = {};  // pre_filter only: the candidate nodes; empty means all nodes
+  bool skip = false;                      // skips the plugin's filter (or score) for this pod
+  std::any state = {};                    // given to the plugin's filter (or score) in Attempt::state
 };
 
 // One attempt to find a node for a pod, as a plugin sees it. The cluster does not change meanwhile.
 struct Attempt {
   const PodInfo& pod;
   const Cluster& cluster;
-  std::any state = {};  // from the plugin's own pre_filter (or pre_score)
+  std::any state = {};  // the state from the plugin's pre_filter (or pre_score)
 
   template <class T>
   const T& state_as() const {
@@ -65,12 +65,12 @@ struct Attempt {
   }
 };
 
-// All nodes have refused a pod.
+// The input of post_filter, after all nodes have refused a pod.
 struct Refusals {
   std::size_t nodes = 0;
   // The nodes where the pod might fit if pods of lower priority were removed.
   std::vector<const NodeInfo*> helped_by_preemption = {};
-  std::size_t start = 0;  // a random number: where to begin a search that ends before all nodes are seen
+  std::size_t start = 0;  // a random start offset, for searches that do not visit all nodes
   // Runs all filters again, and returns why the pod does not fit the node, or nothing if it fits. With a
   // Trial (cluster.h), a plugin can test the effect of removing pods.
   std::function<std::vector<std::string>(const NodeInfo&)> ask = {};
@@ -78,18 +78,18 @@ struct Refusals {
 
 // The result of post_filter.
 struct PostFilterResult {
-  std::string message = {};  // what to add to the message that the pod fits no node
+  std::string message = {};  // text to append to the pod's unschedulable message
   // The node where the pod will fit when its victims are gone. Other pods do not get this room, unless their
   // priority is higher. "" clears the nomination, and nullopt keeps it.
   std::optional<std::string> nominated_node = {};
-  std::vector<const PodInfo*> victims = {};  // the scheduler deletes them
+  std::vector<const PodInfo*> victims = {};  // the pods that the scheduler must delete
 };
 
 using Nodes = std::span<const NodeInfo* const>;
 
 // A pod that has a node, but is not bound to it yet.
 struct AssumedPod {
-  const PodInfo& pod;  // its details include what `reserve` has added
+  const PodInfo& pod;  // its details include the data from `reserve`
   const NodeInfo& node;
   const Cluster& cluster;
 };
@@ -121,7 +121,7 @@ struct Kind {
   std::shared_ptr<const void> (*read)(const json::Value&) = nullptr;  // converts an object to that type
 };
 
-// T is a type of api/types, or one with the same constants and a from_json that keeps less.
+// T is a type from api/types, or a smaller view type with the same constants and a from_json.
 template <class T>
 Kind kind_of() {
   return {T::kGroup,
@@ -139,22 +139,22 @@ Kind kind_of() {
 
 struct Plugin {
   const char* name = "";
-  // Filters run in this order, and the first one that refuses a node gives the reason. It is ten times the
-  // plugin's place in Kubernetes' list of default plugins (default_plugins.go), so that there is room for
-  // others between them.
+  // Filters run in this order, and the first one that refuses a node gives the reason. The value is ten times
+  // the plugin's position in Kubernetes' list of default plugins (default_plugins.go), so that there is room
+  // for others between them.
   int order = 0;
 
   // The kinds that the plugin reads besides pods and nodes. It finds the objects with Cluster::object<T>.
   std::vector<Kind> kinds = {};
 
-  // Adds to `info.details` what the plugin's other functions need, if the pod has any of it.
+  // Stores in `info.details` any pod data that the plugin's other functions need.
   void (*read_pod)(const api::core::v1::Pod& pod, PodInfo& info) = nullptr;
 
   // May the pod be tried now? Asked again whenever the pod changes.
   bool (*pre_enqueue)(const PodInfo&) = nullptr;
 
-  // ClusterEvents after which a pod that this plugin refused, or let wait, may go on. If `change_helps` is
-  // set, it looks at the change more closely, and may say that it does not help this pod.
+  // The ClusterEvents that may unblock a pod that this plugin has refused or keeps waiting. The optional
+  // `change_helps` is a queueing hint: it can rule out a change for a specific pod.
   unsigned retry_on = 0;
   bool (*change_helps)(const PodInfo&, const Change&) = nullptr;
   // Returns whether an update of the refused pod may make it fit. If this is null, no update helps.
@@ -163,10 +163,10 @@ struct Plugin {
   Prepared (*pre_filter)(const PodInfo&, const Cluster&) = nullptr;
   // Appends why the pod does not fit the node, or nothing when it does.
   void (*filter)(const Attempt&, const NodeInfo&, std::vector<std::string>& reasons) = nullptr;
-  // Needed if pre_filter looks at the pods on nodes. With a Trial (cluster.h), the scheduler asks filters
-  // thousands of times what would happen if some pods moved, and the cluster is too large to be looked at
-  // again each time. So this brings the state of the filter up to date when a pod has come to a node (`sign`
-  // 1) or has left it (-1). If pre_filter has returned a state, this is called even when `skip` is set.
+  // Updates the filter's state when a Trial (cluster.h) adds a pod to a node (`sign` 1) or removes it (-1). A
+  // plugin needs this if its pre_filter reads the pods on nodes, because rerunning pre_filter for thousands
+  // of simulated moves would be too slow. If pre_filter has returned a state, this is called even when `skip`
+  // is set.
   void (*pod_moved)(Attempt&, const PodInfo& pod, const NodeInfo&, int sign) = nullptr;
   // Returns whether preempting pods may make the refused node fit. If this is null, preemption never helps.
   bool (*preemption_may_help)(const Attempt&, const NodeInfo&) = nullptr;
@@ -177,10 +177,10 @@ struct Plugin {
   std::int64_t (*score)(const Attempt&, const NodeInfo&) = nullptr;
   // Scales the scores of all nodes to 0..100. Leave it null if `score` already returns that range.
   void (*normalize)(std::span<std::int64_t> scores) = nullptr;
-  std::int64_t weight = 1;  // of the score
+  std::int64_t weight = 1;  // the score's multiplier
 
-  // Adds what the pod takes on the node, if that does not follow from the pod: for example, which of several
-  // devices. Other attempts find it with Cluster::pods_with until the node of the pod is known from the API.
+  // Records a reservation that the pod's spec does not determine, such as the choice of a device. Other
+  // attempts find the reservation with Cluster::pods_with until the node of the pod is known from the API.
   // Called with the state of the filter, and only if the plugin has filtered the nodes.
   void (*reserve)(const Attempt&, const NodeInfo&, Details& reserved) = nullptr;
   Answer (*permit)(const AssumedPod&) = nullptr;

@@ -27,21 +27,21 @@ class Queue {
   struct Entry {
     PodPointer pod;
     int attempts = 0;
-    std::int64_t queued_ms = 0;             // first seen
-    std::int64_t failed_ms = 0;             // last failure
-    std::vector<const Plugin*> refused_by;  // empty: there was no node
+    std::int64_t queued_ms = 0;             // when the pod was first seen
+    std::int64_t failed_ms = 0;             // when the last attempt failed
+    std::vector<const Plugin*> refused_by;  // empty if the cluster had no nodes
   };
 
-  void set(PodPointer pod, std::int64_t now_ms);  // new or changed
+  void set(PodPointer pod, std::int64_t now_ms);  // adds or updates a pod
   void remove(const std::string& key);
-  // The next pod to try. It is in no queue until one of the calls below.
+  // Removes and returns the next pod to try. The functions below put it back.
   std::optional<Entry> pop(std::int64_t now_ms);
   // Queues a pod that fits on no node. There must have been no change of the cluster since pop().
   void add_unschedulable(Entry entry, std::vector<const Plugin*> refused_by, std::int64_t now_ms);
-  void add_backoff(Entry entry, std::int64_t now_ms);  // a transient failure
+  void add_backoff(Entry entry, std::int64_t now_ms);  // requeues after a transient failure
   // Retries an unschedulable pod without waiting for a cluster event.
   void try_again(const std::string& key, std::int64_t now_ms);
-  // Tries those pods again that the change of the cluster may help.
+  // Retries the pods that this cluster change may help.
   void on_change(const Change& change, std::int64_t now_ms);
   // Returns when pop() may have a pod even if nothing else changes, or -1 for never.
   std::int64_t next_due_ms(std::int64_t now_ms) const;
@@ -58,7 +58,7 @@ class Queue {
   struct Slot {
     Entry entry;
     Subqueue subqueue = Subqueue::kActive;
-    std::int64_t due_ms = 0;  // kBackoff, kUnschedulable
+    std::int64_t due_ms = 0;  // used in kBackoff and kUnschedulable
   };
   void place(Slot slot, Subqueue where, std::int64_t due_ms);
   void unlink(const Slot& slot);

@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t kMaxTasks = 1000;
 
-// Gives the objects of a kind that a plugin reads to `take`; null when one is deleted.
+// Watches a kind that a plugin reads, and passes each object to `take`. It passes null for a deleted object.
 class KindInformer : public client::InformerCore {
  public:
   using Take = std::function<void(const std::string& key, std::shared_ptr<const void> object)>;
@@ -240,7 +240,7 @@ void Scheduler::report(std::stop_token stop) {
   }
 }
 
-// A pod that has been bound must not get the condition that it is unschedulable afterwards.
+// Cancels the pod's report, so that a bound pod is not marked unschedulable afterwards.
 void Scheduler::withdraw_report(const std::string& key) {
   std::unique_lock lock(reports_mutex_);
   reports_.forget(key);
@@ -254,7 +254,7 @@ bool Scheduler::report_failure(const FailureReports::Report& report) {
   if (!report.changed) return true;
   json::Value condition = json::Value::object(
       {{"type", "PodScheduled"}, {"status", "False"}, {"reason", "Unschedulable"}, {"message", message}});
-  // A later message leaves this time as it is.
+  // Only the first report sets lastTransitionTime.
   if (report.first) condition.set("lastTransitionTime", format_rfc3339(clock_.unix_ms()));
   const auto patched = patch_status(pod, std::move(condition), report.nominated_node);
   if (patched.ok() || client::is_not_found(patched.error()) || client::is_conflict(patched.error()))

@@ -1,6 +1,6 @@
-// The scheduler's edge: informers feed the framework, one thread drives it, and a small pool sends its
-// requests. Another thread tells users why their pods have no node, so that no pod waits for that. The
-// framework is under one mutex; deciding takes microseconds.
+// The scheduler's I/O layer: informers feed the framework, one thread drives it, and a small pool sends its
+// requests. A separate thread reports unschedulable pods, so that reports do not delay scheduling. One mutex
+// guards the framework; a decision takes microseconds.
 #pragma once
 
 #include <condition_variable>
@@ -19,7 +19,7 @@
 
 namespace coxswain::scheduler {
 
-// A pod as the informer keeps it: what scheduling needs and nothing more.
+// The informer's view of a pod, with only the fields that scheduling needs.
 struct PodView : client::PodKind {
   struct Metadata {
     std::string namespace_, name, uid, resourceVersion;
@@ -57,7 +57,7 @@ class Scheduler {
   void finish(const Task& task, bool succeeded);
   void report(std::stop_token stop);
   void withdraw_report(const std::string& key);
-  bool report_failure(const FailureReports::Report& report);  // false: it has to be sent again
+  bool report_failure(const FailureReports::Report& report);  // returns false if a retry is needed
   void submit(Task task);
   bool backlogged();
   void work(std::stop_token stop);
@@ -83,7 +83,7 @@ class Scheduler {
 
   std::mutex reports_mutex_;
   std::condition_variable_any reports_changed_;
-  FailureReports reports_;  // guarded by reports_mutex_, as is the next one
+  FailureReports reports_;  // reports_mutex_ guards this field and reported_
   std::string reported_;    // the pod whose report is under way
 };
 

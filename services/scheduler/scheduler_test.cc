@@ -14,13 +14,13 @@ namespace {
 constexpr const char* kBig =
     R"({"containers":[{"name":"c","image":"i","resources":{"requests":{"memory":"900Gi"}}}]})";
 
-// What follows when no pod of lower priority could make room.
+// The message suffixes for a failed preemption.
 const std::string kHopeless =
     " preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.";
 const std::string kNoVictims =
     " preemption: 0/1 nodes are available: 1 No preemption victims found for incoming pod.";
 
-// Where the pod goes; "a tie" when the start or the choice among equals makes a difference.
+// Returns the chosen node, or "a tie" if the result depends on the start index or on the random tie-break.
 std::string choice(const PodInfo& wanted, const Cluster& cluster) {
   const std::string first = decide(wanted, cluster, 0, 0).node;
   for (std::size_t start = 0; start < cluster.nodes().size(); ++start) {
@@ -43,7 +43,7 @@ TEST_CASE("one node, one pod: whether it fits, and the message if it does not") 
     const char* why;
     const char* pod;
     const char* node;
-    const char* message;  // "" fits
+    const char* message;  // "" if the pod fits
   };
   const Row rows[] = {
       {"empty fits", "{}", R"("spec":{})", ""},
@@ -114,7 +114,7 @@ TEST_CASE("a pod waits for the claims that it names") {
   CHECK(decide(pod("p", R"({"volumes":[{"name":"v","emptyDir":{}}]})"), cluster, 0, 0).node == "n1");
 }
 
-TEST_CASE("ports, pod counts and room freed again") {
+TEST_CASE("host ports and pod counts limit a node until its pods are removed") {
   Cluster cluster;
   cluster.set_node(node("n1", R"("spec":{})", R"({"cpu":"4","memory":"8Gi","pods":"2"})"));
   const char* with_port =
@@ -179,7 +179,7 @@ TEST_CASE("pods that want the same port of a host cannot be on the same node") {
   }
 }
 
-TEST_CASE("nothing of a pod stays when it has left its node") {
+TEST_CASE("a removed pod leaves nothing in its node's totals") {
   Cluster cluster;
   cluster.set_node(node("n1"));
   place(cluster, pod("a", asking_for("1", "1Gi")), "n1");
@@ -191,10 +191,10 @@ TEST_CASE("nothing of a pod stays when it has left its node") {
   cluster.remove_pod("ns/a");
   cluster.remove_pod("ns/b");
   CHECK((requested.cpu_milli == 0 && requested.memory_bytes == 0 && requested.pods == 0));
-  CHECK(requested.extended.empty());  // users choose these names
+  CHECK(requested.extended.empty());  // users choose these names, so leftover entries would leak memory
 }
 
-TEST_CASE("several nodes, several reasons: counted, sorted as text, with the answer about preemption") {
+TEST_CASE("the message counts and sorts the reasons of all nodes, and adds the preemption result") {
   Cluster cluster;
   cluster.set_node(node("full", R"("spec":{})", R"({"cpu":"4","memory":"8Gi","pods":"1"})"));
   cluster.assume(share(pod("a")), "full");
@@ -242,7 +242,7 @@ TEST_CASE("a pod that names its node fits that node only") {
   CHECK(choice(named, cluster) == "n2");
 }
 
-TEST_CASE("among equals, the start and the choice decide") {
+TEST_CASE("the start index and the random pick break ties between nodes") {
   Cluster cluster;
   cluster.set_node(node("n1"));
   cluster.set_node(node("n2"));
@@ -252,7 +252,7 @@ TEST_CASE("among equals, the start and the choice decide") {
   CHECK(choice(pod("p"), cluster) == "a tie");
 }
 
-// Each node is used as evenly as the other, so that only LeastAllocated sees a difference.
+// Both nodes are equally balanced, so that only LeastAllocated sees a difference.
 TEST_CASE("scores prefer the emptier node") {
   Cluster cluster;
   cluster.set_node(node("n1"));
@@ -265,7 +265,7 @@ TEST_CASE("scores prefer the emptier node") {
 }
 
 // Half of each node is free, so that only BalancedAllocation sees a difference.
-TEST_CASE("scores prefer the node whose resources are used alike") {
+TEST_CASE("scores prefer the node with balanced resource usage") {
   Cluster cluster;
   cluster.set_node(node("n1"));
   cluster.set_node(node("n2"));
@@ -284,7 +284,7 @@ TEST_CASE("scores prefer fewer soft taints") {
   CHECK(choice(pod("b", R"({"tolerations":[{"key":"k","operator":"Exists"}]})"), soft) == "a tie");
 }
 
-TEST_CASE("scores prefer the node that the pod would rather have") {
+TEST_CASE("scores prefer the node that matches the preferred node affinity") {
   Cluster cluster;
   cluster.set_node(node("n1"));
   NodeInfo other = node("n2");
@@ -304,7 +304,7 @@ TEST_CASE("scores prefer the node that the pod would rather have") {
   CHECK(choice(prefers(zone("1", "b")), cluster) == "n2");
   CHECK(choice(prefers(zone("10", "a") + "," + zone("11", "b")), cluster) == "n2");
   CHECK(choice(prefers(zone("1", "c")), cluster) == "a tie");
-  // More than a little room: a quarter of n2 in use makes 25 points, the wish 200.
+  // The affinity outweighs free resources: using a quarter of n2 costs 25 points, and the affinity adds 200.
   cluster.assume(share(pod("a", asking_for("1", "2Gi").c_str())), "n2");
   CHECK(choice(prefers(zone("1", "b")), cluster) == "n2");
 }
@@ -381,7 +381,7 @@ TEST_CASE("never overcommits, whatever the order (seeded)") {
   }
 }
 
-TEST_CASE("the reasons of a pod without a node have a limit") {
+TEST_CASE("the message of an unschedulable pod lists a limited number of reasons") {
   std::map<std::string, int> reasons;
   for (int i = 0; i < 900; ++i) reasons["Insufficient " + std::string(100, 'r') + std::to_string(i)] = 1;
   const std::string text = list_reasons(1, reasons);
@@ -389,7 +389,7 @@ TEST_CASE("the reasons of a pod without a node have a limit") {
   CHECK(text.size() < 4'000);
 }
 
-TEST_CASE("a pod with very many extended resources is compared with no node") {
+TEST_CASE("a pod with too many extended resources is refused without checking any node") {
   Cluster cluster;
   cluster.set_node(node("n"));
   PodInfo wanted = pod("p");
@@ -414,7 +414,7 @@ TEST_CASE("the queue: priority, back-off, hints, gates") {
 
   queue.add_unschedulable(*first, {plugin_named("NodeResourcesFit")}, now);
   queue.on_change({.events = kNodeLabels}, now + 2000);
-  CHECK_FALSE(queue.pop(now + 2000));  // not what it waits for
+  CHECK_FALSE(queue.pop(now + 2000));  // the pod does not wait for this event
   queue.on_change({.events = kPodRemoved}, now + 2000);
   CHECK(queue.pop(now + 2000)->pod->name == "high");  // at once: its back-off is over
 
@@ -468,7 +468,7 @@ TEST_CASE("the queue: within a priority, namespaces take turns") {
     for (const Waiting& waiting : row.pods) {
       if (waiting.failed_ms == 0) set(waiting);
     }
-    for (const Waiting& waiting : row.pods) set(waiting);  // a change of a pod does not cost it its turn
+    for (const Waiting& waiting : row.pods) set(waiting);  // an updated pod keeps its position
     std::string order;
     while (const auto entry = queue.pop(2'000)) order += entry->pod->key() + " ";
     CHECK(order == row.order);
@@ -477,7 +477,7 @@ TEST_CASE("the queue: within a priority, namespaces take turns") {
   }
 }
 
-TEST_CASE("the queue: new pods of a high priority do not keep others waiting for ever") {
+TEST_CASE("the queue: new high-priority pods do not starve other pods") {
   ActivePods pods;
   pods.set({"user", "low", 1, 1, 0});
   pods.set({"user", "lowest", 0, 1, 0});
@@ -491,8 +491,7 @@ TEST_CASE("the queue: new pods of a high priority do not keep others waiting for
   CHECK(tried == 2 * (ActivePods::kFirstInARow + 1));
 }
 
-TEST_CASE(
-    "the queue: pods of a high priority that fail all the time do not keep new pods of others waiting") {
+TEST_CASE("the queue: high-priority pods that keep failing do not starve new pods") {
   ActivePods pods;
   for (int i = 0; i < 1'000; ++i) pods.set({"many", "many/" + std::to_string(i), 9, 1, 1});
   std::int64_t now = 2;
@@ -501,7 +500,7 @@ TEST_CASE(
     int before = 0;
     for (std::string key; (key = pods.pop()) != "few/1"; ++before) pods.set({"many", key, 9, 1, ++now});
     CHECK(before <= ActivePods::kRetriesInARow);
-    CHECK(before >= ActivePods::kRetriesInARow - 1);  // they come first, though
+    CHECK(before >= ActivePods::kRetriesInARow - 1);  // the high-priority pods still go first
   }
 }
 
@@ -517,7 +516,7 @@ constexpr const char* kPort81 =
 constexpr const char* kSmall = R"({"cpu":"1","memory":"1Gi","pods":"110"})";
 constexpr const char* kTwoPods = R"({"cpu":"4","memory":"8Gi","pods":"2"})";
 
-// The node n1 refuses the pod `p`. Is it worth a retry when `happens`?
+// Returns whether the pod `p`, which node n1 has refused, is retried after the change `happens`.
 bool worth_retry(const PodInfo& wanted, const NodeInfo& n1,
                  const std::function<void(Cluster&, Queue&)>& happens) {
   Cluster cluster;

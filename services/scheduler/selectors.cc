@@ -48,7 +48,7 @@ api::LabelSelector read_selector(const api::Box<api::meta::v1::LabelSelector>& w
   api::meta::v1::LabelSelector selector = beginning_of(*written);
   const auto add = [&](const std::vector<std::string>& keys, const char* op) {
     for (const std::string& key : keys) {
-      // A pod with this many keys is refused. Each further key would cost much more than its few bytes.
+      // Stop here: a pod with this many keys is refused anyway, and each further key is expensive.
       if (selector.matchExpressions.size() > kMaxSelectorsSize) return;
       const auto own = labels.find(key);
       if (own == labels.end()) continue;

@@ -12,7 +12,7 @@ namespace coxswain::scheduler {
 
 struct NodeInfo;
 
-// Null: the node has no such label.
+// Returns the label's value, or null if the node has no such label.
 const std::string* label(const NodeInfo& node, const std::string& key);
 
 // Matching takes time proportional to the number of pods times the size of the selectors. So this limits the
@@ -22,9 +22,9 @@ constexpr std::size_t kMaxSelectorsSize = 100;
 // Counts the selector's keys and values.
 std::size_t selector_size(const api::LabelSelector& selector);
 
-// The selector, with what matchLabelKeys and mismatchLabelKeys add to it: the other pods must have the same
-// value as the pod with these labels, or a different value. Without a selector it matches nothing. A selector
-// that exceeds kMaxSelectorsSize is incomplete, and must not be used.
+// Returns the selector, extended by matchLabelKeys (other pods must have this pod's label value) and
+// mismatchLabelKeys (they must not). Without a selector it matches nothing. A selector that exceeds
+// kMaxSelectorsSize is incomplete, and must not be used.
 api::LabelSelector read_selector(const api::Box<api::meta::v1::LabelSelector>& written,
                                  const std::vector<std::string>& match_keys,
                                  const std::vector<std::string>& mismatch_keys, const api::Labels& labels);

@@ -13,7 +13,7 @@
 
 namespace coxswain::scheduler {
 
-// In the namespace `ns`.
+// Returns a pod in the namespace `ns`.
 inline api::core::v1::Pod pod_object(const std::string& name, const std::string& spec = "{}",
                                      const std::string& labels = "{}") {
   const std::string text = R"({"metadata":{"namespace":"ns","name":")" + name + R"(","uid":"u-)" + name +
@@ -66,7 +66,7 @@ inline std::string accepted_by(PodInfo wanted, const Cluster& cluster) {
   return names;
 }
 
-// Null: there is none.
+// Returns null if no plugin has this name.
 inline const Plugin* plugin_named(std::string_view name) {
   for (const Plugin& plugin : plugins()) {
     if (plugin.name == name) return &plugin;

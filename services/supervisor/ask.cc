@@ -22,7 +22,7 @@ Result<int> ask_health(const std::string& socket_path) {
     return make_error(ErrorCode::kInvalidArgument, "the path is too long for a socket: " + socket_path);
   socket_path.copy(address.sun_path, socket_path.size());
   const Descriptor daemon(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  for (const int limit : {SO_SNDTIMEO, SO_RCVTIMEO})  // the first one also limits connect()
+  for (const int limit : {SO_SNDTIMEO, SO_RCVTIMEO})  // SO_SNDTIMEO also limits connect()
     ::setsockopt(daemon.get(), SOL_SOCKET, limit, &kPatience, sizeof kPatience);
   std::string start(kVersion.size() + 3, '\0');
   if (::connect(daemon.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||

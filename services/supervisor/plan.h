@@ -37,11 +37,11 @@ const char* to_string(Phase phase);
 // The state and history of one daemon. Times come from a monotonic clock; 0 is "never".
 struct Life {
   Phase phase = Phase::kDown;
-  std::int64_t since_ms = 0;     // in this phase
+  std::int64_t since_ms = 0;     // when this phase began
   std::int64_t start_at_ms = 0;  // kDown: the earliest time to start
-  int failures = 0;              // since it last ran for kGoodTimeMs
+  int failures = 0;              // failures since the daemon last ran for kGoodTimeMs
   int restarts = 0;              // the total number of restarts after failures
-  bool answered = false;         // a check has succeeded since it was started
+  bool answered = false;         // a health check has succeeded since the daemon started
   std::int64_t silent_since_ms = 0;
   bool killed = false;  // kStopping: SIGKILL was sent
 };
@@ -54,8 +54,8 @@ constexpr std::int64_t kSilenceMs = 30'000;  // a daemon is restarted when its c
 
 enum class Step { kNone, kStart, kTerminate, kKill, kForget };
 
-// Whether the daemon must be stopped because its checks have failed for kSilenceMs. Until the first one has
-// succeeded this is false: the daemon may still be reading its data.
+// Whether the daemon must be stopped because its checks have failed for kSilenceMs. It is false until a check
+// has succeeded: the daemon may still be reading its data.
 bool is_silent(const Life& life, std::int64_t now_ms);
 // Decides the next step for the daemon. `wanted`: its file is there; `changed`: the file differs from the one
 // that the daemon was started with.
@@ -67,7 +67,7 @@ void on_started(Life& life, std::int64_t now_ms);
 void on_terminated(Life& life, std::int64_t now_ms);  // SIGTERM was sent
 bool on_exited(Life& life, std::int64_t now_ms);      // true: the daemon has failed
 void on_checked(Life& life, bool good, std::int64_t now_ms);
-// How long to wait from one check to the next. Each costs a process.
+// Returns the interval between health checks. Each check starts a process.
 std::int64_t check_every_ms(const Life& life);
 
 // The part of a daemon's log that shows why it stopped: the report of a crash with its stack, or else the

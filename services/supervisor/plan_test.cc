@@ -50,7 +50,7 @@ TEST_CASE("a daemon that is no longer wanted is stopped, first with SIGTERM") {
   CHECK(life.restarts == 0);
 }
 
-TEST_CASE("other settings are used at once") {
+TEST_CASE("changed settings restart a daemon at once") {
   Life life;
   on_started(life, 1000);
   CHECK(next_step(life, true, true, 1001) == Step::kTerminate);
@@ -65,7 +65,7 @@ TEST_CASE("other settings are used at once") {
   CHECK(next_step(life, true, true, 2002) == Step::kStart);  // new settings may fix the failure
 }
 
-TEST_CASE("a daemon that stops answering is restarted; one that never answered is left to start") {
+TEST_CASE("a daemon that stops answering is restarted, but a daemon that is still starting is not") {
   Life life;
   on_started(life, 1000);
   on_checked(life, false, 6000);
@@ -74,7 +74,7 @@ TEST_CASE("a daemon that stops answering is restarted; one that never answered i
   on_checked(life, false, 16'000);
   on_checked(life, false, 21'000);
   CHECK(next_step(life, true, false, 16'000 + kSilenceMs - 1) == Step::kNone);
-  on_checked(life, true, 45'000);  // in time
+  on_checked(life, true, 45'000);  // a check succeeds before the timeout
   CHECK(next_step(life, true, false, 60'000) == Step::kNone);
   on_checked(life, false, 60'000);
   CHECK(next_time_ms(life, true) == 60'000 + kSilenceMs);
@@ -108,7 +108,7 @@ TEST_CASE("the files that describe the wanted daemons are parsed") {
   for (const char* name : {"", ".hidden", "a/b", "..", "kubelet.new", "-x"}) CHECK_FALSE(valid_name(name));
 }
 
-TEST_CASE("the last output is the report of a crash, else the last lines") {
+TEST_CASE("the log excerpt of a failure is the crash report, or else the last lines") {
   CHECK(last_words("").empty());
   CHECK(last_words("1\n2\n3\n4\n5\n6\n\n") == "2\n3\n4\n5\n6\n");
   const std::string crash =

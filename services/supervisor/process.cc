@@ -26,10 +26,10 @@ Error failed(const std::string& what) {
   return make_error(ErrorCode::kIo, what + ": " + std::strerror(errno));
 }
 
-// In the child: `descriptors` get the numbers from kFirstPassed on, and all others above are closed.
+// Runs in the child: renumbers `descriptors` starting at kFirstPassed, and closes all higher descriptors.
 void renumber(std::vector<int> descriptors) {
   const int end = kFirstPassed + static_cast<int>(descriptors.size());
-  for (int& fd : descriptors) fd = fcntl(fd, F_DUPFD, end);  // so that dup2() overwrites none of them
+  for (int& fd : descriptors) fd = fcntl(fd, F_DUPFD, end);  // move them out of dup2()'s target range
   for (int fd = kFirstPassed; fd < end; ++fd) {
     if (dup2(descriptors[static_cast<std::size_t>(fd - kFirstPassed)], fd) < 0) _exit(126);
   }
@@ -46,8 +46,8 @@ void announce_sockets(std::size_t count) {
   unsetenv("LISTEN_FDNAMES");
 }
 
-// Runs in the child: undoes what the supervisor has changed for itself, sets its score, waits for go(), and
-// runs the command.
+// Runs in the child: resets the process settings that the supervisor changed, sets the OOM score, waits for
+// go(), and runs the command.
 [[noreturn]] void become(const std::vector<std::string>& command, int log, int gate,
                          std::vector<int> sockets) {
   setsid();
@@ -84,7 +84,8 @@ void announce_sockets(std::size_t count) {
 }  // namespace
 
 Identity identity_of(pid_t pid) {
-  // PID (NAME) STATE ...; the name may have spaces and brackets. STATE is field 3, the time of start 22.
+  // The format is "PID (NAME) STATE ...", and NAME may contain spaces and brackets. STATE is field 3, and the
+  // start time is field 22.
   const std::string stat = read_file("/proc/" + std::to_string(pid) + "/stat").value_or("");
   const std::size_t after_name = stat.rfind(") ");
   if (after_name == std::string::npos) return {};
@@ -132,7 +133,7 @@ Result<Child> prepare(const std::vector<std::string>& command, int log, const st
   Descriptor end(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
   if (!end) {
     const Error error = failed("cannot watch a process");
-    write_end = Descriptor();  // the child ends
+    write_end = Descriptor();  // closing the pipe makes the child exit
     waitpid(pid, nullptr, 0);
     return error;
   }
@@ -141,7 +142,7 @@ Result<Child> prepare(const std::vector<std::string>& command, int log, const st
 
 void Child::go() {
   const char byte = 1;
-  if (write(gate.get(), &byte, 1) != 1) return;  // it was killed already, and `end` says so
+  if (write(gate.get(), &byte, 1) != 1) return;  // the child was already killed, which `end` reports
   gate = Descriptor();
 }
 

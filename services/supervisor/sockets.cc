@@ -35,7 +35,7 @@ Result<Descriptor> listen_at(const std::string& text) {
   COX_ASSIGN_OR_RETURN(const sockaddr_in address, parse_address(text));
   Descriptor fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const int on = 1;
-  // Connections of a daemon that has just ended do not count as a use of its port.
+  // SO_REUSEADDR allows the bind while connections of a previous daemon are still in TIME_WAIT.
   setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
   if (bind(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0 ||
       listen(fd.get(), kBacklog) != 0)

@@ -1,6 +1,6 @@
 // The ports of the daemons. The supervisor opens them and passes them on (libs/common/base/passed_sockets.h),
-// so that no other program of the machine can take one while its daemon restarts. Clients that come then
-// wait.
+// so that no other program of the machine can take a port while its daemon restarts. Clients that connect
+// meanwhile wait in the backlog.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@
 
 namespace coxswain::supervisor {
 
-// Addresses are "0.0.0.0:6443". Several daemons may have one in common.
+// Addresses have the form "0.0.0.0:6443". Several daemons may share an address.
 class Sockets {
  public:
   // Returns the sockets to pass to a daemon. An address that cannot be opened is left out: the daemon then

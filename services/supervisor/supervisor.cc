@@ -28,11 +28,11 @@ namespace {
 constexpr std::int64_t kRescanMs = 10'000, kRescanWithoutNoticeMs = 200;
 constexpr std::int64_t kLockPatienceMs = 2'000;
 constexpr std::int64_t kMaxLog = 64 << 20;
-constexpr std::int64_t kLastLog = 64 << 10;  // the end of a log, where the reason of a failure is looked for
+constexpr std::int64_t kLastLog = 64 << 10;  // how much of a log's end is searched for the cause of a failure
 
 std::int64_t now_ms() { return system_clock().now_ms(); }
 
-// Writes into the space that the file has already. A crash can leave a mixture of the old and the new text.
+// Overwrites the file in place, reusing its disk space. A crash can leave a mixture of old and new text.
 bool overwrite(const std::string& path, const std::string& text) {
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
   return file && ::pwrite(file.get(), text.data(), text.size(), 0) == static_cast<ssize_t>(text.size()) &&
@@ -154,13 +154,13 @@ void Supervisor::read_wanted() {
   std::map<std::string, Wanted> found;
   for (const auto& file : files) {
     const std::string name = file.path().filename();
-    if (!valid_name(name)) continue;  // a file that is being written has another name
+    if (!valid_name(name)) continue;  // skips temporary files
     const auto text = read_file(file.path());
     auto wanted = parse_wanted(text.value_or(""));
     if (wanted.ok()) {
       found.emplace(name, *std::move(wanted));
     } else if (const auto known = daemons_.find(name); known != daemons_.end() && known->second.wanted) {
-      found.emplace(name, *known->second.wanted);  // its old settings are better than none
+      found.emplace(name, *known->second.wanted);  // keep the daemon's previous settings
     } else {
       log_error("cannot load the settings file of a daemon",
                 {{"path", file.path()}, {"error", wanted.error().message}});
@@ -241,7 +241,8 @@ void Supervisor::start(const std::string& name, Daemon& daemon) {
   if (!write_state(name, daemon) ||
       !write_file(path(name, "pid"), std::to_string(daemon.process->identity.pid)) ||
       !write_file(path(name, "started"), daemon.started_with)) {
-    // Neither the next supervisor nor ./dev would find the process, and the daemon would run twice.
+    // Without a record, neither the next supervisor nor ./dev would find the process, and the daemon would
+    // run twice.
     log_error("not starting a daemon whose process cannot be recorded; trying again", {{"name", name}});
     child->gate = Descriptor();  // the process ends without running the command
     reap(*daemon.process);

@@ -37,7 +37,7 @@ class Supervisor {
     std::string started_with;
     Life life;
     std::optional<Process> process;
-    std::int64_t log_size = 0;  // when the daemon was started
+    std::int64_t log_size = 0;  // the log's size when the daemon was started
     std::optional<Process> check;
     std::int64_t check_since_ms = 0;  // when the running check, or the last one, was started
   };

@@ -24,8 +24,8 @@ constexpr std::int64_t kScalerPeriodMs = 15'000;
 constexpr std::int64_t kChangedScalerMs = 1'000;  // the interval between evaluations if the spec changes
 constexpr std::int64_t kKnownKindsMs = 10'000;
 constexpr int kScaleAttempts = 5;
-// Any number of small autoscalers can name one target. Each autoscaler keeps the target's selector, and may
-// quote it in its status.
+// The selector's size is limited, because any number of autoscalers can name one target, and each autoscaler
+// keeps a copy of the selector and may quote it in its status.
 constexpr std::size_t kMostScaleSelectorBytes = 2048;
 
 std::int32_t replicas_in(const json::Value& scale, const char* part) {
@@ -89,10 +89,10 @@ class Autoscalers {
   using Selector = std::shared_ptr<const api::LabelSelector>;
   struct Memory {
     std::string uid;         // "": the autoscaler is new
-    std::uint64_t spec = 0;  // a hash
+    std::uint64_t spec = 0;  // a hash of the spec
     std::int64_t looked_ms = 0;
     ScalingHistory history;
-    Selector selector;  // of its pods; null: it is not known
+    Selector selector;  // the target's pod selector; null if unknown
   };
 
   Memory memory_of(const std::string& key, const std::string& uid) {
@@ -140,7 +140,7 @@ class Autoscalers {
     return kinds_;
   }
 
-  // Returns the selectors of the other autoscalers of its namespace, by their keys.
+  // Records the selector, and returns the selectors of the namespace's other autoscalers, by key.
   std::map<std::string, Selector> set_selector(const HorizontalPodAutoscaler& scaler, Selector selector) {
     const std::string key = client::key_of(scaler), prefix = scaler.metadata.namespace_ + "/";
     const std::lock_guard lock(mutex_);
@@ -153,10 +153,9 @@ class Autoscalers {
     return others;
   }
 
-  // The informer keeps too little of a pod, and more would cost memory in clusters without autoscalers. So
-  // the pods are listed. Each pod is listed by one autoscaler at most, because those that share pods do
-  // nothing. Mirror pods do not count: any node can make them, with the labels of any target and with any
-  // usage.
+  // Lists the pods from the api-server, because caching the needed fields would cost memory in clusters
+  // without autoscalers. At most one autoscaler lists each pod, because overlapping autoscalers do nothing.
+  // Mirror pods are ignored: any node can create them, with any labels and any usage.
   PlannedEvent read_pods(const HorizontalPodAutoscaler& scaler, const std::string& text,
                          std::vector<ScaledPod>& pods) {
     const Result<api::LabelSelector> selector = selector_of_scale(text);
@@ -190,7 +189,7 @@ class Autoscalers {
                                                                const client::ServedKinds& served,
                                                                const std::string& selector) {
     const std::int64_t until_ms = context_.clock.now_ms() + kScalerPeriodMs;
-    std::map<std::string, api::ApiResult<json::Value>> answers;  // by path; resource metrics share one
+    std::map<std::string, api::ApiResult<json::Value>> answers;  // a response cache, by path
     const auto read = [&](const scaling::MetricSpec& metric) -> Result<MetricReading, std::string> {
       const auto path = metric_path(served, scaler.metadata.namespace_, selector, metric);
       if (!path.ok()) return path.error().message;

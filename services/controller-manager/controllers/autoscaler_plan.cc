@@ -10,7 +10,7 @@ namespace {
 
 using Scaler = scaling::HorizontalPodAutoscaler;
 
-constexpr std::int32_t kDownWindowSeconds = 300;      // unless the autoscaler has its own
+constexpr std::int32_t kDownWindowSeconds = 300;      // the default scale-down stabilization window
 constexpr std::int64_t kLongestPolicyMs = 1'800'000;  // the longest policy period that the API allows
 
 void put_condition(ScalingPlan& plan, const char* type, bool holds, const std::string& reason,
@@ -110,7 +110,7 @@ std::int64_t rate_limit(const Scaler& scaler, bool up, std::int64_t replicas, st
   const bool takes_highest = up == (rules->selectPolicy != "Min");
   std::optional<std::int64_t> limit;
   for (const scaling::HPAScalingPolicy& policy : rules->policies) {
-    auto at_start = static_cast<double>(replicas);  // of the policy's period
+    auto at_start = static_cast<double>(replicas);  // replicas at the start of the policy's period
     for (const ScalingHistory::Entry& change : changes) {
       if (now_ms - change.at_ms < policy.periodSeconds * std::int64_t{1000})
         at_start -= static_cast<double>(change.replicas);

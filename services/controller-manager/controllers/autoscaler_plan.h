@@ -21,7 +21,7 @@ struct ScalingHistory {
     std::int64_t at_ms = 0;  // by the monotonic clock
     std::int64_t replicas = 0;
   };
-  std::vector<Entry> recommendations;  // of the metrics
+  std::vector<Entry> recommendations;  // the replica counts that the metrics proposed
   std::vector<Entry> changes;          // negative: replicas were removed
 };
 
@@ -36,7 +36,7 @@ struct ScalerObservation {
 
 struct ScalingPlan {
   std::int32_t replicas = 0;
-  std::string reason;  // of a change
+  std::string reason;  // why the replica count changes
   scaling::HorizontalPodAutoscalerStatus status;
   std::vector<PlannedEvent> events;
   ScalingHistory history;
@@ -50,7 +50,7 @@ ScalingPlan plan_scaling(const scaling::HorizontalPodAutoscaler& scaler, const S
 // The plan for when the Scale of the target cannot be read.
 ScalingPlan plan_without_scale(const scaling::HorizontalPodAutoscaler& scaler, const std::string& error,
                                ScalingHistory history, std::int64_t now_unix_ms);
-// Completes a plan whose replicas differ from those of the target. `error` is "" when they have been written.
+// Records the result of a rescale in the plan. `error` is "" if the new replica count was written.
 void note_rescale(const scaling::HorizontalPodAutoscaler& scaler, const ScalerObservation& seen,
                   const std::string& error, ScalingPlan& plan);
 

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int64_t kScalerNowMs = 1'700'000'000'000;
 
-// With single quotes for double ones.
+// Parses JSON that is written with single quotes.
 json::Value scaler_json(std::string text) {
   std::replace(text.begin(), text.end(), '\'', '"');
   return json::parse(text).value();
@@ -27,8 +27,9 @@ const std::string kHalfCpu =
 const std::string kQueue =
     "{'type':'External','external':{'metric':{'name':'q'},'target':{'averageValue':'1'}}}";
 
-// Each word is a pod that requests 1000 thousandths. Its number is what it uses; "-" is unknown. A letter in
-// front: Pending, Failed, Deleting, Starting (not ready yet), Just ready, Overloaded (no longer ready).
+// Each word is a pod that requests 1000 millis. The number is its usage, and "-" means unknown. An optional
+// first letter gives its state: Pending, Failed, Deleting, Starting (not ready yet), Just ready, Overloaded
+// (no longer ready).
 ScalerObservation observe(const std::string& pods, double total = 0) {
   ScalerObservation seen{.now_unix_ms = kScalerNowMs};
   MetricReading reading{{}, total};
@@ -57,7 +58,7 @@ std::string reasons_of(const ScalingPlan& plan) {
   return out;
 }
 
-TEST_CASE("a metric proposes replicas, and is careful with pods that have no good number") {
+TEST_CASE("a metric proposes replicas, and treats pods without a reliable reading conservatively") {
   const auto resource = [](const std::string& name, const std::string& target) {
     return "{'type':'Resource','resource':{'name':'" + name + "','target':{" + target + "}}}";
   };
@@ -124,7 +125,7 @@ TEST_CASE("windows and policies slow an autoscaler down") {
   };
   struct Row {
     std::string spec;
-    std::vector<Step> steps;  // from 10 replicas
+    std::vector<Step> steps;  // the first step starts with 10 replicas
   };
   for (const Row& row : std::vector<Row>{
            {"",
@@ -179,7 +180,7 @@ TEST_CASE("with a metric that fails, an autoscaler adds replicas but removes non
   CHECK(plan.status.currentMetrics.at(0).external->current.averageValue == "500m");
 }
 
-TEST_CASE("the limits of an autoscaler hold without metrics, and zero replicas switch it off") {
+TEST_CASE("an autoscaler enforces its limits without metrics, and is disabled at zero replicas") {
   auto scaler = scaler_with(kHalfCpu, ",'minReplicas':3");
   ScalerObservation seen{.now_unix_ms = kScalerNowMs};
   for (const auto& [replicas, wanted] : std::map<int, std::string>{{0, "0 SucceededGetScale ScalingDisabled"},
@@ -197,7 +198,7 @@ TEST_CASE("the limits of an autoscaler hold without metrics, and zero replicas s
   CHECK(plan.history.changes.empty());
 }
 
-TEST_CASE("no name in an autoscaler leads out of its namespace") {
+TEST_CASE("names in an autoscaler cannot form an API path outside its namespace") {
   client::ServedKinds served;
   served.kinds = {
       {"apps", "v1", "Deployment", "deployments"},

@@ -11,7 +11,7 @@
 namespace coxswain::controllers {
 namespace {
 
-// Programs use much processor time while they start. Kubernetes has the same times by default.
+// Programs use much CPU while they start. These start-up periods are Kubernetes' defaults.
 constexpr std::int64_t kCpuStartMs = 300'000;
 constexpr std::int64_t kFirstReadinessMs = 30'000;
 
@@ -45,12 +45,12 @@ bool is_warming_up(const ScaledPod& pod, const MetricReading::OfPod& reading, st
   return pod.ready == "False" && pod.ready_changed_ms < pod.started_ms + kFirstReadinessMs;
 }
 
-// A metric that each pod has.
+// The target value of a per-pod metric.
 struct PodsGoal {
   std::string resource;   // "": a custom metric
-  std::string container;  // "": all
+  std::string container;  // "": all containers
   double target = 0;
-  bool in_percent = false;  // of the requests; otherwise `target` is an amount for each pod
+  bool in_percent = false;  // whether `target` is a percentage of the requests, or an amount per pod
 };
 
 Result<double, std::string> request_of(const ScaledPod& pod, const PodsGoal& goal) {
@@ -77,7 +77,7 @@ struct PodSums {
   double requests = 0;
   double usage = 0;
 
-  // In the unit of the goal's target.
+  // Returns the usage in the same unit as the goal's target.
   double level(const PodsGoal& goal) const {
     return std::trunc(goal.in_percent ? usage * 100 / requests : usage / pods);
   }

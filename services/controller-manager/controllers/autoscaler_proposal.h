@@ -23,11 +23,11 @@ struct ScaledPod {
   std::string name;
   std::string phase;
   bool deleting = false;
-  std::string ready;  // the status of its condition Ready; "": it has none
+  std::string ready;  // the status of the Ready condition; "" if it is missing
   std::int64_t ready_changed_ms = 0;
   std::int64_t started_ms = 0;
-  std::map<std::string, Requests> containers;  // with its sidecars, by name
-  Requests of_whole_pod;                       // empty: only its containers have requests
+  std::map<std::string, Requests> containers;  // containers and sidecars, by name
+  Requests of_whole_pod;                       // the pod-level requests, if any
 };
 ScaledPod read_scaled_pod(const json::Value& pod);
 
@@ -38,7 +38,7 @@ struct MetricReading {
     std::int64_t window_began_ms = 0;
   };
   std::map<std::string, OfPod> pods;  // by name; for the types Resource, ContainerResource and Pods
-  double total = 0;                   // for Object and External
+  double total = 0;                   // the value of an Object or External metric
 };
 
 // The object whose replicas are changed.
@@ -48,7 +48,7 @@ struct ScaleTarget {
   std::vector<ScaledPod> pods;
 };
 
-// A ratio of use and target between 1 - down and 1 + up changes nothing.
+// No scaling happens while usage / target is between 1 - down and 1 + up.
 struct Tolerance {
   double down = 0.1;
   double up = 0.1;
@@ -56,7 +56,8 @@ struct Tolerance {
 
 struct Proposal {
   std::int32_t replicas = 0;
-  std::string metric;  // for messages: "cpu resource utilization (percentage of request)"
+  // The metric's name in messages, such as "cpu resource utilization (percentage of request)".
+  std::string metric;
   scaling::MetricStatus status;
 };
 

@@ -11,7 +11,7 @@
 
 namespace coxswain::controllers {
 
-// The subresource `scale` of `target`.
+// Returns the path of the target's `scale` subresource.
 api::ApiResult<std::string> scale_path(const client::ServedKinds& served, const std::string& ns,
                                        const scaling::CrossVersionObjectReference& target);
 
@@ -19,7 +19,7 @@ api::ApiResult<std::string> scale_path(const client::ServedKinds& served, const 
 api::ApiResult<std::string> metric_path(const client::ServedKinds& served, const std::string& ns,
                                         const std::string& pods, const scaling::MetricSpec& metric);
 
-// `answer` is what a GET of that path has returned.
+// `answer` is the response to a GET of metric_path().
 Result<MetricReading, std::string> read_metric(const scaling::MetricSpec& metric, const json::Value& answer);
 
 }  // namespace coxswain::controllers

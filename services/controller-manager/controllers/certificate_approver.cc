@@ -14,7 +14,7 @@ namespace {
 
 using api::certificates::v1::CertificateSigningRequest;
 
-// A Node annotation: the hash of the public key that it has joined with.
+// A Node annotation: the hash of the public key with which the node joined.
 constexpr const char* kJoinKeyAnnotation = "coxswain.io/join-key";
 constexpr client::ResourceInfo kTokenSecrets{"", "v1", "Secret", "secrets", true};
 

@@ -23,7 +23,8 @@ bool is_for_daemon_of(const std::string& node, const AskedCertificate& asked) {
   const pki::RequestedNames& names = asked.names;
   const std::string& user = names.common_names.front();
   if (asked.signer == "kubernetes.io/kube-apiserver-client-kubelet") return user == asked.user;
-  // With a name or an address of its choice, a node could pose as an api-server.
+  // Serving certificates need manual approval: by choosing a name or an address, a node could pose as an
+  // api-server.
   if (asked.signer == "kubernetes.io/kubelet-serving")
     return user == asked.user && !names.ip &&
            asked.dns_names == std::vector<std::string>{pki::kJoinedKubeletName};
@@ -44,7 +45,7 @@ std::optional<Approval> plan_approval(const AskedCertificate& asked) {
     return std::nullopt;
   }
   const std::string node = node_of_kubelet_user(asked.names.common_names.front());
-  // An administrator has every right, but approves its own requests by hand.
+  // An administrator passes every permission check, but its requests must still be approved manually.
   const bool has_token = std::ranges::count(asked.groups, std::string("system:bootstrappers")) > 0;
   if (!has_token || node.empty() || asked.signer != "kubernetes.io/kube-apiserver-client-kubelet")
     return std::nullopt;

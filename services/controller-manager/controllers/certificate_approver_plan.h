@@ -32,7 +32,7 @@ struct Approval {
 // Returns nullopt if an administrator must decide.
 std::optional<Approval> plan_approval(const AskedCertificate& asked);
 
-// Returns the name of the Secret of this user's bootstrap token, or "" if the user is not that of a token.
+// Returns the name of the Secret of this user's bootstrap token, or "" if the user is not a bootstrap user.
 std::string token_secret_of(const std::string& user);
 
 // Returns how many more nodes may join with a token after `node`, or nullopt if `node` may not join. `left`

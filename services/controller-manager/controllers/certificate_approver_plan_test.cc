@@ -5,7 +5,7 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("only what a node needs for itself is approved without an administrator") {
+TEST_CASE("only a node's requests for its own certificates are approved automatically") {
   const std::string client = "kubernetes.io/kube-apiserver-client", kubelet = client + "-kubelet",
                     serving = "kubernetes.io/kubelet-serving";
   const std::string token = "system:bootstrap:abcdef", a = "system:node:a", b = "system:node:b";
@@ -13,7 +13,7 @@ TEST_CASE("only what a node needs for itself is approved without an administrato
     std::string user, group, signer, common_name, organization;
     std::vector<std::string> dns_names;
     bool ip;
-    std::string right;  // empty: it is not approved
+    std::string right;  // empty if the request is not approved
   };
   const std::string tokens = "system:bootstrappers", nodes = "system:nodes", own = "kubelet.invalid";
   const std::vector<Row> rows = {
@@ -52,7 +52,7 @@ TEST_CASE("only what a node needs for itself is approved without an administrato
   }
 }
 
-TEST_CASE("a token pays once for each name, and only while it has nodes left") {
+TEST_CASE("a token counts each joining node once, and admits no node beyond its limit") {
   struct Row {
     std::string left, last_node;
     std::optional<std::int64_t> after;

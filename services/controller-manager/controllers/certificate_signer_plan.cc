@@ -13,10 +13,11 @@ constexpr std::string_view kKubeletServer = "kubernetes.io/kubelet-serving";
 
 constexpr std::int64_t kShortestSeconds = 600;
 constexpr std::int64_t kLongestSeconds = 365 * 24 * 3600;
-constexpr std::int64_t kBackdateMs = 5 * 60'000;  // for clocks that are behind
+constexpr std::int64_t kBackdateMs = 5 * 60'000;  // allows for clock skew
 
 // One CA signs all certificates of a cluster. With these names, a user could do more than any role allows:
-// ask kubelets or the servers of APIServices as an api-server, or read the whole store as one of its members.
+// impersonate an api-server towards kubelets and aggregated API servers, or read the whole store as one of
+// its members.
 bool is_reserved(const std::string& name) {
   return name == "system:masters" || name == "system:apiserver" || name == pki::kKubeletClientUser ||
          name == pki::kKubeletClientGroup || name == pki::kFrontProxyUser ||

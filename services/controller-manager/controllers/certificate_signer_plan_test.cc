@@ -6,7 +6,7 @@
 
 namespace coxswain::controllers {
 
-TEST_CASE("each built-in signer signs only what it is for") {
+TEST_CASE("each built-in signer signs only requests that match its purpose") {
   const std::string client = "kube-apiserver-client", kubelet = client + "-kubelet",
                     server = "kubelet-serving";
   const std::vector<std::string> node = {"system:node:a"}, nodes = {"system:nodes"};
@@ -14,7 +14,7 @@ TEST_CASE("each built-in signer signs only what it is for") {
     std::string signer;
     pki::RequestedNames names;
     std::string usages;
-    std::string refusal;  // its start
+    std::string refusal;  // the expected prefix of the error
   };
   const Row rows[] = {
       {client, {{"jane"}, {"team"}}, "client auth", ""},
@@ -47,7 +47,7 @@ TEST_CASE("each built-in signer signs only what it is for") {
   }
 }
 
-TEST_CASE("a certificate lasts as long as it was asked for, and a year at most") {
+TEST_CASE("a certificate is valid for the requested duration, but at most for a year") {
   const auto seconds = [](std::optional<std::int32_t> asked) {
     return plan_certificate("kubernetes.io/kube-apiserver-client", {}, {"client auth"}, asked, 0)
                ->end_unix_ms /

@@ -21,7 +21,7 @@ struct ClusterRole {
 
   MetaView metadata;
   json::Value rules = json::Value::array();
-  std::vector<api::LabelSelector> selectors;  // of other ClusterRoles
+  std::vector<api::LabelSelector> selectors;  // these select the ClusterRoles to aggregate
 };
 
 void from_json(const json::Value& value, ClusterRole& role) {
@@ -80,7 +80,7 @@ class ClusterRoles {
     std::sort(selected.begin(), selected.end(),
               [](const auto* a, const auto* b) { return a->metadata.name < b->metadata.name; });
     json::Value rules = json::Value::array();
-    TextSet known;  // users decide how many rules there are
+    TextSet known;  // a hash set, because users can create very many rules
     for (const ClusterRole* role : selected) {
       for (const json::Value& rule : role->rules.as_array())
         if (known.insert(text_of(rule)).second) rules.push_back(rule);

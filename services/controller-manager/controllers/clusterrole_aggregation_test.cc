@@ -3,7 +3,7 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("a ClusterRole collects the rules of those that it selects") {
+TEST_CASE("a ClusterRole aggregates the rules of the selected ClusterRoles") {
   TestCluster cluster;
   const std::string roles = "/apis/rbac.authorization.k8s.io/v1/clusterroles";
   const auto has = [&](const std::string& role, const std::string& resource) {

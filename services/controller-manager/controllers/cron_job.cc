@@ -19,7 +19,7 @@ using api::batch::v1::Job;
 
 constexpr const char* kComponent = "cronjob-controller";
 constexpr std::int64_t kWaitMs = 1'000;
-// The rules of time zones change a few times a year, and then Debian updates its files.
+// Cached time zones expire, because Debian updates the zone files a few times a year.
 constexpr std::int64_t kZoneLifeMs = 3'600'000;
 constexpr std::size_t kMostZoneBytes = 65'536;
 
@@ -30,7 +30,7 @@ class Zones {
 
   // An empty `name` means the local time zone. Returns null if this machine does not know the time zone.
   std::shared_ptr<const api::TimeZone> get(const std::string& name) {
-    if (!name.empty() && !api::is_time_zone(name)) return nullptr;  // it becomes a part of a path
+    if (!name.empty() && !api::is_time_zone(name)) return nullptr;  // the name becomes part of a file path
     const std::lock_guard lock(mutex_);
     Known& known = zones_[name];
     if (known.zone && clock_.now_ms() - known.read_ms < kZoneLifeMs) return known.zone;
@@ -120,7 +120,7 @@ api::ApiResult<TextSet> CronJobs::find_gone(const CronJob& cron_job, const std::
   const Turn turn(context_.clock);
   for (const auto& reference : cron_job.status.active) {
     if (shown.contains(reference.uid)) continue;
-    if (turn.over()) break;  // a later round asks for the others
+    if (turn.over()) break;  // a later round checks the remaining Jobs
     const auto live =
         context_.client.get_json(client::resource_of<Job>(), cron_job.metadata.namespace_, reference.name);
     if (!live.ok() && !client::is_not_found(live.error())) return live.error();

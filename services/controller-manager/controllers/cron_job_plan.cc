@@ -32,7 +32,7 @@ const char* end_of(const Job& job) {
   return nullptr;
 }
 
-// "2026-05-05T10:00:00+02:00"
+// Formats a time like "2026-05-05T10:00:00+02:00".
 std::string local_text(std::int64_t unix_seconds, const api::TimeZone& zone) {
   const std::int64_t offset = zone.offset_at(unix_seconds);
   std::string text = format_rfc3339((unix_seconds + offset) * 1000);

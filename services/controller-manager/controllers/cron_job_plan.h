@@ -18,21 +18,21 @@ using JobPointer = std::shared_ptr<const api::batch::v1::Job>;
 
 struct CronJobInput {
   const api::batch::v1::CronJob& cron_job;
-  const std::vector<JobPointer>& jobs;  // the Jobs that it controls
+  const std::vector<JobPointer>& jobs;  // the Jobs that the CronJob controls
   const TextSet& gone;                  // uids in status.active whose Jobs do not exist any more
   const api::TimeZone* zone;            // null: this machine does not know spec.timeZone
   std::int64_t now_unix_ms;
 };
 
 struct CronJobPlan {
-  // Jobs to delete: old ones that have ended, and those that the new one replaces.
+  // A Job to delete: an old finished Job, or a Job that the new Job replaces.
   struct Removal {
     std::string name;
     std::string uid;
   };
   std::vector<Removal> remove;
   std::optional<std::int64_t> start;     // the time of the Job to create, in Unix seconds
-  api::batch::v1::CronJobStatus status;  // without the Job to create
+  api::batch::v1::CronJobStatus status;  // does not list the new Job yet
   std::vector<PlannedEvent> events;
   std::int64_t recheck_ms = -1;
 };

@@ -68,7 +68,7 @@ TEST_CASE("CronJobs: when Jobs are created, and which ones are kept") {
     const char* spec;
     const char* status;
     std::vector<const char*> jobs;
-    const char* now;  // on 2026-05-05; it was created at 10:00:30
+    const char* now;  // a time on 2026-05-05; the CronJob was created at 10:00:30
     const char* plan;
   };
   const Row rows[] = {

@@ -12,7 +12,7 @@ json::Array jobs_in(TestCluster& cluster) {
   return list.find("items")->as_array();
 }
 
-TEST_CASE("a CronJob makes one Job for each time, and forgets those that are deleted") {
+TEST_CASE("a CronJob creates one Job per scheduled time, and forgets deleted Jobs") {
   TestCluster cluster;
   // The last scheduled time is long ago, so a Job is due.
   cluster.api.json("POST", kCronJobs, 201, R"({"metadata":{"name":"c"},"spec":{"schedule":"* * * * *",

@@ -106,7 +106,7 @@ ReconcileResult DaemonSets::sync(const std::string& key, const DaemonSet& set, c
   const bool settled = control_.settled(key);
   const auto claimed = claim(context_.client, set, pods_);
   if (!claimed.ok()) return ignore_not_found(claimed.error());
-  if (!claimed->has_value()) return Requeue::after(0);  // there are more to adopt
+  if (!claimed->has_value()) return Requeue::after(0);  // more objects remain to be adopted
   const std::vector<PodPointer>& pods = **claimed;
   const DaemonPlacement placement(set);
   const DaemonRevision revision = current_revision(set, revisions);
@@ -152,7 +152,7 @@ ReconcileResult DaemonSets::reconcile(const std::string& key) {
   return sync(key, *set, **revisions);
 }
 
-// Finds the DaemonSets to which a change of some nodes matters.
+// Finds the DaemonSets that are affected by changed nodes.
 class ChangedNodes {
  public:
   ChangedNodes(Context& context, Controller& sets_queue)
@@ -179,7 +179,7 @@ class ChangedNodes {
       const std::lock_guard lock(mutex_);
       names.swap(names_);
     }
-    std::vector<std::shared_ptr<const Node>> nodes;  // null: it is gone
+    std::vector<std::shared_ptr<const Node>> nodes;  // null for a deleted node
     for (const std::string& name : names) nodes.push_back(nodes_.get(name));
     for (const auto& set : sets_.list()) {
       if (affected(*set, names, nodes)) sets_queue_.enqueue(client::key_of(*set));

@@ -10,7 +10,7 @@
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::size_t kBurst = 500;  // pods that one plan creates or removes at the most
+constexpr std::size_t kBurst = 500;  // the maximum number of pods that one plan creates or removes
 
 // Pods with a node come first, and then the oldest ones.
 bool comes_first(const PodPointer& a, const PodPointer& b) {
@@ -32,7 +32,8 @@ class Round {
     bool exists = true;
     std::vector<PodPointer> pods;
   };
-  // The pods of a node that are not being deleted, when there is at most one of each revision.
+  // The old and the new pod of a node, not counting terminating pods. It requires at most one pod of each
+  // revision.
   struct Pair {
     PodPointer old_pod;
     PodPointer new_pod;
@@ -162,7 +163,7 @@ void Round::manage(const NodePods& on_node) {
     std::vector<PodPointer> pods = running(on_node);
     if (surges_ && pods.empty() && on_node.node.fits) {
       const bool waits = std::any_of(on_node.pods.begin(), on_node.pods.end(), [&](const PodPointer& pod) {
-        return !pod->metadata.deleting;  // a failed one is replaced first
+        return !pod->metadata.deleting;  // a failed pod must be deleted first
       });
       if (!waits) plan_.create.push_back(on_node.node.name);
     } else if (surges_ && pods.size() > 1) {
@@ -184,7 +185,7 @@ void Round::replace(std::int64_t max_unavailable) {
   for (const NodePods& on_node : nodes_) {
     const Pair pair = pair_of(on_node);
     if (!pair.valid || (pair.old_pod == nullptr) == (pair.new_pod == nullptr)) {
-      ++unavailable;  // manage() deals with it
+      ++unavailable;  // manage() handles this node
     } else if (pair.new_pod) {
       unavailable += !available(*pair.new_pod);
     } else if (!available(*pair.old_pod)) {
@@ -275,12 +276,12 @@ DaemonSetPlan Round::run() {
   return std::move(plan_);
 }
 
-// Pods of DaemonSets stay on nodes that have problems.
+// Adds the tolerations that keep DaemonSet pods on unhealthy nodes.
 std::vector<api::core::v1::Toleration> daemon_tolerations(const api::core::v1::PodSpec& spec) {
   struct Automatic {
     const char* key;
     const char* effect;
-    bool host_network = false;  // only for pods that use the network of the node
+    bool host_network = false;  // the toleration applies only to hostNetwork pods
   };
   constexpr Automatic kAll[] = {{"node.kubernetes.io/not-ready", "NoExecute"},
                                 {"node.kubernetes.io/unreachable", "NoExecute"},

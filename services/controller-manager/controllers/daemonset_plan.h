@@ -21,8 +21,8 @@ inline constexpr std::string_view kTemplateGenerationLabel = "pod-template-gener
 
 struct DaemonNode {
   std::string name;
-  bool fits = false;   // a pod should run there
-  bool keeps = false;  // a pod that runs there already may stay
+  bool fits = false;   // a pod should run on this node
+  bool keeps = false;  // a pod that already runs on this node may stay
 };
 // Decides on which nodes a DaemonSet wants a pod.
 class DaemonPlacement {
@@ -44,15 +44,15 @@ class DaemonPlacement {
 
 // A pod has the current template if it has one of these labels.
 struct DaemonRevision {
-  std::vector<std::string> hashes;  // the first one is for new pods
-  std::string generation;           // of the template; "" is none
+  std::vector<std::string> hashes;  // new pods get the first hash
+  std::string generation;           // the template generation, or ""
   bool has(const PodView& pod) const;
 };
 
 struct DaemonSetPlan {
   std::vector<std::string> create;  // the names of nodes that get a pod
   std::vector<PodPointer> remove;
-  std::vector<PodPointer> finished;  // those of `remove` that have failed or succeeded
+  std::vector<PodPointer> finished;  // the pods in `remove` that have failed or succeeded
   api::apps::v1::DaemonSetStatus status;
   std::int64_t recheck_ms = -1;  // when to plan again without an event; -1: never
 };

@@ -55,7 +55,7 @@ TEST_CASE("a DaemonSet has one pod on each node that fits") {
     std::vector<std::string> pods;
     const char* plan;
   };
-  // n1 and n2 fit, n3 only keeps what runs there, and n4 keeps nothing.
+  // n1 and n2 fit. n3 keeps a running pod but gets no new pod. n4 must have no pod.
   const std::vector<DaemonNode> nodes = {
       {"n1", true, true}, {"n2", true, true}, {"n3", false, true}, {"n4", false, false}};
   for (const Row& row : {
@@ -136,7 +136,7 @@ TEST_CASE("a DaemonSet replaces old pods within its limits") {
   }
 }
 
-TEST_CASE("a DaemonSet counts its pods by nodes") {
+TEST_CASE("the status of a DaemonSet counts nodes, not pods") {
   const std::vector<DaemonNode> nodes = {
       {"n1", true, true}, {"n2", true, true}, {"n3", true, true}, {"n4", false, true}};
   const auto plan =
@@ -169,7 +169,7 @@ TEST_CASE("failed pods of a DaemonSet are replaced more and more slowly") {
 TEST_CASE("which nodes fit a DaemonSet") {
   struct Row {
     const char* what;
-    const char* spec;  // of the pod template
+    const char* spec;  // the pod template's spec
     const char* node;
     bool fits;
     bool keeps;
@@ -222,7 +222,7 @@ TEST_CASE("which nodes fit a DaemonSet") {
   }
 }
 
-TEST_CASE("DaemonSets: a node affinity with very many values is compared with no node") {
+TEST_CASE("DaemonSets: an oversized node affinity is not evaluated") {
   const auto place_with = [](int values) {
     std::string spec =
         R"({"affinity":{"nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":{)"

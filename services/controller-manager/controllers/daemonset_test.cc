@@ -33,7 +33,7 @@ std::string wanted_node(const json::Value& pod) {
       .as_string();
 }
 
-// What the scheduler and the kubelets do.
+// Simulates the scheduler and the kubelets.
 void run_pods(TestCluster& cluster) {
   for (const json::Value& pod : items(cluster, kPods)) {
     const std::string path = kPods + "/" + pod.get_string_path({"metadata", "name"});
@@ -50,7 +50,7 @@ void run_pods(TestCluster& cluster) {
   }
 }
 
-TEST_CASE("a DaemonSet follows the nodes, rolls out a template, and goes back to the one before") {
+TEST_CASE("a DaemonSet follows node changes, rolls out a template, and rolls back") {
   TestCluster cluster;
   add_node(cluster, "n1", R"({"disk":"ssd"})");
   add_node(cluster, "n2", R"({"disk":"ssd"})");
@@ -98,7 +98,7 @@ TEST_CASE("a DaemonSet follows the nodes, rolls out a template, and goes back to
                    kStrategicPatch);
   CHECK(eventually(has_image("i:2")));
   CHECK(items(cluster, kRevisions).size() == 2);
-  // As `kubectl rollout undo` does it.
+  // `kubectl rollout undo` sends the same patch.
   cluster.api.json("PATCH", kSets + "/d", 200, json::write(*first.find("data")), kStrategicPatch);
   CHECK(eventually(has_image("i:1")));
   CHECK(items(cluster, kRevisions).size() == 2);

@@ -45,7 +45,7 @@ bool Deployments::old_pods_alive(const Deployment& d, const std::vector<OwnedSet
   for (const auto& [set, current] : sets) {
     if (current) continue;
     for (const auto& pod : controlled_by(pods_, set->metadata.namespace_, set->metadata.uid)) {
-      if (!pod->finished()) return true;  // a terminating one still runs
+      if (!pod->finished()) return true;  // a terminating pod still runs
     }
   }
   return false;
@@ -148,7 +148,7 @@ ReconcileResult Deployments::apply(const Deployment& d, const DeploymentPlan& pl
   }
   if (!(to_json(plan.status) == to_json(d.status))) {
     auto body = json::Value::object({{"status", to_json(plan.status)}});
-    // Counts that fell to zero are left out by the codec; a merge patch must name them.
+    // The codec omits counts that are zero, so the merge patch must reset them explicitly.
     for (const char* count :
          {"replicas", "updatedReplicas", "readyReplicas", "availableReplicas", "unavailableReplicas"}) {
       if (body["status"].find(count) == nullptr) body["status"].set(count, nullptr);
@@ -165,7 +165,7 @@ ReconcileResult Deployments::reconcile(const std::string& key) {
   if (!d) return Requeue::none();
   const auto claimed = claim(context_.client, *d, sets_);
   if (!claimed.ok()) return ignore_not_found(claimed.error());
-  if (!claimed->has_value()) return Requeue::after(0);  // there are more to adopt
+  if (!claimed->has_value()) return Requeue::after(0);  // more ReplicaSets remain to be adopted
   const std::size_t wanted = template_digest(d->spec.template_);
   std::vector<OwnedSet> owned;
   for (const auto& set : **claimed) owned.push_back({set.get(), digests_.of(set, sets_.size()) == wanted});
@@ -175,7 +175,8 @@ ReconcileResult Deployments::reconcile(const std::string& key) {
   return result;
 }
 
-// Recreate waits for the last old pod to be gone; no ReplicaSet changes at that moment.
+// A Recreate rollout waits until the last old pod is gone. No ReplicaSet changes at that moment, so the pod's
+// event must enqueue the Deployment.
 std::vector<std::string> Deployments::waiting_for(const client::Change<PodView>& change) const {
   const PodView& pod = *change.object;
   if (change.type != client::ChangeType::kDeleted && !pod.finished()) return {};

@@ -174,7 +174,7 @@ void Round::sync_revision() {
   } else {
     plan_.revision = std::to_string(current);
   }
-  for (const auto& [key, value] : d_.metadata.annotations) {  // change-cause and the user's own
+  for (const auto& [key, value] : d_.metadata.annotations) {  // the change-cause and user annotations
     if (key == "kubectl.kubernetes.io/last-applied-configuration" || key == kRevisionAnnotation ||
         key == kRevisionHistoryAnnotation || key == kDesiredAnnotation || key == kMaxAnnotation) {
       continue;
@@ -249,7 +249,7 @@ void Round::scale_all() {
   if (rolling()) scale_proportionally();
 }
 
-// In the middle of a rollout a new size is shared out among the sets by their sizes, to spread risk.
+// Scaling during a rollout is distributed over the ReplicaSets in proportion to their sizes, to spread risk.
 void Round::scale_proportionally() {
   const std::int32_t allowed = desired_ > 0 ? desired_ + max_surge() : 0;
   const std::int32_t to_add = allowed - total(false);
@@ -274,7 +274,7 @@ void Round::scale_proportionally() {
     shares[i] = to_add > 0 ? std::clamp(fraction, 0, left) : std::clamp(fraction, left, 0);
     added += shares[i];
   }
-  if (!sets.empty()) shares[0] += to_add - added;  // what rounding left over
+  if (!sets.empty()) shares[0] += to_add - added;  // the rounding remainder
   for (std::size_t i = 0; i < sets.size(); ++i) scale_to(*sets[i], sets[i]->size + shares[i]);
 }
 

@@ -20,7 +20,7 @@ inline constexpr std::string_view kHashLabel = "pod-template-hash";
 using api::apps::v1::Deployment;
 using api::apps::v1::ReplicaSet;
 
-// A change of an existing ReplicaSet; annotations hold only what changes.
+// A change of an existing ReplicaSet. It lists only the annotations that change.
 struct ReplicaSetChange {
   std::string name;
   std::int32_t from = 0;
@@ -34,7 +34,7 @@ struct DeploymentPlan {
   std::optional<ReplicaSet> create;  // the set of a new template, named and labelled
   std::vector<ReplicaSetChange> changes;
   std::vector<std::string> remove;  // old revisions beyond the history limit
-  std::string revision;             // wanted revision annotation; "" leaves it
+  std::string revision;             // the new revision annotation; "" leaves it unchanged
   api::apps::v1::DeploymentStatus status;
   std::int64_t recheck_ms = -1;  // when the progress deadline is reached; -1: never
 };
@@ -46,7 +46,7 @@ inline constexpr std::int32_t kMaxHistory = 100;
 // A ReplicaSet that the deployment controls.
 struct OwnedSet {
   const ReplicaSet* set = nullptr;
-  bool current = false;  // it has the template of the deployment
+  bool current = false;  // the set has the Deployment's current template
 };
 // `old_pods_alive`: a pod of an old set still exists (Recreate waits for it).
 DeploymentPlan plan_rollout(const Deployment& deployment, const std::vector<OwnedSet>& sets,

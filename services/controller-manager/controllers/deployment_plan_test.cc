@@ -157,8 +157,8 @@ TEST_CASE("deployment: first rollout, recreate, pause, deadline, history, propor
   }
 }
 
-// `kubectl rollout undo` writes the template of the old ReplicaSet as Go has it.
-TEST_CASE("a rollback finds its ReplicaSet, also when the client has added divisors of 0") {
+// `kubectl rollout undo` writes the template of the old ReplicaSet in Go's encoding.
+TEST_CASE("a rollback finds its ReplicaSet even if the client has added divisors of 0") {
   Deployment d = deployment(3);
   api::core::v1::EnvVar variable;
   variable.name = "CPU";
@@ -173,7 +173,7 @@ TEST_CASE("a rollback finds its ReplicaSet, also when the client has added divis
 }
 
 // A release that did not ignore these divisors made a second ReplicaSet at a rollback.
-TEST_CASE("of two ReplicaSets with the same template, the one whose pods run stays the new one") {
+TEST_CASE("if two ReplicaSets have the same template, the ReplicaSet with running pods stays current") {
   const Deployment d = deployment(3);
   ReplicaSet first = set_of(d, "first", "new", 0, 0), second = set_of(d, "second", "new", 3, 3);
   first.metadata.creationTimestamp = {kNow - 9000};
@@ -196,7 +196,7 @@ TEST_CASE("the template of a ReplicaSet is read once, and compared without its h
   TemplateDigests digests;
   CHECK(digests.of(same, 2) == wanted);
   CHECK(digests.of(other, 2) != wanted);
-  same->spec.template_.spec.containers[0].image = "changed";  // never happens to an object of the cache
+  same->spec.template_.spec.containers[0].image = "changed";  // real cached objects never change
   CHECK(digests.of(same, 2) == wanted);
   CHECK(digests.of(std::make_shared<ReplicaSet>(*same), 2) != wanted);  // a new version
   for (int i = 0; i < 100; ++i) {

@@ -1,5 +1,5 @@
-// The planners of Deployment and ReplicaSet drive an in-memory world with random pod readiness, random
-// lag of what they see, and users who change size and template in the middle. One seed, one run.
+// Runs the Deployment and ReplicaSet planners against a simulated cluster, with random pod readiness, random
+// cache lag, and changes of size and template during rollouts. The seed determines the run.
 #include <catch2/catch.hpp>
 
 #include <algorithm>
@@ -165,11 +165,11 @@ TEST_CASE("rollouts keep availability and size within bounds, converge, and roll
       REQUIRE(world.d.metadata.annotations.at(std::string(kRevisionAnnotation)) ==
               std::to_string(version + 1));
     }
-    REQUIRE(world.sets.size() == 3);  // the rollback took an old set up again
+    REQUIRE(world.sets.size() == 3);  // the rollback reused an old ReplicaSet
   }
 }
 
-TEST_CASE("rollouts converge when pods fail and users change their minds in the middle") {
+TEST_CASE("rollouts converge when pods fail and the spec changes midway") {
   for (std::uint64_t seed = 1000; seed <= 1200; ++seed) {
     INFO("seed " << seed);
     World world(seed);

@@ -1,5 +1,5 @@
 // Says in the status of each PodDisruptionBudget how many of its pods may be evicted. The api-server refuses
-// the others (pods/eviction).
+// further evictions (pods/eviction).
 #include <map>
 
 #include "api/types/apps_v1.h"
@@ -164,8 +164,8 @@ class Budgets {
   Scales scales_;
 };
 
-// A change of a pod concerns all budgets of its namespace. There may be many, and the threads of the
-// informers must not wait for that.
+// Enqueues all budgets of a namespace after a pod has changed. A worker does this, because many budgets would
+// block the informers' threads.
 class BudgetsOfNamespace {
  public:
   BudgetsOfNamespace(Context& context, Controller& budgets)

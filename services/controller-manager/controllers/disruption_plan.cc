@@ -31,7 +31,7 @@ void set_allowed(Status& status, bool allowed, std::string reason, std::string m
 
 std::int64_t scaled(const api::IntOrString& value, std::int64_t expected) {
   const auto number = api::scaled_value(value, expected, true);
-  return number.ok() ? *number : 0;  // the api-server lets no other text through
+  return number.ok() ? *number : 0;  // the api-server has validated the value
 }
 
 std::int64_t healthy_wanted(const PodDisruptionBudget& budget, std::int64_t expected) {

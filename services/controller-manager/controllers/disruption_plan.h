@@ -19,7 +19,7 @@ struct DisruptionPlan {
   api::policy::v1::PodDisruptionBudgetStatus status;
   std::int64_t recheck_ms = -1;  // when the next unused eviction expires; -1: never
 };
-// `pods`: all that the budget selects. `expected`: how many there should be, if the budget needs_scale().
+// `pods` are all pods that the budget selects. `expected` is the desired pod count, if needs_scale() is true.
 DisruptionPlan plan_disruption(const PodDisruptionBudget& budget, const std::vector<PodPointer>& pods,
                                std::int64_t expected, std::int64_t now_unix_ms);
 

@@ -22,7 +22,7 @@ using api::core::v1::Node;
 constexpr const char* kApiService = "default/kubernetes";
 constexpr const char* kManagedByLabel = "endpointslice.kubernetes.io/managed-by";
 
-// The EndpointSlices of Services that have one manager's label. Construct this object before the controller
+// Manages the EndpointSlices that have a given managed-by label. Construct this object before the controller
 // watches slices: it must learn of a new slice before that slice triggers a reconciliation.
 class Slices {
  public:
@@ -36,12 +36,12 @@ class Slices {
       for (const std::string& service : service_of(*change.object)) expectations_.creation_observed(service);
     });
   }
-  // `plan` gets the slices that the Service has.
+  // `plan` is called with the Service's existing slices.
   ReconcileResult update(const std::string& service,
                          const std::function<SlicePlan(const std::vector<EndpointSlice>&)>& plan);
   ReconcileResult remove_all(const std::string& service);
 
-  // How long the endpoints of a Service that were just written have to wait; 0: they may be written now.
+  // Returns how long the next write of the Service's endpoints must wait, or 0.
   std::int64_t wait_ms(const std::string& service) {
     std::lock_guard lock(mutex_);
     return pace_.wait_ms(service, clock_.now_ms());
@@ -65,7 +65,7 @@ class Slices {
   WritePace pace_;  // guarded by mutex_
 };
 
-// Services with a selector.
+// Publishes the endpoints of Services that have a selector.
 class ServiceEndpoints {
  public:
   explicit ServiceEndpoints(Context& context)
@@ -91,7 +91,7 @@ class ServiceEndpoints {
   Slices slices_;
 };
 
-// Endpoints that users keep for Services without a selector.
+// Mirrors the Endpoints that users maintain for Services without a selector.
 class Mirror {
  public:
   explicit Mirror(Context& context)
@@ -141,8 +141,8 @@ std::vector<EndpointSlice> Slices::of(const std::string& service) const {
 
 ReconcileResult Slices::update(const std::string& service,
                                const std::function<SlicePlan(const std::vector<EndpointSlice>&)>& plan) {
-  // Slices have generated names, so the server would accept a second one with the same endpoints. The event
-  // of the missing slice starts the next round; the timer is for an event that never comes.
+  // Wait until the informer shows new slices: their names are generated, so the server would accept a
+  // duplicate. The slice's watch event starts the next round, and the timer covers a lost event.
   constexpr std::int64_t kLookAgainMs = 10'000;
   if (!expectations_.satisfied(service, clock_.now_ms())) return Requeue::after(kLookAgainMs);
   expectations_.forget(service);
@@ -169,7 +169,8 @@ ReconcileResult Slices::write(const std::string& service, const SlicePlan& plan)
   const std::size_t count = plan.update.size();
   const std::size_t first = count == 0 ? 0 : static_cast<std::size_t>(clock_.now_ms()) % count;
   for (std::size_t i = 0; i < count; ++i) {
-    if (i >= kUsual && turn.over()) return Requeue::after(50);  // by then the informer shows the others
+    // By then the informer shows the slices written so far.
+    if (i >= kUsual && turn.over()) return Requeue::after(50);
     const EndpointSlice& slice = plan.update[(first + i) % count];
     auto done = client_.update(slice);
     wrote(service, slice.endpoints.size());

@@ -1,6 +1,5 @@
-// Finds the Services that a change of a pod concerns. The users of a namespace decide how many Services and
-// labels it has, so this can take long. A worker does it, and not the thread that calls the handlers of all
-// informers.
+// Finds the Services that a pod change affects. This can be slow in a namespace with many Services and
+// labels, so it runs on a worker, not on the informers' shared handler thread.
 #pragma once
 
 #include <mutex>
@@ -17,7 +16,7 @@ class ChangedPods {
  public:
   static constexpr std::size_t kMaxVersions = 4;
 
-  // `services` gets the keys of the Services.
+  // The keys of the affected Services are enqueued in `services`.
   ChangedPods(Context& context, Controller& services);
   // Call it before the pod's key is enqueued. Never waits.
   void remember(const client::Change<PodView>& change);
@@ -26,10 +25,10 @@ class ChangedPods {
  private:
   // The versions of a pod since it was last processed. A Service may have been published with any of them.
   struct Earlier {
-    std::vector<PodPointer> versions;  // with other labels, or deleted
-    bool too_many = false;             // then all Services of the namespace are looked at
+    std::vector<PodPointer> versions;  // versions that had other labels or were deleted
+    bool too_many = false;             // if true, all Services of the namespace are enqueued
   };
-  void enqueue_services(const std::string& ns, const PodView* pod);  // null: all
+  void enqueue_services(const std::string& ns, const PodView* pod);  // a null pod enqueues all Services
 
   const client::Lister<Service>& services_;
   const client::Lister<PodView>& pods_;

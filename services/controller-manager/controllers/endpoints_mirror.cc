@@ -110,10 +110,10 @@ class Subsets {
   }
 
   std::size_t written_ = 0;                        // addresses in all subsets, with repetitions
-  std::vector<const EndpointAddress*> addresses_;  // each once
+  std::vector<const EndpointAddress*> addresses_;  // the distinct addresses
   TextMap<std::size_t> numbers_;
-  std::vector<std::vector<Member>> members_;  // of each subset
-  std::map<Port, Indexes> ports_;             // which subsets have it
+  std::vector<std::vector<Member>> members_;  // the addresses of each subset
+  std::map<Port, Indexes> ports_;             // the subsets that list each port
   Indexes without_ports_;
 };
 

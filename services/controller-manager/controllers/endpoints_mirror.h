@@ -1,5 +1,5 @@
-// EndpointSlices for Endpoints that users write by hand, beside a Service without a selector: consumers such
-// as kube-proxy read slices only; pure. As Kubernetes' EndpointSlice mirroring (IPv4 here).
+// Plans EndpointSlices for the hand-written Endpoints of a Service without a selector, because consumers such
+// as kube-proxy read only slices. This is Kubernetes' EndpointSlice mirroring, for IPv4 only. Pure.
 #pragma once
 
 #include <vector>
@@ -10,15 +10,15 @@ namespace coxswain::controllers {
 
 inline constexpr std::string_view kMirroredBy = "endpointslicemirroring-controller.k8s.io";
 
-// The limits for mirroring one object: the first endpoints of a subset, as in Kubernetes, and the first
-// subsets, after those with the same ports were put together. Each subset becomes a slice of its own, so a
-// list of 3,000 ports would cost as many writes.
+// Only the first endpoints of a subset are mirrored, as in Kubernetes. The number of subsets is limited too,
+// after subsets with the same ports are merged: each subset becomes a slice, so 3,000 ports could cost 3,000
+// writes.
 inline constexpr std::size_t kMaxMirroredEndpoints = 1000;
 inline constexpr std::size_t kMaxMirroredSubsets = 100;
 
-// An address is copied once for each list of ports that it is in. Subsets that repeat each other's ports one
-// by one would turn 1,000 addresses into 100,000 endpoints. So an object becomes at most as many endpoints as
-// this number times its addresses, or kMaxMirroredEndpoints if that is more.
+// An address is copied once for each port list that it belongs to, so overlapping subsets could turn 1,000
+// addresses into 100,000 endpoints. An object therefore yields at most max(kMaxCopies * addresses,
+// kMaxMirroredEndpoints) endpoints.
 inline constexpr std::size_t kMaxCopies = 4;
 
 // False for Endpoints that opt out (label endpointslice.kubernetes.io/skip-mirror: "true"), for locks of old

@@ -20,7 +20,7 @@ constexpr const char* kByHand = R"({"metadata":{"namespace":"ns","name":"db","ui
   "subsets":[{"addresses":[{"ip":"192.0.2.1"},{"ip":"2001:db8::1"}],"notReadyAddresses":[{"ip":"192.0.2.2"}],
   "ports":[{"name":"sql","port":5432,"protocol":"TCP"}]}]})";
 
-TEST_CASE("endpoints by hand become a slice, and stay one without further writes") {
+TEST_CASE("hand-written Endpoints are mirrored to a slice, which is not written again") {
   const Endpoints by_hand = endpoints(kByHand);
   SlicePlan plan = plan_mirror(by_hand, {});
   REQUIRE(plan.create.size() == 1);
@@ -47,7 +47,7 @@ TEST_CASE("endpoints by hand become a slice, and stay one without further writes
   CHECK(plan.update[0].metadata.labels.at("endpointslice.kubernetes.io/managed-by") == kMirroredBy);
 }
 
-// "80: 10.0.0.1 10.0.0.2!, 81: ...": what each port leads to; with a mark: not ready.
+// Lists the addresses of each port, like "80: 10.0.0.1 10.0.0.2!, 81: ...". "!" means not ready.
 std::string targets(const std::vector<EndpointSlice>& slices) {
   std::map<std::int32_t, std::set<std::string>> by_port;
   for (const EndpointSlice& slice : slices) {
@@ -68,7 +68,7 @@ std::string targets(const std::vector<EndpointSlice>& slices) {
   return out;
 }
 
-TEST_CASE("subsets with ports in common are put together") {
+TEST_CASE("subsets with common ports are merged") {
   struct Row {
     const char* subsets;
     const char* wanted;
@@ -81,7 +81,7 @@ TEST_CASE("subsets with ports in common are put together") {
       {R"({"addresses":[{"ip":"10.0.0.1"}],"ports":[{"name":"a","port":80},{"name":"b","port":81}]},
           {"addresses":[{"ip":"10.0.0.2"}],"ports":[{"name":"b","port":81},{"name":"a","port":80}]})",
        "80: 10.0.0.1 10.0.0.2, 81: 10.0.0.1 10.0.0.2", 1},
-      // An address that is not ready for one of them is not ready.
+      // An address is not ready if any subset lists it as not ready.
       {R"({"notReadyAddresses":[{"ip":"10.0.0.1"}],"ports":[{"port":80}]},
           {"addresses":[{"ip":"10.0.0.1"},{"ip":"10.0.0.2"}],"ports":[{"port":80}]})",
        "80: 10.0.0.1! 10.0.0.2", 1},
@@ -134,8 +134,9 @@ TEST_CASE("Endpoints of many subsets become a bounded number of slices, and stay
   CHECK(mirrored == kMaxMirroredEndpoints);
 }
 
-// Each of 100 ports has a subset of its own besides the common one, so it has a list of addresses of its own.
-TEST_CASE("subsets that repeat each other's ports become a small multiple of their addresses") {
+// Each of 100 ports is in the common subset and in a separate subset, so each port has a different address
+// list.
+TEST_CASE("overlapping subsets yield only a few endpoints per address") {
   struct Row {
     std::size_t common;  // addresses that all ports have
     std::size_t wanted;

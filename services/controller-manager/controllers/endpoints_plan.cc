@@ -91,8 +91,8 @@ std::string port_key(const std::vector<EndpointPort>& ports) {
   return out;
 }
 
-// The pod's first address that is valid in an IPv4 slice; empty: there is none. A pod with the network of its
-// node has the addresses of the node.
+// Returns the pod's first address that is valid in an IPv4 slice, or "". A hostNetwork pod has its node's
+// addresses.
 std::string address_of(const PodView& pod) {
   const auto fits = [](const std::string& ip) {
     const auto traits = api::address_traits(ip);
@@ -158,7 +158,7 @@ std::string identity(const Endpoint& endpoint) {
 struct Draft {
   EndpointSlice slice;
   bool changed = false;
-  std::string ports;  // port_key(): computed once, as each is compared with many
+  std::string ports;  // the cached port_key(), which is compared many times
 };
 
 // Fills one group's endpoints into the slices that carry its ports already, then into new ones.

@@ -39,7 +39,7 @@ struct SlicePlan {
 SlicePlan plan_slices(const Service& service, const std::vector<EndpointGroup>& groups,
                       const std::vector<EndpointSlice>& existing);
 
-// The legacy object with the same content: ready and not ready addresses, no terminating ones.
+// Returns the subsets of the legacy Endpoints object: ready and unready addresses, without terminating pods.
 std::vector<api::core::v1::EndpointSubset> plan_subsets(const Service& service,
                                                         const std::vector<EndpointGroup>& groups);
 

@@ -31,7 +31,7 @@ Service service() {
   s.spec.ports[0].targetPort = api::IntOrString::of(8000);
   return s;
 }
-// What the server would hold after the plan.
+// Returns the slices that exist after the plan is applied.
 std::vector<EndpointSlice> apply(std::vector<EndpointSlice> slices, const SlicePlan& plan, int& counter) {
   for (const auto& name : plan.remove)
     std::erase_if(slices, [&](const auto& s) { return s.metadata.name == name; });
@@ -47,7 +47,7 @@ std::vector<EndpointSlice> apply(std::vector<EndpointSlice> slices, const SliceP
   return slices;
 }
 
-TEST_CASE("a pod is found by the first address that a slice may have, and left out without one") {
+TEST_CASE("an endpoint uses the pod's first valid address, and a pod without a valid address is left out") {
   struct Row {
     std::vector<std::string> ips;
     std::string expected;
@@ -106,7 +106,7 @@ TEST_CASE("named ports resolve per pod; a pod without the port is left out") {
 }
 
 // Each pod makes a group with all ports of the Service.
-TEST_CASE("many ports, and pods that number them differently, do not multiply") {
+TEST_CASE("port lists stay bounded when each pod numbers many ports differently") {
   Service s = service();
   s.spec.ports.resize(4'000);
   for (std::size_t i = 0; i < s.spec.ports.size(); ++i) {
@@ -144,7 +144,8 @@ TEST_CASE("slices have the labels of their Service, unless these are large") {
   CHECK(labels().at("kubernetes.io/service-name") == "svc");
 }
 
-TEST_CASE("slices: at most 100 each, stable, empty ones go but one stays") {
+TEST_CASE(
+    "slices: they have at most 100 endpoints and are stable; empty slices are deleted, except the last") {
   const Service s = service();
   std::vector<PodPointer> pods;
   for (int i = 0; i < 250; ++i) pods.push_back(pod(i));
@@ -161,7 +162,7 @@ TEST_CASE("slices: at most 100 each, stable, empty ones go but one stays") {
   slices = apply(slices, plan, counter);
 
   pods.erase(pods.begin() + 10);
-  pods.push_back(pod(300));  // a replacement: one goes, one comes, one slice
+  pods.push_back(pod(300));  // replacing a pod changes only one slice
   plan = plan_slices(s, group_endpoints(s, pods, {}), slices);
   CHECK(plan.update.size() == 1);
   slices = apply(slices, plan, counter);

@@ -10,7 +10,7 @@ void WritePace::forget_past(std::int64_t now_us) {
   while (!in_order_.empty() && in_order_.begin()->first <= now_us) {
     const std::string key = in_order_.extract(in_order_.begin()).value().second;
     until_us_.erase(key);
-    // The last key of a namespace has the latest time.
+    // A namespace's entry expires together with its last key.
     const auto busy = busy_until_us_.find(namespace_of_key(key));
     if (busy != busy_until_us_.end() && busy->second <= now_us) busy_until_us_.erase(busy);
   }

@@ -16,7 +16,7 @@ namespace coxswain::controllers {
 
 struct Written {
   std::size_t objects = 0;
-  std::size_t endpoints = 0;  // in these objects
+  std::size_t endpoints = 0;  // the total number of endpoints in the written objects
 };
 
 class WritePace {

@@ -5,7 +5,7 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("endpoints are written at once, and again after a time that grows with what was written") {
+TEST_CASE("the first write of endpoints is immediate, and the next delay grows with the write's size") {
   struct Row {
     const char* what;
     Written written;
@@ -23,18 +23,19 @@ TEST_CASE("endpoints are written at once, and again after a time that grows with
     pace.add("a/s", row.written, 1'000);
     CHECK(pace.wait_ms("a/s", 1'000) == row.wait_ms);
     CHECK(pace.wait_ms("a/s", 1'000 + row.wait_ms) == 0);
-    CHECK(pace.wait_ms("a/another", 1'000) == 0);  // its first change
-    CHECK(pace.size() == 0);                       // what is past takes no memory
+    CHECK(pace.wait_ms("a/another", 1'000) == 0);  // the first change of this key
+    CHECK(pace.size() == 0);                       // expired entries are removed
   }
 }
 
-TEST_CASE("a pod that changes all the time does not make its thousands of Services write all the time") {
+TEST_CASE("a constantly changing pod causes a limited rate of writes for its thousands of Services") {
   constexpr int kServices = 2'000;
   constexpr std::int64_t kMinuteMs = 60'000;
   const Written each{2, 200};
   WritePace pace;
   std::int64_t writes = 0;
-  for (std::int64_t now_ms = 0; now_ms < 10 * kMinuteMs; now_ms += 1'000) {  // all want to write each second
+  // Each Service changes every second.
+  for (std::int64_t now_ms = 0; now_ms < 10 * kMinuteMs; now_ms += 1'000) {
     for (int i = 0; i < kServices; ++i) {
       const std::string key = "many/" + std::to_string(i);
       if (pace.wait_ms(key, now_ms) > 0) continue;
@@ -44,7 +45,7 @@ TEST_CASE("a pod that changes all the time does not make its thousands of Servic
     REQUIRE(pace.wait_ms("few/s", now_ms) == 0);
     pace.add("few/s", {2, 6}, now_ms);
   }
-  CHECK(writes <= kServices + 10 * kMinuteMs / 22 + 60);  // without a pace: 1,200,000
+  CHECK(writes <= kServices + 10 * kMinuteMs / 22 + 60);  // 1,200,000 writes without the rate limit
   CHECK(writes >= 10 * kMinuteMs / 22);
 }
 

@@ -29,17 +29,17 @@ FailedRounds remember_failures(FailedRounds before, const std::vector<PodPointer
 // When pods may be made again, in Unix time; 0: now.
 std::int64_t no_pods_before(const FailedRounds& rounds);
 
-// The failed rounds of one owner, by node (DaemonSet) or by pod name (StatefulSet). Each place has its own
-// back-off, because pods may fail in one place and run in the others.
+// The failed rounds of one owner, by node (DaemonSet) or by pod name (StatefulSet). Each node or name has its
+// own back-off, because the owner's other pods may be healthy.
 using FailedPlaces = std::map<std::string, FailedRounds>;
 
 // Remembers the rounds of all owners. Thread-safe.
 class FailureMemory {
  public:
-  // `place` says where a pod belongs. The result has only places whose pods have failed.
+  // `place` returns a pod's key in FailedPlaces. The result contains only keys with failed pods.
   FailedPlaces remember(const std::string& owner, const std::vector<PodPointer>& pods,
                         std::string (*place)(const PodView& pod));
-  void forget(const std::string& owner);  // it is gone
+  void forget(const std::string& owner);  // call it when the owner is deleted
 
  private:
   std::mutex mutex_;

@@ -27,8 +27,8 @@ using client::ServedKind;
 
 constexpr std::int64_t kDiscoveryPeriodMs = 30'000;
 constexpr std::int64_t kShortPauseMs = 100;
-// After a change of a CustomResourceDefinition, discovery is read this often, until it has been quiet for a
-// while: the api-server that answers may not have the change yet.
+// After a CustomResourceDefinition changes, discovery is polled at this interval until kChangingMs pass
+// without a change, because the responding api-server may lag behind.
 constexpr std::int64_t kChangingPeriodMs = 500, kChangingMs = 3'000;
 // A kind that is no longer served is watched a little longer, because deletion events may still arrive.
 constexpr std::int64_t kLastEventsMs = 1'500;
@@ -38,8 +38,7 @@ constexpr std::int64_t kFirstListMs = 30'000;
 // object with thousands waits for a dedicated worker, so that all other objects are collected meanwhile.
 constexpr std::size_t kFewOwners = 4;
 
-// Users decide how large an object is, and how many others name it as their owner. So the server is asked for
-// its metadata only.
+// Only an owner's metadata is requested, because users can make a large object the owner of many objects.
 constexpr std::string_view kMetadata =
     "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
 
@@ -114,7 +113,7 @@ class Feed : public client::ReflectorSink {
   const ServedKind resource_;
   client::Reflector reflector_;
   // Used only in the reflector's callbacks:
-  TextSet seen_;                // during a list
+  TextSet seen_;                // the objects seen during the current list
   TextMap<std::string> known_;  // the uid of each object, by "namespace/name"
   bool replacing_ = false;
   std::atomic<bool> synced_{false};
@@ -179,8 +178,8 @@ class Collector : public Loop {
       if (object != nullptr) controller_.enqueue(client::object_key(object->ns, uid));
     }
   }
-  // The server's answer about the object at a path. No object with another uid existed there at that time,
-  // and none ever will. So one request is enough for all dependents that were in the graph before it.
+  // A cached lookup of an owner's path. An owner with any other uid was already gone at that time, and uids
+  // are never reused. So one request answers for all dependents that were in the graph before the request.
   struct Known {
     std::uint64_t asked = 0;  // seen_ before the request
     std::string uid;          // empty: there was no such object
@@ -204,8 +203,8 @@ class Collector : public Loop {
   GarbageGraph graph_;      // guarded by mutex_
   std::uint64_t seen_ = 0;  // objects that came into the graph; guarded by mutex_
   TextMap<Known> known_;    // by the path of an owner; guarded by mutex_
-  // The objects of a kind whose definition is deleted are deleted first. Afterwards the server cannot be
-  // asked for them, so the uids of deleted custom objects that had dependents are kept. Guarded by mutex_.
+  // The uids of deleted custom objects that had dependents. They are kept because the server cannot confirm
+  // their deletion once their CustomResourceDefinition is gone. Guarded by mutex_.
   TextSet deleted_;
   TextSet of_unknown_kinds_;    // objects with an owner whose kind is not served; guarded by mutex_
   bool kinds_changed_ = false;  // guarded by mutex_
@@ -355,10 +354,10 @@ api::ApiResult<bool> Collector::owner_present(const OwnerLink& owner, const Grap
     if (deleted_.contains(owner.uid)) return false;
     if (!resource) {
       if (graph_.find(object.uid) != nullptr) of_unknown_kinds_.insert(object.uid);
-      return true;  // nothing is known, and nothing is done until the kind is served
+      return true;  // assume that the owner exists until its kind is served
     }
     if (resource->namespaced && object.ns.empty())
-      return false;  // a cluster object cannot have such an owner
+      return false;  // a cluster-scoped object cannot have a namespaced owner
     path = resource->info().path(resource->namespaced ? object.ns : "", owner.name);
     const auto found = known_.find(path);
     const bool is_gone =
@@ -419,7 +418,7 @@ ReconcileResult Collector::orphan(const GraphObject& object, const std::vector<s
   const Turn turn(context_.clock);
   for (const auto& uid : dependents) {
     if (turn.over() && !result.ok()) return result;
-    if (turn.over()) return Requeue::after(kShortPauseMs);  // until the graph shows what has changed
+    if (turn.over()) return Requeue::after(kShortPauseMs);  // wait for the graph to catch up
     GraphObject dependent;
     {
       std::lock_guard lock(mutex_);
@@ -430,7 +429,7 @@ ReconcileResult Collector::orphan(const GraphObject& object, const std::vector<s
     auto dropped = drop_owners(dependent, {object.uid});
     if (!dropped.ok()) result = std::move(dropped);
   }
-  if (!result.ok()) return result;  // the finalizer stays until every dependent is free
+  if (!result.ok()) return result;  // the finalizer stays until every dependent is orphaned
   return remove_finalizer(object, "orphan");
 }
 

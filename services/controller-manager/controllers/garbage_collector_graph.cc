@@ -44,7 +44,7 @@ std::vector<std::string> GarbageGraph::upsert(GraphObject object) {
     }
     for (const auto& owner : it->second.owners) {
       const GraphObject* known = find(owner.uid);
-      if (known != nullptr && known->deleting) affected.insert(owner.uid);  // may no longer be blocked
+      if (known != nullptr && known->deleting) affected.insert(owner.uid);  // its deletion may be unblocked
     }
     unlink(it->second);
   }
@@ -77,8 +77,7 @@ std::vector<std::string> GarbageGraph::erase(const std::string& uid) {
   return affected;
 }
 
-// An owner is in the namespace of its dependent, or in none. An object of another namespace cannot be its
-// owner.
+// An owner must be cluster-scoped, or in the same namespace as its dependent.
 bool GarbageGraph::is_owner_of(const GraphObject& owner, const GraphObject& object) const {
   return owner.ns.empty() || owner.ns == object.ns;
 }

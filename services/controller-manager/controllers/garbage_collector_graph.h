@@ -29,18 +29,18 @@ struct GraphObject {
   std::uint64_t seen = 0;  // how many changes the caller had seen when it added this object
   std::vector<OwnerLink> owners;
   bool deleting = false;
-  bool foreground = false;  // finalizer foregroundDeletion: dependents go first
-  bool orphan = false;      // finalizer orphan: dependents stay, without the link
+  bool foreground = false;  // the finalizer foregroundDeletion: dependents are deleted first
+  bool orphan = false;      // the finalizer orphan: dependents only lose the owner reference
 };
 
 struct Verdict {
   enum class Action {
     kNone,
-    kCheckOwners,       // `owners`: not in the graph; ask the server for each, judge again
-    kDelete,            // with `policy`
-    kDropOwners,        // unlink `uids`: they are gone, another owner stays
+    kCheckOwners,       // look up `owners`, which the graph lacks, on the server, and judge again
+    kDelete,            // delete the object with `policy`
+    kDropOwners,        // remove the references to the deleted owners `uids`; another owner remains
     kFinishForeground,  // nothing blocks any more: remove the finalizer
-    kOrphan,            // unlink this object in the dependents `uids`, remove the finalizer
+    kOrphan,            // remove the owner reference from the dependents `uids`, then the finalizer
   } action = Action::kNone;
   std::string policy;
   std::vector<std::string> uids;

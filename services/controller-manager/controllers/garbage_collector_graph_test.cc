@@ -21,14 +21,14 @@ bool has(const std::vector<std::string>& list, const std::string& item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
-TEST_CASE("an object goes when its last owner is gone, not before") {
+TEST_CASE("an object is deleted only when its last owner is gone") {
   GarbageGraph graph;
   graph.upsert(object("a"));
   graph.upsert(object("b"));
   CHECK(graph.upsert(object("child", {"a", "b"})).empty());
   CHECK(graph.judge("child", {}).action == Action::kNone);
   CHECK(has(graph.erase("a"), "child"));
-  CHECK(graph.judge("child", {}).action == Action::kCheckOwners);  // the cache alone is not believed
+  CHECK(graph.judge("child", {}).action == Action::kCheckOwners);  // the server must confirm it
   CHECK(graph.judge("child", {{"a", true}}).action == Action::kNone);
   const auto drop = graph.judge("child", {{"a", false}});
   CHECK(drop.action == Action::kDropOwners);
@@ -52,13 +52,13 @@ TEST_CASE("a dependent that arrives first, or names an owner of another namespac
   CHECK(graph.upsert(object("inside", {"cluster"})).empty());
 }
 
-TEST_CASE("a change that says nothing about owners or deletion is no reason to judge") {
+TEST_CASE("a change that affects neither owners nor deletion triggers no new verdict") {
   GarbageGraph graph;
   auto owner = object("owner", {"owner"});
   owner.deleting = owner.foreground = true;
   graph.upsert(owner);
   graph.upsert(object("child", {"owner"}));
-  owner.resource_version.assign(1, '2');  // GCC 12 warns of "2"
+  owner.resource_version.assign(1, '2');  // assigning "2" triggers a GCC 12 warning
   CHECK(graph.upsert(owner).empty());
   CHECK(graph.find("owner")->resource_version == "2");
   owner.owners.clear();
@@ -85,7 +85,7 @@ TEST_CASE("foreground: dependents first, then the owner") {
   CHECK(graph.judge("owner", {}).action == Action::kFinishForeground);
 }
 
-// Applies verdicts until nothing changes; what is left.
+// Applies verdicts until nothing changes, and returns the remaining objects.
 std::vector<std::string> settle(GarbageGraph& graph, std::vector<std::string> all) {
   for (bool changed = true; changed;) {
     changed = false;
@@ -109,7 +109,7 @@ std::vector<std::string> settle(GarbageGraph& graph, std::vector<std::string> al
   return all;
 }
 
-TEST_CASE("foreground: objects that own each other in a circle do not wait for ever") {
+TEST_CASE("foreground: an ownership cycle does not block deletion") {
   const auto deleted = [](GraphObject o) {
     o.deleting = o.foreground = true;
     return o;
@@ -154,7 +154,7 @@ TEST_CASE("orphan: an object of another namespace is no dependent") {
   CHECK(graph.judge("owner", {}).uids == std::vector<std::string>{"near"});
 }
 
-TEST_CASE("orphan: dependents lose the link and stay") {
+TEST_CASE("orphan: dependents lose their owner reference and are kept") {
   GarbageGraph graph;
   graph.upsert(object("owner"));
   graph.upsert(object("child", {"owner"}));

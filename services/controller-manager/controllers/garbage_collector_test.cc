@@ -25,7 +25,7 @@ TEST_CASE("objects with thousands of owners do not hold up the collection of oth
       cluster.api.json("POST", kMaps, 201, map_of("owner", "")).get_string_path({"metadata", "uid"});
   cluster.api.json("POST", kMaps, 201, map_of("dependent", owner("ConfigMap", "owner", uid)));
   std::string many;
-  for (int i = 0; i < 2'000; ++i) {                    // the api-server accepts no more
+  for (int i = 0; i < 2'000; ++i) {                    // the api-server's limit
     const std::string name = "x" + std::to_string(i);  // each owner costs a request
     many += (i == 0 ? "" : ",") + owner("Pod", name, name);
   }
@@ -35,7 +35,7 @@ TEST_CASE("objects with thousands of owners do not hold up the collection of oth
   CHECK(eventually([&] { return !exists("dependent"); }));
   CHECK(std::count_if(large.begin(), large.end(), exists) >= 1);
   CHECK(eventually(
-      [&] { return std::none_of(large.begin(), large.end(), exists); }));  // they have no owner, too
+      [&] { return std::none_of(large.begin(), large.end(), exists); }));  // their owners do not exist either
 }
 
 // A user can name a large object as the owner of thousands of small ones.
@@ -104,7 +104,8 @@ TEST_CASE("the garbage collector follows kinds that come, change their version a
           shirt_versions(true) + "}}");
   REQUIRE(eventually([&] { return !exists(kMaps + "/early"); }));
 
-  // The collector still uses v2 when that version goes. Its 404 does not mean that the owner is gone.
+  // The collector still uses v2 when that version is removed. The resulting 404 does not mean that the owner
+  // is gone.
   cluster.api.json("PATCH", kDefinitions + "/shirts.example.com", 200,
                    R"({"spec":{"versions":)" + shirt_versions(false) + "}}", "application/merge-patch+json");
   for (const std::string name : {"kept", "deleted"})
@@ -114,8 +115,8 @@ TEST_CASE("the garbage collector follows kinds that come, change their version a
   REQUIRE(eventually([&] { return !exists(kMaps + "/deleted") && !exists(shirts + "/deleted"); }));
   CHECK(exists(kMaps + "/kept"));
 
-  // As in Kubernetes, only a watch reports the deletion of the objects of a kind that goes. The list of v1
-  // may have been enough so far, so another deletion shows that its watch has begun.
+  // As in Kubernetes, only a watch reports the deletion of a removed kind's objects. So far the collector may
+  // only have listed v1, so another deletion proves that its watch has started.
   cluster.api.json("POST", shirts, 201, map_of("watched", ""));
   cluster.api.json("DELETE", shirts + "/watched?propagationPolicy=Foreground", 200);
   REQUIRE(eventually([&] { return !exists(shirts + "/watched"); }));

@@ -21,7 +21,7 @@ using api::batch::v1::Job;
 using api::batch::v1::JobStatus;
 
 constexpr const char* kComponent = "job-controller";
-// The pods of a Job may change all the time, and each round looks at all of them.
+// The pause between rounds, per pod. A Job's pods may change constantly, and each round reads all of them.
 constexpr std::int64_t kPauseForPodMs = 2;
 constexpr std::int64_t kLongestPauseMs = 1'000;
 
@@ -75,7 +75,7 @@ std::shared_ptr<Memory> Jobs::memory_of(const std::string& key, const std::strin
   const std::lock_guard lock(mutex_);
   std::shared_ptr<Memory>& memory = memories_[key];
   if (!memory || memory->uid != uid) {
-    control_.forget(key);  // it expects pods of an earlier Job with this name
+    control_.forget(key);  // drop the expectations of an earlier Job with this name
     memory = std::make_shared<Memory>();
     memory->key = key;
     memory->uid = uid;
@@ -110,7 +110,7 @@ void Jobs::tell(const Job& job, const std::vector<PlannedEvent>& events) {
   }
 }
 
-// Fails when the Job has changed since `job` was read: then the plan is not right any more.
+// Fails if the Job has changed since `job` was read, because the plan is then stale.
 api::ApiResult<void> Jobs::write(Job& job, const JobStatus& status, Memory& memory) {
   if (to_json(status) == to_json(job.status)) return {};
   job.status = status;
@@ -200,7 +200,7 @@ ReconcileResult Jobs::reconcile(const std::string& key) {
   const bool settled = control_.settled(key);
   const auto claimed = claim(context_.client, claimant(*job), pods_, kJobFinalizer, claimable_for_job);
   if (!claimed.ok()) return ignore_not_found(claimed.error());
-  if (!claimed->has_value()) return Requeue::after(0);  // there are more to adopt
+  if (!claimed->has_value()) return Requeue::after(0);  // more pods remain to be adopted
   const std::vector<PodPointer>& pods = **claimed;
   const TextSet released = still_released(*memory, pods);
   JobPlan plan = plan_job({*job, pods, settled, released, memory->failures, context_.clock.unix_ms()});

@@ -19,7 +19,7 @@ class JobOrphans {
         jobs_(context.informers.get<Job>().lister()),
         pods_(context.informers.get<PodView>().lister()) {}
 
-  // `key` is that of a pod.
+  // `key` names a pod.
   ReconcileResult reconcile(const std::string& key) {
     const PodPointer pod = pods_.get(key);
     if (!pod || !is_orphan(*pod)) return Requeue::none();
@@ -51,7 +51,7 @@ class JobOrphans {
     if (owner == nullptr) return true;
     const std::string key =
         controller_key(client::resource_of<Job>(), pod.metadata.namespace_, pod.metadata.ownerReferences);
-    if (key.empty()) return false;  // it belongs to another controller, which may use the same finalizer
+    if (key.empty()) return false;  // the pod belongs to another controller, which may use the same finalizer
     const auto job = jobs_.get(key);
     if (!job || job->metadata.uid != owner->uid) return true;
     return is_finished(*job) && !is_managed_elsewhere(*job);

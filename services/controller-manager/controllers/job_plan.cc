@@ -87,7 +87,7 @@ class Planner {
     find_end();
     if (plan_.end) {
       plan_.remove = active_;
-      if (!in_.settled) plan_.end.reset();  // there may be more pods
+      if (!in_.settled) plan_.end.reset();  // the informer may not show all pods yet
     } else {
       manage();
     }
@@ -101,7 +101,7 @@ class Planner {
   struct Pod {
     PodPointer pod;
     const JobPod* job;
-    bool tracked;  // has its finalizer
+    bool tracked;  // the pod still has the Job finalizer
   };
 
   std::int32_t completions() const { return job_.spec.completions.value_or(0); }
@@ -158,8 +158,8 @@ class Planner {
   std::int32_t terminating_ = 0;
   std::int32_t succeeded_ = 0;
   std::int32_t failed_ = 0;
-  bool announced_ = false;                   // the status says already how the Job ends
-  std::vector<IndexRange> counted_indexes_;  // from earlier rounds
+  bool announced_ = false;                   // the status already announces the Job's outcome
+  std::vector<IndexRange> counted_indexes_;  // the indexes that earlier rounds have counted
   std::vector<IndexRange> succeeded_indexes_;
   std::vector<IndexRange> failed_indexes_;
   std::vector<IndexRange> active_indexes_;
@@ -181,7 +181,7 @@ void Planner::look_at_pods() {
                    [](const Pod& a, const Pod& b) { return a.job->index < b.job->index; });
 }
 
-// Pods that have ended since the status was written.
+// Processes the pods that have ended since the status was written.
 void Planner::look_at_ends() {
   std::int64_t last_success = 0;
   std::vector<std::int64_t> failures;
@@ -295,7 +295,7 @@ void Planner::find_end() {
   if (failed_ > limit || (restarted > 0 && restarted >= limit))
     return end(false, "BackoffLimitExceeded", "Job has reached the specified backoff limit");
   if (job_.spec.activeDeadlineSeconds && !suspended_) {
-    // Times in objects are whole seconds, and the deadline may be any number of them.
+    // Timestamps have whole seconds. The deadline is capped, because it may be large enough to overflow.
     const std::int64_t seconds = std::min<std::int64_t>(*job_.spec.activeDeadlineSeconds, INT32_MAX);
     const std::int64_t left = plan_.status.startTime->unix_ms + seconds * 1000 - in_.now_unix_ms;
     if (left <= 0) return end(false, "DeadlineExceeded", "Job was active longer than specified deadline");
@@ -343,7 +343,7 @@ void Planner::scale() {
   if (missing > 0) create(std::min(missing, kMostChanged));
 }
 
-// The pods to delete. An Indexed Job always deletes pods without an index, or with that of another pod.
+// The pods to delete. An Indexed Job always deletes pods with a missing or duplicate index.
 std::vector<PodPointer> Planner::surplus(std::int32_t at_least) const {
   std::vector<PodPointer> remove, left;
   if (indexed_) {

@@ -30,7 +30,7 @@ struct JobFailures {
 
 struct JobInput {
   const api::batch::v1::Job& job;
-  const std::vector<PodPointer>& pods;  // those that the Job controls
+  const std::vector<PodPointer>& pods;  // the pods that the Job controls
   bool settled;                         // `pods` shows all pods that were created and deleted
   const TextSet& released;  // uids of pods that have no finalizer any more, which `pods` may not show
   JobFailures failures;
@@ -38,7 +38,7 @@ struct JobInput {
 };
 
 struct NewJobPod {
-  std::int32_t index = -1;  // of an Indexed Job
+  std::int32_t index = -1;  // the completion index in an Indexed Job
   // The failures of earlier pods with this index; for backoffLimitPerIndex.
   std::int32_t failures = 0;
   std::int32_t ignored_failures = 0;
@@ -60,7 +60,7 @@ struct JobPlan {
   std::vector<PodPointer> release;  // pods that lose their finalizer as soon as the status is written
   bool more = false;                // the next round has more pods to release
   std::optional<JobEnd> end;
-  JobFailures failures;  // to remember as soon as the status is written
+  JobFailures failures;  // the caller stores this after writing the status
   std::vector<PlannedEvent> events;
   std::int64_t recheck_ms = -1;  // when to plan again without an event; -1: never
 };
@@ -77,7 +77,7 @@ bool is_managed_elsewhere(const api::batch::v1::Job& job);
 // their finalizer.
 void count_released(api::batch::v1::JobStatus& status, const TextSet& tracked);
 
-// Adds the last condition, if nothing is left to count or to wait for, and returns the events for it.
+// Adds the Complete or Failed condition once all pods are counted and gone, and returns the events to record.
 std::vector<PlannedEvent> finish_job(const api::batch::v1::Job& job, const JobPlan& plan,
                                      api::batch::v1::JobStatus& status, std::int64_t now_unix_ms);
 

@@ -75,7 +75,7 @@ std::string names(const std::vector<PodPointer>& pods) {
   return list(out);
 }
 
-// What the plan says, without zeros.
+// Formats the plan as text, omitting zero and empty fields.
 std::string text_of(const JobPlan& plan) {
   std::string out;
   const auto add = [&](const char* name, const std::string& value) {
@@ -353,7 +353,7 @@ TEST_CASE("Jobs: indexes") {
   });
 }
 
-TEST_CASE("Jobs: the last condition waits for all pods") {
+TEST_CASE("Jobs: the terminal condition is added only after all pods have ended") {
   struct Case {
     const char* what;
     bool success;
@@ -383,13 +383,13 @@ TEST_CASE("Jobs: the last condition waits for all pods") {
   }
 }
 
-// A Job and its pods, with a controller that may crash between any two writes. It remembers nothing.
+// A Job and its pods, with a controller that may crash between any two writes. The controller keeps no state.
 class Simulation {
  public:
   Simulation(const std::string& spec, std::uint64_t seed)
       : random_(seeded_random(seed)), job_(job(spec, "")) {}
 
-  // Until the Job has ended.
+  // Runs until the Job has ended.
   void run() {
     for (int i = 0; i < 2'000 && !is_finished(job_); ++i) {
       for (SimulatedPod& p : pods_) {

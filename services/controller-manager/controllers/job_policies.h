@@ -16,10 +16,10 @@ enum class FailureAction { kCount, kIgnore, kFailIndex, kFailJob };
 
 struct Failure {
   FailureAction action = FailureAction::kCount;
-  std::string message;  // with kFailJob
+  std::string message;  // set only for kFailJob
 };
 
-// The first rule that fits a failed pod decides. Without one, the failure counts.
+// The first rule that matches the failed pod decides. If no rule matches, the failure counts.
 Failure judge_failure(const api::batch::v1::Job& job, const PodView& pod);
 
 // Returns the condition's message if the succeeded indexes satisfy a rule.

@@ -22,7 +22,7 @@ json::Array pods_of(TestCluster& cluster, const std::string& job) {
   return list.find("items")->as_array();
 }
 
-// What the kubelet would report.
+// Writes the status that the kubelet would report for a terminated pod.
 void end_pod(TestCluster& cluster, const json::Value& pod, const std::string& phase, int exit_code = 0) {
   cluster.api.json(
       "PATCH", kPods + "/" + pod.get_string_path({"metadata", "name"}) + "/status", 200,
@@ -34,8 +34,8 @@ void end_pod(TestCluster& cluster, const json::Value& pod, const std::string& ph
       kMerge);
 }
 
-// Plays the kubelet: all pods of the Job that have not ended do so now, and deleted ones go. The exit code of
-// a pod is that of its index.
+// Simulates the kubelet: ends all unfinished pods of the Job, and removes the terminating pods. A pod's index
+// selects its exit code.
 void run_pods(TestCluster& cluster, const std::string& job, const std::vector<int>& exit_codes) {
   for (const json::Value& pod : pods_of(cluster, job)) {
     const std::string phase = pod.get_string_path({"status", "phase"});
@@ -53,7 +53,7 @@ json::Value status_of(TestCluster& cluster, const std::string& job) {
   return status == nullptr ? json::Value::object() : *status;
 }
 
-// "Complete: CompletionsReached"; empty as long as the Job goes on.
+// Returns the Job's outcome, like "Complete: CompletionsReached", or "" while the Job runs.
 std::string end_of(TestCluster& cluster, const std::string& job) {
   const json::Value status = status_of(cluster, job);
   for (const json::Value& condition : json::list_at(status, "conditions")) {
@@ -199,7 +199,7 @@ TEST_CASE("a Job that another controller manages stays as it is") {
   CHECK(status_of(cluster, "theirs").as_object().empty());
 }
 
-TEST_CASE("a finished Job is deleted after its time, with its pods") {
+TEST_CASE("a finished Job and its pods are deleted after the TTL") {
   TestCluster cluster;
   make_job(cluster, "soon", R"("ttlSecondsAfterFinished":1)");
   make_job(cluster, "later", R"("ttlSecondsAfterFinished":3600)");

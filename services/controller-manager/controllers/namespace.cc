@@ -52,7 +52,7 @@ struct Progress {
   EmptyResources known_empty = {};
   // The pods that the informer showed before the last round, if that round could only wait for deleted pods.
   std::optional<PodsSeen> waits_for = {};
-  std::int64_t pause_ms = 0;  // after the last round
+  std::int64_t pause_ms = 0;  // the pause after the last round
 };
 
 class Namespaces {
@@ -70,7 +70,8 @@ class Namespaces {
     const PodsSeen pods = pods_in(name);
     ReconcileResult result = Requeue::after(progress.pause_ms);
     if (pods.count == 0 || progress.waits_for != pods) result = run_round(name, pods, progress);
-    // An api-server that did not answer may come back with the objects of a snapshot.
+    // Progress is dropped after a connection error, because the api-server may come back restored from a
+    // snapshot.
     if (result.ok() || !client::is_connection_error(result.error())) {
       const std::lock_guard lock(mutex_);
       progress_[name] = std::move(progress);
@@ -104,12 +105,12 @@ class Namespaces {
     const NamespaceContent content =
         empty_namespace(context_.client, name, discover, progress.known_empty, context_.clock);
     if (content.unfinished && content.failures.empty())
-      return Requeue::after(0);  // behind the other namespaces
+      return Requeue::after(0);  // let the other namespaces go first
     if (content.empty()) return finalize(*ns);
     auto status = write_conditions(*ns, content);
     if (!status.ok()) return ignore_not_found(status.error());
     if (!content.discovery_failure.empty()) return api::service_unavailable(content.discovery_failure);
-    if (content.unfinished) return Requeue::after(500);  // continue with what can be deleted
+    if (content.unfinished) return Requeue::after(500);  // more objects can be deleted
     if (content.waits_for_pods && content.failures.empty()) progress.waits_for = pods;
     progress.pause_ms = pause_ms(content.listed_ms, content.finalizers.empty() ? 500 : 2'000);
     return Requeue::after(progress.pause_ms);

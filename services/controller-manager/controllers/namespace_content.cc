@@ -106,7 +106,7 @@ struct Round {
         .ok();
   }
 
-  // Calls `look` with each page of the metadata of the objects, until it returns false.
+  // Lists the objects' metadata, and calls `look` with each page until `look` returns false.
   api::ApiResult<void> list(const client::ServedKind& resource,
                             const std::function<bool(const client::ListPage&)>& look) {
     client::ListOptions options{.limit = kPageObjects, .metadata_only = true};

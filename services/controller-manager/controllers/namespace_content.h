@@ -13,12 +13,12 @@
 
 namespace coxswain::controllers {
 
-// The content that remains after one round, for status messages. The users of the namespace decide how much
-// it is, so only the first finalizers and failures are kept.
+// The content that remains after one round, for status messages. It can be arbitrarily large, so only the
+// first finalizers and failures are kept.
 struct NamespaceContent {
   static constexpr std::size_t kMaxFinalizers = 50;
   static constexpr std::size_t kMaxFailures = 10;
-  std::map<std::string, int> remaining;   // "pods." -> how many
+  std::map<std::string, int> remaining;   // object counts by resource, such as "pods."
   std::map<std::string, int> finalizers;  // finalizer -> objects that wait for it
   bool more_finalizers = false;
   std::vector<std::string> failures;
@@ -26,7 +26,7 @@ struct NamespaceContent {
   bool waits_for_pods = false;  // the other kinds were not looked at
   std::string discovery_failure;
   bool unfinished = false;     // there is more to delete, and the turn is over
-  std::int64_t listed_ms = 0;  // how long it took to see what is there
+  std::int64_t listed_ms = 0;  // the time spent listing objects
   bool empty() const {
     return !unfinished && remaining.empty() && failures.empty() && discovery_failure.empty();
   }

@@ -31,7 +31,7 @@ struct Place {
     const std::size_t slash = rest.find('/');
     auto& all = objects[rest.substr(0, slash)];
     if (request.method == "DELETE") {
-      if (slash == std::string::npos) return client::answer_of(403, "{}");  // of the collection
+      if (slash == std::string::npos) return client::answer_of(403, "{}");  // deletecollection is forbidden
       const std::string name = rest.substr(slash + 1);
       if (all.at(name).empty()) all.erase(name);
       return client::answer_of(200, "{}");
@@ -51,9 +51,9 @@ struct Place {
   }
 };
 
-ManualClock stopped;  // turns are endless
+ManualClock stopped;  // the clock stands still, so a turn never ends
 
-TEST_CASE("a namespace loses its pods first, and the rest when they are gone") {
+TEST_CASE("a namespace's pods are deleted first, and its other objects once the pods are gone") {
   Place place{{{"configmaps", {{"settings", ""}}}, {"pods", {{"held", "x.io/hold"}, {"free", ""}}}}, ""};
   client::ApiClient client(
       std::make_shared<client::FakeTransport>([&](const auto& request) { return place.answer(request); }),
@@ -62,14 +62,14 @@ TEST_CASE("a namespace loses its pods first, and the rest when they are gone") {
   CHECK(content.remaining == std::map<std::string, int>{{"pods.", 1}});
   CHECK(content.finalizers == std::map<std::string, int>{{"x.io/hold", 1}});
   CHECK(place.objects["configmaps"].size() == 1);
-  place.objects["pods"]["held"].clear();  // its finalizer is taken off
+  place.objects["pods"]["held"].clear();  // remove the pod's finalizer
   content = place.run_round(client, stopped);
   CHECK(content.empty());
   CHECK(place.objects["pods"].empty());
   CHECK(place.objects["configmaps"].empty());
 }
 
-TEST_CASE("what a namespace keeps of its finalizers does not grow with them") {
+TEST_CASE("only a limited number of finalizers is recorded for a namespace") {
   Place place;
   for (int i = 0; i < 1'000; ++i)
     place.objects["pods"]["p" + std::to_string(i)] = "x.io/" + std::to_string(i % 500);
@@ -113,7 +113,7 @@ TEST_CASE("a namespace with very many objects is emptied in several turns") {
   CHECK(place.objects["pods"].empty());
 }
 
-TEST_CASE("a namespace whose lists take long is emptied all the same") {
+TEST_CASE("a namespace is emptied even if listing its objects is slow") {
   Place place;
   place.objects["pods"]["a"] = "x.io/hold";
   for (int i = 0; i < 20; ++i) place.objects["pods"]["p" + std::to_string(i)] = "";

@@ -44,7 +44,7 @@ TEST_CASE("a namespace that waits for finalizers repeats no request whose answer
   REQUIRE(eventually([&] { return !exists(cluster, kShop); }));
   CHECK(cluster.requests("GET " + kShop + "/secrets") == 1);
   CHECK(cluster.requests("DELETE " + kShop + "/configmaps") == 1);
-  CHECK(cluster.answered_bytes() < 2'000'000);  // without the data of the ConfigMaps
+  CHECK(cluster.answered_bytes() < 2'000'000);  // the ConfigMaps' data was not fetched
 }
 
 TEST_CASE("a new namespace keeps its objects when the informer still shows the deleted one with its name") {

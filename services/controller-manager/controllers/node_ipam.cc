@@ -40,7 +40,7 @@ class PodRanges {
                                                   "CIDRNotAvailable", cidr.error().message});
       return Requeue::after(30'000);
     }
-    given_[name] = *cidr;  // until the cache shows it
+    given_[name] = *cidr;  // remembered until the informer shows the allocation
     auto body = json::Value::object(
         {{"spec", json::Value::object({{"podCIDR", *cidr}, {"podCIDRs", json::Value::array({*cidr})}})}});
     body["metadata"].set("resourceVersion", node->metadata.resourceVersion);

@@ -91,7 +91,7 @@ void NodeLifecycle::limit_eviction(const Node& node, NodePlan& plan) {
   const bool is_starting = !was_ready_;
   if (!all) was_ready_ = true;
   if (all != all_disrupted_ && was_ready_) {
-    if (!is_starting) {  // a cluster that starts has not lost anything
+    if (!is_starting) {  // during cluster start-up, unready nodes are normal
       log_warning(all ? "no node is ready: no pods are evicted"
                       : "nodes are ready again: pods of lost nodes may be evicted",
                   {});

@@ -67,7 +67,7 @@ std::optional<std::vector<Taint>> plan_taints(const Node& node,
       continue;
     }
     out.push_back(taint);
-    // `kubectl taint` leaves the time out. Pods may tolerate the taint for some seconds from then on.
+    // `kubectl taint` does not set timeAdded, but tolerationSeconds count from that time.
     if (taint.effect == "NoExecute" && !taint.timeAdded) {
       out.back().timeAdded = api::Time{now_unix_ms};
       changed = true;

@@ -19,7 +19,7 @@ struct NodeHeartbeat {
 };
 
 struct NodePlan {
-  std::vector<api::core::v1::NodeCondition> conditions;  // to write; empty: none change
+  std::vector<api::core::v1::NodeCondition> conditions;  // the conditions to write; empty if none changes
   std::optional<std::vector<Taint>> taints;              // the whole wanted list, when it differs
   bool mark_pods_not_ready = false;
   std::int64_t recheck_ms = 0;

@@ -45,7 +45,7 @@ TEST_CASE("a silent node becomes unknown and tainted, and recovers") {
 TEST_CASE("by default a node may be silent for 50 s: at 49 s it is healthy, at 51 s it is lost") {
   const Settings defaults;
   REQUIRE(defaults.node_monitor_grace_ms == 50'000);
-  // Lost nodes are found in time, with room for several looks.
+  // Nodes are checked several times within the grace period.
   CHECK(defaults.node_monitor_period_ms == 5'000);
   struct Row {
     std::int64_t silent_ms;
@@ -66,12 +66,12 @@ TEST_CASE("by default a node may be silent for 50 s: at 49 s it is healthy, at 5
     CHECK(plan.taints.has_value() == row.lost);
     REQUIRE(plan.conditions.empty() != row.lost);
     if (row.lost) CHECK(plan.conditions[0].status == "Unknown");
-    // Not lost yet: the next look is at the very moment that decides.
+    // A node that is not lost yet is checked again exactly when its grace period ends.
     if (!row.lost) CHECK(plan.recheck_ms == 50'000 - row.silent_ms);
   }
 }
 
-TEST_CASE("a taint of a user gets the time from which pods tolerate it, also while no node is ready") {
+TEST_CASE("a user's taint gets a timeAdded, even while no node is ready") {
   Node node;
   node.spec.taints = {{"mine", "", "NoExecute", std::nullopt}, {"other", "", "NoSchedule", std::nullopt}};
   NodeHeartbeat heartbeat;
@@ -103,10 +103,10 @@ TEST_CASE("evictions follow tolerations") {
       {{{"x", "", "NoSchedule", std::nullopt}}, {}, std::nullopt},
       {{unreachable}, {}, kNow},
       {{unreachable}, {seconds300}, kNow + 290'000},
-      // Otherwise a controller would replace a pod that comes to a tainted node again and again, without a
-      // pause.
+      // The toleration starts when the pod is bound. Otherwise pods that arrive on a tainted node would be
+      // evicted and replaced in a tight loop.
       {{unreachable}, {seconds300}, kNow + 295'000, kNow - 5'000},
-      {{unreachable}, {seconds300}, kNow + 300'000, kNow + 3'600'000},  // says the clock of its node
+      {{unreachable}, {seconds300}, kNow + 300'000, kNow + 3'600'000},  // the node's clock is ahead
       {{unreachable}, {forever}, std::nullopt},
       {{unreachable}, {{"", "Exists", "", "NoExecute", INT64_MAX}}, kNow - 10'000 + INT32_MAX * 1000LL},
       {{unreachable}, {forever, seconds300}, kNow + 290'000},

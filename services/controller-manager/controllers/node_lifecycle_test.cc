@@ -31,7 +31,7 @@ TEST_CASE("the running pods of a tainted node are evicted before the finished on
   for (const char* finished : {"a", "b", "y", "z"}) CHECK(running < deleted_at(finished));
 }
 
-TEST_CASE("a taint that is added while a silent node is marked stays") {
+TEST_CASE("a taint survives if it is added while the controller marks a silent node") {
   const std::string node = "/api/v1/nodes/n";
   TestCluster cluster;
   cluster.api.json("POST", "/api/v1/nodes", 201,
@@ -42,7 +42,8 @@ TEST_CASE("a taint that is added while a silent node is marked stays") {
   const auto has = [&](const std::string& target, const char* text) {
     return cluster.api.send("GET", target)->body().find(text) != std::string::npos;
   };
-  REQUIRE(eventually([&] { return has("/api/v1/events", "NodeNotReady"); }));  // its taints are planned
+  // Once this event exists, the controller has planned the node's taints.
+  REQUIRE(eventually([&] { return has("/api/v1/events", "NodeNotReady"); }));
   cluster.api.json("PATCH", node, 200, R"({"spec":{"taints":[{"key":"untrusted","effect":"NoSchedule"}]}})",
                    "application/merge-patch+json");
   cluster.release();

@@ -17,7 +17,7 @@ namespace coxswain::controllers {
 enum class ZoneState { kNormal, kPartialDisruption, kFullDisruption };
 ZoneState zone_state(int ready, int not_ready);
 
-// Region and zone, from the node's labels; nodes without them share one.
+// Returns the region and zone from the node's labels. All nodes without these labels share one zone.
 std::string zone_key(const api::core::v1::Node& node);
 
 // Not thread-safe.

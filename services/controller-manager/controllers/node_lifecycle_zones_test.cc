@@ -27,7 +27,8 @@ TEST_CASE("the state of a zone") {
                                                    {1, 0, ZoneState::kNormal},
                                                    {0, 1, ZoneState::kFullDisruption},
                                                    {0, 9, ZoneState::kFullDisruption},
-                                                   {1, 2, ZoneState::kNormal},  // 66 %, but only two
+                                                   // Only two nodes (66 %) are not ready.
+                                                   {1, 2, ZoneState::kNormal},
                                                    {2, 3, ZoneState::kPartialDisruption},
                                                    {9, 11, ZoneState::kPartialDisruption},  // 55 %
                                                    {10, 11, ZoneState::kNormal}}) {
@@ -36,7 +37,7 @@ TEST_CASE("the state of a zone") {
   }
 }
 
-TEST_CASE("turns: one node in 10 s and zone, none when everything is down") {
+TEST_CASE("turns: each zone evicts one node per 10 s, and no node when all zones are down") {
   NodeZones zones;
   CHECK_FALSE(zones.all_disrupted());
   zones.set("a1", "a", false);
@@ -45,7 +46,7 @@ TEST_CASE("turns: one node in 10 s and zone, none when everything is down") {
   zones.set("b1", "b", true);
   CHECK_FALSE(zones.all_disrupted());
   zones.set("a2", "a", false);
-  CHECK(zones.take_turn_ms("a", 1'000) == 0);  // its whole zone is down: as in a healthy one
+  CHECK(zones.take_turn_ms("a", 1'000) == 0);  // a zone that is fully down evicts at the normal rate
   CHECK(zones.take_turn_ms("a", 1'001) == 5'000);
   CHECK(zones.take_turn_ms("a", 10'500) == 500);
   CHECK(zones.take_turn_ms("a", 11'000) == 0);
@@ -71,7 +72,7 @@ TEST_CASE("turns: a zone that is mostly down evicts slowly when large, not at al
   CHECK(zones.take_turn_ms("large", 100'000) == 0);
 }
 
-TEST_CASE("a lost node gets its NoExecute taint when it is its turn, and loses it when all are lost") {
+TEST_CASE("a lost node gets its NoExecute taint in its turn, and loses the taint when all nodes are lost") {
   const Taint no_schedule{"node.kubernetes.io/unreachable", "", "NoSchedule", std::nullopt};
   const Taint no_execute{"node.kubernetes.io/unreachable", "", "NoExecute", std::nullopt};
   const Taint swapped{"node.kubernetes.io/not-ready", "", "NoExecute", std::nullopt};
@@ -82,7 +83,7 @@ TEST_CASE("a lost node gets its NoExecute taint when it is its turn, and loses i
   };
   CHECK(wants_eviction_turn({own}, wanted));
   CHECK_FALSE(wants_eviction_turn({own}, {own, no_schedule}));
-  CHECK_FALSE(wants_eviction_turn({swapped}, wanted));  // only another name for what it has
+  CHECK_FALSE(wants_eviction_turn({swapped}, wanted));  // one eviction taint only replaces the other
   CHECK(size_of(without_eviction({own}, wanted)) == 2);
   CHECK(size_of(without_eviction({own, no_schedule}, wanted)) == 99);  // nothing to write
   CHECK(size_of(without_eviction({own, no_schedule, no_execute}, std::nullopt)) == 2);

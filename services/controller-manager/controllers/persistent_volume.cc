@@ -1,4 +1,4 @@
-// Keeps the phase of PersistentVolumes, and deletes those whose claim is gone when their policy says so.
+// Maintains the phase of PersistentVolumes, and deletes released volumes if their reclaim policy says so.
 #include "libs/api/rules/local_volume.h"
 #include "libs/client/finalizers.h"
 #include "libs/controllers/builder.h"
@@ -25,7 +25,7 @@ class Volumes {
       const auto claim = claims_.get(volume->claim);
       phase = claim && claim->metadata.uid == volume->claim_uid ? "Bound" : "Released";
     }
-    // The cache of claims may be older than that of volumes: the API is asked before data are deleted.
+    // The claim cache may lag behind the volume cache, so the api-server is asked before any data is deleted.
     if (phase == "Released" && still_has_claim(*volume)) return Requeue::after(1'000);
     if (phase != volume->phase) {
       const json::Value status = json::Value::object({{"phase", phase}});
@@ -45,7 +45,7 @@ class Volumes {
   }
 
  private:
-  // A kubelet may not list all volumes. It finds those that wait for it by this label.
+  // A kubelet is not allowed to list all volumes. This label lets it find the volumes that it must delete.
   api::ApiResult<void> tell_node(const VolumeView& volume) {
     if (!volume.metadata.deleting || volume.driver != api::kLocalDriver || volume.nodes.empty() ||
         volume.metadata.labels.contains(api::kDeletedOnNode))

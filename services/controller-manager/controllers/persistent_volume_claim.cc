@@ -1,5 +1,5 @@
-// Gives PersistentVolumeClaims their volumes: one that is there, or a new one on the disk of a node. Other
-// kinds of new volumes come from the provisioner that their StorageClass names.
+// Binds each PersistentVolumeClaim to an existing volume, or to a new volume on a node's disk. Other kinds of
+// volumes are created by the provisioner that the StorageClass names.
 
 #include "api/types/core_v1.h"
 #include "libs/api/rules/local_volume.h"
@@ -92,7 +92,7 @@ class Claims {
     const auto made = context_.client.create_json(client::resource_of<VolumeView>(), "",
                                                   local_volume_for(*claim, *storage_class));
     if (!made.ok() && !client::is_already_exists(made.error())) return made.error();
-    return Requeue::none();  // the new volume leads to the next step
+    return Requeue::none();  // the new volume's event triggers the next step
   }
 
   // Returns the claims to reconcile when a volume changes: the volume's claim, or all claims that wait for

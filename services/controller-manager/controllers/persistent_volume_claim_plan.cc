@@ -57,7 +57,7 @@ ClaimStep next_step(const ClaimView& claim, const StorageClassView* storage_clas
       if (volume->claim_uid == claim.metadata.uid) return {Kind::kTake, volume};
       if (volume->claim_uid.empty()) return {Kind::kReserve, volume};
     }
-    // The smallest one, so that large volumes are left for large claims.
+    // Choose the smallest volume, so that large volumes are left for large claims.
     if (fits(claim, *volume) && (best == nullptr || quantity(volume->size) < quantity(best->size)))
       best = volume;
   }

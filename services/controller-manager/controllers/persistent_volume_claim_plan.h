@@ -15,7 +15,7 @@ struct ClaimStep {
     kReserve,      // write the claim into the volume
     kTake,         // write the volume into the claim
     kFinish,       // claim and volume name each other: the claim is bound
-    kMakeVolume,   // on the claim's selected node
+    kMakeVolume,   // create a volume on the claim's selected node
     kVolumeIsLost  // a bound claim has no volume any more
   };
   Kind kind = Kind::kNothing;

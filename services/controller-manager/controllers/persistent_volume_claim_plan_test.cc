@@ -148,7 +148,7 @@ TEST_CASE("a claim gets its volume step by step") {
   }
 }
 
-TEST_CASE("only the provisioner of this cluster makes folders") {
+TEST_CASE("local volumes are created only for the built-in provisioner") {
   ClaimView claim;
   from_json(parsed(R"({"metadata":{"annotations":{"volume.kubernetes.io/selected-node":"n1"}}})"), claim);
   StorageClassView other;

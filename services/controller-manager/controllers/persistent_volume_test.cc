@@ -18,7 +18,7 @@ TEST_CASE("a deleted local volume gets the label by which its node finds it") {
             R"("values":["n1"]}]}]}}}})");
     if (name != "kept") cluster.api.json("DELETE", volumes + "/" + name, 200);
   }
-  // As an earlier release has left it.
+  // This is the state in which an earlier release left such a volume.
   cluster.api.json("PATCH", volumes + "/unprotected", 200,
                    R"({"metadata":{"finalizers":["coxswain.io/local-volume"]}})",
                    "application/merge-patch+json");

@@ -1,4 +1,4 @@
-// An event that a controller records when it has done what its plan says.
+// An event that a controller records after it has executed its plan.
 #pragma once
 
 #include <string>

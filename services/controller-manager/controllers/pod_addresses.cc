@@ -43,7 +43,7 @@ struct PublishedAddress {
   static constexpr bool kNamespaced = false;
 
   MetaView metadata;
-  std::string pod;                   // its key
+  std::string pod;                   // the pod's key
   std::optional<std::string> ports;  // nullopt: another program has written the object
 };
 
@@ -130,8 +130,8 @@ class PodAddresses {
     return Requeue::none();
   }
 
-  // Publishing begins with the first policy, and goes on until this process ends. Otherwise a user could have
-  // all addresses written and deleted again and again, with one small policy.
+  // Publishing begins with the first policy, and goes on until this process ends. Otherwise, creating and
+  // deleting one policy would write and delete all addresses each time.
   std::vector<std::string> policy_changed(const PolicyName&) const {
     if (needed_.exchange(true)) return {};
     return addresses_of(pods_.list());

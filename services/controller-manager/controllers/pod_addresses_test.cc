@@ -44,7 +44,7 @@ struct AddressCluster : TestCluster {
   }
 };
 
-TEST_CASE("the addresses of pods are published from the first NetworkPolicy on") {
+TEST_CASE("pod addresses are published once the first NetworkPolicy exists") {
   AddressCluster cluster;
   cluster.add_pod("a", "10.244.1.5");
   cluster.add_pod("of-another-range", "10.244.2.5");
@@ -73,7 +73,7 @@ TEST_CASE("the addresses of pods are published from the first NetworkPolicy on")
   CHECK(cluster.comes_to({{"10.96.0.7", "s  "}}));
 }
 
-TEST_CASE("a node that names the range of another one gets no address of it") {
+TEST_CASE("a node that claims another node's pod CIDR cannot publish addresses from it") {
   AddressCluster cluster;
   cluster.add_pod("a", "10.244.1.5");
   const std::pair<std::string, const char*> liars[] = {

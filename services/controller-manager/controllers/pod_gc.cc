@@ -32,7 +32,7 @@ class PodCollector {
         nodes_(context.informers.get<Node>().lister()),
         pods_(context.informers.get<PodView>().lister()) {}
 
-  // `key` is that of a pod, or kAll.
+  // `key` names a pod, or is kAll.
   ReconcileResult reconcile(const std::string& key) {
     if (key == kAll) return collect_all();
     const PodPointer pod = pods_.get(key);
@@ -116,7 +116,7 @@ class PodCollector {
 
   void log(const PodView& pod, const char* why, const api::ApiResult<void>& removed) {
     if (removed.ok()) {
-      if (pod.has_finalizers) return;  // it is still there
+      if (pod.has_finalizers) return;  // the pod still exists
       log_info("pod removed", {{"pod", client::key_of(pod)}, {"why", why}});
     } else if (!client::is_not_found(removed.error())) {
       log_warning("pod not removed", {{"pod", client::key_of(pod)}, {"error", removed.error().message}});

@@ -8,7 +8,9 @@
 namespace coxswain::controllers {
 namespace {
 
-TEST_CASE("pod garbage: vanished nodes after a quarantine, unscheduled deletions, too many finished") {
+TEST_CASE(
+    "pod garbage: pods of missing nodes, unscheduled terminating pods and surplus finished pods are "
+    "removed") {
   const auto pod = [](const char* name, const char* node, const char* phase, bool deleting,
                       std::int64_t created) {
     auto p = std::make_shared<PodView>();

@@ -61,7 +61,7 @@ ReconcileResult ReplicaKeeper::reconcile(const std::string& key, const ReplicaSe
   owner.resource = sets_.kind;
   const auto claimed = claim(context_.client, owner, pods_);
   if (!claimed.ok()) return ignore_not_found(claimed.error());
-  if (!claimed->has_value()) return Requeue::after(0);  // there are more to adopt
+  if (!claimed->has_value()) return Requeue::after(0);  // more pods remain to be adopted
   const std::vector<PodPointer>& owned = **claimed;
   // The pods per node matter only for a scale-down, and counting them means reading the sibling sets.
   const bool shrinks = static_cast<int>(owned.size()) > set->spec.replicas.value_or(1);

@@ -25,7 +25,7 @@ class ReplicaKeeper {
   // `component` appears as the source of events.
   ReplicaKeeper(Context& context, const Sets& sets, std::string component);
 
-  // `set` is null when there is none with this key.
+  // `set` is null if no set has this key.
   ReconcileResult reconcile(const std::string& key, const api::apps::v1::ReplicaSet* set);
 
  private:

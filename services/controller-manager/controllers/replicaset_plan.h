@@ -19,8 +19,8 @@ struct ReplicaSetPlan {
   std::int64_t recheck_ms = -1;            // when to plan again without an event; -1: never
 };
 
-// `pods`: those the set controls. `related_per_node`: active pods per node of all sets with the same
-// owner; pods on crowded nodes go first. `failed`: see remember_failures.
+// `pods` are the pods that the set controls. `related_per_node` counts the active pods of all sets with the
+// same owner; pods on crowded nodes are deleted first. For `failed`, see remember_failures().
 ReplicaSetPlan plan_replicaset(const api::apps::v1::ReplicaSet& set, const std::vector<PodPointer>& pods,
                                const std::map<std::string, int>& related_per_node, std::int64_t now_unix_ms,
                                const FailedRounds& failed = {});

@@ -104,7 +104,7 @@ TEST_CASE("pods that fail soon after they were made are replaced more and more s
 }
 
 // The case from the bug report: the kubelet refuses 20 pods almost at once.
-TEST_CASE("a ReplicaSet whose pods are all refused makes a few hundred of them in an hour") {
+TEST_CASE("a ReplicaSet whose pods are all refused creates only a few hundred pods per hour") {
   ReplicaSet set;
   set.spec.replicas = 20;
   std::vector<PodPointer> pods;
@@ -121,10 +121,10 @@ TEST_CASE("a ReplicaSet whose pods are all refused makes a few hundred of them i
   CHECK(pods.size() <= 20 * 20);
 }
 
-TEST_CASE("a ReplicaSet whose pods are evicted at once makes a few hundred of them in an hour") {
+TEST_CASE("a ReplicaSet whose pods are evicted at once creates only a few hundred pods per hour") {
   ReplicaSet set;
   set.spec.replicas = 20;
-  for (const bool stay : {true, false}) {  // as Terminating pods, or they are gone at the next look
+  for (const bool stay : {true, false}) {  // whether evicted pods remain as Terminating pods
     std::vector<PodPointer> pods;
     FailedRounds failed;
     int made = 0;
@@ -145,7 +145,7 @@ TEST_CASE("a ReplicaSet whose pods are evicted at once makes a few hundred of th
     CHECK(made <= 20 * 20);
     CHECK(failed.size() <= 10);
   }
-  auto scaled_down = std::make_shared<PodView>();  // by its user: that is no failure
+  auto scaled_down = std::make_shared<PodView>();  // a scale-down does not count as a failure
   scaled_down->metadata.deleting = true;
   scaled_down->metadata.created_ms = kNow;
   CHECK(plan_replicaset(set, {scaled_down}, {}, kNow).create == 20);

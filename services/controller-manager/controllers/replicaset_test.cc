@@ -28,7 +28,7 @@ TEST_CASE("a ReplicaSet adopts pods of its namespace, and makes the ones that ar
   const std::string uid = set.get_string_path({"metadata", "uid"});
   cluster.api.json("POST", pods_in("default"), 201,
                    R"({"metadata":{"name":"orphan","labels":{"a":"b"}},)" + kSpec + "}");
-  // Its owner does not exist there: it is no replica of the set.
+  // A pod in another namespace is not a replica of the set, whatever its owner reference says.
   cluster.api.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"other"}})");
   cluster.api.json(
       "POST", pods_in("other"), 201,
@@ -75,7 +75,7 @@ TEST_CASE("a ReplicaSet goes on without a pod that it cannot adopt") {
   CHECK(cluster.api.json("GET", pods_in("default"), 200).find("items")->as_array().size() == 3);
 }
 
-TEST_CASE("a ReplicaSet whose pods are refused says why, and goes on as soon as they are accepted") {
+TEST_CASE("a ReplicaSet reports why its pods are refused, and recovers once they are accepted") {
   TestCluster cluster;
   cluster.api.json("POST", kSets, 201, R"({"metadata":{"name":"r"},"spec":{"replicas":5,
     "selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b"}},

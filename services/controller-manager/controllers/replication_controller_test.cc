@@ -12,7 +12,7 @@ std::string body(const std::string& spec) {
          spec + R"("containers":[{"name":"c","image":"i"}]}}}})";
 }
 
-TEST_CASE("a ReplicationController adopts pods, makes the missing ones, and lets go of others") {
+TEST_CASE("a ReplicationController adopts, creates and releases pods") {
   TestCluster cluster;
   const json::Value set = cluster.api.json("POST", kControllers, 201, body(""));
   cluster.api.json(

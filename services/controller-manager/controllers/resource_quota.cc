@@ -23,7 +23,7 @@ struct QuotaView {
   static constexpr bool kNamespaced = true;
 
   MetaView metadata;
-  std::size_t limits = 0;  // a hash of the parts that writes of other objects do not change
+  std::size_t limits = 0;  // a hash of the quota's fields that usage updates do not change
 };
 
 void from_json(const json::Value& value, QuotaView& quota) {

@@ -14,7 +14,8 @@ class QuotaSum {
   // `quota` must outlive this object.
   QuotaSum(const json::Value& quota, std::int64_t now_unix_ms);
 
-  // Whether only the amounts in spec.hard have changed. Then the usage is known, and they apply at once.
+  // Whether only the amounts in spec.hard have changed. Then the usage is known, and the new limits apply at
+  // once.
   bool knows_all() const;
 
   enum class Needs : std::uint8_t { kNothing, kNumber, kObjects };
@@ -36,7 +37,7 @@ class QuotaSum {
   const std::int64_t now_unix_ms_;
   const api::Amounts hard_;
   api::Amounts used_;
-  api::Amounts begun_;  // the names that are counted now
+  api::Amounts begun_;  // the resource names that are being recounted
 };
 
 }  // namespace coxswain::controllers

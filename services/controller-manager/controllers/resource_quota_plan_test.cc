@@ -13,7 +13,7 @@ json::Value parsed(const std::string& text) {
   return *value;
 }
 
-TEST_CASE("what must be known of each kind to count for a quota") {
+TEST_CASE("a quota requests only the data that it needs about each kind") {
   struct Row {
     const char* spec;
     api::QuotaKind kind;
@@ -56,7 +56,7 @@ TEST_CASE("the objects of a namespace are added up for a quota") {
                    "used":{"pods":"2","requests.cpu":"500m","configmaps":"3","count/x.y":"1"}})"));
 }
 
-TEST_CASE("new amounts of a counted quota hold at once") {
+TEST_CASE("changed limits of an already counted quota apply at once") {
   const auto knows_all = [](const char* hard, const char* status) {
     const json::Value quota = json::Value::object(
         {{"spec", json::Value::object({{"hard", parsed(hard)}})}, {"status", parsed(status)}});

@@ -9,7 +9,7 @@ const std::string kMaps = "/api/v1/namespaces/default/configmaps";
 const std::string kSets = "/apis/apps/v1/namespaces/default/replicasets";
 const std::string kMerge = "application/merge-patch+json";
 
-TEST_CASE("a new quota counts what is there, and then follows all writes") {
+TEST_CASE("a new quota counts the existing objects, and then tracks all writes") {
   TestCluster cluster;
   cluster.api.json("POST", kMaps, 201, R"({"metadata":{"name":"a"}})");
   cluster.run("resource_quota");

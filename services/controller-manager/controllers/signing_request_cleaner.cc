@@ -1,4 +1,5 @@
-// Deletes CertificateSigningRequests an hour after their outcome, and after a day if they have none.
+// Deletes CertificateSigningRequests an hour after their outcome is known, or after a day if they are still
+// pending.
 #include "libs/common/log/log.h"
 #include "libs/controllers/builder.h"
 #include "libs/controllers/deletion.h"

@@ -1,5 +1,5 @@
 // Pods that are about to be evicted or preempted have the condition DisruptionTarget. If such a pod is not
-// deleted after all, for example because the program that wanted it has ended, the condition becomes False.
+// deleted after all, for example because the evicting component has crashed, the condition becomes False.
 #include "libs/common/json/members.h"
 #include "libs/controllers/builder.h"
 #include "libs/controllers/pod_view.h"
@@ -13,7 +13,7 @@ constexpr const char* kType = "DisruptionTarget";
 
 bool may_be_stale(const PodView& pod) { return pod.disrupted && pod.active(); }
 
-// When the condition of the pod is stale; 0: never.
+// Returns when the pod's condition becomes stale, or 0 for never.
 std::int64_t stale_from_ms(const json::Value& pod) {
   for (const json::Value& condition : json::list_at_path(pod, {"status", "conditions"})) {
     if (condition.get_string("type") != kType || condition.get_string("status") != "True") continue;

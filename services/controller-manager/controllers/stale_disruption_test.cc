@@ -13,7 +13,7 @@ TEST_CASE("the condition DisruptionTarget of a pod that was not deleted becomes 
     const char* name;
     std::int64_t since_ms;
     const char* reason;
-    const char* status;  // afterwards
+    const char* status;  // the expected status
   };
   const Row rows[] = {
       {"old", now_ms - 121'000, "PreemptionByScheduler", "False"},

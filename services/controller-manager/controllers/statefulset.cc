@@ -67,7 +67,7 @@ ReconcileResult StatefulSets::create(const StatefulSet& set, std::vector<Statefu
                                      const Revisions& revisions, const RevisionView& current) {
   Requeue requeue = Requeue::none();
   const Turn turn(context_.clock);
-  std::size_t ready = 0;  // pods whose claims are there
+  std::size_t ready = 0;  // the number of pods whose claims exist
   for (; ready < pods.size() && !turn.over(); ++ready) {
     const auto prepared = claims_.prepare(set, pods[ready].ordinal);
     if (!prepared.ok()) {
@@ -154,7 +154,7 @@ ReconcileResult StatefulSets::sync(const std::string& key, const StatefulSet& se
   owner.accepts = [](std::string_view name, std::string_view pod) { return ordinal_of(name, pod) >= 0; };
   const auto claimed = claim(context_.client, owner, pods_);
   if (!claimed.ok()) return ignore_not_found(claimed.error());
-  if (!claimed->has_value()) return Requeue::after(0);  // there are more to adopt
+  if (!claimed->has_value()) return Requeue::after(0);  // more objects remain to be adopted
   const std::vector<PodPointer>& pods = **claimed;
   const auto saved = std::find_if(revisions.others.begin(), revisions.others.end(), [&](const auto& other) {
     return other->metadata.name == set.status.currentRevision;

@@ -117,7 +117,8 @@ api::ApiResult<bool> StatefulClaims::prepare(const StatefulSet& set, std::int64_
 
 api::ApiResult<bool> StatefulClaims::keep(const StatefulSet& set, const StatefulSetPlan& plan) {
   if (set.spec.volumeClaimTemplates.empty()) return true;
-  // Reading a claim that does not exist makes no progress, so a later turn would have to repeat it.
+  // Reads of missing claims are limited. Every turn repeats them, so they could use up all turns without
+  // progress.
   constexpr int kMostMisses = 16;
   int misses = 0;
   const Turn turn(tools_.clock);
@@ -128,7 +129,8 @@ api::ApiResult<bool> StatefulClaims::keep(const StatefulSet& set, const Stateful
       if (!leaving && pod->phase == "Pending") {  // its claims may have been deleted
         if (const auto prepared = prepare(set, ordinal); !prepared.ok()) return prepared.error();
       }
-      // The cache may not have a new claim yet. When the pod is gone, nothing gives the claim an owner.
+      // The cache may not show a new claim yet, and its owner cannot be set once the pod is gone. So in this
+      // case, a missing claim is read from the server.
       const bool last_chance = leaving && !pod->metadata.deleting && deletes_claims_when_scaled(set);
       for (const auto& claim_template : set.spec.volumeClaimTemplates) {
         const std::string name = claim_name(claim_template.metadata.name, set, ordinal);

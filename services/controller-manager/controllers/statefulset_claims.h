@@ -20,7 +20,7 @@ using api::apps::v1::StatefulSet;
 using OwnerReferences = std::vector<api::meta::v1::OwnerReference>;
 
 std::string claim_name(const std::string& claim_template, const StatefulSet& set, std::int64_t ordinal);
-json::Array claim_volumes(const StatefulSet& set, std::int64_t ordinal);  // of a pod
+json::Array claim_volumes(const StatefulSet& set, std::int64_t ordinal);  // the volumes of one pod
 // The owners that a claim should have, so that the garbage collector deletes it as
 // spec.persistentVolumeClaimRetentionPolicy says. `leaving`: a scale-down removes the pod. nullopt: the
 // owners are right already, or another controller manages the claim.

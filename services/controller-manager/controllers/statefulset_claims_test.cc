@@ -7,7 +7,7 @@ namespace {
 
 using Reference = api::meta::v1::OwnerReference;
 
-TEST_CASE("who owns a claim follows the retention policy") {
+TEST_CASE("the retention policy decides the owners of a claim") {
   const Reference set_ref{"apps/v1", "StatefulSet", "web", "s", true, true};
   const Reference pod_ref{"v1", "Pod", "web-0", "p", true, true};
   const Reference old_pod{"v1", "Pod", "web-0", "earlier", true, true};
@@ -19,7 +19,7 @@ TEST_CASE("who owns a claim follows the retention policy") {
     const char* scaled;
     bool leaving;
     OwnerReferences before;
-    const char* after;  // the uids; "same": nothing to write
+    const char* after;  // the expected owner uids, or "same" if nothing is written
   };
   for (const Row& row : {
            Row{"kept", "Retain", "Retain", false, {}, "same"},

@@ -12,7 +12,7 @@
 namespace coxswain::controllers {
 namespace {
 
-constexpr std::size_t kBurst = 500;  // pods that one plan creates or removes at the most
+constexpr std::size_t kBurst = 500;  // the maximum number of pods that one plan creates or removes
 constexpr const char* kPodNameLabel = "statefulset.kubernetes.io/pod-name";
 
 std::string label(const PodView& pod, std::string_view key) {
@@ -50,7 +50,7 @@ class Round {
   const std::int64_t now_;
   const std::int64_t start_;
   const std::int64_t wanted_;
-  std::map<std::int64_t, PodPointer> replicas_;  // by number
+  std::map<std::int64_t, PodPointer> replicas_;  // by ordinal
   std::map<std::int64_t, PodPointer> leaving_;
   StatefulSetPlan plan_;
 };
@@ -176,7 +176,7 @@ void Round::roll_one(std::int64_t partition) {
   }
 }
 
-// The same for several pods at once. Old pods that are not available are replaced in any case.
+// Like roll_one(), for several pods at once. Unavailable old pods are always replaced.
 void Round::roll_many(std::int64_t partition, std::int64_t max_unavailable) {
   std::int64_t unavailable = wanted_ - static_cast<std::int64_t>(replicas_.size());
   for (const auto& [ordinal, pod] : replicas_) unavailable += !available(*pod);

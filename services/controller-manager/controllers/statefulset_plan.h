@@ -32,13 +32,13 @@ struct StatefulSetPlan {
   };
   std::vector<NewPod> create;
   std::vector<PodPointer> remove;
-  std::vector<PodPointer> unlabelled;  // without the labels that say which pod of the set they are
+  std::vector<PodPointer> unlabelled;  // pods that lack their identity_labels()
   std::vector<PodPointer> members;     // pods to keep, whose volume claims have to be checked
   std::vector<PodPointer> leaving;     // pods that a scale-down removes; their claims are checked, too
   api::apps::v1::StatefulSetStatus status;
   std::int64_t recheck_ms = -1;  // when to plan again without an event; -1: never
 };
-// `pods`: those the set controls. `failed`: by the names of pods.
+// `pods` are the pods that the set controls. The keys of `failed` are pod names.
 StatefulSetPlan plan_statefulset(const StatefulSet& set, const std::vector<PodPointer>& pods,
                                  const StatefulRevisions& revisions, const FailedPlaces& failed,
                                  std::int64_t now_unix_ms);
@@ -46,7 +46,7 @@ StatefulSetPlan plan_statefulset(const StatefulSet& set, const std::vector<PodPo
 // The template of one pod.
 json::Value stateful_template(const StatefulSet& set, json::Value pod_template, std::int64_t ordinal,
                               const std::string& revision);
-// The labels that say which pod of the set it is.
+// Returns the labels that identify a pod within its set.
 json::Value identity_labels(const StatefulSet& set, std::int64_t ordinal);
 
 }  // namespace coxswain::controllers

@@ -108,7 +108,7 @@ TEST_CASE("a StatefulSet makes and removes its pods in their order, unless it is
   }
 }
 
-TEST_CASE("a StatefulSet replaces old pods from the last one on") {
+TEST_CASE("a StatefulSet replaces old pods in descending ordinal order") {
   struct Row {
     const char* what;
     int partition;
@@ -179,7 +179,7 @@ TEST_CASE("a StatefulSet counts its pods by revisions") {
   CHECK(status.currentReplicas == 3);
 }
 
-TEST_CASE("a StatefulSet can number its pods from another number on") {
+TEST_CASE("the ordinals of a StatefulSet can start above zero") {
   StatefulSet set = stateful_set(2);
   set.spec.ordinals.emplace().start = 5;
   CHECK(written(plan_for(set, {})) == "+5:new");
@@ -187,7 +187,7 @@ TEST_CASE("a StatefulSet can number its pods from another number on") {
   CHECK(written(plan_for(set, {"web-5:new:ready", "web-6:new:ready", "web-0:new:ready"})) == "-web-0");
 }
 
-TEST_CASE("a StatefulSet with very many replicas costs no more than one with many") {
+TEST_CASE("one plan creates at most 500 pods, however many replicas a StatefulSet has") {
   StatefulSet set = stateful_set(2'000'000'000, true);
   CHECK(plan_for(set, {}).create.size() == 500);
 }
@@ -201,7 +201,7 @@ TEST_CASE("failed pods of a StatefulSet are replaced more and more slowly") {
   CHECK(plan.remove.empty());
   CHECK(plan.recheck_ms == kFirstFailureWaitMs - 1000);
   CHECK(plan_statefulset(set, {failed}, kRevisions, rounds, kNow + 1000).remove.size() == 1);
-  plan = plan_statefulset(set, {}, kRevisions, rounds, kNow);  // it was evicted, and is gone
+  plan = plan_statefulset(set, {}, kRevisions, rounds, kNow);  // the pod was evicted and is gone
   CHECK(plan.create.empty());
   CHECK(plan.recheck_ms == kFirstFailureWaitMs - 1000);
 }

@@ -21,7 +21,7 @@ std::string names(TestCluster& cluster, const std::string& path) {
   return out;
 }
 
-// What the kubelet does.
+// Simulates the kubelet.
 void run_pods(TestCluster& cluster) {
   for (const json::Value& pod : items(cluster, kPods)) {
     if (pod.get_string_path({"status", "phase"}) == "Running") continue;
@@ -38,7 +38,7 @@ std::string body(const std::string& spec) {
            "spec":{"containers":[{"name":"c","image":"i:1"}]}}}})";
 }
 
-TEST_CASE("a StatefulSet makes its pods one after the other, rolls out a template, and goes back") {
+TEST_CASE("a StatefulSet creates its pods in order, rolls out a template, and rolls back") {
   TestCluster cluster;
   cluster.api.json("POST", kSets, 201, body(R"("replicas":2,)"));
   cluster.run("statefulset");
@@ -66,7 +66,7 @@ TEST_CASE("a StatefulSet makes its pods one after the other, rolls out a templat
   CHECK(pod.get_string_path({"metadata", "labels", "controller-revision-hash"}) ==
         first.get_string_path({"metadata", "name"}));
 
-  // With a partition, a pod below it is made again from the old template.
+  // A pod whose ordinal is below the partition is recreated from the old template.
   cluster.api.json("PATCH", kSets + "/web", 200,
                    R"({"spec":{"updateStrategy":{"rollingUpdate":{"partition":1}},
                       "template":{"spec":{"containers":[{"name":"c","image":"i:2"}]}}}})",
@@ -91,7 +91,7 @@ TEST_CASE("a StatefulSet makes its pods one after the other, rolls out a templat
   cluster.api.json("PATCH", kSets + "/web", 200,
                    R"({"spec":{"updateStrategy":{"rollingUpdate":{"partition":0}}}})", kMergePatch);
   CHECK(eventually(complete("i:2")));
-  // As `kubectl rollout undo` does it.
+  // `kubectl rollout undo` sends the same patch.
   cluster.api.json("PATCH", kSets + "/web", 200, json::write(*first.find("data")), kStrategicPatch);
   CHECK(eventually(complete("i:1")));
   CHECK(items(cluster, kRevisions).size() == 2);
@@ -117,13 +117,13 @@ TEST_CASE("the pods of a StatefulSet keep their claims, until the policy says ot
   CHECK(eventually([&] { return names(cluster, kPods) == "web-0"; }));
   const json::Value left = cluster.api.json("GET", kClaims + "/data-web-1", 200);
   const json::Value* owners = left.find_path({"metadata", "ownerReferences"});
-  REQUIRE(owners != nullptr);  // so the garbage collector deletes it
+  REQUIRE(owners != nullptr);  // the garbage collector deletes the claim with its owner
   CHECK(owners->as_array().front().get_string("uid") == pod.get_string_path({"metadata", "uid"}));
   CHECK(cluster.api.json("GET", kClaims + "/data-web-0", 200).find_path({"metadata", "ownerReferences"}) ==
         nullptr);
 }
 
-TEST_CASE("a StatefulSet asks for only a few claims that do not exist") {
+TEST_CASE("a StatefulSet limits its requests for missing claims") {
   TestCluster cluster;
   std::string templates;
   for (int i = 0; i < 200; ++i) {

@@ -17,12 +17,12 @@ struct ClaimView {
   MetaView metadata;
   std::string phase;
   std::string volume;         // spec.volumeName
-  std::string selected_node;  // by the scheduler
+  std::string selected_node;  // the node that the scheduler has selected
   std::string storage_class, mode;
   std::vector<std::string> access_modes;
   std::string size;  // "1Gi"
   api::LabelSelector selector;
-  bool is_protected = false;  // its finalizer keeps it
+  bool is_protected = false;  // the claim has the protection finalizer
 };
 void from_json(const json::Value& value, ClaimView& claim);
 
@@ -38,7 +38,7 @@ struct VolumeView {
   std::vector<std::string> access_modes;
   std::string size;
   std::vector<std::string> nodes;  // the nodes that can use the volume; if empty, all can
-  bool is_protected = false;       // its finalizer keeps it
+  bool is_protected = false;       // the volume has the protection finalizer
 };
 void from_json(const json::Value& value, VolumeView& volume);
 

@@ -15,24 +15,23 @@ namespace {
 // The minimum number of candidate nodes that preemption compares. Above 1,000 nodes, it compares a tenth of
 // all nodes.
 constexpr std::size_t kCandidates = 100;
-// No other pod is scheduled meanwhile, so an attempt ends after some milliseconds: after this many filter
-// calls and comparisons of pods that leave or come back. The node that is being looked at is finished in any
-// case.
+// Limits the filter calls and pod comparisons of one attempt to a few milliseconds, because no other pod is
+// scheduled meanwhile. The current node is always evaluated completely.
 constexpr std::size_t kSteps = 20'000;
 constexpr const char* kNoVictims = "No preemption victims found for incoming pod";
 
 struct Candidate {
   const NodeInfo* node = nullptr;
   std::vector<const PodInfo*> victims;  // the most important one first
-  std::size_t violations = 0;           // victims that their PodDisruptionBudgets would keep
+  std::size_t violations = 0;           // victims whose eviction violates a PodDisruptionBudget
 };
 
 std::int64_t started(const PodInfo& pod) {
   return pod.started_unix_ms == 0 ? std::numeric_limits<std::int64_t>::max() : pod.started_unix_ms;
 }
 
-// Of two pods with the same priority, the one that has run for longer is more important. The names only make
-// the choice the same each time.
+// Of two pods with the same priority, the one that has run for longer is more important. Names break ties
+// deterministically.
 bool more_important(const PodInfo* a, const PodInfo* b) {
   if (a->priority != b->priority) return a->priority > b->priority;
   if (started(*a) != started(*b)) return started(*a) < started(*b);
@@ -120,7 +119,7 @@ class Search {
     Trial trial(cluster_);
     for (const PodInfo* other : lower) {
       trial.remove(*other, node);
-      steps_ += 4 * (1 + other->selectors + pod_.selectors);  // removed, added, perhaps twice
+      steps_ += 4 * (1 + other->selectors + pod_.selectors);  // the pod is removed and added up to twice
       steps_ += budgets_.in_namespace(other->ns);
     }
     const std::vector<std::string> reasons = ask(node);
@@ -150,7 +149,7 @@ class Search {
   std::map<std::string, int> why_not_;  // reason -> number of nodes
 };
 
-// The room that was made for the pod is not free yet.
+// Whether the victims of the pod's earlier preemption are still terminating.
 bool victims_are_leaving(const PodInfo& pod, const Cluster& cluster, const Refusals& refusals) {
   const NodeInfo* node = cluster.node(cluster.nominated_node(pod.key()));
   const auto& helped = refusals.helped_by_preemption;

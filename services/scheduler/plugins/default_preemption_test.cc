@@ -9,7 +9,7 @@ using namespace coxswain::scheduler;
 
 namespace {
 
-// A pod that wants so many of the 4 CPUs of a node.
+// A pod and its CPU request. Each node has 4 CPUs.
 struct Wanted {
   const char* name;
   int cpu;
@@ -31,7 +31,7 @@ void place_all(Cluster& cluster, const char* on, const std::vector<Wanted>& pods
   for (const Wanted& wanted : pods) place(cluster, made(wanted), on);
 }
 
-// "NODE: VICTIM VICTIM", or why there are none.
+// Returns "NODE: VICTIM VICTIM", or the reason why there are no victims.
 std::string answer(const PodInfo& wanted, const Cluster& cluster, std::size_t start = 0) {
   const Decision decision = decide(wanted, cluster, start, 0);
   CHECK(decision.node.empty());
@@ -47,11 +47,11 @@ const std::string kNoVictims =
 
 }  // namespace
 
-TEST_CASE("DefaultPreemption: which pods make room") {
+TEST_CASE("DefaultPreemption: the choice of victims") {
   struct Row {
     const char* why;
     std::vector<Wanted> on_a, on_b;
-    int cpu;  // of a pod with priority 10
+    int cpu;  // the CPU request of the preemptor, which has priority 10
     std::string answer;
   };
   const Row rows[] = {
@@ -105,7 +105,7 @@ TEST_CASE("DefaultPreemption: which pods make room") {
     for (const std::size_t start : {0, 1}) {
       CHECK(answer(made({"new", row.cpu, 10}), cluster, start) == row.answer);
     }
-    // It was only a question: all pods are still there.
+    // The decision does not change the cluster: all pods are still there.
     for (const auto& [name, pods] : {std::pair{"a", row.on_a}, std::pair{"b", row.on_b}}) {
       CHECK(cluster.node(name)->pods.size() == pods.size());
       CHECK(cluster.node(name)->requested.pods == static_cast<std::int64_t>(pods.size()));
@@ -114,7 +114,7 @@ TEST_CASE("DefaultPreemption: which pods make room") {
   }
 }
 
-TEST_CASE("DefaultPreemption: a pod that keeps others away leaves") {
+TEST_CASE("DefaultPreemption: a pod is preempted to resolve an anti-affinity conflict") {
   Cluster cluster;
   cluster.set_node(node("a"));
   const char* alone =
@@ -142,13 +142,13 @@ TEST_CASE("DefaultPreemption: the pod waits while its victims leave") {
   CHECK(answer(wanted, cluster) ==
         " preemption: not eligible due to a terminating pod on the nominated node.");
   CHECK(decide(wanted, cluster, 0, 0).nominated_node == "a");
-  // A pod that leaves for another reason is no reason to wait.
+  // The preemptor does not wait for a pod that terminates for another reason.
   leaving.preempted = false;
   cluster.set_pod(share(leaving));
   CHECK(answer(wanted, cluster).starts_with("a: "));
 }
 
-TEST_CASE("room that was made for a pod is only for it and for pods of higher priority") {
+TEST_CASE("resources freed by preemption go only to the preemptor or to pods of higher priority") {
   Cluster cluster;
   place_all(cluster, "a", {{"a1", 1, 20}});
   const PodInfo owner = made({"owner", 3, 10});
@@ -165,7 +165,7 @@ TEST_CASE("room that was made for a pod is only for it and for pods of higher pr
   CHECK(cluster.nominated_to("a").empty());
 }
 
-TEST_CASE("making room looks at the whole cluster only once") {
+TEST_CASE("preemption scans the whole cluster only once") {
   static int looks = 0;
   const Plugins built_in = coxswain::scheduler::plugins();
   std::vector<Plugin> plugins(built_in.begin(), built_in.end());
@@ -182,7 +182,7 @@ TEST_CASE("making room looks at the whole cluster only once") {
   CHECK(looks == 1);
 }
 
-TEST_CASE("filters follow each pod that moves, as if they looked at the whole cluster again") {
+TEST_CASE("incremental filter updates give the same result as a full scan of the cluster") {
   const std::string term = R"([{"topologyKey":"KEY","labelSelector":{"matchLabels":{"app":"a"}}}])";
   const auto affinity = [&](const char* kind) {
     return std::string(R"({"affinity":{")") + kind +
@@ -207,13 +207,13 @@ TEST_CASE("filters follow each pod that moves, as if they looked at the whole cl
     }
     return reasons;
   };
-  int differences = 0;  // without them, the test would show nothing
+  int differences = 0;  // the test is meaningful only if some moves change the result
   for (int round = 0; round < 300; ++round) {
     Cluster cluster;
     for (int i = 0; i < 5; ++i)
       cluster.set_node(
           labelled("n" + std::to_string(i), {{"zone", std::to_string(i % 2)}, {"host", std::to_string(i)}}));
-    std::vector<PodPointer> pods;  // those with even numbers are on a node
+    std::vector<PodPointer> pods;  // the pods with even indexes are on a node
     for (std::size_t i = 0; i < 12; ++i) {
       pods.push_back(any_pod("p" + std::to_string(i)));
       if (i % 2 == 0) cluster.assume(pods[i], "n" + std::to_string(i % 5));

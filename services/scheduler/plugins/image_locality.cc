@@ -6,7 +6,7 @@ namespace coxswain::scheduler {
 namespace {
 
 constexpr std::int64_t kMegabyte = 1024 * 1024;
-constexpr std::int64_t kSmallest = 23 * kMegabyte;  // less makes no difference
+constexpr std::int64_t kSmallest = 23 * kMegabyte;  // smaller sizes do not affect the score
 constexpr std::int64_t kLargestPerContainer = 1000 * kMegabyte;
 
 // Bytes of the pod's images that the node has, each scaled by how widely the image is spread, so that

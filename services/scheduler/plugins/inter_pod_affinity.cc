@@ -53,9 +53,9 @@ using Terms = std::vector<Term>;
 
 // Stored in PodInfo::details of pods that have affinity or anti-affinity terms.
 struct Affinity {
-  Terms near;              // required
-  Terms away;              // required
-  Terms preferred;         // both
+  Terms near;              // required affinity
+  Terms away;              // required anti-affinity
+  Terms preferred;         // preferred affinity and anti-affinity
   bool too_large = false;  // if true, the lists of terms are empty
 };
 
@@ -123,7 +123,7 @@ void for_each_pod(const Terms& terms, const Cluster& cluster, const Found& found
   }
 }
 
-// ---- What is required
+// ---- Required terms
 
 // Counts the matching terms of pods for each topology domain.
 using Reasons = std::map<TopologyPair, std::int64_t>;
@@ -193,7 +193,7 @@ void pod_moved(Attempt& attempt, const PodInfo& other, const NodeInfo& node, int
   count_away(*own, attempt.cluster, other, node, sign, places);
 }
 
-// Why the node is refused; null when it is not.
+// Returns why the node is refused, or null if the pod fits.
 const char* refusal(const Attempt& attempt, const NodeInfo& node) {
   const auto& places = attempt.state_as<Places>();
   if (const auto* own = attempt.pod.details.find<Affinity>()) {
@@ -222,7 +222,7 @@ bool preemption_may_help(const Attempt& attempt, const NodeInfo& node) {
   return refusal(attempt, node) != kNotNear;
 }
 
-// ---- What is preferred
+// ---- Preferred terms
 
 using Weights = std::map<std::string, std::map<std::string_view, std::int64_t>>;  // key -> value -> weight
 

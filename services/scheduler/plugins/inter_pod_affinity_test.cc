@@ -4,7 +4,7 @@ using namespace coxswain::scheduler;
 
 namespace {
 
-// podAffinity or podAntiAffinity, required: `term` besides the topologyKey `zone`.
+// Builds a required podAffinity or podAntiAffinity from `term` and the topologyKey `zone`.
 std::string required(const std::string& kind, const std::string& term) {
   return R"({"affinity":{")" + kind +
          R"(":{"requiredDuringSchedulingIgnoredDuringExecution":[{"topologyKey":"zone")" + term + "}]}}}";
@@ -108,9 +108,9 @@ TEST_CASE("InterPodAffinity: the reasons for refusing a node") {
 TEST_CASE("InterPodAffinity: scores") {
   struct Row {
     const char* why;
-    std::string spec;                  // of the pod
-    std::string placed;                // of a pod on b
-    std::vector<std::int64_t> scores;  // of a, b and x
+    std::string spec;                  // the spec of the pod to schedule
+    std::string placed;                // the spec of a pod on node b
+    std::vector<std::int64_t> scores;  // the expected scores of nodes a, b and x
   };
   const Row rows[] = {
       {"nothing is preferred", "{}", "{}", {}},

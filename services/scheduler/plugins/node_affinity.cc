@@ -54,7 +54,8 @@ std::int64_t score(const Attempt& attempt, const NodeInfo& node) {
 
 }  // namespace
 
-// The API refuses changes of the selector or the affinity of a pod that the scheduler has tried.
+// There is no update_helps: the API refuses changes to the selector or affinity of a pod that the scheduler
+// has tried.
 Plugin node_affinity() {
   return {.name = "NodeAffinity",
           .order = 60,

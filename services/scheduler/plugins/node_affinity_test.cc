@@ -40,7 +40,7 @@ TEST_CASE("NodeAffinity: when a pod names its nodes, no others are looked at") {
   }
 }
 
-TEST_CASE("NodeAffinity: a pod with very many values is compared with no node") {
+TEST_CASE("NodeAffinity: an oversized affinity is not evaluated") {
   Cluster cluster;
   cluster.set_node(node("n"));
   const auto decide_with = [&cluster](int values) {

@@ -6,7 +6,8 @@
 namespace coxswain::scheduler {
 namespace {
 
-constexpr std::size_t kMostExtendedResources = 50;  // each is looked up on each node
+// A limit per pod, because each resource is looked up on each node.
+constexpr std::size_t kMostExtendedResources = 50;
 
 Prepared pre_filter(const PodInfo& pod, const Cluster&) {
   if (pod.requests.extended.size() <= kMostExtendedResources) return {};

@@ -1,6 +1,6 @@
 // spec.topologySpreadConstraints: the nodes with the same value of a label are a domain, and the pods that a
 // selector matches are to be spread over the domains. Constraints with DoNotSchedule are filters, the others
-// are scores. Kubernetes' default constraints, for pods without any, are not built.
+// are scores. Kubernetes' default constraints, for pods that specify none, are not implemented.
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -113,7 +113,7 @@ void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
   info.details.add(std::move(spread));
 }
 
-// Adds the pods of the cluster to those domains that are there already.
+// Counts the matching pods in the domains that are already listed. It adds no domains.
 void count_pods(const PodInfo& pod, const Cluster& cluster, const Constraints& constraints,
                 CountedNodes& counted, std::vector<Domains>& domains) {
   for (const auto& [other, node] : cluster.pods_in(pod.ns)) {
@@ -131,11 +131,11 @@ void count_pods(const PodInfo& pod, const Cluster& cluster, const Constraints& c
 
 struct Limit {
   Domains domains;
-  std::map<std::int64_t, std::int64_t> sizes;  // number of pods -> number of domains that have so many
+  std::map<std::int64_t, std::int64_t> sizes;  // the number of domains with each pod count
   bool enough_domains = false;
-  std::int64_t itself = 0;  // 1 if the pod counts, too
+  std::int64_t itself = 0;  // 1 if the pod matches its own selector
 
-  // Pods of the emptiest domain.
+  // Returns the pod count of the emptiest domain.
   std::int64_t fewest() const { return enough_domains && !sizes.empty() ? sizes.begin()->first : 0; }
 };
 
@@ -185,7 +185,7 @@ void pod_moved(Attempt& attempt, const PodInfo& other, const NodeInfo& node, int
   }
 }
 
-// Why the node is refused; null when it is not.
+// Returns why the node is refused, or null if the pod fits.
 const char* refusal(const Attempt& attempt, const NodeInfo& node) {
   const std::vector<Limit>& limits = attempt.state_as<Limits>().of;
   const Constraints& constraints = attempt.pod.details.find<Spread>()->required;
@@ -206,8 +206,8 @@ void filter(const Attempt& attempt, const NodeInfo& node, std::vector<std::strin
 // ---- ScheduleAnyway
 
 struct Preference {
-  Domains domains;    // not for kHostname: there, the pods of the node itself count
-  double weight = 0;  // the more domains, the fewer pods each of them has
+  Domains domains;    // unused for kHostname, where the node's own pods are counted
+  double weight = 0;  // grows with the number of domains, since each domain then has fewer pods
 };
 
 Prepared pre_score(const PodInfo& pod, const Cluster& cluster, Nodes feasible) {

@@ -43,8 +43,8 @@ Cluster zones() {
 TEST_CASE("PodTopologySpread: DoNotSchedule filters nodes") {
   struct Row {
     const char* why;
-    const char* constraint;  // besides key, maxSkew and whenUnsatisfiable
-    const char* spec;        // besides the constraint
+    const char* constraint;  // the fields other than key, maxSkew and whenUnsatisfiable
+    const char* spec;        // the rest of the pod's spec
     const char* nodes;
   };
   const char* const ignore_taints = R"(,"labelSelector":{"matchLabels":{"app":"web"}})";
@@ -94,7 +94,7 @@ TEST_CASE("PodTopologySpread: the reasons for refusing a node") {
         "the pod's topologySpreadConstraints have more than 100 keys and values together: use fewer");
 }
 
-// The numbers are those of Kubernetes' scheduler.
+// The expected scores match Kubernetes' scheduler.
 TEST_CASE("PodTopologySpread: scores of ScheduleAnyway") {
   struct Row {
     const char* why;

@@ -3,7 +3,7 @@
 namespace coxswain::scheduler {
 namespace {
 
-// In PodInfo::details of pods with spec.schedulingGates.
+// A marker in PodInfo::details of pods that have spec.schedulingGates.
 struct Gated {};
 
 void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {

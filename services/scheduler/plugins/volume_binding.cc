@@ -11,14 +11,14 @@
 namespace coxswain::scheduler {
 namespace {
 
-constexpr std::int64_t kBindingMs = 600'000;  // for a volume, as in Kubernetes
+constexpr std::int64_t kBindingMs = 600'000;  // the timeout for volume binding, as in Kubernetes
 
 // Views of the objects, with only the fields that the plugin needs.
 struct Volume {
   static constexpr std::string_view kGroup = "", kVersion = "v1", kKind = "PersistentVolume",
                                     kPlural = "persistentvolumes";
   static constexpr bool kNamespaced = false;
-  std::vector<api::core::v1::NodeSelectorTerm> nodes;  // empty: all can use it
+  std::vector<api::core::v1::NodeSelectorTerm> nodes;  // if empty, all nodes can use the volume
 };
 
 void from_json(const json::Value& value, Volume& volume) {

@@ -21,7 +21,7 @@ void read_pod(const api::core::v1::Pod& pod, PodInfo& info) {
 
 struct Rivals {
   std::set<std::string> exclusive;  // claims of the pod that is being scheduled
-  std::int64_t count = 0;           // of pods on nodes that use one of them
+  std::int64_t count = 0;           // the number of placed pods that use any of these claims
 
   bool include(const PodInfo& other) const {
     const auto* claims = other.details.find<UsedClaims>();

@@ -44,7 +44,7 @@ TEST_CASE("VolumeRestrictions: only one pod uses a claim with ReadWriteOncePod")
   }
 }
 
-TEST_CASE("plugins that read the same kind share one type for it, and so one watch") {
+TEST_CASE("plugins that read the same kind share one type and one watch") {
   std::map<std::string_view, const std::type_info*> types;
   for (const Plugin& plugin : plugins()) {
     for (const Kind& kind : plugin.kinds) {
