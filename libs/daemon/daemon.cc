@@ -26,7 +26,7 @@ int fail(const DaemonOptions& options, const Error& error) {
   return 1;
 }
 
-// Memory that the start or a burst of work has needed goes back to the system, once a minute.
+// Once a minute, returns free memory to the system, such as memory left over from startup or a burst of work.
 void return_free_memory(std::int64_t ticks) {
   constexpr std::int64_t kEveryTicks = 300, kFirstTick = 50;
   if (ticks % kEveryTicks == kFirstTick) malloc_trim(0);

@@ -16,10 +16,10 @@
 namespace coxswain {
 
 struct DaemonOptions {
-  std::string name;  // "scheduler"; in messages
+  std::string name;  // the name in messages, such as "scheduler"
   std::string log_level = "info";
   std::string healthz_bind_address;     // "127.0.0.1:10259,unix:/run/x"; "" serves nothing (health.h)
-  std::int64_t stop_grace_ms = 10'000;  // after a signal; a body that takes longer is cut off, exit 0
+  std::int64_t stop_grace_ms = 10'000;  // after a signal, the process exits with 0 within this time
 };
 
 // Thread-safe.
@@ -42,7 +42,7 @@ class Daemon {
     std::uint64_t id_;
   };
 
-  // Fires on SIGTERM or SIGINT, or when the body asks.
+  // Fires on SIGTERM or SIGINT, or when the daemon itself requests a stop.
   std::stop_token stop_token() const { return stop_.get_token(); }
   void request_stop() { stop_.request_stop(); }
   // While a check returns a text, /healthz answers 500 with that text; "" means healthy.
@@ -67,7 +67,7 @@ class Daemon {
   };
   void remove(std::uint64_t id);
 
-  std::uint64_t next_id_ = 0;  // guarded by mutex_, like those below
+  std::uint64_t next_id_ = 0;  // mutex_ guards this field and the following fields
   std::vector<Check> checks_;
   std::vector<Writer> metrics_;
 };

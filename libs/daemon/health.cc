@@ -45,7 +45,7 @@ Result<std::shared_ptr<void>> serve_port(Daemon& daemon, const std::string& addr
   options.tls_enabled = false;
   options.io_threads = 1;
   options.max_connections = 100;
-  options.max_body_bytes = 1024;  // nothing here reads one
+  options.max_body_bytes = 1024;  // no endpoint reads a body
   COX_ASSIGN_OR_RETURN(auto server, http::serve(options, [&daemon](std::shared_ptr<http::Exchange> exchange) {
                          auto [status, text] = answer(daemon, exchange->request().path);
                          http::Response response;
@@ -65,7 +65,7 @@ class HealthSocket {
       : listener_(listener), thread_([this, &daemon](std::stop_token stop) { serve(daemon, stop); }) {}
   ~HealthSocket() {
     thread_.request_stop();
-    ::shutdown(listener_, SHUT_RDWR);  // accept() returns
+    ::shutdown(listener_, SHUT_RDWR);  // unblocks accept()
     thread_.join();
     ::close(listener_);
   }
@@ -74,7 +74,7 @@ class HealthSocket {
   void serve(const Daemon& daemon, std::stop_token stop) const {
     while (!stop.stop_requested()) {
       const int client = ::accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
-      if (client < 0) {  // there are no descriptors left, perhaps
+      if (client < 0) {  // the process may be out of descriptors
         std::this_thread::sleep_for(std::chrono::milliseconds(50));
         continue;
       }
@@ -116,7 +116,7 @@ Result<std::shared_ptr<void>> serve_socket(const Daemon& daemon, const std::stri
   std::memcpy(address.sun_path, path.data(), path.size());
   const int listener = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   ::unlink(path.c_str());  // removes the socket of an earlier process
-  // The mode of the socket becomes that of its file: there is no moment in which others can open it.
+  // The socket file inherits the mode that is set before bind(), so other users can never open it.
   if (listener < 0 || ::fchmod(listener, 0600) != 0 ||
       ::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0 ||
       ::listen(listener, 16) != 0) {

@@ -26,7 +26,7 @@ class HealthServer {
 
   Daemon& daemon_;
   std::vector<std::string> missing_;            // addresses not yet bound; owned by the thread once it runs
-  std::vector<std::shared_ptr<void>> serving_;  // likewise
+  std::vector<std::shared_ptr<void>> serving_;  // also owned by the thread once it runs
   std::jthread retry_;                          // declared last, because it uses the other members
 };
 

@@ -35,7 +35,7 @@ class Caller {
       out.end = {kGrpcUnavailable, "the connection broke", false, true};
       if (!(is_local ? connect_locally() : connect())) {
         out.end.message = std::strerror(errno);
-        if (is_local && errno != EAGAIN) return out;  // EAGAIN: many clients wait to be accepted
+        if (is_local && errno != EAGAIN) return out;  // EAGAIN: the listen backlog is full
       } else if (talk(&out)) {
         return out;
       }

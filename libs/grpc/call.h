@@ -18,7 +18,7 @@ struct CallRequest {
   std::string path;     // "/package.Service/Method"
   std::string message;  // protobuf
   std::string user_agent = "coxswain";
-  std::int64_t timeout_ms = 1000;  // of everything
+  std::int64_t timeout_ms = 1000;  // the timeout for the whole call
   std::size_t max_message_bytes = 4u << 20;
   std::string unix_socket{};  // when set, it is used instead of `address` and `port`
   std::vector<std::pair<std::string, std::string>> headers{};  // names in lower case
@@ -27,7 +27,7 @@ struct CallRequest {
 struct CallAnswer {
   bool connected = false;  // the server has spoken HTTP/2
   CallEnd end;             // kGrpcDeadlineExceeded: no answer in time, or `stop` was requested
-  std::string message;     // when end.code is kGrpcOk
+  std::string message;     // the response, if end.code is kGrpcOk
 };
 
 // Blocks. Retries the connection until the time is up, except on a unix socket, where a failure shows at once

@@ -40,7 +40,7 @@ TEST_CASE("grpc: one call, its answer and its error") {
   CHECK(bad.end.message == "not here");
   CallRequest modest = to(server.port());
   modest.max_message_bytes = 70'000;
-  CHECK(call_once(modest).end.code == kGrpcResourceExhausted);  // at once, and not when its time is up
+  CHECK(call_once(modest).end.code == kGrpcResourceExhausted);  // fails at once, not at the timeout
 }
 
 TEST_CASE("grpc: a server that does not answer or is not there, and a call that is cancelled") {
@@ -66,10 +66,10 @@ TEST_CASE("grpc: a server that does not answer or is not there, and a call that 
 
 TEST_CASE("grpc: a server cannot repeat a long header again and again") {
   const std::string settings("\0\0\0\4\0\0\0\0\0", 9);
-  // ":status: 200", and a header of 4,001 bytes that gets the number 62 in the table of both sides.
+  // ":status: 200", and a header of 4,001 bytes that gets index 62 in the HPACK table.
   std::string block = "\x88\x40\x01x\x7f\xa1\x1e" + std::string(4'000, 'a');
   for (const bool often : {false, true}) {
-    if (often) block.append(10'000, '\xbe');  // that number
+    if (often) block.append(10'000, '\xbe');  // each byte refers to index 62
     const auto session = open_grpc_session({.authority = "pod"});
     REQUIRE(session->call("/a/b", "", false).ok());
     while (!session->output().empty()) {

@@ -59,7 +59,8 @@ std::string decode_grpc_message(std::string_view text) {
     const int low = high >= 0 ? hex_digit(text[i + 2]) : -1;
     if (low >= 0) i += 2;
     const char c = low >= 0 ? static_cast<char>(high * 16 + low) : text[i];
-    out.push_back(static_cast<unsigned char>(c) < 0x20 || c == 0x7f ? ' ' : c);  // it goes into a log line
+    // The text is logged, so control characters become spaces.
+    out.push_back(static_cast<unsigned char>(c) < 0x20 || c == 0x7f ? ' ' : c);
   }
   return out;
 }

@@ -1,4 +1,4 @@
-// Protobuf's wire format, as much as small hand-written messages need of it.
+// The subset of the protobuf wire format that small hand-written messages need.
 #pragma once
 
 #include <cstdint>

@@ -20,14 +20,14 @@ constexpr std::size_t kMostHeaderBytes = 64u << 10;
 
 struct Stream {
   explicit Stream(std::size_t max_message_bytes) : reader(max_message_bytes) {}
-  std::string out;  // framed
+  std::string out;  // the framed messages to send
   std::size_t sent = 0;
   bool stays_open = false;
   MessageReader reader;
   int http_status = 0;
   std::optional<int> code;
   std::string message;
-  bool refused = false;  // by us
+  bool refused = false;  // this client has reset the stream
   std::size_t header_bytes = 0;
 };
 
@@ -159,7 +159,7 @@ class Session : public GrpcSession {
     Result<void> read = stream->reader.append({reinterpret_cast<const char*>(data), size});
     while (auto message = stream->reader.next())
       me->events_.push_back({GrpcEvent::Type::kMessage, id, *std::move(message), {}});
-    // The bytes after a whole message may be the head of one that is too long.
+    // The bytes after a complete message may start another message that is too long.
     if (read.ok()) read = stream->reader.append({});
     me->buffered_ += stream->reader.buffered() - before;
     if (!read.ok()) {
@@ -205,8 +205,8 @@ class Session : public GrpcSession {
   nghttp2_session* session_ = nullptr;
   std::map<StreamId, std::unique_ptr<Stream>> streams_;
   std::vector<GrpcEvent> events_;
-  std::size_t buffered_ = 0;           // of messages that are not whole yet
-  std::size_t late_header_bytes_ = 0;  // of calls that have ended, since the last one began
+  std::size_t buffered_ = 0;           // the total bytes of incomplete messages
+  std::size_t late_header_bytes_ = 0;  // header bytes for ended calls, since the last call began
 };
 
 }  // namespace

@@ -1,4 +1,5 @@
-// A gRPC client's end of one HTTP/2 connection, without a socket: bytes in, events and bytes out. One thread.
+// A gRPC client's end of one HTTP/2 connection, without a socket: bytes in, events and bytes out. Not
+// thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 
 namespace coxswain::grpc {
 
-// gRPC's status codes that are told apart here.
+// The gRPC status codes that this client distinguishes.
 enum GrpcCode : int {
   kGrpcOk = 0,
   kGrpcInvalidArgument = 3,
@@ -32,7 +33,7 @@ struct CallEnd {
   int code = kGrpcOk;
   std::string message;
   bool not_executed = false;  // true only if the server certainly did not process the call
-  bool lost = false;          // the connection ended; `message` is why, not what the server said of the call
+  bool lost = false;          // the connection ended; `message` is the connection's error
 };
 
 // Cuts a stream of bytes into messages. Errors: a message is longer than allowed, or compressed, which no
@@ -60,8 +61,8 @@ struct GrpcEvent {
   enum class Type { kMessage, kClosed, kGoAway };
   Type type = Type::kMessage;
   StreamId stream = 0;
-  std::string message;  // kMessage; kGoAway: what the server said
-  CallEnd end;          // kClosed
+  std::string message;  // the payload of kMessage, or the server's reason for kGoAway
+  CallEnd end;          // set for kClosed
 };
 
 class GrpcSession {
@@ -70,7 +71,7 @@ class GrpcSession {
   // Calls `path` with one message. Unless `stays_open`, this side sends no others. kUnavailable: the
   // connection takes no more calls.
   virtual Result<StreamId> call(std::string_view path, std::string_view message, bool stays_open) = 0;
-  virtual void cancel(StreamId stream) = 0;  // its kClosed may still come
+  virtual void cancel(StreamId stream) = 0;  // a kClosed event may still follow
   virtual void ping() = 0;
   // Bytes from the server; an error ends the connection.
   virtual Result<std::vector<GrpcEvent>> receive(std::string_view bytes) = 0;

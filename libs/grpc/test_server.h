@@ -10,7 +10,7 @@ namespace coxswain::grpc {
 class TestServer {
  public:
   struct Answer {
-    int code = 0;  // gRPC's; 0: `text` is the message, otherwise why not
+    int code = 0;  // the gRPC status; `text` is the response if 0, otherwise the error
     std::string text;
     bool silent = false;  // never answers
   };

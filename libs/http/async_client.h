@@ -28,12 +28,13 @@ class CallLoop {
   // How many connections stay open for later calls. The default is four per running call.
   void keep_connections(int count);
   // How many calls may set up their connections at the same time. The others wait for their turn, and their
-  // time-outs begin with it. For a loop whose calls all go to one server, where TLS handshakes are expensive.
+  // time-outs start only then. Use it for a loop whose calls all go to one server, where TLS handshakes are
+  // expensive.
   void limit_new_connections(int count);
 
-  // For clients, on this thread only. `easy_handle` is one of libcurl, `done` gets its CURLcode.
+  // Clients call this on the loop's thread only. `easy_handle` is a libcurl handle; `done` gets its CURLcode.
   void add(void* easy_handle, std::function<void(int code)> done);
-  void abort(void* easy_handle);  // unless it has ended
+  void abort(void* easy_handle);  // does nothing if the call has ended
 
  private:
   class Impl;

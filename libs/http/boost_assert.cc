@@ -1,5 +1,5 @@
-// Boost calls these functions when one of its assertions fails. A client's bytes can cause that, so an
-// exception ends what is being done for that client, and nothing else.
+// Boost calls these functions when one of its assertions fails. A client's bytes can cause that, so they
+// throw an exception, which aborts only the work for that client.
 #include <stdexcept>
 #include <string>
 #include <boost/assert.hpp>

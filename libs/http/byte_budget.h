@@ -28,10 +28,10 @@ class ByteBudget {
 
  private:
   struct Part {
-    std::size_t limit = 0;  // this rank gets no more when all ranks together hold so much
+    std::size_t limit = 0;  // this rank is refused once all ranks together hold this much
     std::size_t share = 0;
     std::size_t held = 0;
-    TextMap<std::size_t> by_payer = {};  // no zeros
+    TextMap<std::size_t> by_payer = {};  // payers that hold nothing have no entry
   };
   std::size_t held_against(Rank rank) const;
 
@@ -53,7 +53,7 @@ class HeldBytes {
   }
   ~HeldBytes() { release(); }
 
-  // Changes what is held to `bytes`. Returns false, and changes nothing, if there is no room. `budget` and
+  // Sets the held amount to `bytes`. Returns false, and changes nothing, if there is no room. `budget` and
   // `payer` must stay the same until release().
   bool resize(ByteBudget& budget, const Payer& payer, std::size_t bytes);
   void release() noexcept;

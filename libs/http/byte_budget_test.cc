@@ -11,7 +11,7 @@ constexpr std::size_t kStep = 64 * 1024;
 Payer admin(const char* name) { return {name, Rank::kControlPlane}; }
 }  // namespace
 
-TEST_CASE("one payer cannot take more than its share, nor all together more than there is") {
+TEST_CASE("a payer cannot exceed its share, and all payers together cannot exceed the total") {
   ByteBudget budget(100, 40, 1);
   CHECK(budget.take(admin("a"), 40));
   CHECK_FALSE(budget.take(admin("a"), 1));
@@ -20,7 +20,7 @@ TEST_CASE("one payer cannot take more than its share, nor all together more than
   CHECK_FALSE(budget.take(admin("d"), 1));
   budget.give(admin("a"), 10);
   CHECK(budget.take(admin("d"), 10));
-  budget.give(admin("a"), 1000);  // never more than it has
+  budget.give(admin("a"), 1000);  // releases no more than the payer holds
   CHECK(budget.held() == 70);
   CHECK_FALSE(budget.take(admin("e"), static_cast<std::size_t>(-1)));
 }
@@ -49,7 +49,7 @@ TEST_CASE("a payer's only request may grow beyond its share, but not beyond the 
   CHECK_FALSE(first.resize(budget, admin("a"), 9 * kStep));
 }
 
-TEST_CASE("a request holds what it has grown to, until it ends") {
+TEST_CASE("a request holds its reserved bytes until it ends") {
   ByteBudget budget(4 * kStep, 3 * kStep, 1);
   {
     HeldBytes small;

@@ -22,7 +22,7 @@
 
 namespace coxswain::http {
 
-// libcurl says which sockets to watch and when to come back. So a call that is quiet costs nothing, and a
+// libcurl says which sockets to watch and when its next timer expires. So an idle call costs nothing, and a
 // call whose server stalls delays no other one.
 class CallLoop::Impl {
  public:
@@ -150,7 +150,8 @@ class CallLoop::Impl {
 
   void wake() const {
     const std::uint64_t one = 1;
-    [[maybe_unused]] const ssize_t written = ::write(wake_, &one, sizeof one);  // if full, already awake
+    // If the write fails, a wake-up is already pending.
+    [[maybe_unused]] const ssize_t written = ::write(wake_, &one, sizeof one);
   }
 
   // Returns how many milliseconds the thread may sleep; -1 means forever.
@@ -217,7 +218,7 @@ class CallLoop::Impl {
   std::multimap<std::int64_t, Task> tasks_;  // guarded by mutex_; by the time when they are due
   // Used only by the loop's thread:
   std::unordered_map<CURL*, Call> calls_;
-  std::deque<CURL*> waiting_;  // calls that libcurl does not have yet
+  std::deque<CURL*> waiting_;  // calls not yet passed to libcurl
   std::size_t connecting_ = 0;
   std::size_t most_connecting_ = SIZE_MAX;
   std::optional<std::int64_t> curl_due_ms_;

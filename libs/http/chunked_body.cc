@@ -5,7 +5,7 @@
 namespace coxswain::http {
 namespace {
 
-constexpr int kMaxDigits = 15;  // of a size: far above every limit, and no overflow
+constexpr int kMaxDigits = 15;  // enough for any allowed chunk size, and cannot overflow
 
 int hex_digit(char c) {
   if (c >= '0' && c <= '9') return c - '0';

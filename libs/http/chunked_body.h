@@ -16,15 +16,15 @@ class ChunkedBody {
     kDone,
     kMalformed,
     kBodyTooLarge,
-    kLineTooLarge,  // the line of a chunk's size, or all trailer fields together
+    kLineTooLarge,  // a chunk-size line or the whole trailer is too long
   };
   struct Limits {
     std::size_t body_bytes;
     std::size_t line_bytes;
   };
 
-  // Takes bytes from the front of `bytes` and appends the body's to `body`. What is left of `bytes` after
-  // kDone belongs to the next request.
+  // Takes bytes from the front of `bytes` and appends the decoded data to `body`. What is left of `bytes`
+  // after kDone belongs to the next request.
   State take(std::string_view& bytes, const Limits& limits, std::string& body);
 
  private:
@@ -33,7 +33,7 @@ class ChunkedBody {
     kMoreSize,  // further digits
     kSpace,     // between size and extension
     kExtension,
-    kSizeEnd,  // the LF behind it
+    kSizeEnd,  // the LF that ends the size line
     kData,
     kDataCr,
     kDataLf,
@@ -46,7 +46,7 @@ class ChunkedBody {
   bool end_of_size(char c);
 
   At at_ = At::kSize;
-  std::uint64_t chunk_ = 0;  // bytes of it that are still to come
+  std::uint64_t chunk_ = 0;  // the remaining bytes of the current chunk
   int digits_ = 0;
   std::size_t line_ = 0;
 };

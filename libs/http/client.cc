@@ -17,9 +17,10 @@ namespace {
 
 constexpr std::size_t kMaxIdleHandles = 16;
 constexpr std::size_t kMaxErrorBody = 1024 * 1024;
-constexpr std::size_t kMaxHeaderBytes = 256 * 1024;  // of all headers: the server may be a pod of any user
+// The limit for all response headers together. The server may be an untrusted pod.
+constexpr std::size_t kMaxHeaderBytes = 256 * 1024;
 
-// One call: what curl's callbacks fill in, and what curl reads until it ends.
+// The state of one call: the results of curl's callbacks, and the data that curl uses until the call ends.
 struct Call {
   ClientResponse response;
   std::size_t max_body_bytes = 0;
@@ -50,7 +51,7 @@ bool take_header(Call& call, std::string_view raw_line) {
     return false;
   }
   const std::string_view line = trim(raw_line);
-  if (line.starts_with("HTTP/")) {  // a new answer: 100 Continue goes before the real one
+  if (line.starts_with("HTTP/")) {  // a new response starts, for example after 100 Continue
     call.response.headers.clear();
     call.response.status = 0;
     const std::size_t space = line.find(' ');
@@ -217,12 +218,12 @@ class ClientImpl final : public AsyncClient {
     call.max_body_bytes = request.max_body_bytes;
     call.stop = std::move(stop);
     curl_easy_setopt(handle, CURLOPT_PATH_AS_IS,
-                     1L);  // else /pods/. is the collection, and /pods/.. its parent
+                     1L);  // otherwise curl resolves "/pods/." and "/pods/.."
     curl_easy_setopt(handle, CURLOPT_URL,
                      (server_.options.base_url + request.target).c_str());  // curl copies it
     set_body(handle, request);
     curl_slist* headers = curl_slist_append(nullptr, "Expect:");  // no pause for 100-continue
-    curl_slist* last = headers;  // curl walks from the element that it is given to the end of the list
+    curl_slist* last = headers;  // appending at the tail saves curl from walking the whole list
     const auto add = [&](const std::string& line) {
       if (last != nullptr && curl_slist_append(last, line.c_str()) != nullptr) last = last->next;
     };

@@ -20,7 +20,7 @@ struct ClientOptions {
   std::string ca_pem_path;           // trust only this CA
   std::string certificate_pem_path;  // client certificate
   std::string key_pem_path;
-  std::string ca_pem;  // the same as PEM text (kubeconfig's *-data)
+  std::string ca_pem;  // inline alternatives to the paths (kubeconfig's *-data)
   std::string certificate_pem;
   std::string key_pem;
   std::string bearer_token;
@@ -41,7 +41,7 @@ struct ClientRequest {
   std::string target;  // "/api/v1/pods?limit=5"
   Headers headers;
   std::string body;
-  std::int64_t timeout_ms = 30'000;  // of the whole call; 0: none (streams)
+  std::int64_t timeout_ms = 30'000;  // the timeout for the whole call; 0: none (streams)
   std::size_t max_body_bytes = 512 * 1024 * 1024;
   // Keeps the chunk framing in the body, so that size limits also count chunk extensions, which are
   // unbounded.

@@ -1,4 +1,4 @@
-// Whether a server takes TCP connections.
+// Checks whether a server accepts TCP connections.
 #pragma once
 
 #include <cstdint>

@@ -137,7 +137,7 @@ void Connection::on_started() {
 
 void Connection::check(std::int64_t now_ms) {
   if (closed_) {
-    on_bytes_ = nullptr;  // close() may have lacked the memory to post this
+    on_bytes_ = nullptr;  // close() may have failed to post this cleanup for lack of memory
     self_.reset();
     return;
   }
@@ -159,17 +159,17 @@ void Connection::check(std::int64_t now_ms) {
   close();
 }
 
-// A client that only closes its sending half still gets its answer. But it looks the same as one that is
-// gone, and a handler that watches its client may wait for ever, for example for a pod that does not answer.
+// A client that half-closes still gets its answer. But a half-close looks the same as a disconnect, and a
+// handler that relies on on_closed() could wait forever, for example for a pod that does not answer.
 bool Connection::is_abandoned() {
   const bool is_watched = exchange_ != nullptr && exchange_->watches_client();
   if (is_watched && peer_ended_) return true;
   return (is_full_ || (is_watched && holds_enough())) && has_left(socket_.native_handle());
 }
 
-// Counts what the client has left unread since the last check, also bytes that belong to the store: as soon
-// as an object is changed, only the unread answers keep its old version in memory. Clients that read their
-// answers pay nothing. Returns false if the budget is exhausted.
+// Charges the bytes that the client has left unread since the last check, including bytes that belong to the
+// store: as soon as an object is changed, only the unread answers keep its old version in memory. Clients
+// that read their answers pay nothing. Returns false if the budget is exhausted.
 bool Connection::hold_unread() {
   if (!std::exchange(was_unread_, unsent_bytes_ != 0)) return true;
   // A piece stays in memory until all of it is sent.
@@ -237,7 +237,7 @@ void Connection::drive() {
         continue;
       }
     }
-    if (peer_ended_) close();  // all it asked for is answered
+    if (peer_ended_) close();  // all requests of the client are answered
     break;
   }
   driving_ = false;
@@ -246,8 +246,8 @@ void Connection::drive() {
     wait_read();
 }
 
-// Of the requests that a client pipelines, one is handled or refused at a time. Then the other connections of
-// this thread have their turn.
+// Pipelined requests are handled or refused one at a time. In between, the thread serves its other
+// connections.
 void Connection::drive_later() {
   if (!std::exchange(will_drive_, true)) wait_for_turn(&Connection::drive_again);
 }
@@ -414,7 +414,8 @@ bool Connection::hold_request() {
   return false;
 }
 
-// The headers are here. A request that the gate refuses is answered now, and its body is not read.
+// Called when the headers have arrived. A request that the gate refuses is answered now, and its body is not
+// read.
 void Connection::judge() {
   Request& head = reader_.head();
   head.peer = peer_;
@@ -533,7 +534,7 @@ void Connection::respond(ExchangeImpl& exchange, Response response) {
 // Returns false if the client has disconnected.
 bool Connection::begin_stream(ExchangeImpl& exchange, int status, const Headers& headers) {
   if (closed_ || exchange_.get() != &exchange || phase_ != Phase::kHandling) return false;
-  if (peer_ended_) {  // as for a stream already begun
+  if (peer_ended_) {  // a half-close ends streams; see on_peer_end()
     close();
     return false;
   }
@@ -585,8 +586,8 @@ void Connection::write(ExchangeImpl& exchange, std::vector<Chunk> chunks) {
   for (Chunk& chunk : chunks) queue(std::move(chunk));
   if (chunked_) queue(Chunk::literal("\r\n"));
   drive();
-  // The client reads more slowly than its stream is made. If there is no more room, the connection ends: the
-  // client can open the stream again where it stopped.
+  // The client reads more slowly than the stream is produced. If the budget is exhausted, the connection is
+  // closed, and the client can resume the stream where it stopped.
   if (closed_ || !write_blocked_) return;
   unsent_own_bytes_ += own_bytes;
   if (!held_answer_.resize(loop_.shared.answers, *answers_payer_, unsent_own_bytes_)) close();
@@ -643,7 +644,7 @@ void Connection::update_unsent_limit() {
   setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &limit, sizeof(limit));
 }
 
-// Small pieces are joined so that each system call and TLS record carries a lot.
+// Small pieces are joined to reduce the number of system calls and TLS records.
 bool Connection::write_batch() {
   std::string_view bytes;
   const bool from_batch = batch_offset_ < batch_.size();
@@ -708,14 +709,14 @@ bool Connection::flush() {
   if (!written) {
     if (closed_) return false;
     write_blocked_ = true;
-    if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // else the deadline is set already
+    if (std::exchange(stalled_at_, sent_bytes_) != sent_bytes_)  // only progress extends the deadline
       set_deadline(std::max(longest_pause_ms_, loop_.options.write_stall_timeout_ms));
     return false;
   }
   batch_.clear();
   batch_offset_ = 0;
   if (batch_.capacity() > loop_.joined.capacity())
-    batch_.swap(loop_.joined);  // a connection that waits keeps no memory
+    batch_.swap(loop_.joined);  // an idle connection keeps no buffer
   else if (batch_.capacity() > 4096)
     std::string().swap(batch_);
   held_answer_.release();
@@ -736,16 +737,16 @@ bool Connection::flush() {
   return true;
 }
 
-// The socket is ready, but sometimes not for what this connection needs. For example, TLS reads nothing while
-// the client does not take its reply to a key update. Such a connection would wake its thread again and
-// again. After a few times it rests until the next check().
+// A socket can be ready although the connection cannot make progress. For example, TLS reads nothing until
+// the client has read the reply to a key update. To avoid spinning, the connection pauses until the next
+// check() after a few such wake-ups.
 void Connection::count_wake_up() {
   const std::uint64_t before = std::exchange(moved_bytes_, transport_->moved_bytes());
   idle_wake_ups_ = moved_bytes_ == before ? idle_wake_ups_ + 1 : 0;
   rests_ = idle_wake_ups_ > kMostIdleWakeUps;
 }
 
-// Only the end of this wait leads to read_some(). So TLS never gets new pending bytes during the wait.
+// read_some() runs only after this wait ends, so TLS cannot buffer new bytes during the wait.
 void Connection::wait_read() {
   if (closed_ || waiting_read_ || rests_) return;
   waiting_read_ = true;

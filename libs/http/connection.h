@@ -35,9 +35,9 @@ struct Shared {
   const Gate gate;  // may be empty
   const PayerOf payer_of;
   Places places;
-  std::atomic<std::size_t> open{0};  // connections
-  ByteBudget requests;               // bytes that were received and are not answered
-  ByteBudget answers;                // bytes that are not sent
+  std::atomic<std::size_t> open{0};  // the number of open connections
+  ByteBudget requests;               // the bytes of unanswered requests
+  ByteBudget answers;                // the unsent bytes of answers
   ByteBudget unread;                 // answers that clients read slowly, including the stored objects in them
 };
 
@@ -50,7 +50,7 @@ struct IoLoop {
   const ServerOptions& options;
   boost::asio::io_context io{1};
   std::atomic<bool> draining{false};  // shutting down: no keep-alive, streams end
-  std::string joined;                 // empty; lends its memory to the connection that writes
+  std::string joined;                 // a spare buffer that the writing connection borrows
   StreamTurns streams;
   const std::shared_ptr<Timer> streams_due;
   ConnectionTurns connections;
@@ -79,7 +79,8 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   void close() noexcept override;
   bool closed() const { return closed_; }
 
-  // Answers; on the I/O thread. `exchange` must be the current one, else nothing happens. These may throw.
+  // These functions send answers, on the I/O thread. They do nothing unless `exchange` is the current
+  // exchange, and may throw.
   void respond(ExchangeImpl& exchange, Response response);
   void begin(ExchangeImpl& exchange, int status, Headers headers);
   void upgrade(ExchangeImpl& exchange, Headers headers, Upgradable::OnBytes on_bytes);
@@ -145,47 +146,47 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   Phase phase_ = Phase::kReading;
   const Client client_;
   PeerIdentity peer_;
-  std::shared_ptr<const Payer> payer_;          // of this connection, and of the request that it reads
-  std::shared_ptr<const Payer> answers_payer_;  // of what is queued, which may belong to the request before
+  std::shared_ptr<const Payer> payer_;          // pays for the connection and the request being read
+  std::shared_ptr<const Payer> answers_payer_;  // pays for queued output, possibly of the previous request
   HeldBytes held_request_;
   HeldBytes held_answer_;
   HeldBytes held_unread_;
-  std::size_t unsent_own_bytes_ = 0;  // of a stream: see memory_of()
-  std::size_t unsent_bytes_ = 0;      // all that is queued
-  std::size_t sent_bytes_ = 0;        // since the queue was last empty
+  std::size_t unsent_own_bytes_ = 0;  // the memory_of() a stream's queued chunks
+  std::size_t unsent_bytes_ = 0;      // all queued bytes
+  std::size_t sent_bytes_ = 0;        // bytes sent since the queue was last empty
   static constexpr std::size_t kNotStalled = static_cast<std::size_t>(-1);
-  std::size_t stalled_at_ = kNotStalled;  // sent_bytes_ when the client took no more
+  std::size_t stalled_at_ = kNotStalled;  // sent_bytes_ when the socket last blocked
   int unsent_limit_ = kLeastUnsentBytes;
   bool closed_ = false;
   bool driving_ = false;
-  bool has_turn_ = false;    // it may handle one request now: see connection_turns.h
+  bool has_turn_ = false;    // one request may be handled now: see connection_turns.h
   bool will_drive_ = false;  // drive_later() has been called
   bool close_after_flush_ = false;
   bool linger_ = false;  // the client may still be sending: let it read the answer
   bool is_head_ = false;
   bool chunked_ = false;
-  bool waiting_read_ = false;   // for the socket, and then for a turn
-  bool waiting_write_ = false;  // the same
+  bool waiting_read_ = false;   // waiting for a readable socket, and then for a turn
+  bool waiting_write_ = false;  // waiting for a writable socket, and then for a turn
   bool write_blocked_ = false;
   bool rests_ = false;                       // waits for check() instead of the socket
-  bool was_unread_ = false;                  // at the last check(), and ever since
-  int idle_wake_ups_ = 0;                    // in a row: see count_wake_up()
-  std::uint64_t moved_bytes_ = 0;            // at the last wake-up
+  bool was_unread_ = false;                  // output has been pending since the last check()
+  int idle_wake_ups_ = 0;                    // consecutive wake-ups without progress: see count_wake_up()
+  std::uint64_t moved_bytes_ = 0;            // the transport's moved_bytes() at the last wake-up
   bool has_request_ = false;                 // a request was read and waits for dispatch
   bool has_asked_ = false;                   // at least one request has come
   bool peer_ended_ = false;                  // the client sends no more, but may await answers
   ReadStage read_stage_ = ReadStage::kNone;  // the stage that deadline_ms_ limits; kNone: not a read
   std::int64_t deadline_ms_ = 0;             // 0: none
-  std::int64_t longest_pause_ms_ = 0;        // of the client of a stream; see allow_pauses()
+  std::int64_t longest_pause_ms_ = 0;        // how long a stream's client may pause; see allow_pauses()
 
   std::deque<Chunk> out_;
-  std::size_t out_offset_ = 0;  // into out_.front()
+  std::size_t out_offset_ = 0;  // the offset into out_.front()
   std::string batch_;           // small pieces joined, so that TLS records are full
   std::size_t batch_offset_ = 0;
   std::unique_ptr<websocket::FrameReader> frames_;  // set: the connection is a WebSocket until it ends
-  Upgradable::OnBytes on_bytes_;                    // set: the connection has left HTTP
-  bool is_full_ = false;                            // on_bytes_ takes no more at the moment
-  std::shared_ptr<ExchangeImpl> exchange_;          // the one being answered
+  Upgradable::OnBytes on_bytes_;                    // set after a protocol upgrade
+  bool is_full_ = false;                            // on_bytes_ has asked to pause reading
+  std::shared_ptr<ExchangeImpl> exchange_;          // the exchange being answered
   std::shared_ptr<Connection> self_;                // keeps the object alive from start() to close()
 };
 
@@ -220,9 +221,9 @@ class ExchangeImpl final : public Exchange,
   void upgrade(Headers headers, OnBytes on_bytes) override;
   void read_on() override;
 
-  // The connection's side; on the I/O thread.
+  // The connection calls these functions on the I/O thread.
   void sent(std::size_t bytes);
-  // Framing that goes out with what the handler writes counts as queued too, since sent() sees it.
+  // Counts framing bytes as queued, because sent() subtracts them along with the handler's bytes.
   void count_framing(std::size_t bytes) { queued_.fetch_add(bytes, std::memory_order_relaxed); }
   void mark_closed() noexcept;
   // The handler dropped the exchange. Sends a 500 if it has not answered, and closes in the middle of a
@@ -240,7 +241,7 @@ class ExchangeImpl final : public Exchange,
   bool watches_client() const { return when_closed_ != nullptr; }  // its handler has called on_closed()
 
  private:
-  // Runs `task` on the I/O thread; what it throws there ends the connection.
+  // Runs `task` on the I/O thread. If the task throws, the connection is closed.
   template <typename F>
   void on_io(F task);
   template <typename F>
@@ -248,7 +249,7 @@ class ExchangeImpl final : public Exchange,
   template <typename F>
   void contained(F& task) noexcept;
   void pack_if_wanted(Response& response);
-  bool over() const { return done_ || closed(); }  // on the I/O thread
+  bool over() const { return done_ || closed(); }  // I/O thread only
   void cancel_timers();
 
   std::weak_ptr<Connection> connection_;
@@ -257,8 +258,8 @@ class ExchangeImpl final : public Exchange,
   ByteBudget& answers_;
   const std::shared_ptr<const Payer> payer_;
   Request request_;
-  HeldBytes held_request_;  // as long as the request's body is here
-  HeldBytes held_answer_;   // of the thread that makes the answer, until the connection has taken it
+  HeldBytes held_request_;  // charged while the request body is in memory
+  HeldBytes held_answer_;   // charged by the producing thread until the connection takes the answer
   std::atomic<std::size_t> queued_{0};
   std::atomic<bool> closed_{false};
   std::atomic<bool> answered_{false};

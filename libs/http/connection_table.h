@@ -23,20 +23,20 @@
 
 namespace coxswain::http {
 
-using ConnectionId = std::uint64_t;  // from 1 on; 0: none
+using ConnectionId = std::uint64_t;  // starts at 1; 0: none
 
 // Connections, grouped by their owner: an address or a payer.
 class ConnectionGroups {
  public:
   void add(ConnectionId id, const std::string& owner);
-  void remove(ConnectionId id);   // nothing happens when it is not here
+  void remove(ConnectionId id);   // ignores an unknown id
   void refresh(ConnectionId id);  // the client has just sent something
   std::size_t size() const { return members_.size(); }
   std::size_t count(const std::string& owner) const;
   // Returns the longest idle connection of the owner that has the most connections, or 0 if there are no
   // connections.
   ConnectionId first_to_go() const;
-  std::size_t largest() const;  // how many that owner has
+  std::size_t largest() const;  // the highest connection count of any owner
 
  private:
   struct Line {
@@ -49,7 +49,7 @@ class ConnectionGroups {
   void rank(const std::string& owner, const Line& line);
   void unrank(const std::string& owner, const Line& line);
 
-  std::uint64_t now_ = 0;  // counts events
+  std::uint64_t now_ = 0;  // a logical clock
   std::unordered_map<ConnectionId, Member> members_;
   std::map<std::string, Line> lines_;
   // Sorted by (number of connections, longest idle time, owner). The last owner loses a connection first.
@@ -63,7 +63,7 @@ class ConnectionTable {
   ConnectionId arrive(ConnectionId id, const std::string& address);
   // Moves a connection to another payer, who may be a stranger again.
   ConnectionId identify(ConnectionId id, const Payer& payer);
-  void heard_from(ConnectionId id) { strangers().refresh(id); }  // a request of a stranger
+  void heard_from(ConnectionId id) { strangers().refresh(id); }  // a stranger has sent a request
   void leave(ConnectionId id);
   std::size_t size() const;
 
@@ -72,7 +72,8 @@ class ConnectionTable {
   ConnectionGroups* must_make_room(const Payer& payer);
 
   const std::size_t places_;
-  const std::size_t known_places_;  // fewer: a newcomer is a stranger until its handshake is done
+  // Lower than places_, to leave room for new clients, which are strangers until their handshake is done.
+  const std::size_t known_places_;
   std::array<ConnectionGroups, kRanks> groups_;  // by rank
 };
 

@@ -1,4 +1,4 @@
-// A connection whose TLS does what OpenSSL does in rare states.
+// Tests a connection with fake transports that simulate rare states of OpenSSL.
 #include "libs/http/connection.h"
 
 #include <netinet/tcp.h>
@@ -19,7 +19,7 @@ using boost::asio::ip::tcp;
 
 namespace {
 
-// Leaves what the client has sent in the socket, and says what it waits for.
+// A transport that never reads from the socket, and returns the status that the test sets.
 struct StuckTransport final : Transport {
   struct State {
     Status status = Status::kWantRead;
@@ -40,7 +40,7 @@ struct StuckTransport final : Transport {
   State& state;
 };
 
-// Has one request, and takes every answer.
+// A transport that delivers one request and accepts all writes.
 struct WillingTransport final : Transport {
   explicit WillingTransport(std::string user) : user_name(std::move(user)) {}
   Status handshake() override { return Status::kOk; }
@@ -64,7 +64,7 @@ struct WillingTransport final : Transport {
 
 }  // namespace
 
-TEST_CASE("the kernel takes little for clients that have not shown a certificate") {
+TEST_CASE("clients without a certificate get a small kernel send buffer") {
   struct Row {
     const char* user;
     bool tls;
@@ -84,7 +84,7 @@ TEST_CASE("the kernel takes little for clients that have not shown a certificate
     const testing::RawPeer peer(acceptor.local_endpoint().port());
     tcp::socket socket = acceptor.accept();
     const int fd = socket.native_handle();
-    int limit = kLeastUnsentBytes;  // as the server sets it
+    int limit = kLeastUnsentBytes;  // the server's initial setting
     REQUIRE(setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &limit, sizeof(limit)) == 0);
     REQUIRE(peer.send("x"));  // wakes a connection without TLS
     Connection::Client client{shared.places.arrive("127.0.0.1"), "127.0.0.1:1", "127.0.0.1", row.tls};
@@ -103,7 +103,7 @@ TEST_CASE("the kernel takes little for clients that have not shown a certificate
 }
 
 // Linux lets the buffer of a fast client grow to megabytes, unless a program has set its size.
-TEST_CASE("the kernel keeps little of what a stranger has sent") {
+TEST_CASE("strangers get a small kernel receive buffer") {
   for (const Rank rank : {Rank::kStranger, Rank::kUser}) {
     int answers = 0;
     const auto answer = [&](const std::shared_ptr<Exchange>& exchange) {
@@ -117,7 +117,7 @@ TEST_CASE("the kernel keeps little of what a stranger has sent") {
     const testing::RawPeer peer(acceptor.local_endpoint().port());
     tcp::socket socket = acceptor.accept();
     const int fd = socket.native_handle();
-    int bytes = 1 << 20;  // as if it had grown
+    int bytes = 1 << 20;  // simulates a buffer that has grown
     REQUIRE(setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes)) == 0);
     Connection::Client client{shared.places.arrive("127.0.0.1"), "127.0.0.1:1", "127.0.0.1", true};
     const auto connection = std::make_shared<Connection>(
@@ -158,7 +158,7 @@ TEST_CASE("a socket that is always ready does not keep a thread busy when nothin
     run();
     CHECK(state.reads < 50);
     CHECK_FALSE(connection->closed());
-    // It goes on as soon as that is possible.
+    // The connection resumes once the transport can make progress.
     state.status = Transport::Status::kEnd;
     connection->check(system_clock().now_ms());
     run();

@@ -39,9 +39,9 @@ class ConnectionTurns {
   struct Queue {
     Queue(std::size_t most, const Post& post);
     const std::size_t at_a_time;
-    StreamTurns turns;  // all are due at once
+    StreamTurns turns;  // every task is due immediately
     std::size_t waiting = 0;
-    std::size_t taken_now = 0;  // since the last turn that has waited
+    std::size_t taken_now = 0;  // turns granted immediately since the last queued turn
   };
   std::array<std::unique_ptr<Queue>, kRanks> queues_;
 };

@@ -1,5 +1,5 @@
-// One client with many busy connections, and another one that asks once. The tests run the I/O thread
-// themselves, and count requests instead of measuring time.
+// One client with many busy connections, and another client that sends a single request. The tests run the
+// I/O thread themselves, and count requests instead of measuring time.
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -56,7 +56,7 @@ class Thread {
     return ends[1];
   }
 
-  // Until `requests` have passed the gate in all, or /wanted has, or there is nothing to do.
+  // Runs until `requests` requests in total or /wanted have passed the gate, or until the thread is idle.
   void run(std::size_t requests = static_cast<std::size_t>(-1)) {
     loop_.io.restart();
     has_seen_wanted = false;
@@ -115,7 +115,7 @@ TEST_CASE("many connections of one client do not delay the request of another cl
     Sender busy;
     const char* path;
     Sender other;
-    bool has_asked;  // on the same connection
+    bool has_asked;  // the other client has already used its connection
     std::size_t most_before;
   };
   const Row rows[] = {
@@ -151,7 +151,7 @@ TEST_CASE("many connections of one client do not delay the request of another cl
     CHECK(thread.has_seen_wanted);
     CHECK(thread.judged - before <= row.most_before);
 
-    // The busy client loses nothing: it may be many honest pods whose tokens have expired.
+    // All requests of the busy client are still handled: it may be many legitimate pods with expired tokens.
     thread.run();
     std::size_t answers = 0;
     for (const int socket : busy) answers += answers_at(socket);

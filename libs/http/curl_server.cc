@@ -46,7 +46,7 @@ bool subject_has(X509* certificate, int nid, const std::string& wanted) {
   return false;
 }
 
-// OpenSSL's own checks of the server's certificate, and then the subject. 1: trusted.
+// Runs OpenSSL's checks of the server's certificate, then checks the subject. Returns 1 if it is trusted.
 int verify_server(X509_STORE_CTX* store, void* user) {
   const auto& options = *static_cast<const ClientOptions*>(user);
   if (X509_verify_cert(store) != 1) return 0;
@@ -62,7 +62,7 @@ int verify_server(X509_STORE_CTX* store, void* user) {
 
 CURLcode on_tls_context(CURL*, void* context, void* user) {
   auto* const tls_context = static_cast<SSL_CTX*>(context);
-  if (!tls::limit_peers(tls_context)) return CURLE_OUT_OF_MEMORY;      // the server may be a pod of any user
+  if (!tls::limit_peers(tls_context)) return CURLE_OUT_OF_MEMORY;      // the server may be an untrusted pod
   SSL_CTX_set_mode(tls_context, SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);  // tunnels append data before a retry
   SSL_CTX_set_mode(tls_context, SSL_MODE_RELEASE_BUFFERS);  // most connections are watches that wait
   if (static_cast<const ClientOptions*>(user)->server_common_name.empty()) return CURLE_OK;
@@ -121,7 +121,7 @@ void CurlServer::configure(CURL* handle) const {
   curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(handle, CURLOPT_TCP_NODELAY, 1L);
   curl_easy_setopt(handle, CURLOPT_PROXY, "");
-  // A redirect never takes this client, and the rights of its certificate, to another server.
+  // Redirects are not followed, so that this client's credentials are never used with another server.
   curl_easy_setopt(handle, CURLOPT_FOLLOWLOCATION, 0L);
   curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
   curl_easy_setopt(handle, CURLOPT_TCP_KEEPALIVE, 1L);  // a watch notices that its server's machine is gone
@@ -135,7 +135,8 @@ void CurlServer::configure(CURL* handle) const {
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   }
-  // The subject says more than a host name, and the certificates of joined kubelets have no host name.
+  // The subject check replaces the host name check. It is stricter, and the certificates of joined kubelets
+  // have no host name.
   if (!options.server_common_name.empty()) curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, on_tls_context);
   curl_easy_setopt(handle, CURLOPT_SSL_CTX_DATA, const_cast<ClientOptions*>(&options));

@@ -7,7 +7,7 @@
 #include "libs/common/base/result.h"
 #include "libs/http/client.h"
 
-// As in curl/curl.h, which is slow to compile.
+// These declarations replace curl/curl.h, which is slow to compile.
 typedef void CURL;
 struct curl_slist;
 
@@ -23,7 +23,7 @@ class CurlServer {
   // This object must live as long as the handle.
   void configure(CURL* handle) const;
   std::string name() const { return options.unix_socket.empty() ? options.base_url : options.unix_socket; }
-  // `code` is a CURLcode, `detail` what libcurl says about it; "" when it says nothing.
+  // `code` is a CURLcode. `detail` is libcurl's error text, and may be empty.
   Error error_of(int code, const std::string& detail) const;
 
   const ClientOptions options;

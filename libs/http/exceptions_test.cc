@@ -1,5 +1,5 @@
-// Whatever is thrown while a request is served costs that request and nothing else: the process, the other
-// connections and the next request go on.
+// An exception fails only the request that is being served. The process, other connections and later requests
+// are unaffected.
 #include <functional>
 #include <new>
 #include <stdexcept>
@@ -24,7 +24,7 @@ using Throw = void (*)();
 struct Place {
   const char* name;
   std::function<void(const std::shared_ptr<Exchange>&, Throw)> serve;
-  // How the answer begins; "" is a closed connection. For std::bad_alloc it is 503 where this says 500.
+  // The expected start of the answer; "" means a closed connection. For std::bad_alloc, 503 replaces 500.
   std::string answer;
 };
 
@@ -67,7 +67,7 @@ bool answers(std::uint16_t port) {
 
 }  // namespace
 
-TEST_CASE("what a handler or its tasks throw costs one request") {
+TEST_CASE("an exception in a handler or its tasks fails only one request") {
   const Throw how = GENERATE(&throw_length, &throw_memory, &throw_number);
   const Place* place = nullptr;
   ServerOptions options;
@@ -94,7 +94,7 @@ TEST_CASE("what a handler or its tasks throw costs one request") {
   }
 }
 
-TEST_CASE("a producer whose client goes away may throw when it is told") {
+TEST_CASE("a producer may throw when it is notified of a disconnect") {
   ServerOptions options;
   options.tls_enabled = false;
   options.io_threads = 1;
@@ -115,7 +115,7 @@ TEST_CASE("a producer whose client goes away may throw when it is told") {
 TEST_CASE("headers, names and trailers of every size are answered, whatever Beast throws") {
   ServerOptions options;
   options.tls_enabled = false;
-  options.max_header_bytes = GENERATE(64u, 1024u) * 1024;  // also more than Beast can count
+  options.max_header_bytes = GENERATE(64u, 1024u) * 1024;  // 1 MiB exceeds Beast's 16-bit field sizes
   auto server = serve(options, [](std::shared_ptr<Exchange> exchange) {
     exchange->respond({200, {}, {Chunk::literal("fine")}});
   });
@@ -145,7 +145,7 @@ TEST_CASE("headers, names and trailers of every size are answered, whatever Beas
   }
 }
 
-TEST_CASE("what a caller's callback throws ends its call and does not pass through libcurl") {
+TEST_CASE("an exception in a callback ends the call and does not pass through libcurl") {
   ServerOptions options;
   options.tls_enabled = false;
   auto server = serve(options, [](std::shared_ptr<Exchange> exchange) {

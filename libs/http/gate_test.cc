@@ -73,7 +73,7 @@ struct Fixture {
   }
   std::uint16_t port() const { return server->port(); }
 
-  // As an object in the store, which each unread answer keeps in memory after it has been changed.
+  // Simulates an old version of a stored object, which each unread answer keeps in memory.
   const std::shared_ptr<const std::string> stored = std::make_shared<std::string>(8 * 1024 * 1024, 's');
   std::atomic<int> handled{0};
   std::mutex mutex;
@@ -105,7 +105,7 @@ TEST_CASE("a refused request that has arrived completely does not close its conn
   CHECK(f.handled == 1);
 }
 
-TEST_CASE("what comes behind a refused header is never taken for a request") {
+TEST_CASE("bytes after a refused header are never parsed as a request") {
   Fixture f;
   RawPeer peer(f.port());
   REQUIRE(peer.send(post("/no", 1000, "")));
@@ -127,7 +127,7 @@ TEST_CASE("the gate lowers the limit of one request, and may throw") {
 
 TEST_CASE("bodies in transit have a memory limit, and finished bodies free their share") {
   ServerOptions options;
-  options.max_request_bytes_held = 32 * 1024 * 1024;  // an address without a certificate: a 32nd, 1 MiB
+  options.max_request_bytes_held = 32 * 1024 * 1024;  // a stranger's address gets 1/32: 1 MiB
   Fixture f(options);
   constexpr std::size_t kBody = 600'000;
   const std::string body(kBody - 1, 'x');
@@ -137,12 +137,12 @@ TEST_CASE("bodies in transit have a memory limit, and finished bodies free their
     peer.send(post("/b", kBody, body + "x"));
     return is_refused(peer.receive_until("\r\n\r\n"));
   };
-  // Neither is complete, and both together are too many: the server refuses the one that it reads last.
+  // Two incomplete bodies together exceed the limit, so the server refuses the body that it reads last.
   const auto one_of_two_refused = [&] {
     RawPeer peers[] = {RawPeer(f.port()), RawPeer(f.port())};
     for (const RawPeer& peer : peers) peer.send(post("/a", kBody, body));
     for (RawPeer& peer : peers) peer.set_timeout_ms(100);
-    for (int i = 0; i < 200; ++i) {  // until one has an answer
+    for (int i = 0; i < 200; ++i) {  // polls until either peer has an answer
       const std::string answer = peers[i % 2].receive();
       if (answer.empty()) continue;
       const RawPeer& other = peers[(i + 1) % 2];
@@ -154,10 +154,12 @@ TEST_CASE("bodies in transit have a memory limit, and finished bodies free their
   };
   CHECK(eventually(one_of_two_refused));
   CHECK(eventually([&] { return !refused(); }));
-  // What a handler still works on counts, too.
+  // The body of a request that is still being handled counts, too.
   std::optional<RawPeer> holding;
   const auto is_held = [&] {
-    holding.emplace(f.port());  // the one before may have been refused: bodies are given back a moment later
+    // Each attempt reconnects. The previous attempt may have been refused, because memory is released with a
+    // delay.
+    holding.emplace(f.port());
     holding->send(post("/hold", kBody, body + "x"));
     for (int i = 0; i < 100 && f.held_count() == 0; ++i)
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
@@ -167,9 +169,9 @@ TEST_CASE("bodies in transit have a memory limit, and finished bodies free their
   CHECK(refused());
 }
 
-TEST_CASE("answers that clients do not read have a bound") {
+TEST_CASE("the memory of unread answers is limited") {
   ServerOptions options;
-  options.max_answer_bytes_held = 128 * 1024 * 1024;  // of one address: one big answer
+  options.max_answer_bytes_held = 128 * 1024 * 1024;  // an address's share fits one big answer
   Fixture f(options);
   const std::string get = "GET /big HTTP/1.1\r\nHost: h\r\n\r\n";
   std::vector<std::unique_ptr<RawPeer>> peers;
@@ -181,7 +183,7 @@ TEST_CASE("answers that clients do not read have a bound") {
   RawPeer late(f.port(), 4096);
   REQUIRE(late.send(get));
   CHECK(late.receive_until("\r\n\r\n").starts_with("HTTP/1.1 429"));
-  RawPeer writer(f.port(), 4096);  // its write is done, so there is no honest answer
+  RawPeer writer(f.port(), 4096);  // the DELETE is executed, so a 429 would be misleading
   REQUIRE(writer.send("DELETE /big HTTP/1.1\r\nHost: h\r\n\r\n"));
   CHECK(writer.receive_all().empty());
   for (auto& peer : peers) peer->reset();
@@ -191,9 +193,9 @@ TEST_CASE("answers that clients do not read have a bound") {
   }));
 }
 
-TEST_CASE("unread answers have a bound also if the store holds their bytes") {
+TEST_CASE("unread answers are limited even if their bytes belong to the store") {
   ServerOptions options;
-  options.max_answer_bytes_held = 24 * 1024 * 1024;  // of all strangers: 12 MiB of such bytes
+  options.max_answer_bytes_held = 24 * 1024 * 1024;  // strangers may pin 12 MiB of stored bytes
   Fixture f(options);
   const std::string get = "GET /stored HTTP/1.1\r\nHost: h\r\n\r\n";
   std::vector<std::unique_ptr<RawPeer>> peers;
@@ -202,8 +204,8 @@ TEST_CASE("unread answers have a bound also if the store holds their bytes") {
     REQUIRE(peers.back()->send(get));
   }
   REQUIRE(eventually([&] { return f.handled == 4; }));
-  CHECK(eventually([&] { return f.stored.use_count() == 2; }));  // the fixture's, and that of one answer
-  // A client that reads is not cut off, nor is the one whose answer had room.
+  CHECK(eventually([&] { return f.stored.use_count() == 2; }));  // held by the fixture and by one answer
+  // Neither a reading client nor the client whose answer fit the budget is disconnected.
   RawPeer reader(f.port());
   REQUIRE(reader.send(get));
   CHECK(reader.receive_until("\r\n\r\n").starts_with("HTTP/1.1 200"));
@@ -213,9 +215,9 @@ TEST_CASE("unread answers have a bound also if the store holds their bytes") {
         }) == 1);
 }
 
-TEST_CASE("an answer counts while it is made, until its request has ended") {
+TEST_CASE("an answer is charged while it is being built, until its request ends") {
   ServerOptions options;
-  options.max_answer_bytes_held = 4 * 1024 * 1024;  // of all strangers: 1 MiB
+  options.max_answer_bytes_held = 4 * 1024 * 1024;  // all strangers together get 1 MiB
   Fixture f(options);
   const std::string get = "GET /hold HTTP/1.1\r\nHost: h\r\n\r\n";
   RawPeer one(f.port()), other(f.port());
@@ -230,7 +232,7 @@ TEST_CASE("an answer counts while it is made, until its request has ended") {
   CHECK(eventually([&] { return f.held[1]->hold_answer(900'000); }));
 }
 
-TEST_CASE("a client that sends much behind its request for a stream is cut off") {
+TEST_CASE("a client that sends a lot of data after a stream request is disconnected") {
   // Otherwise the server would stop reading from the client, and not notice a disconnect.
   std::atomic<bool> closed{false};
   ServerOptions options;
@@ -253,7 +255,7 @@ TEST_CASE("a client that sends much behind its request for a stream is cut off")
   CHECK(eventually([&] { return closed.load(); }));
 }
 
-TEST_CASE("nothing of a request is left when its answer has ended or its client is gone") {
+TEST_CASE("a request is freed when its answer ends or its client disconnects") {
   enum class End { kAnswer, kServerEndsStream, kClientGoes };
   const End end = GENERATE(End::kAnswer, End::kServerEndsStream, End::kClientGoes);
   std::weak_ptr<int> kept;
@@ -264,7 +266,7 @@ TEST_CASE("nothing of a request is left when its answer has ended or its client 
     const auto token = std::make_shared<int>(1);
     kept = token;
     exchange->post(24 * 3600 * 1000, [token] {});
-    exchange->on_closed([exchange, token] {});  // as a watch, which holds what it writes to
+    exchange->on_closed([exchange, token] {});  // holds the exchange, as a watch does
     if (end == End::kAnswer) {
       exchange->respond({200, {}, {Chunk::literal("hello")}});
     } else {

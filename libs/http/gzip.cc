@@ -19,7 +19,7 @@ class Packer {
   Packer(const Packer&) = delete;
   Packer& operator=(const Packer&) = delete;
 
-  // Both append what is ready to `out`, and return false if there was no memory.
+  // Both functions append the available output to `out`, and return false if memory runs out.
   bool write(std::string_view bytes, std::string& out) { return started_ && run(bytes, Z_NO_FLUSH, out); }
   bool finish(std::string& out) { return started_ && run({}, Z_FINISH, out); }
 
@@ -58,7 +58,7 @@ Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes) {
     stream.avail_out = sizeof(buffer);
     status = inflate(&stream, Z_NO_FLUSH);
     out.append(buffer, sizeof(buffer) - stream.avail_out);
-    if (status == Z_OK && stream.avail_in == 0 && stream.avail_out != 0) break;  // cut short
+    if (status == Z_OK && stream.avail_in == 0 && stream.avail_out != 0) break;  // the input is truncated
   }
   inflateEnd(&stream);
   if (out.size() > max_bytes) {

@@ -16,7 +16,7 @@ namespace coxswain::http {
 Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes);
 std::string gzip(std::string_view bytes, int level = 1);
 
-// The same for a body in pieces, without copying it. It calls `has_room` with the size of the output so far,
+// Compresses a body in pieces, without copying it. It calls `has_room` with the size of the output so far,
 // and returns nullopt if that returns false or zlib has no memory.
 std::optional<std::vector<Chunk>> gzip(const std::vector<Chunk>& body,
                                        const std::function<bool(std::size_t)>& has_room);

@@ -26,10 +26,10 @@ class Handshakes::Newcomer : public Guest {
 
   Socket socket;
   Connection::Client client;
-  std::unique_ptr<Transport> transport;             // from the first step on
-  std::int64_t since_ms = system_clock().now_ms();  // when it arrived, or later its handshake began
-  bool has_sent = false;                            // it has sent bytes, and waits for its turn
-  bool closed = false;                              // or passed on
+  std::unique_ptr<Transport> transport;             // null until the handshake begins
+  std::int64_t since_ms = system_clock().now_ms();  // the arrival time; reset when the handshake begins
+  bool has_sent = false;                            // the client has sent bytes and awaits its turn
+  bool closed = false;                              // the socket was closed or handed over
 
  private:
   Handshakes& owner_;

@@ -25,11 +25,12 @@ namespace coxswain::http {
 class Handshakes {
  public:
   using Socket = boost::asio::ip::tcp::socket;
-  // Takes a client that has done its handshake; on the thread of the handshakes.
+  // Receives a client whose handshake is complete. Runs on the handshake thread.
   using Welcome = std::function<void(Socket, std::unique_ptr<Transport>, Connection::Client)>;
   static constexpr std::size_t kMostBegun = 500;
   static constexpr std::int64_t kPatienceMs = 500;  // a slower handshake may be displaced by another client
-  static constexpr std::int64_t kPatienceAmongOwnMs = 5'000;  // the same, if only its own address waits
+  // Replaces kPatienceMs if only clients from the same address are waiting.
+  static constexpr std::int64_t kPatienceAmongOwnMs = 5'000;
 
   Handshakes(Shared& shared, TlsContext& tls, Welcome welcome);
   boost::asio::io_context& io() { return io_; }
@@ -37,7 +38,7 @@ class Handshakes {
   void start(std::function<void()> each_sweep);
   // Runs `last` on this thread, and ends all handshakes.
   void stop(std::function<void()> last);
-  void add(Socket socket, Connection::Client client);  // on this thread
+  void add(Socket socket, Connection::Client client);  // handshake thread only
 
  private:
   class Newcomer;
@@ -57,9 +58,9 @@ class Handshakes {
   const Welcome welcome_;
   boost::asio::io_context io_{1};
   std::unordered_map<ConnectionId, NewcomerPtr> newcomers_;
-  ConnectionGroups begun_;               // those that have a TLS object
-  AddressTurns<NewcomerPtr> going_on_;   // newcomers that have sent something
-  AddressTurns<NewcomerPtr> beginning_;  // the same, without a TLS object
+  ConnectionGroups begun_;               // clients that have a TLS object
+  AddressTurns<NewcomerPtr> going_on_;   // clients with new input and a TLS object
+  AddressTurns<NewcomerPtr> beginning_;  // clients with new input and no TLS object yet
   bool serving_ = false;                 // serve() is queued
   IoThread thread_;
 };

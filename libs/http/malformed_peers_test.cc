@@ -1,4 +1,4 @@
-// Peers that stall, flood, vanish or hang up half-way: none of them may cost another client anything.
+// Peers that stall, flood, vanish or disconnect midway must not affect other clients.
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
@@ -48,7 +48,7 @@ std::size_t resident_bytes() {
   return resident * 4096;
 }
 
-// What the kernel holds of this server's answers and has not sent yet.
+// Returns the unsent bytes in the kernel's send buffers for this server.
 int unsent_bytes(std::uint16_t port) {
   int sum = 0;
   for (int fd = 3; fd < 1024; ++fd) {
@@ -118,16 +118,16 @@ struct Fixture {
 
 }  // namespace
 
-TEST_CASE("an answer that is not read takes little memory of the kernel") {
+TEST_CASE("an unread answer takes little kernel memory") {
   Fixture f;
   const RawPeer peer(f.server->port(), 4096);
   REQUIRE(peer.send(get("/big")));
   REQUIRE(eventually([&] { return unsent_bytes(f.server->port()) > 64 * 1024; }));
-  sleep_ms(100);  // time to take more
+  sleep_ms(100);  // lets the kernel buffer fill
   CHECK(unsent_bytes(f.server->port()) < 256 * 1024);
 }
 
-TEST_CASE("a client that reads a large answer gets more of it at a time, but not of its end") {
+TEST_CASE("the kernel buffers more for a client that reads a large answer, except near the end") {
   Fixture f;
   std::unique_ptr<RawPeer> peer;
   const auto read = [&](std::size_t bytes) {
@@ -137,13 +137,13 @@ TEST_CASE("a client that reads a large answer gets more of it at a time, but not
       bytes -= part;
     }
   };
-  // Not for a client that the server finds waiting twice a second, so one try may fail.
+  // The server's periodic check lowers the limit if the socket happens to be blocked, so an attempt may fail.
   CHECK(eventually([&] {
     peer.reset();
     peer = std::make_unique<RawPeer>(f.server->port(), 64 * 1024);
     REQUIRE(peer->send(get("/big")));
     read(kBig / 4);
-    sleep_ms(20);  // time to take more
+    sleep_ms(20);  // lets the kernel buffer fill
     return unsent_bytes(f.server->port()) > 512 * 1024;
   }));
   read(kBig / 2 + kBig / 8);
@@ -158,7 +158,7 @@ TEST_CASE("a reader that is stuck does not slow others, and requests behind it a
   RawPeer stuck(f.port(), 4096);
   REQUIRE(stuck.send(get("/big")));
   REQUIRE(eventually([&] { return f.answered == 1; }));
-  for (int i = 0; i < 3; ++i) {  // apart, so that each arrives while the answer cannot go out
+  for (int i = 0; i < 3; ++i) {  // separate sends, so each request arrives while the answer is blocked
     REQUIRE(stuck.send(get("/" + std::to_string(i))));
     sleep_ms(30);
   }
@@ -169,7 +169,7 @@ TEST_CASE("a reader that is stuck does not slow others, and requests behind it a
     REQUIRE(other.receive_until("done").find("GET /other done") != std::string::npos);
   }
   CHECK(std::chrono::steady_clock::now() - before <
-        std::chrono::seconds(15));  // not what a stuck reader gets
+        std::chrono::seconds(15));  // far below the write stall timeout
   const std::string all = stuck.receive_until("GET /2 done");
   CHECK(all.size() > kBig);
   const std::size_t first = all.find("GET /0 done"), second = all.find("GET /1 done"),
@@ -178,18 +178,18 @@ TEST_CASE("a reader that is stuck does not slow others, and requests behind it a
   CHECK((first < second && second < third));
 }
 
-TEST_CASE("a stuck reader is cut off after its time") {
+TEST_CASE("a stuck reader is disconnected after the write stall timeout") {
   ServerOptions options;
   options.write_stall_timeout_ms = 300;
   Fixture f(options);
   RawPeer stuck(f.port(), 4096);
   REQUIRE(stuck.send(get("/big")));
   REQUIRE(eventually([&] { return unsent_bytes(f.port()) > 0; }));
-  REQUIRE(eventually([&] { return unsent_bytes(f.port()) == 0; }));  // its connection is closed
+  REQUIRE(eventually([&] { return unsent_bytes(f.port()) == 0; }));  // the server has closed the connection
   CHECK(stuck.receive_all().size() < kBig);
 }
 
-TEST_CASE("a stream may allow its reader longer pauses, also behind its end") {
+TEST_CASE("a stream may allow its reader longer pauses, even after the producer has ended it") {
   ServerOptions options;
   options.tls_enabled = false;
   options.write_stall_timeout_ms = 300;
@@ -202,14 +202,15 @@ TEST_CASE("a stream may allow its reader longer pauses, also behind its end") {
   RawPeer log(server->port(), 4096), other(server->port(), 4096);
   REQUIRE(other.send("GET /other HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"));
   REQUIRE(eventually([&] { return unsent_bytes(server->port()) > 0; }));
-  REQUIRE(eventually([&] { return unsent_bytes(server->port()) == 0; }));  // its connection is closed
+  // Waits until the server has closed the connection for /other.
+  REQUIRE(eventually([&] { return unsent_bytes(server->port()) == 0; }));
   CHECK(other.receive_all().size() < kBig);
   REQUIRE(log.send("GET /log HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"));
   sleep_ms(1500);
   CHECK(log.receive_all().size() > kBig);
 }
 
-TEST_CASE("a flood behind an unanswered request waits in the kernel and burns no processor") {
+TEST_CASE("a flood after an unanswered request stays in the kernel and uses no CPU") {
   Fixture f;
   RawPeer flood(f.port());
   REQUIRE(flood.send(get("/hold")));
@@ -280,7 +281,7 @@ TEST_CASE("a producer learns that its client has gone") {
   CHECK_FALSE(f.held[0]->write({Chunk::literal("x")}));
 }
 
-TEST_CASE("a body that drips is given up as a whole, not byte by byte") {
+TEST_CASE("the timeout for a slowly sent body covers the whole body, not each byte") {
   ServerOptions options;
   options.body_timeout_ms = 600;
   Fixture f(options);
@@ -293,7 +294,7 @@ TEST_CASE("a body that drips is given up as a whole, not byte by byte") {
   CHECK(peer.receive().find("408") != std::string::npos);
 }
 
-TEST_CASE("header that drips is given up") {
+TEST_CASE("a slowly sent header times out") {
   ServerOptions options;
   options.header_timeout_ms = 600;
   Fixture f(options);
@@ -330,7 +331,8 @@ TEST_CASE("drained means that the socket has taken every byte, framing too") {
     received += part;
     sleep_ms(1);  // slower than the server writes
   }
-  // The exchange went with the callback, in mid-stream: the connection is closed as it is.
+  // The exchange was destroyed with the callback in mid-stream, so the connection closes without a final
+  // chunk.
   received += peer.receive_all().size();
   CHECK(received > kWireBytes);
   CHECK(drained);
@@ -351,7 +353,8 @@ TEST_CASE("shutdown ends streams, lets answers in flight go out, and takes no lo
   });
   const auto before = std::chrono::steady_clock::now();
   f.server->shutdown(30'000);
-  CHECK(std::chrono::steady_clock::now() - before < std::chrono::seconds(20));  // not the whole grace period
+  // Shutdown does not wait for the whole grace period.
+  CHECK(std::chrono::steady_clock::now() - before < std::chrono::seconds(20));
   late.join();
   CHECK(f.gone == 1);
   CHECK(watcher.receive_all().find("0\r\n\r\n") != std::string::npos);
@@ -361,7 +364,7 @@ TEST_CASE("shutdown ends streams, lets answers in flight go out, and takes no lo
   CHECK(idle.receive_all().empty());
 }
 
-TEST_CASE("shutdown without grace still tells every producer") {
+TEST_CASE("shutdown without a grace period still notifies every producer") {
   Fixture f;
   std::vector<std::unique_ptr<RawPeer>> peers;
   for (int i = 0; i < 20; ++i) {
@@ -399,7 +402,7 @@ TEST_CASE("shutdown under load: every answer is whole or missing, never cut") {
   CHECK(broken == 0);
 }
 
-TEST_CASE("two thousand idle streams are cheap and all hear of an event") {
+TEST_CASE("two thousand idle streams are cheap and all receive an event") {
   constexpr int kStreams = 2000;
   Fixture f;
   [[maybe_unused]] const std::size_t before = resident_bytes();
@@ -424,7 +427,7 @@ TEST_CASE("two thousand idle streams are cheap and all hear of an event") {
   CHECK(eventually([&] { return f.gone == kStreams; }));
 }
 
-TEST_CASE("with more clients than places the one that was silent for longest makes room") {
+TEST_CASE("at the connection limit, the longest idle client is disconnected") {
   ServerOptions options;
   options.max_connections = 3;
   Fixture f(options);
@@ -458,17 +461,17 @@ TEST_CASE("a flood of silent connections keeps no other client out") {
   }
 }
 
-TEST_CASE("a client that connects and asks for nothing has little time") {
+TEST_CASE("a client that connects and sends no request times out quickly") {
   ServerOptions options;
   options.header_timeout_ms = 300;
   Fixture f(options);
   const RawPeer silent(f.port());
   std::unique_ptr<RawPeer> served;
-  REQUIRE(eventually([&] {  // it has little time as well
+  REQUIRE(eventually([&] {  // retries, because the short timeout also applies to this client
     served = std::make_unique<RawPeer>(f.port());
     return served->send(get("/x")) && served->receive_until("done").find("done") != std::string::npos;
   }));
-  CHECK(silent.receive_all().empty());  // closed within its 30 s
+  CHECK(silent.receive_all().empty());  // the server closes before the peer's 30 s timeout
   REQUIRE(served->send(get("/x")));
   CHECK(served->receive_until("done").find("done") != std::string::npos);
 }
@@ -516,7 +519,7 @@ TEST_CASE("the client: a cancelled, stuck or endless call does not hold up other
   CHECK(eventually([&] { return nested.load(); }));
   CHECK(client->send(plain).ok());
   stop.request_stop();
-  watcher.join();  // or it hangs here
+  watcher.join();  // hangs if the call was not cancelled
   REQUIRE_FALSE(ended.ok());
   CHECK(ended.error().code == ErrorCode::kCancelled);
 

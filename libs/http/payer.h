@@ -27,7 +27,7 @@ constexpr std::size_t index_of(Rank rank) { return static_cast<std::size_t>(rank
 
 // Payers of different ranks are distinct, even if they have the same name.
 struct Payer {
-  std::string name;  // of a stranger: its address
+  std::string name;  // a stranger's name is its address
   Rank rank = Rank::kUser;
 };
 
@@ -41,7 +41,7 @@ struct NamedPayer {
 // handshake, with a request that has only `peer`.
 using PayerOf = std::function<NamedPayer(const Request& head)>;
 
-// Like serve() of server.h, where the payer is the user of the certificate.
+// The serve() in server.h charges the user of the certificate. This overload asks a PayerOf function instead.
 Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler handler, Gate gate,
                                       PayerOf payer_of);
 

@@ -16,7 +16,7 @@ namespace coxswain::http {
 class Guest {
  public:
   virtual ~Guest() = default;
-  virtual void close() noexcept = 0;  // on its thread
+  virtual void close() noexcept = 0;  // call it on the guest's thread
 };
 
 class Places {

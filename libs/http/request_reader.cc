@@ -18,15 +18,15 @@ namespace beast = boost::beast;
 struct RequestReader::Parser {
   beast::http::request_parser<beast::http::string_body> header;
   std::size_t max_body_bytes = 0;
-  std::uint64_t body_to_come = 0;  // with a Content-Length
+  std::uint64_t body_to_come = 0;  // the remaining bytes of a body with a Content-Length
   ChunkedBody chunks;
   std::string body;
 };
 
 namespace {
 
-constexpr std::size_t kMaxHeaders = 1000;     // each costs a hundred bytes beside its text
-constexpr std::size_t kMaxParameters = 1000;  // of the query; the same
+constexpr std::size_t kMaxHeaders = 1000;     // each header has a hundred bytes of overhead
+constexpr std::size_t kMaxParameters = 1000;  // query parameters have the same overhead
 
 // Estimates the memory of a header until the request is answered. A watch keeps it for a day, along with the
 // selector from its query, whose short words take many times their length.
@@ -43,7 +43,7 @@ RequestReader::RequestReader(const ReaderLimits& limits) : limits_(limits) { nex
 RequestReader::~RequestReader() = default;
 
 void RequestReader::next() {
-  parser_.reset();  // the next header makes a new one: an idle connection holds no parser
+  parser_.reset();  // an idle connection holds no parser; the next header creates it
   continue_sent_ = false;
   skipped_line_ = false;
   looked_at_ = line_start_ = header_end_ = head_bytes_ = 0;
@@ -84,7 +84,7 @@ RequestReader::State RequestReader::step() {
 RequestReader::State RequestReader::find_header_end() {
   if (buffer_.empty()) return State::kNeedMore;
   if (looked_at_ == 0) {
-    // RFC 9112 section 2.2: some clients send an empty line behind a body. One is skipped.
+    // RFC 9112 section 2.2: some clients send an empty line after a body. One such line is skipped.
     if (!skipped_line_ && buffer_[0] == '\r') {
       if (buffer_.size() == 1) return State::kNeedMore;
       if (buffer_[1] != '\n') return fail(400, "malformed HTTP request");
@@ -225,7 +225,7 @@ void RequestReader::forget_all() {
 }
 
 Request RequestReader::take_request() {
-  parser_.reset();  // an answer may take a day
+  parser_.reset();  // frees the parser, because a watch may last a day
   return std::move(request_);
 }
 
@@ -243,7 +243,8 @@ bool parse_target(std::string_view target, std::string& path,
   if (target.empty() || target[0] != '/') return false;
   const std::size_t mark = target.find('?');
   path = target.substr(0, mark);
-  if (path.find('%') != std::string::npos && !url_decode(path, false)) return false;  // decoded by the routes
+  // The path is only validated here. The routes decode it.
+  if (path.find('%') != std::string::npos && !url_decode(path, false)) return false;
   query.clear();
   if (mark == std::string_view::npos) return true;
   const std::string_view text = target.substr(mark + 1);

@@ -1,4 +1,4 @@
-// HTTP/1.1 requests out of a byte stream: the protocol without a socket. Beast's parser inside.
+// Parses HTTP/1.1 requests from a byte stream, without a socket. Uses Beast's parser.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +15,8 @@ struct ReaderLimits {
   std::size_t max_body_bytes = 3 * 1024 * 1024;
 };
 
-// Not thread-safe. One reader serves a connection for its whole life; bytes behind a request stay
-// buffered for the next one.
+// Not thread-safe. One reader serves a connection for its whole life; bytes after a request stay buffered for
+// the next one.
 class RequestReader {
  public:
   enum class State {
@@ -34,7 +34,7 @@ class RequestReader {
   State feed(std::string_view bytes);
   // Keeps bytes that arrive while a request is being answered; step() looks at them.
   void feed_later(std::string_view bytes) { buffer_.append(bytes); }
-  State step();  // after kContinue or next(): goes on with what is buffered
+  State step();  // after kContinue or next(): parses the buffered bytes
   void next();   // forget the request just handled
   // Nothing of a request has arrived: the connection is idle.
   bool idle() const;
@@ -44,11 +44,11 @@ class RequestReader {
   // After kHead: the request without its body. Changes to it are kept. The caller sets the fields about the
   // peer.
   Request& head() { return request_; }
-  // After kHead, instead of step(): the same with a lower limit for the body.
+  // Like step(), but with a lower limit for the body. Call it after kHead.
   State step_with_limit(std::size_t max_body_bytes);
   std::size_t held_bytes() const;  // the memory of this client's raw and parsed input
-  std::string take_buffered();     // what follows is not HTTP any more
-  void forget_all();               // this client's bytes are not read any more
+  std::string take_buffered();     // takes the unparsed bytes after a protocol upgrade
+  void forget_all();               // discards all input of this client
 
   Request take_request();
   bool keep_alive() const { return keep_alive_; }
@@ -73,18 +73,18 @@ class RequestReader {
   Request request_;
   std::size_t head_bytes_ = 0;  // see cost_of_head()
   bool continue_sent_ = false;
-  bool skipped_line_ = false;  // the empty line that may stand before a request
+  bool skipped_line_ = false;  // the optional empty line before a request was skipped
   // Positions in buffer_ while the header is not complete.
-  std::size_t looked_at_ = 0;   // no header ends before this
-  std::size_t line_start_ = 0;  // of the last line that has begun
-  std::size_t header_end_ = 0;  // behind the empty line that ends the header; 0: not here yet
+  std::size_t looked_at_ = 0;   // the search for the header's end resumes here
+  std::size_t line_start_ = 0;  // the start of the current line
+  std::size_t header_end_ = 0;  // just after the header's final empty line; 0: not found yet
   bool keep_alive_ = true;
   bool http_1_0_ = false;
   int error_status_ = 0;
   std::string error_message_;
 };
 
-// "/a/b?x=1&y" split and the query decoded; false when an escape is malformed.
+// Splits a target such as "/a/b?x=1&y" and decodes the query. Returns false if an escape is malformed.
 bool parse_target(std::string_view target, std::string& path,
                   std::vector<std::pair<std::string, std::string>>& query);
 

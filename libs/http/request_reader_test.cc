@@ -1,5 +1,5 @@
-// The protocol without sockets: each row is fed whole, byte by byte and in two parts at every place,
-// and must come out the same.
+// Tests the protocol without sockets. Each row is fed whole, byte by byte, and split at every position, and
+// must always give the same result.
 #include "libs/http/request_reader.h"
 
 #include <catch2/catch.hpp>
@@ -15,7 +15,7 @@ using State = RequestReader::State;
 
 constexpr ReaderLimits kLimits{512, 64};
 
-// What a reader makes of a stream, as text: "GET /p?a=b [body] keep" per request, then the end.
+// Returns the parse result as text: "GET /p?a=b [body] keep" per request, then the final state.
 std::string outcome(const std::vector<std::string_view>& pieces) {
   RequestReader reader(kLimits);
   std::string out;
@@ -161,11 +161,11 @@ void check_row(const Row& row) {
 
 }  // namespace
 
-TEST_CASE("requests are read however they are cut") {
+TEST_CASE("requests are parsed however their bytes are split") {
   for (const Row& row : good_rows()) check_row(row);
 }
 
-TEST_CASE("bad requests are refused however they are cut") {
+TEST_CASE("bad requests are refused however their bytes are split") {
   for (const Row& row : bad_rows()) check_row(row);
 }
 
@@ -182,7 +182,7 @@ TEST_CASE("100 Continue is asked for once, and only while the body is missing") 
   CHECK(outcome({head, "ab", "c"}) == "100; POST /p [abc]; idle");
   CHECK(outcome({head + "abc"}) == "POST /p [abc]; idle");
   CHECK(outcome({post("Expect: 100-continue\r\nContent-Length: 9999\r\n", "")}) ==
-        "413");  // before the body is sent
+        "413");  // refused before the body is sent
 }
 
 TEST_CASE("a query has at most 1,000 parameters") {
@@ -215,7 +215,7 @@ TEST_CASE("an answer is compressed piece by piece, as long as there is room for 
   std::vector<Chunk> body;
   std::string text;
   std::uint32_t random = 1;
-  for (int i = 0; i < 3'000; ++i) {  // 3 MB that can hardly be packed
+  for (int i = 0; i < 3'000; ++i) {  // 3 MB of nearly incompressible data
     std::string piece(1'000, ' ');
     for (char& c : piece) c = static_cast<char>((random = random * 1664525 + 1013904223) >> 24);
     text += piece;
@@ -238,7 +238,7 @@ TEST_CASE("an answer is compressed piece by piece, as long as there is room for 
   CHECK(most < 1'500'000);
 }
 
-TEST_CASE("the headers are here before the body, and may lower its limit") {
+TEST_CASE("the headers are available before the body, and the caller may lower the body limit") {
   const std::string head = post("X-A: 1\r\nContent-Length: 30\r\n", "");
   RequestReader reader(kLimits);
   REQUIRE(reader.feed(head) == State::kHead);
@@ -270,7 +270,7 @@ TEST_CASE("a trailer adds nothing to the headers") {
   CHECK(find_header(reader.take_request().headers, "Impersonate-User").empty());
 }
 
-TEST_CASE("bytes behind a complete request wait for next()") {
+TEST_CASE("bytes after a complete request wait for next()") {
   RequestReader reader(kLimits);
   REQUIRE(reader.feed("GET /1 HTTP/1.1\r\nHost: h\r\n\r\n") == State::kHead);
   REQUIRE(reader.step() == State::kRequest);

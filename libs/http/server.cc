@@ -99,7 +99,7 @@ class ConnectionThread {
 struct Listener {
   explicit Listener(boost::asio::io_context& io) : acceptor(io) {}
   tcp::acceptor acceptor;
-  bool accepting = false;  // on the thread that accepts, only
+  bool accepting = false;  // used only by the accepting thread
 };
 
 class ServerImpl final : public Server {
@@ -291,7 +291,7 @@ class ServerImpl final : public Server {
   std::vector<std::unique_ptr<ConnectionThread>> threads_;
   std::unique_ptr<Handshakes> handshakes_;  // null without TLS
   std::unique_ptr<Listener> listener_;
-  std::unique_ptr<Listener> shared_listener_;             // null while another process has it
+  std::unique_ptr<Listener> shared_listener_;             // null while another process has the port
   std::unique_ptr<boost::asio::steady_timer> take_over_;  // set by share()
   std::size_t next_ = 0;
   std::uint16_t port_ = 0;

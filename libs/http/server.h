@@ -36,13 +36,13 @@ struct Request {
   std::string path;    // as it was sent, without the query: routes decode its segments
   std::vector<std::pair<std::string, std::string>> query;  // decoded, in order
   Headers headers;
-  std::string body;  // as it was sent: see unpack_body()
+  std::string body;  // the raw body, possibly compressed: see unpack_body()
   PeerIdentity peer;
   std::string remote_address;  // "127.0.0.1:4711"
   bool tls = false;
-  std::shared_ptr<void> decided;  // what the gate found out, for the handler
+  std::shared_ptr<void> decided;  // data that the gate passes to the handler
 
-  std::string_view query_value(std::string_view key) const;  // first one; "" when absent
+  std::string_view query_value(std::string_view key) const;  // the first value; "" when absent
   bool has_query(std::string_view key) const;
 };
 
@@ -79,7 +79,7 @@ class Exchange {
  public:
   virtual ~Exchange() = default;
   virtual const Request& request() const = 0;
-  virtual Request& mutable_request() = 0;  // before handing it on; not thread-safe
+  virtual Request& mutable_request() = 0;  // not thread-safe: call it before sharing the exchange
 
   // The whole answer at once. Gzip is applied when the client accepts it and the body is large.
   virtual void respond(Response response) = 0;
@@ -99,8 +99,8 @@ class Exchange {
   // Called once, from the I/O thread, when the client has gone before the answer ended.
   virtual void on_closed(std::function<void()> closed) = 0;
   virtual bool closed() const = 0;
-  // Runs `task` on this connection's I/O thread after `delay_ms` (0: soon). Dropped on shutdown; a task with
-  // a delay also as soon as the answer has ended or the client is gone.
+  // Runs `task` on this connection's I/O thread after `delay_ms` (0: soon). Tasks are dropped on shutdown. A
+  // delayed task is also dropped when the answer has ended or the client is gone.
   virtual void post(std::int64_t delay_ms, std::function<void()> task) = 0;
   // Like post(), for the recurring work of streams. Streams take turns on their thread, and requests are
   // served in between: see stream_turns.h.
@@ -112,36 +112,36 @@ using Handler = std::function<void(std::shared_ptr<Exchange>)>;
 // The gate's decision about a request, based on its headers alone.
 struct Verdict {
   std::optional<Response> refusal;                            // sent at once; the body is not read
-  std::size_t max_body_bytes = static_cast<std::size_t>(-1);  // of this request, where the server allows more
+  std::size_t max_body_bytes = static_cast<std::size_t>(-1);  // lowers the server's limit for this request
 };
 using Gate = std::function<Verdict(Request& head)>;
 
 struct TlsConfig {
-  std::string certificate_pem_path;  // chain
+  std::string certificate_pem_path;  // the certificate chain
   std::string key_pem_path;
-  std::string client_ca_pem_path;  // verify client certificates against it when presented
+  std::string client_ca_pem_path;  // the CA that verifies client certificates, if presented
   bool require_client_certificate = false;
 };
 
 struct ServerOptions {
   std::string address = "127.0.0.1";
-  std::uint16_t port = 0;  // 0: any free one
+  std::uint16_t port = 0;  // 0: any free port
   bool tls_enabled = true;
   TlsConfig tls;
   int io_threads = 2;
-  std::size_t max_body_bytes = 3 * 1024 * 1024;  // 413 above (Kubernetes' limit)
-  std::size_t max_header_bytes = 64 * 1024;      // 431 above
+  std::size_t max_body_bytes = 3 * 1024 * 1024;  // Kubernetes' limit; larger bodies get 413
+  std::size_t max_header_bytes = 64 * 1024;      // larger headers get 431
   // The connection limit; it is lowered to leave file descriptors for the rest of the process. At the limit,
   // a stranger loses its place: see connection_table.h.
   std::size_t max_connections = 20000;
-  // Bytes of requests that are here and not answered yet, and of answers that their clients do not read.
-  // byte_budget.h says which part of them a payer gets.
+  // The memory limits for unanswered requests and for unread answers. byte_budget.h says which part of them a
+  // payer gets.
   std::size_t max_request_bytes_held = 256 * 1024 * 1024;
   std::size_t max_answer_bytes_held = 512 * 1024 * 1024;
-  std::int64_t header_timeout_ms = 10'000;  // for a handshake, the first request, and each header
+  std::int64_t header_timeout_ms = 10'000;  // limits the handshake, the first request and each header
   std::int64_t body_timeout_ms = 60'000;
   std::int64_t idle_timeout_ms = 180'000;
-  std::int64_t write_stall_timeout_ms = 60'000;  // a client that takes nothing for so long is cut off
+  std::int64_t write_stall_timeout_ms = 60'000;  // a client that reads nothing this long is disconnected
   // Called on an I/O thread for each error that the server answers by itself, without the gate or the
   // handler: a malformed, slow or large request, or a handler that failed. May be empty.
   std::function<void(int status)> on_own_error;

@@ -1,4 +1,4 @@
-// Real sockets on loopback: the server and the client against each other, and against rude peers.
+// Real sockets on loopback: the server and the client against each other, and against misbehaving peers.
 #include "libs/http/server.h"
 
 #include <arpa/inet.h>
@@ -111,7 +111,7 @@ TEST_CASE("an answer of many pieces arrives whole") {
   CHECK((answer->body == whole));  // the parentheses keep the text out of the report
 }
 
-TEST_CASE("a path is sent as it is: dots do not make another object of it") {
+TEST_CASE("a path is sent unchanged, without resolving dot segments") {
   Fixture f;
   for (const std::string path : {"/pods/.", "/pods/..", "/a/../b", "//c"}) {
     const auto answer = f.client->send({.method = "DELETE", .target = path + "?q=1"});
@@ -152,7 +152,7 @@ TEST_CASE("a client that sends many requests at once does not hold up others") {
   CHECK(order.back() == "/last");
 }
 
-// Also requests of strangers, who only have to send them.
+// Refused requests must also take turns, because anyone can send them without credentials.
 TEST_CASE("a client that sends many refused requests at once does not hold up others") {
   std::mutex mutex;
   std::vector<std::string> order;
@@ -173,7 +173,7 @@ TEST_CASE("a client that sends many refused requests at once does not hold up ot
   const auto request = [](const std::string& path) { return "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n"; };
   const testing::RawPeer other((*server)->port());
   const testing::RawPeer greedy((*server)->port());
-  constexpr std::size_t kMany = 2'000;  // more than the server keeps of a connection
+  constexpr std::size_t kMany = 2'000;  // more requests than the server buffers per connection
   std::string many;
   for (std::size_t i = 0; i < kMany; ++i) many += request("/many");
   REQUIRE(greedy.send(many + request("/last")));
@@ -221,7 +221,7 @@ TEST_CASE("a streamed answer arrives whole; an endless one can be cancelled") {
   CHECK(done.error().code == ErrorCode::kCancelled);
 }
 
-TEST_CASE("a handler that gives no answer costs the client a 500, not a hang") {
+TEST_CASE("if a handler gives no answer, the client gets a 500 instead of hanging") {
   Fixture f;
   ClientRequest request;
   request.target = "/drop";
@@ -264,7 +264,7 @@ TEST_CASE("malformed and excessive requests get the right status") {
   CHECK(Fixture(options).raw("GET / HTTP/1.1\r\nHost: x\r\n").starts_with("HTTP/1.1 408"));
 }
 
-TEST_CASE("the client sends nothing that a value could turn into another request") {
+TEST_CASE("the client refuses values that could inject another request") {
   Fixture f;
   const auto sent = [&](ClientRequest request) {
     const auto answer = f.client->send(request);
@@ -282,10 +282,10 @@ TEST_CASE("the client sends nothing that a value could turn into another request
   }
   for (const char* name : {"", "a b", "a:b"}) CHECK_FALSE(sent({.target = "/", .headers = {{name, "x"}}}));
   CHECK_FALSE(sent({.target = "/a HTTP/1.1"}));
-  CHECK_FALSE(sent({.target = "@other/"}));  // would be another host
+  CHECK_FALSE(sent({.target = "@other/"}));  // this target would change the URL's host
 }
 
-TEST_CASE("a port in use is said in one line") {
+TEST_CASE("a port in use is reported in one line") {
   Fixture f;
   ServerOptions options;
   options.tls_enabled = false;
@@ -296,7 +296,7 @@ TEST_CASE("a port in use is said in one line") {
   CHECK(second.error().message.find("already in use") != std::string::npos);
 }
 
-TEST_CASE("a shared port has one server, no other process, and soon another server when the first one ends") {
+TEST_CASE("one server holds a shared port exclusively, and another takes over soon after it stops") {
   ServerOptions options;
   options.tls_enabled = false;
   auto first = std::move(*serve(options, handle));
@@ -315,7 +315,7 @@ TEST_CASE("a shared port has one server, no other process, and soon another serv
     return false;
   };
   REQUIRE(answers());
-  reserved.reset();  // it would keep out the thief
+  reserved.reset();  // otherwise the reservation itself would block the `thief` socket
   REQUIRE(second->share(port).ok());
   // SO_REUSEPORT would let in any process of the same user id: root in a container, too.
   const int thief = socket(AF_INET, SOCK_STREAM, 0);

@@ -11,7 +11,7 @@ namespace coxswain::http::spdy {
 namespace {
 
 constexpr std::size_t kHeadBytes = 8;
-constexpr std::uint8_t kLast = 1;  // a flag
+constexpr std::uint8_t kLast = 1;  // SPDY's FLAG_FIN
 constexpr std::uint32_t kMostHeaders = 100;
 constexpr std::size_t kMostGrowth = 20;  // the maximum decompression ratio of a session's headers
 
@@ -81,7 +81,7 @@ Error broken(const char* what) {
   return make_error(ErrorCode::kInvalidArgument, std::string("SPDY: ") + what);
 }
 
-// A count, and then each name and value with its length.
+// A header block is a count followed by length-prefixed names and values.
 Result<Headers> parse_headers(std::string_view block) {
   const auto take = [&block](std::string_view& out) {
     if (block.size() < 4) return false;
@@ -200,7 +200,7 @@ Result<void> Session::take_control(std::string_view frame, const OnEvent& on_eve
   if (number_at(frame, 0, 2) != 0x8003) return broken("only version 3 is supported");
   if (type != kSynStream && type != kSynReply && type != kRstStream && type != kPing && type != kGoAway &&
       type != kHeaders)
-    return {};  // settings, and the sizes of windows
+    return {};  // settings and window updates are ignored
   if (payload.size() < 4) return broken("a frame is too short");
   switch (type) {
     case kSynStream:
@@ -214,7 +214,7 @@ Result<void> Session::take_control(std::string_view frame, const OnEvent& on_eve
     case kGoAway:
       on_event({Event::Kind::kLeaving, 0, {}, {}, true});
       return {};
-    default: {  // these headers mean nothing here, but later ones can only be unpacked after them
+    default: {  // these headers are ignored, but must be decompressed to keep zlib's state in sync
       const Result<std::string> unpacked = packing_->unpack(payload.substr(4));
       return unpacked.ok() ? Result<void>() : unpacked.error();
     }
@@ -223,7 +223,7 @@ Result<void> Session::take_control(std::string_view frame, const OnEvent& on_eve
 
 Result<void> Session::open_stream(std::string_view payload, bool last, const OnEvent& on_event,
                                   std::string& answer) {
-  constexpr std::size_t kFixedBytes = 10;  // its number, that of another stream, priority
+  constexpr std::size_t kFixedBytes = 10;  // stream id, associated stream id, priority
   if (payload.size() < kFixedBytes) return broken("a frame is too short");
   const StreamId stream = number_at(payload, 0) & 0x7fffffff;
   if (stream % 2 == 0 || stream <= newest_) return broken("a new stream has an invalid id");
@@ -232,7 +232,7 @@ Result<void> Session::open_stream(std::string_view payload, bool last, const OnE
   COX_ASSIGN_OR_RETURN(Headers headers, parse_headers(block));
   std::string reply;
   append_number(reply, stream);
-  answer += control_frame(kSynReply, reply + packing_->pack(std::string(4, '\0')));  // without headers
+  answer += control_frame(kSynReply, reply + packing_->pack(std::string(4, '\0')));  // an empty header block
   on_event({Event::Kind::kOpened, stream, std::move(headers), {}, last});
   return {};
 }
@@ -247,7 +247,7 @@ std::string Session::request_stream(StreamId stream, const Headers& headers) {
     }
   }
   append_number(payload, stream);
-  payload.append(6, '\0');  // it belongs to no other stream, and has no priority
+  payload.append(6, '\0');  // no associated stream, and priority 0
   return control_frame(kSynStream, payload + packing_->pack(block));
 }
 

@@ -14,15 +14,15 @@
 
 namespace coxswain::http::spdy {
 
-inline constexpr std::string_view kProtocol = "SPDY/3.1";  // in the header Upgrade
+inline constexpr std::string_view kProtocol = "SPDY/3.1";  // the value of the Upgrade header
 
 using StreamId = std::uint32_t;
 
 struct Event {
   enum class Kind {
-    kOpened,  // with headers, whose names are in lower case
+    kOpened,  // the event has headers, with lower-case names
     kData,    // bytes, and `last` when the client sends no more on this stream
-    kReset,   // the client has given the stream up
+    kReset,   // the client has aborted the stream
     kLeaving  // the client opens no more streams
   };
   Kind kind = Kind::kData;
@@ -45,11 +45,12 @@ class Session {
   // error, the connection has to end. The memory that a client can take here is bounded by kMostHeadBytes.
   Result<void> feed(std::string_view bytes, const OnEvent& on_event, std::string& answer);
 
-  // For a session that is the client's side, which reads frames in the same way. Returns the frame that opens
-  // a stream, whose number is odd and higher than all before. `headers` have 200 bytes at most.
+  // Used when the session acts as a client. Returns the frame that opens a stream, whose number is odd and
+  // higher than all before. `headers` have 200 bytes at most.
   std::string request_stream(StreamId stream, const Headers& headers);
 
-  static constexpr std::size_t kMostHeadBytes = 64 * 1024;  // of the headers of a stream, packed or not
+  // The limit for a stream's headers, both compressed and decompressed.
+  static constexpr std::size_t kMostHeadBytes = 64 * 1024;
 
  private:
   struct Packing;
@@ -57,7 +58,7 @@ class Session {
   Result<void> open_stream(std::string_view payload, bool last, const OnEvent& on_event, std::string& answer);
 
   const std::unique_ptr<Packing> packing_;  // header compression, whose state spans all frames
-  std::string frame_;                       // a control frame, or the head of any frame, that is not whole
+  std::string frame_;                       // an incomplete control frame or frame header
   StreamId stream_ = 0;                     // the stream whose data is arriving
   std::uint32_t data_left_ = 0;
   bool data_is_last_ = false;

@@ -17,7 +17,7 @@ std::string from_hex(std::string_view hex) {
   return out;
 }
 
-// As another implementation of zlib packs them: the second one depends on the first.
+// These frames were compressed by another zlib implementation. The second frame depends on the first.
 const std::string kOpenError = from_hex(
     "80030001000000290000000100000000000078bbe3c6a7c202a6234650ca0a2e294a4dcc851625aca9a08006000000ffff");
 const std::string kOpenData =
@@ -59,7 +59,7 @@ TEST_CASE("SPDY: streams open, carry data both ways and end") {
   CHECK(client.answer == ping);
 }
 
-TEST_CASE("SPDY: it does not matter how the bytes are cut") {
+TEST_CASE("SPDY: frames are parsed however their bytes are split") {
   const std::string all = kOpenError + kOpenData + spdy::data_frame(3, "hello", true);
   Client whole, in_pieces;
   REQUIRE(whole.send(all).ok());

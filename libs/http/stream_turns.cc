@@ -43,7 +43,7 @@ void StreamTurns::add(std::int64_t due_ms, Task task, std::string_view name) {
     User& user = user_of(name);
     try {
       waiting_.emplace_hint(waiting_.end(), due_ms,
-                            Turn{&user, std::move(task)});  // nearly always the last one
+                            Turn{&user, std::move(task)});  // the new turn nearly always sorts last
     } catch (...) {
       forget_without_streams(user);
       throw;

@@ -33,7 +33,7 @@ class StreamTurns {
   void add(std::int64_t due_ms, Task task, std::string_view user = {});
   // Serves some of the streams that are due. Call it on the I/O thread.
   void serve(std::int64_t now_ms);
-  // The same, unless serve() will be called anyway.
+  // Like serve(), but does nothing if a call of serve() is already scheduled.
   void look(std::int64_t now_ms);
 
  private:
@@ -42,12 +42,12 @@ class StreamTurns {
     User* user;
     Task task;
   };
-  using Streams = std::multimap<std::int64_t, Turn>;  // by the time when they are due
+  using Streams = std::multimap<std::int64_t, Turn>;  // keyed by due time
   struct User {
     std::string_view name;            // the key of users_
-    std::size_t streams = 0;          // also those that are not due
-    Streams due;                      // those that are
-    std::list<User*>::iterator turn;  // in turns_, or in idle_ if none is due
+    std::size_t streams = 0;          // the number of streams, due or not
+    Streams due;                      // the streams that are due
+    std::list<User*>::iterator turn;  // the position in turns_, or in idle_ if no stream is due
   };
   void schedule(std::int64_t delay_ms) noexcept;
   User& user_of(std::string_view name);
@@ -58,11 +58,11 @@ class StreamTurns {
   const Schedule schedule_;
   const std::size_t at_a_time_;
   std::mutex mutex_;
-  // All below guarded by mutex_. Only add() takes memory.
-  Streams waiting_;                // those that were not found to be due yet
-  TextMap<User> users_;            // those with streams here
-  std::list<User*> turns_, idle_;  // those with and without streams that are due
-  bool scheduled_ = false;         // serve() is called soon
+  // mutex_ guards all fields below. Only add() allocates memory.
+  Streams waiting_;                // streams not yet found to be due
+  TextMap<User> users_;            // users that have queued streams
+  std::list<User*> turns_, idle_;  // users with and without due streams
+  bool scheduled_ = false;         // a call of serve() is scheduled
 };
 
 }  // namespace coxswain::http

@@ -77,7 +77,7 @@ TEST_CASE("a stream that is always due again gets its next turn after all others
   CHECK(turns == std::vector<int>(100, 10));
 }
 
-TEST_CASE("a user with very many streams does not hold up those of others") {
+TEST_CASE("a user with very many streams does not delay other users' streams") {
   Loop loop;
   int served = 0;
   const std::function<void()> serve = [&] {
@@ -94,12 +94,12 @@ TEST_CASE("a user with very many streams does not hold up those of others") {
   CHECK(order == "abab");
   CHECK(served == StreamTurns::kAtATime - 4);
   loop.run_all();
-  CHECK(served == 10'999);  // each stream once more than it was due again
+  CHECK(served == 10'999);  // one turn per stream, plus one for each requeue
   loop.advance_ms(100);
   CHECK(loop.queue.empty());
 }
 
-TEST_CASE("streams that rest are served when they are due, in that order") {
+TEST_CASE("delayed streams are served in the order of their due times") {
   Loop loop;
   std::string order;
   loop.streams.add(20, [&] { order += 'c'; });

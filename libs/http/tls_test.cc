@@ -101,14 +101,14 @@ struct Fixture {
 
 struct Hello {
   int version = TLS1_2_VERSION;
-  const char* ciphers = "ECDHE+AESGCM";  // of TLS 1.2
+  const char* ciphers = "ECDHE+AESGCM";  // the TLS 1.2 cipher list
   const char* groups = "X25519:P-256";
   const pki::KeyPair* certificate = nullptr;
 };
 struct Greeting {
-  bool done = false;  // the client was let in
+  bool done = false;  // the server accepted the client
   bool ticket = false;
-  int key_bits = 0;  // of the server's key for this connection
+  int key_bits = 0;  // the size of the server's ephemeral key
 };
 
 // `then` gets the connection if the client was let in.
@@ -144,7 +144,7 @@ Greeting shake_hands(std::uint16_t port, const Hello& hello, const std::function
 
 }  // namespace
 
-TEST_CASE("TLS 1.2 with authenticated encryption and fresh keys only") {
+TEST_CASE("TLS 1.2 allows only authenticated encryption with ephemeral keys") {
   Fixture f;
   CHECK(shake_hands(f.server->port(), {.ciphers = "ECDHE+AESGCM"}).done);
   CHECK(shake_hands(f.server->port(), {.ciphers = "ECDHE+CHACHA20"}).done);
@@ -187,7 +187,7 @@ TEST_CASE("a client of the cluster is known by its certificate") {
   CHECK(answer->body == "alice:group-a,group-b");
 }
 
-TEST_CASE("PEM text does as well as files") {
+TEST_CASE("inline PEM text works like PEM files") {
   Fixture f;
   const auto pair = f.cluster.issue("alice", false, true, f.cluster.now_ms);
   ClientOptions options;
@@ -200,7 +200,7 @@ TEST_CASE("PEM text does as well as files") {
   CHECK(answer->body == "alice:group-a,group-b");
 }
 
-TEST_CASE("a client that wants one certain server sends nothing to another one of the same CA") {
+TEST_CASE("a client that expects a specific subject sends nothing to another server of the same CA") {
   // The server's certificate says: CN server, O group-a and group-b, valid for 127.0.0.1 and node-1.
   Authority cluster;
   pki::CertificateRequest request;
@@ -246,7 +246,7 @@ TEST_CASE("a client that wants one certain server sends nothing to another one o
   CHECK(asked == expected);
 }
 
-TEST_CASE("no certificate: anonymous, or refused where one is required") {
+TEST_CASE("a client without a certificate is anonymous, or refused if a certificate is required") {
   Fixture open, closed(true);
   const auto answer = open.ask(open.cluster.ca.certificate_path, {});
   REQUIRE(answer.ok());
@@ -309,7 +309,7 @@ TEST_CASE("a client refuses servers that it cannot trust") {
   CHECK((*make_client(options))->send({}).ok());
 }
 
-TEST_CASE("a client does not read the certificates of a server that shows many") {
+TEST_CASE("a client does not parse an overlong certificate chain") {
   Authority cluster;
   const auto pair = cluster.issue("server", true, false, cluster.now_ms);
   const std::string issuer = *read_file(cluster.ca.certificate_path);
@@ -325,12 +325,12 @@ TEST_CASE("a client does not read the certificates of a server that shows many")
     options.base_url = "https://127.0.0.1:" + std::to_string(server->port());
     options.ca_pem_path = cluster.ca.certificate_path;
     CHECK((*make_client(options))->send({}).ok() == (more == 1));
-    options.insecure_skip_verify = true;  // as probes do
+    options.insecure_skip_verify = true;  // probes also skip verification
     CHECK((*make_client(options))->send({}).ok() == (more == 1));
   }
 }
 
-TEST_CASE("a server goes on with a certificate that was renewed on disk") {
+TEST_CASE("a server reloads a certificate that was renewed on disk") {
   Fixture f;
   const std::string& ca = f.cluster.ca.certificate_path;
   const pki::KeyPair used{f.cluster.dir + "/server.crt", f.cluster.dir + "/server.key"};
@@ -377,11 +377,11 @@ TEST_CASE("peers that never shake hands, or speak plain HTTP, are disconnected")
   CHECK(plain.receive_all().find("HTTP/1.1 200") == std::string::npos);
   const auto before = system_clock().now_ms();
   CHECK(silent.receive_all().empty());
-  CHECK(system_clock().now_ms() - before < 20'000);  // the server hung up, not we
+  CHECK(system_clock().now_ms() - before < 20'000);  // the server closed before the client timed out
 }
 
-// The rest may never come. Records of honest clients arrive in pieces, too.
-TEST_CASE("the beginning of a TLS record holds up no other client") {
+// The rest of the record may never arrive. Legitimate clients also send records in pieces.
+TEST_CASE("a partial TLS record delays no other client") {
   const std::string record = std::string("\x17\x03\x03\x40\x00", 5) + std::string(1000, 'x');
   for (const int version : {TLS1_2_VERSION, TLS1_3_VERSION}) {
     for (const std::size_t size : {3, 5, 6, 1005}) {
@@ -453,11 +453,11 @@ TEST_CASE("the threads that serve clients do no handshakes") {
   const double thread_before = cpu_ms(serving), all_before = cpu_ms(CLOCK_PROCESS_CPUTIME_ID);
   for (int i = 0; i < 300; ++i) REQUIRE(shake_hands(server->port(), {}).done);
   const double share = (cpu_ms(serving) - thread_before) / (cpu_ms(CLOCK_PROCESS_CPUTIME_ID) - all_before);
-  CHECK(share < 0.15);  // with the handshakes: 0.4
+  CHECK(share < 0.15);  // the share would be 0.4 if these threads did the handshakes
 }
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // they need memory of their own
-TEST_CASE("half handshakes take little memory, and keep no other client out") {
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // sanitizers add memory overhead
+TEST_CASE("unfinished handshakes take little memory, and keep no other client out") {
   const auto resident_bytes = [] {
     std::size_t total = 0, resident = 0;
     std::ifstream("/proc/self/statm") >> total >> resident;
@@ -472,13 +472,14 @@ TEST_CASE("half handshakes take little memory, and keep no other client out") {
     strangers.push_back(std::make_unique<http::testing::RawPeer>(f.server->port()));
     REQUIRE(strangers.back()->send(half));
   }
-  CHECK(shake_hands(f.server->port(), {}).done);  // without these limits, 2,000 take 90 MB
+  // Without the limits, 2,000 unfinished handshakes take 90 MB.
+  CHECK(shake_hands(f.server->port(), {}).done);
   CHECK(resident_bytes() - before < 50'000'000);
 }
 #endif
 
 TEST_CASE("a machine may begin more handshakes at once than there are places, and be slow") {
-  Fixture f(false, 60'000);  // with sanitizers, all of them together take long
+  Fixture f(false, 60'000);  // a long timeout, because sanitizers slow down the handshakes
   const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_client_method()),
                                                                   SSL_CTX_free);
   struct Peer {
@@ -487,7 +488,7 @@ TEST_CASE("a machine may begin more handshakes at once than there are places, an
       BIO_set_mem_eof_return(SSL_get_rbio(ssl.get()), -1);
       SSL_set_connect_state(ssl.get());
     }
-    // The handshake, then a request. True: the answer is here.
+    // Advances the handshake, then the request. Returns true once the answer has arrived.
     bool go_on() {
       constexpr std::string_view kRequest = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
       if (!asked) asked = SSL_write(ssl.get(), kRequest.data(), static_cast<int>(kRequest.size())) > 0;
@@ -504,7 +505,7 @@ TEST_CASE("a machine may begin more handshakes at once than there are places, an
   };
   const auto began = std::chrono::steady_clock::now();
   std::vector<std::unique_ptr<Peer>> peers;
-  for (int i = 0; i < 600; ++i) {  // 500 have a place
+  for (int i = 0; i < 600; ++i) {  // only 500 handshakes can run at once
     peers.push_back(std::make_unique<Peer>(f.server->port(), context.get()));
     CHECK_FALSE(peers.back()->go_on());
   }
@@ -519,12 +520,12 @@ TEST_CASE("a machine may begin more handshakes at once than there are places, an
   // On a busy machine, an answer may take longer than a peer waits for it.
   for (int round = 0; round < 5 && !peers.empty(); ++round)
     std::erase_if(peers, [&](const auto& peer) { return is_answered(*peer); });
-  // After Handshakes::kPatienceAmongOwnMs, the hundred that wait may take the places of others.
+  // After Handshakes::kPatienceAmongOwnMs, the 100 waiting clients may displace running handshakes.
   const bool was_too_slow = std::chrono::steady_clock::now() - began >= std::chrono::seconds(5);
   CHECK(peers.size() <= (was_too_slow ? 100 : 0));
 }
 
-TEST_CASE("TLS files that cannot be used are named") {
+TEST_CASE("the error for an unusable TLS file names the file") {
   Authority cluster;
   const auto pair = cluster.issue("server", true, false, cluster.now_ms);
   const auto other = cluster.issue("other", true, false, cluster.now_ms);

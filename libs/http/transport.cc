@@ -166,8 +166,8 @@ class TlsTransport final : public Transport {
   }
 
   SSL* ssl_;
-  std::uint64_t given_bytes_ = 0;  // by read(), which often takes them from what OpenSSL has read ahead
-  std::time_t expires_ = std::numeric_limits<std::time_t>::max();  // of the client's certificate
+  std::uint64_t given_bytes_ = 0;  // bytes returned by read(), often from OpenSSL's read-ahead buffer
+  std::time_t expires_ = std::numeric_limits<std::time_t>::max();  // when the client's certificate expires
   bool needs_socket_ = false;  // the last read() has found no whole record
 };
 
@@ -197,7 +197,7 @@ std::unique_ptr<Transport> plain_transport(int fd) { return std::make_unique<Pla
 Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsConfig& config) {
   COX_ASSIGN_OR_RETURN(tls::Context owner, tls::make_context(tls::Role::kServer));
   SSL_CTX* const context = owner.get();
-  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);  // there may be many connections that do nothing
+  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);  // saves memory on idle connections
   static constexpr unsigned char kSessionContext[] = "coxswain";
   SSL_CTX_set_session_id_context(context, kSessionContext, sizeof(kSessionContext) - 1);
   SSL_CTX_set_alpn_select_cb(context, select_http_1_1, nullptr);

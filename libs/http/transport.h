@@ -20,10 +20,11 @@ class Transport {
   virtual Status handshake() = 0;
   virtual Status read(char* buffer, std::size_t size, std::size_t& taken) = 0;
   virtual Status write(std::string_view bytes, std::size_t& taken) = 0;
-  virtual bool pending() const = 0;       // bytes are ready that the socket will not announce
+  virtual bool pending() const = 0;       // buffered bytes are ready, which polling would not report
   virtual void close_notify() = 0;        // best effort
-  virtual PeerIdentity peer() const = 0;  // after the handshake
-  virtual bool peer_has_expired() const { return false; }  // its certificate was valid at the handshake
+  virtual PeerIdentity peer() const = 0;  // valid after the handshake
+  // Whether the peer's certificate has expired since the handshake.
+  virtual bool peer_has_expired() const { return false; }
   virtual bool has_answered() const = 0;  // the server has answered the peer's whole first message
   // A number that grows whenever bytes move, to or from the socket or out of read().
   virtual std::uint64_t moved_bytes() const = 0;

@@ -16,8 +16,8 @@ namespace {
 
 constexpr std::size_t kReadBytes = 64 * 1024;
 constexpr std::size_t kWriteBytes = 64 * 1024;
-constexpr std::size_t kMostAnswerBytes = 64 * 1024;  // of the head, and of the text of an error
-constexpr std::size_t kMostHeaderBytes = 16 * 1024;  // of one value
+constexpr std::size_t kMostAnswerBytes = 64 * 1024;  // the limit for the response head and for an error body
+constexpr std::size_t kMostHeaderBytes = 16 * 1024;  // the limit for one header value
 constexpr int kStopCheckMs = 200;
 
 class CurlTunnel final : public Tunnel {

@@ -13,7 +13,7 @@
 
 namespace coxswain::http {
 
-// For one thread. No function waits: when read() or write() can do nothing more, wait for fd() with poll().
+// Not thread-safe. No function blocks: when read() or write() can do nothing more, wait for fd() with poll().
 class Tunnel {
  public:
   enum class Outcome { kSome, kNothingYet, kEnd };

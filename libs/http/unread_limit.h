@@ -7,7 +7,7 @@
 namespace coxswain::http {
 
 inline void limit_unread_bytes(int socket, int bytes) {
-  const int half = bytes / 2;  // Linux doubles it
+  const int half = bytes / 2;  // Linux doubles the requested size
   ::setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &half, sizeof half);
 }
 

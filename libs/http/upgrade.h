@@ -12,7 +12,7 @@ namespace coxswain::http {
 // An exchange that can take over its connection for another protocol.
 class Upgradable {
  public:
-  // Gets what the client sends, on the I/O thread. If it returns false, the server stops reading until
+  // Receives the client's bytes, on the I/O thread. If it returns false, the server stops reading until
   // read_on().
   using OnBytes = std::function<bool(std::string_view)>;
   virtual void upgrade(Headers headers, OnBytes on_bytes) = 0;

@@ -1,4 +1,4 @@
-// A connection that leaves HTTP, from the client's side and from the server's.
+// Tests protocol upgrades from the client's side and from the server's side.
 #include "libs/http/upgrade.h"
 
 #include <poll.h>
@@ -15,7 +15,7 @@ using namespace coxswain::http;
 
 namespace {
 
-// Sends back what comes. At first it takes nothing more until it is asked to.
+// An echo server. It pauses reading for 50 ms after the first bytes.
 struct Echo {
   std::atomic<int> pieces = 0;
 
@@ -53,7 +53,7 @@ std::string read_all(Tunnel& tunnel) {
 
 }  // namespace
 
-TEST_CASE("a connection can leave HTTP, and carries bytes in both directions then") {
+TEST_CASE("an upgraded connection carries bytes in both directions") {
   Echo echo;
   ServerOptions options;
   options.tls_enabled = false;
@@ -103,8 +103,8 @@ TEST_CASE("an answer with a hostile header opens no tunnel") {
   CHECK_THAT(opened.error().message, Catch::Contains("a header of the answer"));
 }
 
-// A program that does not read its input would keep the connection for ever.
-TEST_CASE("the end of a client is noticed while there is no room for its bytes") {
+// Otherwise a program that does not read its input would keep the connection open forever.
+TEST_CASE("a client's disconnect is noticed while reading is paused") {
   std::atomic<bool> closed = false;
   ServerOptions options;
   options.tls_enabled = false;

@@ -31,13 +31,13 @@ bool is_upgrade(const Request& request);
 bool is_foreign_page(const Request& request);
 
 struct Handshake {
-  Headers headers;       // of the answer 101
+  Headers headers;       // the headers of the 101 response
   std::string protocol;  // the chosen subprotocol; empty when the client named none
 };
-// `supported` are the subprotocols that the handler speaks; an empty one allows clients that name none.
-// kInvalidArgument: the request is not a WebSocket handshake of version 13 (answer 400).
-// kPermissionDenied: none of the client's subprotocols is supported, or a web page of another site asks with
-// a certificate that the browser added by itself (answer 403).
+// `supported` are the subprotocols that the handler speaks; an empty name allows clients that name none.
+// kInvalidArgument: the request is not a WebSocket handshake of version 13 (answer 400). kPermissionDenied:
+// none of the client's subprotocols is supported, or a web page of another site asks with a certificate that
+// the browser added by itself (answer 403).
 Result<Handshake> accept(const Request& request, std::span<const std::string_view> supported);
 
 // The bytes in front of `payload_bytes` of payload. The server sends each message as one frame, unmasked.
@@ -70,7 +70,7 @@ class FrameReader {
   Result<void> check_head() const;
   void finish_frame(const OnControl& on_control);
 
-  std::string head_bytes_;  // of a frame whose head has not arrived whole
+  std::string head_bytes_;  // the incomplete header of the current frame
   Head head_;
   bool in_payload_ = false;
   std::uint64_t payload_seen_ = 0;

@@ -6,7 +6,7 @@
 namespace coxswain::http::websocket {
 namespace {
 
-// What a client sends: masked, as RFC 6455 demands.
+// Builds a client frame, which RFC 6455 requires to be masked.
 std::string client_frame(std::uint8_t first_byte, std::string_view payload, std::string_view mask = "abcd") {
   std::string frame = frame_head(static_cast<Opcode>(first_byte & 0x0f), payload.size());
   frame[0] = static_cast<char>(first_byte);
@@ -96,7 +96,7 @@ TEST_CASE("websocket: pages of other sites may not use a browser's client certif
       {"http://localhost.evil.example", "admin", false},
       {"null", "admin", false},
       {"", "admin", true},
-      {"https://evil.example", "", true},  // whatever proves the identity, the page had to know it
+      {"https://evil.example", "", true},  // without a certificate, the page needs its own credentials
   };
   for (const Case& test : cases) {
     Request request = upgrade_request();
@@ -107,7 +107,7 @@ TEST_CASE("websocket: pages of other sites may not use a browser's client certif
   }
 }
 
-TEST_CASE("websocket: messages of every length are thrown away, and control frames behind them are read") {
+TEST_CASE("websocket: messages of every length are thrown away, and control frames after them are read") {
   for (const std::size_t size : {0u, 1u, 125u, 126u, 65'535u, 65'536u}) {
     for (const std::size_t piece : {1u, 3u, 1'000'000u}) {
       const Received received =
@@ -130,7 +130,7 @@ TEST_CASE("websocket: control frames may come between the frames of a message") 
   CHECK(received.controls == std::vector<std::string>{"ping:", "close:"});
 }
 
-TEST_CASE("websocket: what breaks the protocol is refused") {
+TEST_CASE("websocket: protocol violations are refused") {
   std::string unmasked = frame_head(Opcode::kText, 1) + "x";
   struct Case {
     const char* what;

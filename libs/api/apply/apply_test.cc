@@ -12,7 +12,7 @@ namespace {
 
 const schema::Type& pod() { return *schema::find_type("io.k8s.api.core.v1.Pod"); }
 
-// JSON with ' in the place of ".
+// Parses JSON that is written with single quotes instead of double quotes.
 json::Value parsed(std::string text) {
   std::replace(text.begin(), text.end(), '\'', '"');
   Result<json::Value> value = json::parse(text);
@@ -141,7 +141,7 @@ TEST_CASE("a field is shared, contested, taken by force, and removed with its la
   CHECK(h.object == parsed("{'metadata':{'name':'p'}}"));
 }
 
-TEST_CASE("an update owns what it changes, as Go sees it") {
+TEST_CASE("an update owns the fields that it changes, compared as Go structs") {
   History h;
   CHECK(h.update("one", "{'spec':{'hostPID':false,'containers':[{'name':'c','args':['a']}]}}") ==
         "one: .spec.containers[name=c] .spec.containers[name=c].args .spec.containers[name=c].name "
@@ -157,7 +157,7 @@ TEST_CASE("an update owns what it changes, as Go sees it") {
         "two: .spec.hostPID .spec.volumes .spec.volumes[name=v]");
 }
 
-TEST_CASE("an object without managers gets them by its first apply") {
+TEST_CASE("an object without managers starts tracking them at its first apply") {
   History h;
   h.object = parsed("{'spec':{'nodeName':'a'}}");
   CHECK(h.update("one", "{'spec':{'nodeName':'b'}}").empty());
@@ -179,7 +179,7 @@ TEST_CASE("no more than ten managers of updates are kept") {
       "ancient-changes: .metadata.labels .metadata.labels.a .metadata.labels.b .metadata.labels.c; d: "));
 }
 
-TEST_CASE("kubectl takes over what it has applied on the client's side, and nothing else") {
+TEST_CASE("kubectl takes over only the fields of its client-side apply") {
   History h;
   const std::string last = R"('annotations':{'kubectl.kubernetes.io/last-applied-configuration':)"
                            R"('{\'apiVersion\':\'v1\',\'spec\':{\'hostname\':\'a\',\'nodeName\':\'a\'}}'})";
@@ -208,7 +208,7 @@ TEST_CASE("without a schema, objects are maps and lists are atomic") {
   CHECK(json::depth(json::parse(h.list).value()) + 2 == json::kMaxObjectDepth);
 }
 
-TEST_CASE("the list of a client is brought into the stored form") {
+TEST_CASE("managedFields sent by a client are converted to the stored form") {
   const std::string entry = "{'operation':'Apply','apiVersion':'v1','fieldsType':'FieldsV1',";
   CHECK(owners_in(managed_fields_of(parsed("[" + entry + "'manager':'b','fieldsV1':{'f:x':{}}}," + entry +
                                            "'manager':'a','fieldsV1':{'f:y':{}}}," + entry +

@@ -22,7 +22,7 @@ bool has_no_owner(const Part& part, bool in_metadata) {
          std::find(std::begin(kOfServer), std::end(kOfServer), part.name) != std::end(kOfServer);
 }
 
-// Elements of a list that have the same key. More than one are owned together, as if they were atomic.
+// Elements of a list that have the same key. Duplicates are owned together, as if they were atomic.
 struct Group {
   const Parts& parts;
   std::size_t first = 0;
@@ -43,7 +43,7 @@ class Comparer {
  public:
   explicit Comparer(const Comparison& how) : how_(how) {}
 
-  // `before` is null where there was nothing.
+  // `before` is null if the value did not exist.
   void compare_parts(const Shape& shape, const json::Value* before, const json::Value& after,
                      bool in_metadata) {
     Parts left(shape, before), right(shape, &after);
@@ -140,7 +140,7 @@ void prune_parts(const Shape& shape, const FieldSet& given_up, const FieldSet* o
     const FieldSet* last = given_up.find(parts.kind(), part.name);
     if (last == nullptr) continue;
     const FieldSet* kept = owned == nullptr ? nullptr : owned->find(parts.kind(), part.name);
-    // A manager that owns a part of a struct's field also holds the field.
+    // Owning any child of a struct field counts as holding the field itself.
     const auto holds = [&](const FieldSet* set) {
       return set != nullptr && (set->is_member() || part.shape.is_declared());
     };

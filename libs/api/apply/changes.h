@@ -11,8 +11,8 @@
 namespace coxswain::api::apply {
 
 struct Changes {
-  std::string changed;  // added, or given another value
-  std::string removed;  // without the children of removed fields
+  std::string changed;  // fields that were added or given another value
+  std::string removed;  // removed fields, without their children
 };
 
 struct Comparison {
@@ -29,7 +29,7 @@ Changes compare(const KindSchema& kind, const json::Value& before, const json::V
 // The fields that a manager owns after it has applied `configuration`.
 std::string fields_of(const KindSchema& kind, const json::Value& configuration);
 
-// Removes what is in `given_up` and not in `owned`.
+// Removes the fields that are in `given_up` and not in `owned`.
 void prune(const KindSchema& kind, const FieldSet& given_up, const FieldSet& owned, json::Value& object);
 
 }  // namespace coxswain::api::apply

@@ -28,7 +28,7 @@ class FieldSet {
   explicit FieldSet(std::string_view text) : FieldSet({}, text) {}
   FieldSet(std::string_view key, std::string_view text) : key_(key), text_(text) {}
 
-  std::string_view key() const { return key_; }  // as it is written between its quotes
+  std::string_view key() const { return key_; }  // the key with its JSON escapes, without quotes
   std::string_view text() const { return text_; }
   bool is_leaf() const { return text_.size() == 2; }
   bool is_member() const { return is_leaf() || text_.starts_with(R"({".")"); }
@@ -46,8 +46,8 @@ class FieldSet {
 class SetWriter {
  public:
   struct Open {
-    std::size_t start;     // of the key
-    std::size_t children;  // where they begin
+    std::size_t start;     // the offset of the key
+    std::size_t children;  // the offset of the first child
     bool member;
   };
   Open open(char kind, std::string_view name, bool member);
@@ -56,7 +56,7 @@ class SetWriter {
   std::string take();
 
  private:
-  std::string text_;  // without the last brace
+  std::string text_;  // the output so far, without the closing brace
 };
 
 std::string unite(const FieldSet& a, const FieldSet& b);
@@ -65,7 +65,7 @@ std::string difference(const FieldSet& a, const FieldSet& b);
 // In the next three functions, a leaf of `b` also stands for everything below it. Their running time is
 // proportional to the size of `a`.
 std::string outside(const FieldSet& a, const FieldSet& b);  // the members of `a` that `b` does not cover
-std::string inside(const FieldSet& a, const FieldSet& b);   // those that it covers
+std::string inside(const FieldSet& a, const FieldSet& b);   // the members of `a` that `b` covers
 // The members of `b` that cover a member of `a`.
 std::string overlap(const FieldSet& a, const FieldSet& b);
 

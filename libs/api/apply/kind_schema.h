@@ -28,7 +28,7 @@ struct CustomSchemas {
     const void* node = nullptr;
     const schema::Type* type = nullptr;  // set instead of `node` for metadata
     bool declared = false;               // a property, not an entry of a map
-    bool unknown = false;                // the node has properties, and this is none of them
+    bool unknown = false;                // the member is not among the node's declared properties
   };
 
   Facts (*facts)(const void* node);

@@ -16,7 +16,7 @@ namespace {
 constexpr std::string_view kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 constexpr std::string_view kKubectl = "kubectl";
 constexpr std::size_t kMaxAnnotationBytes = 256 * 1024;
-constexpr std::size_t kMaxNameBytes = 512;  // of the version or the subresource of an entry
+constexpr std::size_t kMaxNameBytes = 512;  // the limit for an entry's apiVersion or subresource
 
 Manager identity_of(const Writer& writer, bool applies, Managers& managers) {
   const auto written = [&](std::string_view text) {

@@ -25,7 +25,7 @@ struct Writer {
   std::string_view time;  // RFC 3339
   // A request cannot own fields that it cannot write.
   bool without_status = false;
-  std::string_view only;  // a set of fields (field_set.h), with all that is below them; empty: everything
+  std::string_view only;  // the writable fields and their children (field_set.h); empty: all fields
 };
 
 struct ManagedFields {
@@ -39,7 +39,7 @@ ManagedFields record_update(const KindSchema& kind, const json::Value* old, cons
                             std::string_view managed_fields, const Writer& writer);
 
 struct Applied {
-  json::Value object;  // it may have nulls, and has no defaults yet
+  json::Value object;  // the merged object before defaulting; may contain nulls
   ManagedFields managed_fields;
 };
 

@@ -126,7 +126,7 @@ std::string Managers::write() {
     return std::tie(b.applies, a.time, a.name, a.api_version, a.subresource) <
            std::tie(a.applies, b.time, b.name, b.api_version, b.subresource);
   });
-  constexpr std::size_t kUsualEntryBytes = 192;  // without its fields
+  constexpr std::size_t kUsualEntryBytes = 192;  // the size of an entry without its field set
   std::size_t bytes = 0;
   for (const Manager& manager : all_) bytes += kUsualEntryBytes + manager.fields.size();
   std::string out;

@@ -37,7 +37,7 @@ class Managers {
   // Returns a copy that lives as long as this object.
   std::string_view keep(std::string text);
 
-  // Merges the oldest entries of updates into "ancient-changes", until ten are left.
+  // Merges the oldest Update entries into "ancient-changes" until ten are left.
   void limit_updaters();
   // Entries without fields are left out.
   std::string write();

@@ -13,7 +13,7 @@ namespace coxswain::api::apply {
 namespace {
 
 constexpr std::size_t kMaxFindings = 100;
-constexpr std::size_t kShownBytes = 256;  // of a value, or of a step of a path
+constexpr std::size_t kShownBytes = 256;  // messages truncate values and path steps to this size
 
 // --- checks ----------------------------------------------------------------------------------------
 
@@ -22,7 +22,7 @@ struct MergePath {
   const MergePath* parent = nullptr;
   char kind = 0;
   std::string_view name;
-  std::size_t index = 0;  // of an element of an atomic list, whose kind is 'i'
+  std::size_t index = 0;  // the position in an atomic list, if the kind is 'i'
 
   std::string text() const {
     if (parent == nullptr) return {};
@@ -211,9 +211,9 @@ class ListMerge {
   const Shape inner_;
   const json::Array& wanted_;
   json::Array& live_;
-  std::vector<std::size_t> wanted_at_;  // for each live element
-  std::vector<std::size_t> live_at_;    // for each wanted element
-  std::size_t taken_ = 0;               // of the wanted elements
+  std::vector<std::size_t> wanted_at_;  // the index of each live element in the wanted list
+  std::vector<std::size_t> live_at_;    // the index of each wanted element in the live list
+  std::size_t taken_ = 0;               // the number of wanted elements already merged
   json::Array out_;
 };
 

@@ -1,5 +1,5 @@
-// The schema of one position in a document, as far as merging and ownership depend on it. All that this
-// library knows of schemas is here. Pure.
+// The schema of one position in a document, as far as merging and ownership depend on it. The rest of this
+// library reads schemas only through this header. Pure.
 #pragma once
 
 #include <cstdint>
@@ -54,11 +54,11 @@ class Shape {
   Shape custom_member(std::string_view name) const;
 
   // For a part without a schema, the next four pointers are null.
-  const schema::Field* field_ = nullptr;  // in the schema table
-  const schema::Type* type_ = nullptr;    // of the struct at this place; null: it is not a struct
+  const schema::Field* field_ = nullptr;  // the field in the schema table
+  const schema::Type* type_ = nullptr;    // the struct type at this position; null if not a struct
   const CustomSchemas* custom_ = nullptr;
-  const void* node_ = nullptr;  // of a custom schema
-  std::uint8_t level_ = 0;      // how many containers of the field lie above this place
+  const void* node_ = nullptr;  // the node in a custom schema
+  std::uint8_t level_ = 0;      // the nesting depth within the field's lists and maps
   std::uint8_t depth_ = 0;
   bool declared_ = false;
   bool refused_ = false;

@@ -14,7 +14,7 @@ constexpr std::size_t kMaxShownLineBytes = 1024;
 // Formats the message, the source line, and a mark below the position of the error.
 std::string shown(const Mistake& mistake, std::string_view source) {
   const std::string_view before = source.substr(0, mistake.position);
-  const std::size_t start = before.rfind('\n') + 1;  // 0 when there is none
+  const std::size_t start = before.rfind('\n') + 1;  // 0 on the first line
   const std::string_view left = before.substr(start);
   const auto column = std::count_if(left.begin(), left.end(), [](char c) { return (c & 0xc0) != 0x80; });
   std::string text = "ERROR: <input>:" + std::to_string(std::count(before.begin(), before.end(), '\n') + 1) +
@@ -70,7 +70,8 @@ bool Program::uses(std::size_t place) const { return compiled_->variables.contai
 std::uint64_t Program::max_cost() const { return compiled_->max_cost; }
 
 std::size_t Program::bytes() const {
-  constexpr std::size_t kBytesOfPattern = 16 * 1024, kBytesOfStep = 32;  // with the caches that searches fill
+  // These estimates include the search caches.
+  constexpr std::size_t kBytesOfPattern = 16 * 1024, kBytesOfStep = 32;
   return sizeof(Compiled) + compiled_->arena.bytes() + kBytesOfPattern * compiled_->patterns.size() +
          kBytesOfStep * compiled_->pattern_size;
 }

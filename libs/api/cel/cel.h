@@ -70,7 +70,7 @@ class Program {
 
 // The authorization question that `authorizer.group('').resource('pods').check('get')` asks.
 struct AccessQuestion {
-  std::string_view account_namespace, account_name;  // of a ServiceAccount; empty: the user of the request
+  std::string_view account_namespace, account_name;  // a ServiceAccount; empty: the requesting user
   std::string_view path;                             // empty: the question is about a resource
   std::string_view group, resource, subresource, namespace_name, name, field_selector, label_selector;
   std::string_view verb;
@@ -82,7 +82,7 @@ struct AccessAnswer {
 };
 using Authorizer = std::function<AccessAnswer(const AccessQuestion&)>;
 
-// The value of a variable. Nothing is copied: all of it must live as long as the Evaluation.
+// The value of a variable. Nothing is copied: the referenced data must live as long as the Evaluation.
 struct Input {
   // The document is read as the declared type. Without a document, the variable is null, or none if its type
   // is optional.
@@ -96,7 +96,7 @@ struct Input {
 
 class Evaluator;
 
-// Runs programs of one Environment with the same inputs. For one thread.
+// Runs programs of one Environment with the same inputs. Not thread-safe.
 class Evaluation {
  public:
   // All programs together may cost `budget`, and each of them kExpressionBudget.
@@ -106,7 +106,7 @@ class Evaluation {
   // The result as JSON. Errors have the words of Kubernetes, such as "no such key: x". When a limit ends the
   // program, the code is kResourceExhausted.
   Result<json::Value> run(const Program& program);
-  std::uint64_t cost() const;  // of all programs so far; may be more than the budget
+  std::uint64_t cost() const;  // the total cost so far; may exceed the budget
   bool out_of_budget() const;
 
  private:

@@ -74,8 +74,8 @@ std::string repeated(const std::string& text, int count) {
   return all;
 }
 
-TEST_CASE("expressions give the results of their cases") {
-  const char* other = std::getenv("CEL_CASES");  // to try a file of your own
+TEST_CASE("every expression in expressions.cases gives its expected result") {
+  const char* other = std::getenv("CEL_CASES");  // an alternative file of cases
   const Result<std::string> cases = read_file(other != nullptr ? other : "libs/api/cel/expressions.cases");
   REQUIRE(cases.ok());
   for (const std::string& line : split(*cases, '\n')) {

@@ -135,7 +135,7 @@ struct MacroForm {
   Macro macro;
   std::uint8_t variables;
   std::uint8_t expressions;
-  std::uint8_t turn_cost;  // of each item, without the expressions
+  std::uint8_t turn_cost;  // the cost per iteration, excluding the expressions
 };
 constexpr MacroForm kMacros[] = {{"all", Macro::kAll, 1, 1, 3},
                                  {"all", Macro::kAll, 2, 1, 3},
@@ -227,7 +227,7 @@ class Checker {
   const Environment& environment_;
   Machine machine_;
   std::vector<std::pair<std::string_view, TypePtr>> locals_;
-  int formats_ = 0;  // how many calls of format() are open: their lists may mix types
+  int formats_ = 0;  // the nesting depth of format() calls, whose lists may mix types
   std::vector<Mistake> mistakes_;
 };
 

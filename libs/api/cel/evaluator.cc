@@ -76,12 +76,12 @@ class Evaluator {
 
   std::span<const Input> inputs_;
   std::uint64_t budget_;
-  std::uint64_t spent_ = 0;  // without what the present meter shows
+  std::uint64_t spent_ = 0;  // the cost so far, excluding the current meter
   Arena arena_;
   Machine machine_{arena_};
   std::vector<std::optional<Value>> computed_;
   std::vector<Value> locals_;
-  std::size_t frame_ = 0;  // where the local variables of the present program start
+  std::size_t frame_ = 0;  // the index of the current program's first local variable
   int depth_ = 0;
 };
 
@@ -263,7 +263,7 @@ Value Evaluator::collection(const Node& node) {
     } else if (value.size != 0) {
       items.push_back(*value.items);
     } else if (node.op != Op::kList) {
-      items.pop_back();  // its key
+      items.pop_back();  // drops the key of the absent entry
     }
   }
   if (node.op == Op::kList) return machine_.list(items);
@@ -305,7 +305,7 @@ Value Evaluator::quantify(const Node& node, const Value& target) {
   return node.macro == Macro::kExistsOne ? bool_value(holds == 1) : result;
 }
 
-// Runs the body for the present variables. Returns its error.
+// Runs the macro's body for the current iteration. Returns its error, if any.
 std::optional<Value> Evaluator::collect(const Node& node, Collected& collected) {
   const Value value = evaluate(node.children.back());
   if (value.is_error()) return value;

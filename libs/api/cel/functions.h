@@ -33,7 +33,7 @@ std::uint64_t cost_of(Cost rule, std::uint64_t a, std::uint64_t b);
 // How large the result can be, when it is a text, a list or a map.
 enum class Size : std::uint8_t { kAny, kSmall, kFirst, kFirstTwice, kBoth, kReplaced, kJoined, kCounted };
 
-std::uint64_t plus(std::uint64_t a, std::uint64_t b);  // both saturate
+std::uint64_t plus(std::uint64_t a, std::uint64_t b);  // plus() and times() saturate
 std::uint64_t times(std::uint64_t a, std::uint64_t b);
 
 // The array always has kMaxArguments values. Those in the signature have the declared kinds, and the rest are
@@ -53,7 +53,7 @@ struct Definition {
   Implementation run;
   Cost cost = Cost::kUnit;
   Size size = Size::kAny;
-  std::string_view each;  // "int uint": there is one overload for each of these types in the place of $
+  std::string_view each;  // the types to substitute for $, one overload each: "int uint"
 };
 inline constexpr std::string_view kOrderedTypes = "int uint double bool string bytes duration timestamp";
 inline constexpr std::size_t kMaxArguments = 4;

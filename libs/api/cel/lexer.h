@@ -12,7 +12,7 @@ struct Token {
   enum class Kind : std::uint8_t { kEnd, kName, kSymbol, kInt, kUint, kDouble, kString, kBytes, kUnknown };
   Kind kind = Kind::kEnd;
   std::uint32_t position = 0;
-  std::string_view text;  // as it is written
+  std::string_view text;  // the token's source text
 
   std::size_t end() const { return position + text.size(); }
 };

@@ -14,7 +14,7 @@ namespace {
 struct Operator {
   std::string_view symbol;
   std::string_view function;
-  int level;  // a higher one binds more tightly
+  int level;  // the precedence; a higher level binds more tightly
 };
 constexpr Operator kOperators[] = {{"==", "_==_", 0}, {"!=", "_!=_", 0}, {"<", "_<_", 0},  {"<=", "_<=_", 0},
                                    {">", "_>_", 0},   {">=", "_>=_", 0}, {"in", "@in", 0}, {"+", "_+_", 1},
@@ -227,7 +227,7 @@ Node Parser::named() {
   if (first.text == "null" || node.value.kind == Kind::kBool) return node;
   if (is_reserved_word(first.text))
     return fail(first.position, "reserved identifier: " + std::string(first.text));
-  // Names with dots in front of a brace are the type of an object.
+  // A dotted name before a brace is the type of an object literal.
   std::string type(first.text);
   Token ahead = token_;
   while (ahead.text == ".") {

@@ -10,7 +10,7 @@
 namespace coxswain::api::cel {
 namespace {
 
-// A value without a limit of its own is as large as a request can be, without its quotes or brackets.
+// The size of a value without a schema limit: the maximum request size, minus two quotes or brackets.
 constexpr std::uint64_t kMaxValueBytes = 3 * 1024 * 1024 - 2;
 
 TypePtr scalar(Kind kind, std::uint64_t max_size, std::uint64_t min_json_bytes) {

@@ -28,7 +28,7 @@ enum class Op : std::uint8_t {
   kOr,
   kChoice,  // children: the condition and its two branches
   kList,
-  kMap,     // children: keys and values in turn
+  kMap,     // children: alternating keys and values
   kObject,  // like kMap
   // Only the checker makes the following kinds of nodes.
   kVariable,
@@ -54,18 +54,18 @@ enum class Macro : std::uint8_t {
 struct Node {
   Op op = Op::kLiteral;
   Macro macro = Macro::kAll;
-  std::uint8_t variables = 0;  // of a macro
+  std::uint8_t variables = 0;  // the number of a macro's variables
   bool is_method = false;
   bool is_optional = false;        // `a.?b`, `a[?b]`
   bool is_optional_entry = false;  // `[?a]`, and the value in `{?a: b}`
   std::uint16_t height = 1;
-  std::uint32_t position = 0;  // in the source, in bytes
-  std::uint32_t place = 0;     // of a variable, a local variable, or the first variable of a macro
+  std::uint32_t position = 0;  // the byte offset in the source
+  std::uint32_t place = 0;     // the index of a variable, a local, or a macro's first variable
   std::string_view name;
   std::span<Node> children;
-  Value value;                                 // its type is also that of a kVariable or kObject
-  std::span<const Overload* const> overloads;  // those that fit the types of the arguments
-  const Regex* pattern = nullptr;              // when it is a literal
+  Value value;                                 // value.type is also set for kVariable and kObject
+  std::span<const Overload* const> overloads;  // the overloads that fit the argument types
+  const Regex* pattern = nullptr;              // the compiled regex, if the pattern is a literal
 };
 
 struct Mistake {
@@ -79,10 +79,10 @@ struct Compiled {
   TypePtr result_type;
   std::uint64_t max_cost = 0;
   std::size_t locals = 0;
-  std::map<std::size_t, TypePtr> variables;  // those that it uses, by their place
+  std::map<std::size_t, TypePtr> variables;  // the types of the used variables, by index
   std::vector<TypePtr> object_types;
   std::list<Regex> patterns;
-  std::size_t pattern_size = 0;  // of all together
+  std::size_t pattern_size = 0;  // the total size of all patterns
 };
 
 // The maximum height of a tree, which makes recursion over it safe.

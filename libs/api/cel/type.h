@@ -29,7 +29,7 @@ enum class Kind : std::uint8_t {
   kObject,
   kDyn,
   kUnknown,    // the items of an empty list: any type fits
-  kParameter,  // in the signature of a function
+  kParameter,  // a type parameter in a function signature
 };
 
 inline constexpr std::uint64_t kUnbounded = UINT64_MAX;
@@ -38,7 +38,7 @@ struct Type;
 using TypePtr = std::shared_ptr<const Type>;
 
 struct Field {
-  std::string name;  // as in JSON, not escaped
+  std::string name;  // the unescaped JSON name
   TypePtr type;
 };
 
@@ -46,20 +46,20 @@ struct Type {
   enum class Order : std::uint8_t { kAtomic, kSet, kMap };  // x-kubernetes-list-type
 
   Kind kind = Kind::kDyn;
-  std::string name;                     // of an object, an opaque type or a parameter
-  TypePtr key;                          // of a map
-  TypePtr element;                      // of a list, a map or an optional
-  std::vector<Field> fields;            // of an object, sorted by name
-  bool open = false;                    // the object has every field, with the type dyn
-  Order order = Order::kAtomic;         // of a list
-  std::vector<std::string> list_keys;   // of Order::kMap
+  std::string name;           // the name of an object, opaque type or parameter
+  TypePtr key;                // a map's key type
+  TypePtr element;            // the element type of a list, map or optional
+  std::vector<Field> fields;  // an object's fields, sorted by name
+  bool open = false;          // any field name is allowed, and has the type dyn
+  Order order = Order::kAtomic;
+  std::vector<std::string> list_keys;   // the key fields for Order::kMap
   std::uint64_t max_size = kUnbounded;  // the bytes of a text, or the elements of a list or map
-  std::uint64_t min_json_bytes = 1;     // of the shortest JSON text with this type
+  std::uint64_t min_json_bytes = 1;     // the size of the shortest JSON value of this type
 
   const Field* find(std::string_view field) const;
 };
 
-const TypePtr& simple_type(Kind kind);  // of a kind without parts or name
+const TypePtr& simple_type(Kind kind);  // `kind` must need no element types or name
 TypePtr list_type(TypePtr element, std::uint64_t max_size = kUnbounded);
 TypePtr map_type(TypePtr key, TypePtr element, std::uint64_t max_size = kUnbounded);
 TypePtr optional_type(TypePtr element);

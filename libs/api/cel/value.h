@@ -30,18 +30,19 @@ struct OpaqueBase {
 struct Value {
   Kind kind = Kind::kNull;
   bool in_document = false;  // a list or map is `document`, not `items`
-  std::uint8_t depth = 0;    // levels of `items`
+  std::uint8_t depth = 0;    // the nesting depth of `items`
   std::uint32_t size = 0;    // bytes of a text, items of a list, entries of a map, nanoseconds of a timestamp
   union {
     std::int64_t integer = 0;  // also a bool, the nanoseconds of a duration, and the seconds of a timestamp
     std::uint64_t natural;
     double number;
-    const char* chars;   // of a string, bytes, an error, or the name of a type
-    const Value* items;  // a map has key and value in turn, sorted by key; an optional has one item, or null
+    const char* chars;  // the text of a string, bytes, error or type name
+    // A map alternates keys and values, sorted by key. An optional has one item, or a null pointer.
+    const Value* items;
     const json::Value* document;
     const OpaqueBase* opaque;
   };
-  const Type* type = nullptr;  // of an object, an opaque value, or a document that has a schema
+  const Type* type = nullptr;  // set for objects, opaque values and documents with a schema
 
   bool is_error() const { return kind == Kind::kError; }
   bool is_true() const { return kind == Kind::kBool && integer != 0; }
@@ -140,7 +141,7 @@ class Machine {
   Result<json::Value> to_json(const Value& value);
 
   Meter meter;
-  const Regex* literal_pattern = nullptr;  // of the function that is being called
+  const Regex* literal_pattern = nullptr;  // the precompiled regex of the current call
 
  private:
   bool reserve(std::size_t bytes);
@@ -170,11 +171,11 @@ class ValueIndex {
   Machine& machine_;
   std::vector<Value> values_;
   std::vector<std::size_t> prints_;
-  std::vector<std::size_t> slots_ = std::vector<std::size_t>(8);  // a place in values_ plus 1; 0: free
+  std::vector<std::size_t> slots_ = std::vector<std::size_t>(8);  // an index into values_ plus 1; 0: free
 };
 
 std::string_view type_name(const Value& value);
-std::string double_text(double number);  // as Go's %g
+std::string double_text(double number);  // formats like Go's %g
 // A string, number, bool, duration or timestamp as string() writes it.
 std::optional<std::string> scalar_text(const Value& value);
 

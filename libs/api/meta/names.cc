@@ -98,8 +98,8 @@ NameErrors check_path_segment(std::string_view text) {
   if (text.find('%') != std::string_view::npos) errors.emplace_back("may not contain '%'");
   if (std::any_of(text.begin(), text.end(), [](char c) { return (c >= 0 && c < ' ') || c == 0x7f; }))
     errors.emplace_back("may not contain control characters");
-  // Kubernetes has no limit here. But a name appears in paths and continue tokens, which have one. Events of
-  // older clients have names of up to 270 bytes.
+  // Kubernetes has no limit here. But a name appears in paths and continue tokens, whose length is limited.
+  // Events of older clients have names of up to 270 bytes.
   constexpr std::size_t kMostBytes = 1024;
   if (text.size() > kMostBytes) errors.push_back(at_most(kMostBytes));
   return errors;

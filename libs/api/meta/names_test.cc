@@ -4,7 +4,7 @@
 
 using namespace coxswain::api;
 
-TEST_CASE("names: good and bad") {
+TEST_CASE("names: valid names are accepted and invalid names are refused") {
   struct Case {
     NameErrors (*check)(std::string_view);
     std::string text;

@@ -1,6 +1,6 @@
-// resource.Quantity: fixed-point numbers with SI suffixes ("250m", "64Mi", "1e3"). Exact to a nano
-// unit, bounded to ±(2^63-1); what is finer is rounded away from zero, what is larger saturates.
-// Source: the Kubernetes API reference, "Quantity".
+// resource.Quantity: fixed-point numbers with SI suffixes ("250m", "64Mi", "1e3"). Exact to a nano unit,
+// bounded to ±(2^63-1); finer values are rounded away from zero, and larger values saturate. Source: the
+// Kubernetes API reference, "Quantity".
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ class Quantity {
   int sign() const { return nanos_ > 0 ? 1 : (nanos_ < 0 ? -1 : 0); }
   bool is_whole() const { return nanos_ % 1'000'000'000 == 0; }
 
-  // The left side's format wins unless it is zero.
+  // The result keeps the left operand's format, unless that operand is zero.
   Quantity& add(const Quantity& other);
   Quantity& sub(const Quantity& other);
 

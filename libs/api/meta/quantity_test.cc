@@ -77,7 +77,7 @@ TEST_CASE("quantity arithmetic keeps the format and saturates") {
   CHECK(*Quantity::parse("999m") < *Quantity::parse("1"));
 }
 
-TEST_CASE("human durations") {
+TEST_CASE("durations are formatted as in kubectl's AGE column") {
   struct Case {
     std::int64_t seconds;
     const char* text;

@@ -1,4 +1,4 @@
-// metav1.Status as an error value: what every failing API call answers with.
+// metav1.Status as an error value: the response of every failed API call.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ struct StatusCause {
 class StatusCauses {
  public:
   static constexpr std::size_t kMax = 100;
-  static constexpr std::size_t kMaxTextBytes = 4096;  // of a message or field
+  static constexpr std::size_t kMaxTextBytes = 4096;  // the limit for a cause's message or field
 
   StatusCauses() = default;
   StatusCauses(std::vector<StatusCause> causes);
@@ -61,17 +61,17 @@ struct Status {
   int code = 500;
   std::string reason = "InternalError";
   std::string message;
-  // details
+  // The fields of Status.details.
   std::string group;
   std::string kind;  // the plural resource for NotFound and friends, the kind for Invalid
   std::string name;
   std::string uid;
   std::vector<StatusCause> causes;
   std::int32_t retry_after_seconds = 0;
-  std::string continue_token;  // metadata.continue: how to go on with an expired list
+  std::string continue_token;  // metadata.continue: the token that resumes an expired list
 
   json::Value to_json() const;                        // the Failure object that clients see
-  static Status from_json(const json::Value& value);  // tolerant
+  static Status from_json(const json::Value& value);  // tolerates missing fields
 };
 
 template <typename T>
@@ -93,7 +93,7 @@ Status bad_request(std::string message);   // 400 BadRequest
 Status unauthorized(std::string message);  // 401
 Status forbidden(const GroupResource& resource, const std::string& name, const std::string& why);  // 403
 Status not_found(const GroupResource& resource, const std::string& name);  // 404, `pods "x" not found`
-Status not_built(const std::string& what);  // 404, a part of the API that is not there yet
+Status not_built(const std::string& what);  // 404, an unimplemented part of the API
 Status page_not_found();                    // 404, unknown path
 Status method_not_allowed(const GroupResource& resource, const std::string& verb);  // 405
 Status not_acceptable(const std::string& accepted);                                 // 406

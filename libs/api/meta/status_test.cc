@@ -45,7 +45,7 @@ TEST_CASE("status constructors use Kubernetes' words") {
   }
 }
 
-TEST_CASE("what is said of an object with many faults is bounded, and they are counted") {
+TEST_CASE("a Status reports a bounded number of causes and counts the rest") {
   StatusCauses causes;
   for (int i = 0; i < 5000; ++i)
     causes.push_back({"FieldValueInvalid", "message " + std::to_string(i), "spec"});

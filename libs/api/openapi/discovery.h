@@ -24,7 +24,7 @@ struct SubresourceInfo {
   std::string_view version;
   std::vector<std::string_view> verbs;
 };
-// Describes a subresource of a resource. libs/registry/subresources has one.
+// Describes a subresource of a resource. libs/registry/subresources implements this function.
 using DescribeSubresource = SubresourceInfo (*)(const schema::Resource& resource, std::string_view name);
 
 // Legacy: /api, /apis, /apis/GROUP, /api/v1 and /apis/GROUP/VERSION. Null when there is no such group.

@@ -30,7 +30,7 @@ class Message {
   std::string bytes_;
 };
 
-// How a JSON member is carried.
+// The protobuf encoding of a JSON member.
 enum class Shape {
   kText,
   kTexts,

@@ -14,7 +14,7 @@ namespace coxswain::api::openapi {
 inline constexpr const char* kGnosticContentType =
     "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
-// `document` is what openapi_v2() makes. Pure.
+// `document` is the result of openapi_v2(). Pure.
 std::string openapi_v2_protobuf(const json::Value& document);
 
 }  // namespace coxswain::api::openapi

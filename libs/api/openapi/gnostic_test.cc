@@ -40,7 +40,7 @@ std::string_view named(std::string_view message, std::uint32_t number, std::stri
 
 }  // namespace
 
-TEST_CASE("the v2 document survives the way into protobuf") {
+TEST_CASE("the v2 document keeps its content when encoded as protobuf") {
   const json::Value document = openapi::openapi_v2(openapi::served_resources());
   const std::string bytes = openapi::openapi_v2_protobuf(document);
   CHECK(only(bytes, 1) == "2.0");

@@ -23,7 +23,7 @@ bool has_verb(const Resource& resource, std::string_view verb) {
 struct Operation {
   const char* method;  // "get"
   const char* action;  // x-kubernetes-action
-  const char* verb;    // what the resource must allow
+  const char* verb;    // the verb that the resource must support
   bool collection;
 };
 
@@ -295,7 +295,8 @@ json::Value openapi_v2(const Resources& resources, const CustomSchemas& custom) 
   return out;
 }
 
-// `definitions` is the last member of the JSON document. In protobuf, a field that comes again is merged.
+// `definitions` is the last member of the JSON document. In protobuf, repeated occurrences of a field are
+// merged.
 std::string write_openapi_v2(const Resources& resources, const CustomSchemas& custom, bool protobuf) {
   std::string out = protobuf ? openapi_v2_protobuf(openapi_v2(resources, custom))
                              : json::write(openapi_v2(resources, custom));

@@ -11,7 +11,7 @@ using namespace coxswain::api;
 
 namespace {
 
-// Every {"$ref": "#/a/b"} of the document must lead somewhere.
+// Checks that every {"$ref": "#/a/b"} in the document resolves.
 void check_references(const json::Value& root, const json::Value& node, const std::string& prefix,
                       const json::Value& schemas) {
   if (node.is_array()) {
@@ -31,7 +31,7 @@ void check_references(const json::Value& root, const json::Value& node, const st
 
 }  // namespace
 
-TEST_CASE("v3 documents are closed under references and say what kubectl looks for") {
+TEST_CASE("v3 documents resolve all references and have the fields that kubectl needs") {
   const auto resources = openapi::served_resources();
   REQUIRE_FALSE(resources.empty());
   const json::Value root = openapi::openapi_v3_root(resources);
@@ -54,12 +54,12 @@ TEST_CASE("v3 documents are closed under references and say what kubectl looks f
   CHECK(openapi::openapi_v3(resources, "nothing", "v1").is_null());
 }
 
-TEST_CASE("the v2 document is closed under references") {
+TEST_CASE("all references in the v2 document resolve") {
   const json::Value document = openapi::openapi_v2(openapi::served_resources());
   check_references(document, document, "#/definitions/", *document.find("definitions"));
 }
 
-TEST_CASE("discovery lists what is served") {
+TEST_CASE("discovery lists the served resources") {
   const auto resources = openapi::served_resources();
   const openapi::DescribeSubresource describe = [](const schema::Resource&, std::string_view) {
     return openapi::SubresourceInfo{"Scale", "autoscaling", "v1", {"get"}};

@@ -222,7 +222,7 @@ class Applier {
   ApiResult<void> copy(const Operation& operation) {
     const json::Value* source = locate(document_, operation.from, operation.from.size());
     if (source == nullptr) return settle(operation, false);
-    // Copies of copies grow without bound otherwise.
+    // Without this limit, repeated copies could grow the document exponentially.
     copied_bytes_ += json::write(*source).size();
     if (copied_bytes_ > kMaxPatchCopyBytes) return request_too_large("the patch copies more than 3 MiB");
     return insert(operation, json::Value(*source));

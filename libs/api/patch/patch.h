@@ -1,5 +1,5 @@
-// The three patch formats of the API, as pure functions over documents. A patch applies as a whole
-// or not at all. Depth and size of what a patch can build are bounded.
+// The three patch formats of the API, as pure functions over documents. A patch applies as a whole or not at
+// all. The depth and size of the result are bounded.
 #pragma once
 
 #include "libs/api/meta/status.h"

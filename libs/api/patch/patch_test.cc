@@ -125,7 +125,7 @@ TEST_CASE("JSON patch is bounded") {
   CHECK(apply_json_patch(doubling, *json::parse(R"({"seed":1})")).error().code >= 413);
 }
 
-TEST_CASE("a JSON patch may change long lists, not shift them again and again") {
+TEST_CASE("a JSON patch may change long lists, but may not shift them repeatedly") {
   json::Value list = json::Value::array();
   for (int i = 0; i < 100'000; ++i) list.push_back(i);
   const json::Value document = json::Value::object({{"l", std::move(list)}});
@@ -141,7 +141,7 @@ TEST_CASE("a JSON patch may change long lists, not shift them again and again") 
     CHECK(apply_json_patch(patch_of(9000, operation), document).error().code == 413);
 }
 
-TEST_CASE("a strategic merge patch may name an element again, but not merge a large one again and again") {
+TEST_CASE("a strategic merge patch may repeat an element, but repeated large merges are limited") {
   const auto list_of = [](int count, const auto& element) {
     json::Value list = json::Value::array();
     for (int i = 0; i < count; ++i) list.push_back(element(i));
@@ -156,7 +156,7 @@ TEST_CASE("a strategic merge patch may name an element again, but not merge a la
   const auto again = [&](int) { return item(json::Value::array({named(0)})); };
   CHECK(apply_strategic_merge_patch(things(list_of(10, again)), stored, thing()).ok());
   CHECK(apply_strategic_merge_patch(things(list_of(5000, again)), stored, thing()).error().code == 413);
-  // The patch brings the long list itself.
+  // The limit also applies if the long list comes from the patch itself.
   json::Value both = list_of(5000, again);
   both.as_array().insert(both.as_array().begin(), item(list_of(2000, named)));
   CHECK(apply_strategic_merge_patch(things(both), things(json::Value::array()), thing()).error().code == 413);
@@ -165,7 +165,7 @@ TEST_CASE("a strategic merge patch may name an element again, but not merge a la
   CHECK(apply_strategic_merge_patch(twice, twice, thing()).ok());
 }
 
-TEST_CASE("merges of any size go through") {
+TEST_CASE("large merges succeed") {
   json::Value big = json::Value::object();
   for (int i = 0; i < 100'000; ++i) big.as_object().append("k" + std::to_string(i), "x");
   CHECK(*apply_merge_patch(big, json::Value::object()) == big);

@@ -13,7 +13,7 @@ constexpr std::string_view kPatch = "$patch";
 constexpr std::string_view kRetainKeys = "$retainKeys";
 constexpr std::string_view kOrderPrefix = "$setElementOrder/";
 constexpr std::string_view kDeletePrefix = "$deleteFromPrimitiveList/";
-constexpr std::size_t kShownBytes = 1024;  // of a value in a message
+constexpr std::size_t kShownBytes = 1024;  // messages truncate values to this size
 
 bool starts_with(std::string_view text, std::string_view prefix) {
   return text.substr(0, prefix.size()) == prefix;
@@ -35,7 +35,7 @@ Status bad_order() { return bad_request("invalid patch format of setElementOrder
 
 // How a member of an object merges.
 struct Meta {
-  const schema::Type* type = nullptr;  // of the element, when it is a struct
+  const schema::Type* type = nullptr;  // the element type, if it is a struct
   bool merge = false;
   std::string_view key;
 };
@@ -70,7 +70,8 @@ bool clean(json::Value& value) {
   return true;
 }
 
-// The identity of an element: its merge key, or all of it when there is none. Empty: it has no merge key.
+// Returns an element's merge key value, or the whole element if the list has no merge key. Returns "" if the
+// element lacks the key.
 std::string identity(const json::Value& item, std::string_view key) {
   const json::Value* value = key.empty() ? &item : item.find(key);
   std::string text;
@@ -78,7 +79,7 @@ std::string identity(const json::Value& item, std::string_view key) {
   return text;
 }
 
-// The positions of a list's elements, by identity. A sorted list: half the memory of a map.
+// The positions of a list's elements, by identity. A sorted vector takes half the memory of a map.
 class Positions {
  public:
   Positions() = default;
@@ -127,7 +128,7 @@ std::ptrdiff_t count_without_key(const json::Array& items, std::string_view key)
                        [&](const json::Value& item) { return item.find(key) == nullptr; });
 }
 
-// An element and its position in the order of the patch and in that of the server.
+// An element with its positions in the patch's list and in the server's list.
 struct Placed {
   json::Value value;
   std::ptrdiff_t in_patch = -1;
@@ -228,7 +229,7 @@ ApiResult<void> merge_elements(json::Array& original, const json::Array& patch, 
   }
   if (!deleted.empty()) erase_all(original, deleted, meta.key);
   const Positions positions(original, meta.key);
-  std::map<std::string, std::size_t> added;  // by this patch
+  std::map<std::string, std::size_t> added;  // the elements that this patch has added
   std::vector<bool> merged(original.size());
   for (json::Value& item : kept) {
     if (item.find(meta.key) == nullptr) return no_merge_key(item, meta.key);
@@ -345,7 +346,7 @@ ApiResult<void> apply_retain_keys(json::Value& original, const json::Value& patc
   return {};
 }
 
-// `directive` is the member's whole name, `values` what it says.
+// `directive` is the member's full name, and `values` is its value.
 ApiResult<void> delete_primitives(json::Value& original, std::string_view directive,
                                   const json::Value& values) {
   if (!values.is_array()) return bad_request("invalid patch format of primitive list");

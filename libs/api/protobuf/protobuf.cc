@@ -22,7 +22,7 @@ using schema::Field;
 using schema::Kind;
 using schema::Type;
 
-constexpr int kMaxDepth = 64;  // of messages, embedded objects included
+constexpr int kMaxDepth = 64;  // the nesting limit for messages, including embedded objects
 // The memory limit for decoding a body, in which two bytes can allocate an item or a member. Real objects
 // take less than ten times their size, and small ones may take more.
 constexpr std::size_t kFreeBytes = 2 * 1024 * 1024;
@@ -332,7 +332,7 @@ bool Decoder::map_entry(WireReader& reader, const WireField& wire, const Field& 
   if (!charge_member(reader, {})) return false;
   json::Value& map = out[field.name];
   if (!map.is_object()) map = json::Value::object();
-  map.as_object().append(std::move(key), std::move(item));  // drop_shadowed_entries sees to duplicates
+  map.as_object().append(std::move(key), std::move(item));  // drop_shadowed_entries() removes duplicates
   return true;
 }
 
@@ -351,7 +351,7 @@ void drop_shadowed_entries(json::Object& map) {
   for (std::size_t i = 0; i < sorted.size(); ++i) {
     if (i + 1 == sorted.size() || !same(sorted[i], sorted[i + 1])) last.push_back(sorted[i]);
   }
-  std::sort(last.begin(), last.end());  // back to their order on the wire
+  std::sort(last.begin(), last.end());  // restores the wire order
   json::Object kept;
   kept.reserve(last.size());
   for (json::Member* member : last) kept.append(std::move(member->first), std::move(member->second));

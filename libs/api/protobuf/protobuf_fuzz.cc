@@ -1,4 +1,4 @@
-// The decoder returns for any bytes, and what it accepts can be stored as JSON and read again.
+// The decoder must terminate on any input, and every accepted object must survive a JSON round trip.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -49,7 +49,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto decoded = coxswain::api::protobuf::decode(bytes);
   if (!decoded.ok()) return 0;
   coxswain::json::ParseOptions options;
-  options.max_depth = 256;  // a message is at most an object in a list
+  options.max_depth = 256;  // each message adds at most two JSON levels: a list and an object
   COX_CHECK(coxswain::json::parse(coxswain::json::write(decoded->value), options).ok());
   return 0;
 }

@@ -19,7 +19,7 @@ std::string read_file(const fs::path& path) {
   return std::string(std::istreambuf_iterator<char>(file), {});
 }
 
-// Where two documents differ first, for a message that helps.
+// Describes the first difference between two documents, for failure messages.
 std::string difference(const json::Value& a, const json::Value& b, const std::string& path) {
   if (a == b) return "";
   if (a.is_object() && b.is_object()) {
@@ -97,11 +97,11 @@ TEST_CASE("damaged bodies are refused with a position, never read past the end")
   for (std::size_t at = 4; at < pod.size(); at += 11) {
     std::string flipped = pod;
     flipped[at] = static_cast<char>(flipped[at] ^ 0x41);
-    static_cast<void>(api::protobuf::decode(flipped));  // must come back; the sanitizers watch
+    static_cast<void>(api::protobuf::decode(flipped));  // must not hang or trigger a sanitizer
   }
 }
 
-TEST_CASE("an unknown kind is named") {
+TEST_CASE("the error for an unknown kind names the kind") {
   std::string body("k8s\0", 4);
   body += std::string("\x0a\x0b\x0a\x02v1\x12\x05Thing", 13);
   const auto decoded = api::protobuf::decode(body);
@@ -137,19 +137,20 @@ TEST_CASE("text that is not UTF-8 is refused, as it could not be read back") {
   CHECK(error_of(envelope("v1", "ConfigMap", data_entry("k", "\xf0\x9f\x98\x80 \xc3\xa9"))) == "");
 }
 
-TEST_CASE("maps keep the last entry of a key, in time that does not grow with its square") {
+TEST_CASE("maps keep the last entry of a key, in less than quadratic time") {
   std::string raw = data_entry("a", "1") + data_entry("b", "2") + data_entry("a", "3");
   const auto decoded = api::protobuf::decode(envelope("v1", "ConfigMap", raw));
   REQUIRE(decoded.ok());
   CHECK(json::write(*decoded->value.find("data")) == R"({"b":"2","a":"3"})");
   raw.clear();
   for (int i = 0; i < 250'000; ++i) raw += data_entry(std::to_string(i), "");
-  const auto large = api::protobuf::decode(envelope("v1", "ConfigMap", raw));  // once took a minute
+  // This took a minute with a quadratic algorithm.
+  const auto large = api::protobuf::decode(envelope("v1", "ConfigMap", raw));
   REQUIRE(large.ok());
   CHECK(large->value.find("data")->as_object().size() == 250'000);
 }
 
-TEST_CASE("a small body cannot ask for a mountain of values") {
+TEST_CASE("a small body cannot allocate a huge number of values") {
   std::string containers;
   for (int i = 0; i < 600'000; ++i) containers += bytes_field(2, "");
   CHECK(error_of(envelope("v1", "Pod", bytes_field(2, containers))).find("too many values") !=

@@ -15,7 +15,7 @@ struct AddressTraits {
   bool loopback = false;
   bool link_local = false;
   bool link_local_multicast = false;
-  bool multicast = false;  // any; link-local multicast, too
+  bool multicast = false;  // includes link-local multicast
   bool reserved = false;   // 0.0.0.0/8 and 240.0.0.0/4, with the broadcast address
 };
 // Returns nullopt if `ip` is not an IP address. An IPv4 address in IPv6 form, ::ffff:127.0.0.1, is that IPv4
@@ -27,12 +27,13 @@ std::string canonical_ip(std::string_view ip);
 // Accepts only an address in the form that canonical_ip() returns.
 NameErrors check_canonical_ip(std::string_view text);
 
-// An IP address or a DNS name (any case, underscores allowed): nothing that could end the host in a URL.
+// Accepts an IP address or a DNS name (any case, underscores allowed), and so no URL delimiters.
 NameErrors check_host(std::string_view text);
 // A name that resolvers take for an IPv4 address: 127.1, 2130706433, 0x7f.1.
 bool looks_like_number(std::string_view host);
 
-// No control characters but tabs (line breaks end a header, a NUL ends a file name), and at most `max_bytes`.
+// Accepts up to `max_bytes` without control characters other than tabs. A line break would end a header, and
+// a NUL would end a file name.
 NameErrors check_one_line(std::string_view text, std::size_t max_bytes);
 
 }  // namespace coxswain::api

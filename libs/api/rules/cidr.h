@@ -11,8 +11,8 @@ namespace coxswain::api {
 
 struct Cidr {
   bool is_ipv6 = false;
-  int length = 0;                        // of the prefix
-  std::array<std::uint8_t, 16> bytes{};  // of the address, as it was written; IPv4: the first four
+  int length = 0;                        // the prefix length
+  std::array<std::uint8_t, 16> bytes{};  // the unmasked address; IPv4 uses the first four bytes
 
   // Whether all addresses of `other` are in this range.
   bool contains(const Cidr& other) const;

@@ -4,7 +4,7 @@
 
 using namespace coxswain;  // NOLINT: a test
 
-TEST_CASE("ranges of addresses are read and written") {
+TEST_CASE("CIDRs are parsed and formatted") {
   const std::pair<const char*, const char*> good[] = {
       {"10.1.2.3/8", "10.0.0.0/8"},   {"10.1.2.3/32", "10.1.2.3/32"},      {"0.0.0.0/0", "0.0.0.0/0"},
       {"10.1.2.3/21", "10.1.0.0/21"}, {"2001:db8::1/33", "2001:db8::/33"}, {"::1/128", "::1/128"}};
@@ -21,7 +21,7 @@ TEST_CASE("ranges of addresses are read and written") {
   }
 }
 
-TEST_CASE("a range contains smaller ones") {
+TEST_CASE("a CIDR contains its subnets") {
   const auto contains = [](const char* a, const char* b) {
     return api::parse_cidr(a)->contains(*api::parse_cidr(b));
   };

@@ -15,7 +15,7 @@ namespace {
 struct Bounds {
   std::int64_t first;
   std::int64_t last;
-  const char* names;  // three letters each, from `first` on; null: none
+  const char* names;  // three-letter names of the values from `first` on, or null
 };
 constexpr Bounds kMinutes{0, 59, nullptr};
 constexpr Bounds kHours{0, 23, nullptr};

@@ -1,6 +1,5 @@
-// The schedule of a CronJob: five fields as in a crontab, a name such as "@daily", or "@every 90m". The
-// messages are those that Kubernetes' users know. Pure.
-// Source: crontab(5), and the Kubernetes documentation, "CronJob".
+// The schedule of a CronJob: five fields as in a crontab, a name such as "@daily", or "@every 90m". The error
+// messages match Kubernetes. Pure. Source: crontab(5), and the Kubernetes documentation, "CronJob".
 #pragma once
 
 #include <cstdint>
@@ -11,10 +10,10 @@
 namespace coxswain::api {
 
 struct CronSchedule {
-  // Bit N: the schedule holds in minute N, and so on. Sunday is day 0.
+  // Bit N is set if the schedule matches minute N, hour N, and so on. Sunday is day 0.
   std::uint64_t minutes = 0;
   std::uint64_t hours = 0;
-  std::uint64_t days = 0;  // of the month
+  std::uint64_t days = 0;  // days of the month
   std::uint64_t months = 0;
   std::uint64_t weekdays = 0;
   // If both days and weekdays are restricted, a date needs to match only one of them.

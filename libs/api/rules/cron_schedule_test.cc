@@ -8,7 +8,7 @@
 
 using namespace coxswain;  // NOLINT: a test
 
-TEST_CASE("schedules say when they hold") {
+TEST_CASE("schedules are parsed into the times that they match") {
   struct Case {
     const char* text;
     std::uint64_t minutes, hours, days, months, weekdays;

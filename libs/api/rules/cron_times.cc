@@ -16,8 +16,8 @@ constexpr std::int64_t kLongest = 5 * 366 * kDay;
 bool has(std::uint64_t bits, std::int64_t bit) { return ((bits >> bit) & 1) != 0; }
 
 struct Local {
-  std::int64_t day;      // since 1970
-  std::int64_t seconds;  // since midnight
+  std::int64_t day;      // days since 1970
+  std::int64_t seconds;  // seconds since midnight
 };
 
 Local local_time(const TimeZone& zone, std::int64_t unix_seconds) {
@@ -78,7 +78,7 @@ std::optional<std::int64_t> last_cron_time(const CronSchedule& schedule, const T
   };
   auto last = next_until_now(after);
   if (!last) return std::nullopt;
-  // A binary search finds the last second after which the schedule still has a time up to `now`.
+  // Binary search for the latest second whose next scheduled time is not after `now`.
   std::int64_t low = after, high = now;
   while (high - low > 1) {
     const std::int64_t middle = low + (high - low) / 2;

@@ -19,7 +19,7 @@ std::string text(std::optional<std::int64_t> time) { return time ? format_rfc333
 
 const char* const kBerlin = "CET-1CEST,M3.5.0,M10.5.0/3";
 const char* const kNewYork = "EST5EDT,M3.2.0,M11.1.0";
-const char* const kCairo = "EET-2EEST,M4.5.5/0,M10.5.4/24";  // its clocks change at midnight
+const char* const kCairo = "EET-2EEST,M4.5.5/0,M10.5.4/24";  // Cairo's clocks change at midnight
 const char* const kLordHowe = "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0";
 
 }  // namespace
@@ -44,7 +44,7 @@ TEST_CASE("the next time of a schedule") {
       {"30 2 * * *", kBerlin, "2026-03-28T12:00:00Z", "2026-03-30T00:30:00Z"},
       {"30 2 * * *", kBerlin, "2026-10-24T12:00:00Z", "2026-10-25T00:30:00Z"},
       {"30 2 * * *", kBerlin, "2026-10-25T00:30:00Z", "2026-10-25T01:30:00Z"},
-      // There is no midnight on 24 April, and two of them on 29 October: the second one ends the day.
+      // Clocks skip midnight on 24 April, and go back an hour at the end of 29 October.
       {"30 0 25 * *", kCairo, "2026-04-24T12:00:00Z", "2026-04-24T21:30:00Z"},
       {"0 1 24 * *", kCairo, "2026-04-20T12:00:00Z", "2026-04-23T22:00:00Z"},
       {"15 0 30 * *", kCairo, "2026-10-28T12:00:00Z", "2026-10-29T22:15:00Z"},

@@ -1,4 +1,4 @@
-// Ports of the node that pods take. Pure.
+// The host ports of pods. Pure.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ inline const std::set<std::uint16_t> kDaemonPorts{2379,  2380,  2381,  2382,  23
                                                   10248, 10250, 10253, 10254, 10256, 10257, 10258, 10259};
 
 struct HostPort {
-  std::string ip;  // "0.0.0.0" when any
+  std::string ip;  // "0.0.0.0" means all addresses
   std::string protocol;
   std::int32_t port = 0;
 };

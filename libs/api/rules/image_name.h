@@ -8,7 +8,7 @@
 
 namespace coxswain::api {
 
-// Null when `reference` names an image; else what is wrong with it. The text has static lifetime.
+// Returns null if `reference` is valid, and otherwise an error message with static lifetime.
 const char* image_name_problem(std::string_view reference);
 
 // Adds the tag "latest" if the reference has neither a tag nor a digest.
@@ -21,7 +21,7 @@ const char* default_pull_policy(std::string_view reference);
 // image. Falls back to the first name with a digest if none has that repository, and then to "".
 std::string image_digest(std::string_view reference, const std::vector<std::string>& names);
 
-// Without tag and digest, and always in the same form: "docker.io/library/busybox" for "busybox:1".
+// Returns the normalized name without tag and digest: "docker.io/library/busybox" for "busybox:1".
 std::string image_repository(std::string_view reference);
 
 // Whether both name the same image of the same registry, in whatever way: Docker Hub's host may be left out,

@@ -79,7 +79,7 @@ TEST_CASE("a name without a tag means the latest image, which is pulled every ti
         Row{"a:1", "a:1", "IfNotPresent"}, Row{"r.io:5000/a", "r.io:5000/a:latest", "Always"},
         Row{"r.io:5000/a:1", "r.io:5000/a:1", "IfNotPresent"},
         Row{"a" + digest, "a" + digest, "IfNotPresent"},
-        Row{"a:latest" + digest, "a:latest" + digest, "Always"},  // as Kubernetes
+        Row{"a:latest" + digest, "a:latest" + digest, "Always"},  // Kubernetes does the same
         Row{"No Image", "No Image:latest", "IfNotPresent"}}) {
     INFO(row.name);
     CHECK(tagged_image_name(row.name) == row.tagged);
@@ -87,7 +87,7 @@ TEST_CASE("a name without a tag means the latest image, which is pulled every ti
   }
 }
 
-TEST_CASE("two names of one image") {
+TEST_CASE("different spellings of an image name are equivalent") {
   const std::string pause = "coxswain/pause:1";
   for (const char* name :
        {"coxswain/pause:1", "docker.io/coxswain/pause:1", "index.docker.io/coxswain/pause:1",
@@ -110,7 +110,7 @@ TEST_CASE("the repository of an image") {
     CHECK(image_repository(name) == "r.io:5000/a");
 }
 
-TEST_CASE("the digest that says where an image came from") {
+TEST_CASE("the digest of an image is chosen by its repository") {
   const std::vector<std::string> names = {"a:1", "b@sha256:1", "r.io:5000/a@sha256:2"};
   CHECK(image_digest("r.io:5000/a:7", names) == "r.io:5000/a@sha256:2");
   CHECK(image_digest("r.io:5000/a@sha256:2", names) == "r.io:5000/a@sha256:2");

@@ -41,7 +41,7 @@ Result<IndexRange> read_range(std::string_view text, std::int64_t completions) {
   return range;
 }
 
-// Ranges come in the order of their first index.
+// Ranges must be appended in the order of their first index.
 void append(std::vector<IndexRange>& ranges, const IndexRange& next) {
   if (ranges.empty() || next.first > ranges.back().last + 1)
     ranges.push_back(next);

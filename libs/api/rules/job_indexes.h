@@ -16,7 +16,7 @@ struct IndexRange {
   std::int64_t last = 0;
 };
 
-// Ranges in order, all below `completions`.
+// The ranges must be ascending, and all indexes must be below `completions`.
 Result<std::vector<IndexRange>> parse_job_indexes(std::string_view text, std::int64_t completions);
 
 // Parses a text that the cluster has written. Skips what cannot be read, and indexes from `completions` on,

@@ -38,7 +38,7 @@ TEST_CASE("the first index that two lists have in common is found") {
   CHECK(common("", "2,40") == -1);
 }
 
-TEST_CASE("the indexes of a Job that was made smaller are cut, and joined with new ones") {
+TEST_CASE("the indexes of a scaled-down Job are truncated and merged with new indexes") {
   struct Row {
     const char* old;
     std::int64_t completions;

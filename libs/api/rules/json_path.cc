@@ -216,7 +216,7 @@ class Path {
   std::string_view text_;
   std::size_t at_ = 0;
   std::size_t& steps_left_;
-  const int depth_;  // of filters
+  const int depth_;  // the nesting depth of filters
 };
 
 }  // namespace

@@ -10,11 +10,11 @@
 
 namespace coxswain::api {
 
-inline constexpr const char* kLocalProvisioner = "coxswain.io/local";  // of the StorageClass
-inline constexpr const char* kLocalDriver = "local.coxswain.io";  // of the PersistentVolume (spec.csi.driver)
+inline constexpr const char* kLocalProvisioner = "coxswain.io/local";  // the StorageClass's provisioner
+inline constexpr const char* kLocalDriver = "local.coxswain.io";  // the PersistentVolume's spec.csi.driver
 // Keeps a deleted PersistentVolume until its node has deleted the folder.
 inline constexpr const char* kLocalFinalizer = "coxswain.io/local-volume";
-// Keep a deleted claim until no pod uses it, and a deleted volume until its claim is gone.
+// These finalizers keep a deleted claim until no pod uses it, and a deleted volume until its claim is gone.
 inline constexpr const char* kClaimProtection = "kubernetes.io/pvc-protection";
 inline constexpr const char* kVolumeProtection = "kubernetes.io/pv-protection";
 // The node that the scheduler has chosen for a pod with the claim; an annotation.

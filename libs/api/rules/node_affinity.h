@@ -1,4 +1,4 @@
-// Which nodes a pod chooses by their labels. Pure.
+// Matches a pod's node selector and node affinity against nodes. Pure.
 #pragma once
 
 #include <string>

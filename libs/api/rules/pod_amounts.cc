@@ -22,7 +22,7 @@ struct Needs {
   }
 };
 
-using Statuses = std::map<std::string, const json::Value*>;  // by the name of the container
+using Statuses = std::map<std::string, const json::Value*>;  // keyed by container name
 
 Statuses statuses_in(const json::Value* status) {
   Statuses out;
@@ -87,7 +87,7 @@ Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::
   for (const auto& [name, amount] : wanted) {
     if (!is_pod_level_resource(name)) continue;
     Quantity& total = out[name];
-    // A limit of 0 limits nothing, and a limit that a resize has just added is not in force yet.
+    // A limit of 0 means unlimited, and a limit that a resize has just added is not in force yet.
     const bool is_new = !held.contains(name) && total > after_resize[name];
     const bool caps_containers = list == "limits" && amount.sign() > 0 && !is_new;
     if (caps_containers || amount > total) total = amount;

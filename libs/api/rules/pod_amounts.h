@@ -25,7 +25,7 @@ bool is_pod_level_resource(std::string_view name);
 // "requests" or "limits". With the `status` of the pod, a container that is being resized counts with the
 // larger one of its old and its new amounts.
 Amounts pod_amounts(const json::Value& spec, std::string_view list, const json::Value* status = nullptr);
-// The same without the pod-level amounts.
+// Like pod_amounts(), but ignores the pod-level amounts.
 Amounts container_amounts(const json::Value& spec, std::string_view list,
                           const json::Value* status = nullptr);
 // pod_amounts(), plus the overhead of the pod. The overhead is added only to limits that are set.

@@ -4,10 +4,10 @@
 
 using namespace coxswain;
 
-TEST_CASE("the amounts of a pod are those of its containers, or its own") {
+TEST_CASE("a pod's amounts come from its containers or from its pod-level resources") {
   struct Row {
     const char* spec;
-    const char* requests;  // with overhead
+    const char* requests;  // the expected requests, including overhead
     const char* limits;
   };
   const Row rows[] = {

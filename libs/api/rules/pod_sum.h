@@ -1,13 +1,12 @@
-// Computes a pod's resources from those of its containers, with the formula of KEP-753. A pod needs what its
-// containers and sidecars need together, or what an init container needs while the sidecars before it run, if
-// that is more.
+// Computes a pod's resources with the formula of KEP-753. The result is the larger of two amounts: the sum of
+// all containers and sidecars, and the peak of any init container plus the sidecars that start before it.
 #pragma once
 
 namespace coxswain::api {
 
-// `Amounts` has add(more), and raise_to_sum(running, more): it becomes at least the sum of both. Each takes
-// time proportional to the size of `more`: a pod may have a thousand containers, and one of them thousands of
-// resources. Init containers come in their order.
+// `Amounts` has add(more), and raise_to_sum(running, more), which raises it to at least running + more. Each
+// takes time proportional to the size of `more`: a pod may have a thousand containers, and one of them
+// thousands of resources. Init containers come in their order.
 template <typename Amounts>
 class PodSum {
  public:

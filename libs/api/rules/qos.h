@@ -10,9 +10,9 @@ struct Pod;
 struct PodSpec;
 }  // namespace core::v1
 
-// "Guaranteed": all containers have limits for cpu and memory, and ask for as much. "BestEffort": no
-// container asks for anything. Else "Burstable". A limit without a request counts as the request, too.
-// If the pod has cpu or memory in its own `resources`, only these count.
+// "Guaranteed": all containers have limits for cpu and memory, and equal requests. "BestEffort": no container
+// asks for anything. Else "Burstable". A limit without a request counts as the request, too. If the pod has
+// cpu or memory in its own `resources`, only these count.
 const char* qos_class(const core::v1::PodSpec& spec);
 const char* qos_class(const json::Value& spec);
 // The class in the status, which cannot change. Another release may have chosen it by other rules.

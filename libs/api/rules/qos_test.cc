@@ -21,10 +21,10 @@ TEST_CASE("the quality of service class follows from cpu and memory") {
            Row{R"({"resources":{"limits":{"cpu":"1"}}})", "Burstable"},
            Row{equal, "Guaranteed"},
            Row{equal + ",{}", "Burstable"},
-           Row{R"({"resources":{"limits":)" + both + "}}", "Guaranteed"},  // the requests are as large
+           Row{R"({"resources":{"limits":)" + both + "}}", "Guaranteed"},  // requests default to the limits
            Row{R"({"resources":{"requests":{"cpu":"0"},"limits":)" + both + "}}", "Burstable"},
            Row{R"({"resources":{"requests":{"cpu":"500m"},"limits":)" + both + "}}", "Burstable"},
-           // As numbers, not as text.
+           // Quantities are compared as numbers, not as text.
            Row{R"({"resources":{"requests":{"cpu":"1000m","memory":"1024Mi"},"limits":)" + both + "}}",
                "Guaranteed"},
        }) {

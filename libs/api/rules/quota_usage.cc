@@ -18,7 +18,7 @@ namespace {
 constexpr std::string_view kOfClass = ".storageclass.storage.k8s.io/";
 constexpr std::string_view kDevices = ".deviceclass.resource.k8s.io/devices";
 constexpr std::string_view kImplicitDevices = "deviceclass.resource.kubernetes.io/";
-constexpr std::int64_t kMostDevices = 32;  // of one claim
+constexpr std::int64_t kMostDevices = 32;  // the limit per ResourceClaim
 
 Quantity one() { return Quantity::from_int(1); }
 
@@ -117,7 +117,7 @@ void add_volume_claim(const json::Value& claim, Amounts& out) {
   Quantity storage = asked->second;
   const Amounts allocated = amounts_of(claim.find_path({"status", "allocatedResources"}));
   if (const auto has = allocated.find("storage"); has != allocated.end() && has->second > storage)
-    storage = has->second;  // the volume does not become smaller
+    storage = has->second;  // a volume never shrinks
   if (!storage.is_whole()) storage = Quantity::from_int(storage.value());
   add("requests.storage", storage);
 }

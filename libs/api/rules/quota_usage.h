@@ -17,8 +17,8 @@ class QuotaKind {
  public:
   QuotaKind(std::string_view group, std::string_view resource);
 
-  bool counted() const { return type_ != Type::kNever; }  // all but events
-  // Whether a change of an object can change what it uses. For other kinds, only the number counts.
+  bool counted() const { return type_ != Type::kNever; }  // true for all kinds except events
+  // Whether an update can change an object's usage. If not, quotas only count the objects.
   bool changes() const { return type_ > Type::kPlain; }
   // Whether this name in `hard` of a quota, such as `pods`, limits these objects.
   bool uses(std::string_view name) const;

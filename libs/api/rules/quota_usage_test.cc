@@ -25,7 +25,7 @@ const QuotaKind kPods("", "pods");
 
 }  // namespace
 
-TEST_CASE("what objects use of a quota") {
+TEST_CASE("the quota usage of objects") {
   struct Row {
     QuotaKind kind;
     const char* object;
@@ -88,7 +88,7 @@ TEST_CASE("what objects use of a quota") {
   }
 }
 
-TEST_CASE("which names of a quota are for which kind") {
+TEST_CASE("each resource name in a quota applies to the right kinds") {
   struct Row {
     const char* name;
     std::vector<std::string> kinds;
@@ -108,7 +108,7 @@ TEST_CASE("which names of a quota are for which kind") {
 
 TEST_CASE("the scopes of a quota choose objects") {
   struct Row {
-    const char* scopes;  // of the quota's spec
+    const char* scopes;  // the scope fields of the quota's spec
     QuotaKind kind;
     const char* object;
     bool chosen;

@@ -80,7 +80,7 @@ void Resources::sub(const Resources& other) {
   memory_bytes -= other.memory_bytes;
   ephemeral_bytes -= other.ephemeral_bytes;
   pods -= other.pods;
-  // Users choose the names, so a resource that is no longer requested must be removed.
+  // Unused entries are removed. Users choose the resource names, so the map could otherwise grow forever.
   for (const auto& [name, amount] : other.extended) {
     const auto own = extended.try_emplace(name, 0).first;
     own->second -= amount;

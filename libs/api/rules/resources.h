@@ -23,7 +23,7 @@ struct Resources {
 Resources parse_resources(const std::map<std::string, std::string>& list);
 // An init container that runs as long as the pod: a sidecar.
 bool is_sidecar(const core::v1::Container& container);
-// The total requests of the containers (pod_sum.h), plus the overhead of the pod. With pods = 1.
+// The total requests of the containers (pod_sum.h), plus the overhead of the pod. The result has pods = 1.
 Resources pod_requests(const core::v1::PodSpec& spec);
 // The resources that a pod holds on its node. While it is resized, a container counts with the larger one of
 // its old and its new requests. Requests that the node can never grant do not count.

@@ -20,7 +20,7 @@ std::string container(const char* cpu, const char* rest = "") {
 
 }  // namespace
 
-TEST_CASE("a pod needs what runs together, or what an init container needs, if that is more") {
+TEST_CASE("a pod requests the sum of its running containers, or its init peak if that is larger") {
   const char* sidecar = R"(,"restartPolicy":"Always")";
   struct Row {
     std::string init, containers;
@@ -40,14 +40,14 @@ TEST_CASE("a pod needs what runs together, or what an init container needs, if t
   }
 }
 
-TEST_CASE("the requests of a whole pod count, but never for less than those of its containers") {
+TEST_CASE("pod-level requests apply, unless the containers request more") {
   const auto pod =
       spec(R"({"resources":{"requests":{"cpu":"-1","memory":"1Ki"}},"containers":[)" + container("1") + "]}");
   CHECK(pod_requests(pod).cpu_milli == 1000);
   CHECK(pod_requests(pod).memory_bytes == 1024);
 }
 
-TEST_CASE("overhead is added to requests, and to the limits that there are") {
+TEST_CASE("overhead is added to requests, and to limits that are set") {
   const auto pod = spec(R"({"overhead":{"cpu":"1","memory":"1Ki"},"containers":[)" + container("1") + "]}");
   CHECK(pod_requests(pod).cpu_milli == 2000);
   CHECK(pod_requests(pod).memory_bytes == 1024);
@@ -55,7 +55,7 @@ TEST_CASE("overhead is added to requests, and to the limits that there are") {
   CHECK(pod_limits(pod).memory_bytes == 0);
 }
 
-TEST_CASE("sums over absurd amounts stay numbers") {
+TEST_CASE("sums of huge amounts do not overflow") {
   std::string containers = container("9E");
   for (int i = 0; i < 100; ++i) containers += "," + container("9E");
   const auto pod = spec(R"({"containers":[)" + containers + "]}");

@@ -17,7 +17,7 @@ void keep_routing_keys(meta::v1::ObjectMeta& metadata) {
   const auto is_other = [](const auto& entry) { return std::ranges::count(kRoutingKeys, entry.first) == 0; };
   std::erase_if(metadata.labels, is_other);
   std::erase_if(metadata.annotations, is_other);
-  // clear() would keep their memory.
+  // clear() would not free the memory of the vectors.
   metadata.ownerReferences = decltype(metadata.ownerReferences)();
   metadata.finalizers = decltype(metadata.finalizers)();
 }

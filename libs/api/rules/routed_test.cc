@@ -4,7 +4,7 @@
 
 namespace coxswain::api {
 
-TEST_CASE("the daemons of a node keep only what routes a Service") {
+TEST_CASE("node daemons keep only the Service fields that affect routing") {
   const json::Value object = *json::parse(
       R"({"metadata":{"name":"n","labels":{"a":"","kubernetes.io/service-name":"s"},"annotations":{"a":""},)"
       R"("finalizers":["a/b"],"ownerReferences":[{"name":"o"}]},"spec":{"clusterIP":"None","selector":{"a":""}}})");

@@ -70,7 +70,7 @@ class PreparedSelector {
   bool matches(const Labels& labels) const;
 
  private:
-  struct Values {  // what all requirements of one key say together
+  struct Values {  // the combined requirements for one key
     bool must_exist = false;
     bool must_not_exist = false;
     std::optional<std::vector<std::string_view>> allowed;  // sorted
@@ -78,7 +78,7 @@ class PreparedSelector {
     bool allow(const std::string* value) const;
   };
   std::map<std::string_view, Values> keys_;
-  std::size_t must_exist_ = 0;  // keys
+  std::size_t must_exist_ = 0;  // the number of keys that must exist
   bool nothing_ = false;
 };
 // Every pair of `wanted` is in `labels` (Service.spec.selector).

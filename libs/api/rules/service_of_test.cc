@@ -5,7 +5,7 @@
 using namespace coxswain;
 using namespace coxswain::api;
 
-TEST_CASE("a slice belongs to the Service in its label, not to the one whose name it has") {
+TEST_CASE("a slice is matched to its Service by label, not by name") {
   discovery::v1::EndpointSlice slice;
   slice.metadata.namespace_ = "shop";
   slice.metadata.name = "web";

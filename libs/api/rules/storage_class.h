@@ -7,7 +7,8 @@
 
 namespace coxswain::api {
 
-// Its name; "" if the object has none. An old annotation takes precedence over the field, as in Kubernetes.
+// Returns the class name, or "" if the object has none. An old annotation takes precedence over the field, as
+// in Kubernetes.
 std::string storage_class_of(const json::Value& object);
 
 }  // namespace coxswain::api

@@ -12,7 +12,7 @@ using core::v1::Toleration;
 
 namespace {
 
-constexpr std::size_t kFew = 8;  // up to this number, comparing each one is faster than searching
+constexpr std::size_t kFew = 8;  // up to this size, a linear scan is faster than a binary search
 
 // Key, effect, operator and value. Tolerations with the same pattern match the same taints.
 using Pattern = std::tuple<std::string_view, std::string_view, std::string_view, std::string_view>;

@@ -48,7 +48,7 @@ TEST_CASE("tolerations match taints by key, operator, value and effect") {
   }
 }
 
-TEST_CASE("the first taint that keeps a pod away") {
+TEST_CASE("the first untolerated taint is found") {
   const std::vector<Taint> taints{taint("a", "", "PreferNoSchedule"), taint("b", "", "NoSchedule"),
                                   taint("c", "", "NoExecute")};
   CHECK(untolerated_taint(taints, {}) == &taints[1]);
@@ -57,7 +57,7 @@ TEST_CASE("the first taint that keeps a pod away") {
   CHECK(untolerated_taint(taints, Tolerations({c, b})) == nullptr);
 }
 
-TEST_CASE("a search in many tolerations finds what a comparison with each of them finds") {
+TEST_CASE("searching many tolerations gives the same result as a linear scan") {
   std::vector<Toleration> all;
   for (const char* key : {"", "a", "b"})
     for (const char* op : {"", "Equal", "Exists", "Near"})

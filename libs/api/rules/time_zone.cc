@@ -106,7 +106,7 @@ std::int64_t local_time_of(const ClockChange& change, chrono::year year) {
                          : chrono::sys_days(year / month / weekday[static_cast<unsigned>(change.week)]);
     return days_since_1970(day) * kDay + change.seconds;
   }
-  int number = change.day;  // from 0 on
+  int number = change.day;  // becomes the zero-based day of the year
   if (change.kind == ClockChange::Kind::kDayWithoutLeap && (!year.is_leap() || number < 60)) --number;
   return (days_since_1970(new_year) + number) * kDay + change.seconds;
 }

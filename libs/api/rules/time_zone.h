@@ -15,10 +15,10 @@ namespace coxswain::api {
 struct ClockChange {
   enum class Kind { kWeekday, kDayWithoutLeap, kDay };
   Kind kind = Kind::kWeekday;
-  int month = 0;                 // of kWeekday: 1 to 12
+  int month = 0;                 // 1 to 12; used only by kWeekday
   int week = 0;                  // 1 to 5; 5 is the last one
-  int day = 0;                   // of the week (Sunday is 0), or of the year
-  std::int64_t seconds = 7'200;  // since midnight, by the clocks before the change
+  int day = 0;                   // the day of the week (Sunday is 0) or of the year
+  std::int64_t seconds = 7'200;  // the local time of day before the change
 };
 
 class TimeZone {
@@ -35,12 +35,12 @@ class TimeZone {
  private:
   struct Change {
     std::int64_t unix_seconds;
-    std::int64_t offset;  // from then on
+    std::int64_t offset;  // the UTC offset after the change
   };
   std::int64_t offset_by_rule(std::int64_t unix_seconds) const;
 
-  std::vector<Change> changes_;    // in order
-  std::int64_t first_offset_ = 0;  // before the first change
+  std::vector<Change> changes_;    // sorted by time
+  std::int64_t first_offset_ = 0;  // the UTC offset before the first change
   // The rule that applies after the last entry of changes_.
   std::int64_t standard_offset_ = 0;
   bool has_summer_ = false;

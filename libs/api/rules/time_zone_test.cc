@@ -16,7 +16,7 @@ std::string number(std::int64_t value, int bytes) {
   return out;
 }
 
-// One of the two parts of a file: changes to the types 1 and 0, one after the other.
+// Builds one of the two data blocks of a TZif file. Its transitions alternate between the time types 1 and 0.
 std::string block(const std::vector<std::int64_t>& changes, const std::vector<std::int64_t>& offsets) {
   const auto count = static_cast<std::int64_t>(changes.size());
   std::string out = "TZif2" + std::string(15, '\0') + number(0, 4) + number(0, 4) + number(0, 4) +
@@ -29,7 +29,7 @@ std::string block(const std::vector<std::int64_t>& changes, const std::vector<st
 
 }  // namespace
 
-TEST_CASE("a time zone file says how far clocks are ahead, and its rule holds after the last change") {
+TEST_CASE("a time zone file gives the UTC offsets, and its rule applies after the last transition") {
   const std::string file =
       block({}, {0}) + block({1'000, 2'000'000'000}, {-100, 3'600}) + "\nCET-1CEST,M3.5.0,M10.5.0/3\n";
   const auto zone = api::TimeZone::from_file(file);

@@ -6,7 +6,7 @@
 namespace coxswain::api {
 namespace {
 
-// In the order of their bytes. From the IANA time zone database 2025b, which is in the public domain.
+// Sorted bytewise. From the IANA time zone database 2025b, which is in the public domain.
 constexpr std::string_view kNames[] = {
     "Africa/Abidjan",
     "Africa/Accra",

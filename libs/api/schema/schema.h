@@ -26,7 +26,7 @@ enum class Kind : std::uint8_t {
   kQuantity,   // resource.Quantity: text, numbers accepted
   kIntOrString,
   kAny,     // RawExtension, JSON, FieldsV1: any value (see Field::any)
-  kStruct,  // Field::type says which
+  kStruct,  // the struct type is in Field::type
 };
 
 enum class Container : std::uint8_t { kOne, kList, kMap, kMapOfList };  // map keys are strings
@@ -85,7 +85,7 @@ struct Type {
 struct PrinterColumn {
   std::string_view name;    // "READY"; metadata of the Table answer keeps its case
   std::string_view type;    // "string", "integer", "date"
-  std::string_view format;  // "name" for the first one
+  std::string_view format;  // "name" for the first column
   std::string_view description;
   std::string_view json_path;  // ".spec.replicas"; empty: computed by the kind's strategy
   std::int32_t priority = 0;   // >0: only with -o wide
@@ -105,10 +105,10 @@ struct Resource {
   std::span<const std::string_view> subresources;     // "status", "scale", ...
   std::span<const std::string_view> field_selectors;  // besides metadata.name/namespace
   std::span<const PrinterColumn> columns;
-  bool served = false;             // x-resource.served: has behaviour behind it
+  bool served = false;             // x-resource.served: the resource is implemented
   std::string_view storage_group;  // kinds with two groups share a store prefix (events)
   const Type* type = nullptr;
-  bool custom = false;  // a CustomResourceDefinition has made it, while the api-server runs
+  bool custom = false;  // defined at run time by a CustomResourceDefinition
 };
 
 struct Tables {

@@ -1,4 +1,4 @@
-// The catalogue's invariants: what every walker of the schema table relies on.
+// Tests the invariants that all users of the schema table rely on.
 #include "libs/api/schema/schema.h"
 
 #include <catch2/catch.hpp>
@@ -52,7 +52,7 @@ TEST_CASE("types are sorted by name, found by it, and index their own fields") {
   CHECK(find_type("io.k8s.api.core.v1.Nothing") == nullptr);
 }
 
-TEST_CASE("fields that hold a type say which, and it is in the catalogue") {
+TEST_CASE("struct fields refer to a type that is in the catalogue") {
   for (const Type* type : tables().types) {
     for (const Field& field : type->fields) {
       INFO(where(*type, field));
@@ -77,14 +77,14 @@ TEST_CASE("merge keys and list keys are fields of the element") {
   }
 }
 
-TEST_CASE("a protobuf number stands once in its message") {
+TEST_CASE("protobuf field numbers are unique within a message") {
   for (const Type* type : tables().types) {
     std::set<std::pair<std::int32_t, std::int32_t>> seen;
     for (const Field& field : type->fields) {
       INFO(where(*type, field));
       if (field.protobuf_number == 0) continue;
       CHECK(seen.emplace(field.protobuf_inline, field.protobuf_number).second);
-      // An inlined message's own number must not be a field beside it.
+      // No sibling field may have the field number of an inlined message.
       if (field.protobuf_inline == 0) continue;
       for (const Field& other : type->fields) {
         CHECK_FALSE((other.protobuf_inline == field.protobuf_inline >> 8 &&
@@ -122,7 +122,7 @@ TEST_CASE("resources are sorted, found, and complete enough to be served") {
   }
 }
 
-TEST_CASE("what has behaviour behind it is served") {
+TEST_CASE("implemented resources are served") {
   const std::set<std::string> expected = {"/namespaces",
                                           "/nodes",
                                           "/pods",
@@ -149,10 +149,10 @@ TEST_CASE("what has behaviour behind it is served") {
   }
   const Resource* events = find_resource("events.k8s.io", "v1", "events");
   REQUIRE(events != nullptr);
-  CHECK(events->storage_group.empty());  // one store prefix with core events
+  CHECK(events->storage_group.empty());  // shares its store prefix with core events
 }
 
-// kubectl explain shows these.
+// kubectl explain shows the descriptions.
 TEST_CASE("every field that a served kind reaches has a description") {
   std::set<const Type*> reached;
   std::vector<const Type*> todo;
@@ -174,7 +174,7 @@ TEST_CASE("every field that a served kind reaches has a description") {
   CHECK(reached.size() > 150);
 }
 
-TEST_CASE("facts that merges, defaults and decoding stand on") {
+TEST_CASE("the schema has the attributes that merging, defaulting and decoding rely on") {
   const Field& containers = field_of("io.k8s.api.core.v1.PodSpec", "containers");
   CHECK(containers.required);
   CHECK(containers.patch_merge);

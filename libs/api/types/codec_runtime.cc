@@ -40,7 +40,7 @@ void read(const json::Value& value, Time& out) {
 void read(const json::Value& value, MicroTime& out) {
   std::int64_t ms = 0;
   if (!value.is_string() || !parse_rfc3339(value.as_string(), &ms)) return;
-  std::int64_t micros = 0;  // the three digits behind the milliseconds
+  std::int64_t micros = 0;  // the three digits after the milliseconds
   const std::string& text = value.as_string();
   if (text.size() > 20 && text[19] == '.') {
     int scale = 100;
@@ -84,7 +84,8 @@ json::Value write(const Time& value) {
 
 json::Value write(const MicroTime& value) {
   if (value.is_zero()) return {};
-  const std::int64_t micros = (value.unix_us % 1'000'000 + 1'000'000) % 1'000'000;  // also before 1970
+  // The result is non-negative even before 1970.
+  const std::int64_t micros = (value.unix_us % 1'000'000 + 1'000'000) % 1'000'000;
   std::string text = format_rfc3339((value.unix_us - micros) / 1000);
   text.pop_back();
   char fraction[16];

@@ -15,7 +15,7 @@ namespace coxswain::api::codec {
 
 void read(const json::Value& value, std::string& out);
 void read(const json::Value& value, bool& out);
-void read(const json::Value& value, std::vector<bool>::reference out);  // an element of such a list
+void read(const json::Value& value, std::vector<bool>::reference out);
 void read(const json::Value& value, std::int32_t& out);
 void read(const json::Value& value, std::int64_t& out);
 void read(const json::Value& value, double& out);
@@ -49,8 +49,9 @@ bool is_zero(const MicroTime& value);
 bool is_zero(const IntOrString& value);
 bool is_zero(const json::Value& value);
 
-// A whole member of an object; a T is what read() and write() take, an optional one, or a list or map of
-// texts. get() leaves `out` alone when there is no such member, and when it has another type.
+// These functions read or write one member of an object. T is a type that read() and write() accept, an
+// optional of such a type, or a list or map of strings. get() leaves `out` unchanged if the member is missing
+// or has another type.
 template <typename T>
 void get(const json::Value& object, std::string_view name, T& out);
 // put_nonzero() leaves zero values out, as Go's omitempty does.

@@ -126,7 +126,7 @@ TEST_CASE("typed structs keep every field of every sample") {
   round_trip<api::storage::v1::VolumeAttributesClass>("storage.k8s.io.v1.VolumeAttributesClass");
 }
 
-TEST_CASE("no sample is forgotten above") {
+TEST_CASE("the round-trip test covers every sample") {
   int samples = 0;
   for (const auto& entry : std::filesystem::directory_iterator("libs/api/protobuf/testdata"))
     samples += entry.path().extension() == ".json";

@@ -9,8 +9,8 @@
 namespace coxswain::yaml {
 
 struct RepeatedKey {
-  std::size_t line = 0;  // the first one is 1
-  std::string name;      // its start, if it is long
+  std::size_t line = 0;  // 1-based
+  std::string name;      // the key, truncated if it is long
 };
 
 // Returns the first 100 repeated keys. `text` must be valid for parse().

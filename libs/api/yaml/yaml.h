@@ -1,6 +1,6 @@
-// YAML documents as JSON values and back, in the dialect that Kubernetes manifests use: YAML 1.1
-// scalars (yes, no, on, off, y and n are booleans, 0o17 and 017 octal, 0x1f hex), merge keys, anchors;
-// timestamps stay strings, mapping keys become strings. Pure. libyaml stays behind yaml_parse.cc.
+// YAML documents as JSON values and back, in the dialect that Kubernetes manifests use: YAML 1.1 scalars
+// (yes, no, on, off, y and n are booleans, 0o17 and 017 octal, 0x1f hex), merge keys, anchors; timestamps
+// stay strings, mapping keys become strings. Pure. Only yaml_parse.cc includes libyaml.
 #pragma once
 
 #include <cstddef>
@@ -36,9 +36,9 @@ std::string write(const json::Value& value, bool sort_keys = false, std::size_t 
 
 // Returns the value of an unquoted scalar. Shared by the parser and by the writer's quoting.
 json::Value resolve_scalar(std::string_view text);
-// The same with a tag, in its long form: "tag:yaml.org,2002:int", "!mine".
+// Resolves a scalar that has a tag. `tag` is in its long form: "tag:yaml.org,2002:int", "!mine".
 Result<json::Value> resolve_tagged(std::string_view tag, std::string_view text);
-// A scalar as the name of a field.
+// Converts a scalar to a field name.
 Result<std::string> mapping_key(const json::Value& value);
 
 // Scalars that are strings here, but not to every parser: 2024-01-02, and .inf, which JSON does not have.

@@ -34,7 +34,8 @@ Result<std::string> with_bare_separators(std::string_view text) {
       for (std::size_t i = after; i < end; ++i) out[i] = ' ';
     } else if (text_of_line.starts_with(kDocumentEnd) && trim(text_of_line) == kDocumentEnd &&
                (end + 1 >= out.size() || out[end + 1] != '%')) {
-      // libyaml takes a document without "---" only at the start; directives need "..." before them.
+      // Replaces "..." with "---", which libyaml requires before every document but the first. The "..."
+      // stays if a directive follows.
       out.replace(begin, kSeparator.size(), kSeparator);
     }
     begin = end + 1;

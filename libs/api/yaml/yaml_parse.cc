@@ -18,7 +18,7 @@ namespace {
 
 Error invalid(const std::string& message) { return make_error(ErrorCode::kInvalidArgument, message); }
 
-// Names and tags; empty when there is none.
+// Converts a libyaml name or tag. Returns "" for null.
 std::string_view text_of(const yaml_char_t* text) {
   return text == nullptr ? std::string_view() : reinterpret_cast<const char*>(text);
 }
@@ -57,11 +57,11 @@ class Builder {
   }
 
  private:
-  static constexpr std::size_t kFreeBytes = 128 * 1024;  // what a small text may grow to
+  static constexpr std::size_t kFreeBytes = 128 * 1024;  // even a small input may expand to this size
 
   struct Frame {
     std::string anchor;
-    std::size_t start = 0;  // of its text in out_
+    std::size_t start = 0;  // the offset of this value's text in out_
     bool mapping = false;
     bool empty = true;
     bool has_key = false;
@@ -189,7 +189,7 @@ class Builder {
     return json::parse(text, options);
   }
 
-  // Own keys win over merged ones, earlier merges over later ones.
+  // Explicit keys override merged keys, and earlier merges override later merges.
   Result<void> merge(const Frame& frame) {
     COX_ASSIGN_OR_RETURN(json::Value own, read(out_.substr(frame.start), options_.duplicate_keys));
     for (const std::string& text : frame.merges) {
@@ -210,10 +210,11 @@ class Builder {
 
   const ParseOptions& options_;
   const std::size_t max_bytes_;
-  std::size_t spent_ = 0;  // text made so far, of all documents
+  std::size_t spent_ = 0;  // the bytes generated so far for all documents
   std::string out_;
   std::vector<Frame> frames_;
-  std::map<std::string, std::string, std::less<>> anchors_;  // as JSON text; empty: it is not complete yet
+  // The JSON text of each anchor; empty while the anchor is being parsed.
+  std::map<std::string, std::string, std::less<>> anchors_;
 };
 
 Error at(std::size_t line, std::size_t column, const std::string& message) {
@@ -246,7 +247,7 @@ class Parser {
       return at(parser_.problem_mark.line, parser_.problem_mark.column, problem);
     // An encoding error has only a byte offset.
     const std::string_view before = text_.substr(0, parser_.problem_offset);
-    const std::size_t line_start = before.rfind('\n') + 1;  // 0 when there is none
+    const std::size_t line_start = before.rfind('\n') + 1;  // 0 on the first line
     return at(static_cast<std::size_t>(std::count(before.begin(), before.end(), '\n')),
               before.size() - line_start, problem);
   }
@@ -263,7 +264,7 @@ Result<void> check_tag_lines(std::string_view text) {
   constexpr std::size_t kLongest = 256;
   constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";  // libyaml skips it
   constexpr std::string_view kName = "%TAG";
-  constexpr std::string_view kEndsOfLines = "\n\r\x85\xa8\xa9";  // the last byte of each that YAML has
+  constexpr std::string_view kEndsOfLines = "\n\r\x85\xa8\xa9";  // the last byte of each YAML line break
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   int lines = 0;
   for (std::size_t i = text.find(kName); i != std::string_view::npos; i = text.find(kName, i + 1)) {

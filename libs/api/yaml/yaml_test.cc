@@ -4,7 +4,7 @@
 
 using namespace coxswain;
 
-TEST_CASE("YAML reads as the JSON it means") {
+TEST_CASE("YAML is parsed into the equivalent JSON") {
   struct Case {
     const char* yaml;
     const char* json;
@@ -29,7 +29,7 @@ TEST_CASE("YAML reads as the JSON it means") {
   }
 }
 
-TEST_CASE("scalars mean what they mean to kubectl") {
+TEST_CASE("scalars are resolved as in kubectl") {
   struct Case {
     const char* scalar;
     const char* json;
@@ -104,7 +104,7 @@ TEST_CASE("scalars mean what they mean to kubectl") {
       {"'yes'", R"("yes")"},
       {"a\tb", R"("a\tb")"},
       {"1\t", "1"},
-      // kubectl refuses these, for JSON has no such numbers. Here they are text.
+      // kubectl refuses these values, because JSON has no such numbers. Here they become strings.
       {".inf", R"(".inf")"},
       {"-.Inf", R"("-.Inf")"},
       {".nan", R"(".nan")"},
@@ -118,7 +118,7 @@ TEST_CASE("scalars mean what they mean to kubectl") {
     }
   }
   CHECK(json::write(*yaml::parse("a: \t1\n")) == R"({"a":1})");
-  CHECK_FALSE(yaml::parse("- \t1\n").ok());  // the spaces after "-" indent what follows
+  CHECK_FALSE(yaml::parse("- \t1\n").ok());  // whitespace after "-" is indentation, so no tabs
   for (const char* bad : {"!!binary a!", "!!binary /w==", "!!int x", "!!null x", "!!bool 1", "!!float x"}) {
     INFO(bad);
     CHECK_FALSE(yaml::parse("a: " + std::string(bad)).ok());
@@ -130,11 +130,11 @@ TEST_CASE("keys are text") {
   REQUIRE(parsed.ok());
   CHECK(json::write(*parsed) == R"({"511":"a","1":"b","1.5":"c","true":"d","=":"e","2024-01-02":"f"})");
   CHECK_FALSE(yaml::parse("~: a").ok());
-  // Own keys win over merged ones wherever they stand, as YAML says; for kubectl the last one wins.
+  // Explicit keys override merged keys in any order, as YAML specifies. In kubectl, the last key wins.
   CHECK(json::write(*yaml::parse("b: 3\n<<: {b: 4, c: 5}\n")) == R"({"b":3,"c":5})");
 }
 
-TEST_CASE("files are taken apart as kubectl does") {
+TEST_CASE("files are split into documents as in kubectl") {
   struct Case {
     std::string text;
     const char* documents;  // "": refused
@@ -166,7 +166,7 @@ TEST_CASE("files are taken apart as kubectl does") {
       {"a:\n\tb: 1\n", ""},
       {"a: &x 1\n---\nb: *x\n", ""},
       {"{\"a\":1}{", ""},
-      // More than kubectl takes: it drops what follows "...", and knows no %YAML.
+      // This parser accepts more than kubectl, which drops the text after "..." and does not support %YAML.
       {"a: 1\n...\nb: 2\n", R"([{"a":1},{"b":2}])"},
       {"a: 1\n...\n%YAML 1.1\n---\nb: 2\n...\n", R"([{"a":1},{"b":2}])"},
       {"%YAML 1.1\n---\na: 1\n", R"([{"a":1}])"},
@@ -214,7 +214,7 @@ TEST_CASE("bad YAML is refused with a position") {
   CHECK_FALSE(yaml::parse("a: 1\n---\nb: 2\n").ok());
 }
 
-TEST_CASE("bombs stop at the bound") {
+TEST_CASE("YAML bombs are stopped by the limits") {
   std::string bomb = "a0: &a0 [x,x,x,x,x,x,x,x,x]\n";
   for (int i = 1; i < 12; ++i) {
     const std::string before = "*a" + std::to_string(i - 1);
@@ -262,7 +262,7 @@ TEST_CASE("duplicate keys and documents") {
   CHECK(all->size() == 2);
 }
 
-TEST_CASE("what is written reads back") {
+TEST_CASE("written YAML parses back to the same value") {
   const char* texts[] = {
       R"({"a":"yes","b":"1","c":"","d":"x: y","e":"#c","f":"- x","g":"a #b","h":"line1\nline2\n","i":"l1\nl2"})",
       R"({"a":[],"b":{},"c":[[1,[2]],{"x":[{"y":null}]}],"k: 1":true,"y":"n","t":"2024-01-02","z":"null"})",
@@ -285,7 +285,7 @@ TEST_CASE("what is written reads back") {
         "a:\n  c: d\nb:\n- x: 1\n  y2: s\n");
 }
 
-TEST_CASE("the spaces in front of lines are never many times the value") {
+TEST_CASE("indentation does not make the output many times larger than the value") {
   constexpr int kLevels = 58;
   const auto nested = [](const std::string& value) {
     std::string text;
@@ -370,7 +370,7 @@ TEST_CASE("strings are written as kubectl writes them") {
 }
 
 // An alias of a long text was charged as one value: 200 KB became 3 GB.
-TEST_CASE("what aliases make is bounded by a few times the text") {
+TEST_CASE("alias expansion is limited to a few times the input size") {
   std::string text = "a: &a " + std::string(10'000, 'x') + "\nl:\n";
   for (int i = 0; i < 10'000; ++i) text += "- *a\n";
   const auto parsed = yaml::parse(text);

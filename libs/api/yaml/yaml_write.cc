@@ -106,7 +106,7 @@ std::string_view leading_number(std::string_view text) {
   return text.substr(0, end);
 }
 
-// The order of keys: signs come before numbers, numbers before letters, and a2 before a10.
+// The order of keys: symbols come before numbers, numbers before letters, and a2 before a10.
 bool key_less(std::string_view a, std::string_view b) {
   const auto rank = [](char c) {
     const char lower = static_cast<char>(c | 0x20);
@@ -223,7 +223,7 @@ class Writer {
     return !is_printable(code) || code == '\n' || code == '"' || code == '\\';
   }
 
-  // A literal that ends with empty lines has ended its last line itself.
+  // A literal block with trailing empty lines has already written its final newline.
   void end_line() {
     if (!line_ended_) out_ += '\n';
     line_ended_ = false;
@@ -393,8 +393,8 @@ class Writer {
   const std::size_t width_;
   std::string out_;
   std::size_t column_ = 0;
-  std::size_t spaces_ = 0;      // in front of lines
-  std::size_t text_bytes_ = 0;  // of keys and texts
+  std::size_t spaces_ = 0;      // the total indentation so far
+  std::size_t text_bytes_ = 0;  // the total size of keys and strings so far
   bool line_ended_ = false;
 };
 

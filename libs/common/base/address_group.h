@@ -1,4 +1,4 @@
-// Clients without a certificate are told apart by where they come from.
+// Clients without a certificate are identified by their source address.
 #pragma once
 
 #include <string>

@@ -10,7 +10,7 @@
 
 using namespace coxswain;
 
-TEST_CASE("base64 round trips and refuses damage") {
+TEST_CASE("base64 round-trips and refuses malformed input") {
   const std::pair<const char*, const char*> rows[] = {
       {"", ""}, {"f", "Zg=="}, {"fo", "Zm8="}, {"foo", "Zm9v"}, {"\xff\xfe", "//4="}};
   for (const auto& [plain, encoded] : rows) {
@@ -24,7 +24,7 @@ TEST_CASE("base64 round trips and refuses damage") {
   }
 }
 
-TEST_CASE("the port of an IPv6 address stands behind brackets") {
+TEST_CASE("an IPv6 address is put in brackets before its port") {
   CHECK(join_host_port("192.0.2.1", 80) == "192.0.2.1:80");
   CHECK(join_host_port("node-1.example", 10250) == "node-1.example:10250");
   CHECK(join_host_port("2001:db8::1", 443) == "[2001:db8::1]:443");
@@ -39,14 +39,14 @@ TEST_CASE("url escapes") {
 }
 
 TEST_CASE("checksums match published vectors") {
-  CHECK(crc32c("123456789") == 0xe3069283U);  // RFC 3720 B.4, and those below
+  CHECK(crc32c("123456789") == 0xe3069283U);  // these test vectors are from RFC 3720 B.4
   CHECK(crc32c(std::string(32, '\0')) == 0x8a9136aaU);
   CHECK(crc32c(std::string(32, '\xff')) == 0x62a8ab43U);
   std::string rising;
   for (char c = 0; c < 32; ++c) rising.push_back(c);
   CHECK(crc32c(rising) == 0x46dd794eU);
   CHECK(crc32c(std::string(rising.rbegin(), rising.rend())) == 0x113fdb5cU);
-  for (std::size_t cut = 0; cut <= rising.size(); ++cut)  // of any length, and in parts
+  for (std::size_t cut = 0; cut <= rising.size(); ++cut)  // splits the input at every position
     CHECK(crc32c(std::string_view(rising).substr(cut), crc32c(std::string_view(rising).substr(0, cut))) ==
           0x46dd794eU);
   CHECK(fnv1a_32("a") == 0xe40c292cU);
@@ -124,7 +124,7 @@ TEST_CASE("no written time is outside of the years that clients can read") {
 }
 
 TEST_CASE("texts that collide in std::hash have hashes of their own here") {
-  // Found by computation: libstdc++ has a constant seed.
+  // These collisions were precomputed, which is possible because libstdc++ has a constant seed.
   const std::string texts[] = {"y-QYnK9tkWc585za", "Yoo541cD5MRzArjC", "FvrHc07EjcXH-3E6"};
   const std::hash<std::decay_t<decltype(texts[0])>> known;
   REQUIRE(known(texts[0]) == known(texts[1]));
@@ -162,7 +162,7 @@ TEST_CASE("uuids are version 4 and seeded randomness repeats") {
   CHECK(make_name_suffix(*a).size() == 5);
 }
 
-TEST_CASE("an IPv6 client is its network") {
+TEST_CASE("IPv6 clients are grouped by their /64 network") {
   CHECK(address_group("10.1.2.3") == "10.1.2.3");
   CHECK(address_group("2001:db8::1") == address_group("2001:db8::ffff:2"));
   CHECK(address_group("2001:db8::1") != address_group("2001:db8:0:1::1"));

@@ -184,7 +184,7 @@ std::string format_rfc3339(std::int64_t unix_ms) {
   const std::time_t seconds = static_cast<std::time_t>(unix_ms / 1000 - (unix_ms % 1000 < 0 ? 1 : 0));
   std::tm tm{};
   gmtime_r(&seconds, &tm);
-  // Not strftime: its %Y has fewer than four digits before the year 1000.
+  // strftime is avoided, because its %Y has fewer than four digits before the year 1000.
   std::string text = "0000-00-00T00:00:00Z";
   put_digits<10>(text, 0, 4, tm.tm_year + 1900);
   put_digits<10>(text, 5, 2, tm.tm_mon + 1);

@@ -55,7 +55,8 @@ std::string make_name_suffix(Random& random, int length = 5);
 // "2026-11-20T22:33:28Z" (metav1.Time) and "...28.123456Z" (metav1.MicroTime), always in the years 1 to 9999.
 std::string format_rfc3339(std::int64_t unix_ms);
 std::string format_rfc3339_micro(std::int64_t unix_ms);
-// False when `text` is not RFC 3339, or not in these years in UTC. Knows fractions and offsets.
+// Returns false if `text` is not RFC 3339, or is outside the years 1 to 9999 in UTC. Accepts fractions and
+// offsets.
 bool parse_rfc3339(const std::string& text, std::int64_t* unix_ms);
 
 }  // namespace coxswain

@@ -32,7 +32,7 @@ std::atomic<bool> reason_complete{false};
 std::array<char, 1024> reason_text{};
 std::atomic<pid_t> reporter{0};  // the thread that writes the report
 
-// Code in a signal handler may not allocate or lock: this is a line of bounded length on the stack.
+// A bounded line buffer on the stack, because a signal handler must not allocate or lock.
 class Line {
  public:
   void add(std::string_view text) {
@@ -127,7 +127,7 @@ void on_crash(int signal) {
       throw;
     } catch (const std::exception& error) {
       reason = reason + ": " + error.what();
-    } catch (...) {  // its type is all that can be said
+    } catch (...) {  // only the exception's type can be reported
     }
     note_crash_reason(reason);
   }

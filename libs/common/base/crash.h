@@ -11,9 +11,9 @@
 
 namespace coxswain {
 
-// For an uncaught exception, a failed COX_CHECK, abort() and memory faults. Call it first in main. The
-// process still ends with the same signal. A stack that has overflown is reported for the calling thread
-// only.
+// Installs the report for an uncaught exception, a failed COX_CHECK, abort() and memory faults. Call it first
+// in main. The process still ends with the same signal. A stack that has overflown is reported for the
+// calling thread only.
 void install_crash_report(std::string_view program);
 
 // Sets the reason in the crash report; the first call counts. False when no report is installed.

@@ -21,9 +21,10 @@ struct End {
   std::string log;
 };
 
-// How a process that does this ends, and what it writes.
+// Runs `act` in a child process, and returns how the child ended and its log.
 End crash(void (*act)()) {
-  const auto uncaught = [act]() noexcept { act(); };  // the test framework would catch it
+  // noexcept keeps the test framework from catching the exception.
+  const auto uncaught = [act]() noexcept { act(); };
   int pipe_ends[2];
   REQUIRE(pipe(pipe_ends) == 0);
   const pid_t child = fork();
@@ -53,7 +54,7 @@ void fail() { throw std::runtime_error("nobody expected this"); }
 
 }  // namespace
 
-TEST_CASE("a crash says why and where, and ends the process as before") {
+TEST_CASE("a crash logs its reason and stack, and the process dies from the original signal") {
   const struct {
     const char* name;
     void (*act)();

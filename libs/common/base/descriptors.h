@@ -6,8 +6,8 @@
 
 namespace coxswain {
 
-// Raises the limit to the highest that the system allows this process, and returns it. For the start of a
-// daemon; it may be called again.
+// Raises the limit to the highest that the system allows this process, and returns it. Daemons call it at
+// startup; it may be called again.
 std::size_t raise_descriptor_limit();
 
 // How many descriptors may be used for connections. The rest is reserved for the daemon's files and store.

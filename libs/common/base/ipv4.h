@@ -13,7 +13,7 @@ using Ipv4Address = std::uint32_t;
 std::optional<Ipv4Address> parse_ipv4(std::string_view text);  // nullopt: not IPv4
 std::string ipv4_text(Ipv4Address address);                    // "10.96.0.1"
 
-struct Ipv4Range {  // "10.96.0.0/16"; a length of 0 means that there is none
+struct Ipv4Range {  // "10.96.0.0/16"; a length of 0 means no range
   Ipv4Address network = 0;
   int length = 0;
   static Ipv4Range parse(std::string_view cidr);

@@ -12,7 +12,7 @@ namespace coxswain {
 struct InterfaceAddress {
   std::string interface;
   std::string text;                       // "10.0.0.1", "fe80::1"
-  std::string ipv6;                       // its 16 bytes; empty for IPv4
+  std::string ipv6;                       // the 16 raw bytes; empty for IPv4
   std::uint32_t ipv4 = 0, ipv4_mask = 0;  // in host byte order
 };
 

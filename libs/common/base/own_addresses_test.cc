@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
-TEST_CASE("the addresses of this machine include that of loopback") {
+TEST_CASE("the addresses of this machine include the loopback address") {
   const auto all = coxswain::own_addresses();
   REQUIRE(all.ok());
   const auto found = std::ranges::find(*all, "127.0.0.1", &coxswain::InterfaceAddress::text);

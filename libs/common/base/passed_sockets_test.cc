@@ -57,13 +57,13 @@ TEST_CASE("a passed socket is found by its address, once") {
   close(fd);
 }
 
-TEST_CASE("of the processes that were given one socket, one has the use of it until it ends") {
+TEST_CASE("only one process at a time can take a shared socket, and holds it until it exits") {
   const int fd = loopback_socket(true);
   const std::uint16_t port = port_of(fd);
   const auto taken = [&] { return PassedSockets({fd}).take("127.0.0.1", port).ok() ? 1 : 0; };
   CHECK(in_child(taken) == 1);
   PassedSockets sockets({fd});
-  REQUIRE(sockets.take("127.0.0.1", port).value() == fd);  // the child that had it has ended
+  REQUIRE(sockets.take("127.0.0.1", port).value() == fd);  // the child that held the socket has exited
   CHECK(in_child(taken) == 0);
   close(fd);
 }

@@ -30,10 +30,10 @@ class Reloaded {
     return out;
   }
 
-  // Looks at the files at most once a second. If they cannot be used, because one of them is being written
-  // perhaps, the object stays as it is, and get() tries again a second later.
+  // Checks the files at most once a second. If they cannot be loaded, for example during a write, get() keeps
+  // the old object and retries a second later.
   std::shared_ptr<T> get() {
-    std::shared_ptr<T> old;  // destroyed after the lock is released: that may take time
+    std::shared_ptr<T> old;  // destruction may be slow, so it happens outside the lock
     const std::lock_guard lock(mutex_);
     const auto now = Clock::now();
     if (now < look_at_) return current_;
@@ -59,7 +59,8 @@ class Reloaded {
   const Make make_;
   const Clock::duration max_age_;
   std::mutex mutex_;
-  std::string stamp_;  // of the files that current_ was made of; guarded by mutex_, like those below
+  // The stamp of the files that current_ was loaded from. mutex_ guards this field and the following fields.
+  std::string stamp_;
   std::shared_ptr<T> current_;
   Clock::time_point made_at_ = Clock::now();
   Clock::time_point look_at_ = made_at_ + kLookEvery;

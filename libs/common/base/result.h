@@ -18,9 +18,9 @@ namespace coxswain {
 // The kind of an error, in a form that code may branch on. API errors that clients see are api::Status
 // (libs/api/meta/status.h); this is the vocabulary below that layer.
 enum class ErrorCode {
-  kInvalidArgument,    // the caller's input is wrong; retrying does not help
-  kNotFound,           // no such thing
-  kAlreadyExists,      // it exists already
+  kInvalidArgument,  // the caller's input is wrong; retrying does not help
+  kNotFound,
+  kAlreadyExists,
   kConflict,           // a precondition did not hold
   kOutOfRange,         // e.g. a revision in the future
   kCompacted,          // the revision asked for is gone
@@ -32,8 +32,8 @@ enum class ErrorCode {
   kCancelled,          // the caller gave up
   kIo,                 // a disk or socket failed
   kCorruption,         // stored data is damaged
-  kUnimplemented,      // not built
-  kInternal,           // a bug
+  kUnimplemented,
+  kInternal,  // a bug
 };
 
 const char* to_string(ErrorCode code);
@@ -67,7 +67,7 @@ class [[nodiscard]] Result {
   Result& operator=(const Result& other) { return *this = Result(other); }
   Result& operator=(Result&& other) noexcept {
     if (this == &other) return *this;
-    Result taken(std::move(other));  // `other` may be a part of what this destroys
+    Result taken(std::move(other));  // `other` may be nested in the value being replaced
     destroy();
     ok_ = taken.ok_;
     take(taken);
@@ -123,8 +123,8 @@ class [[nodiscard]] Result {
   }
 
   union {
-    T value_;  // when ok_
-    E error_;  // else
+    T value_;  // active if ok_
+    E error_;  // active if !ok_
   };
   bool ok_;
 };

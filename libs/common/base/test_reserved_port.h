@@ -1,4 +1,4 @@
-// For tests: a port of 127.0.0.1 for a server that the test starts later, also again and again.
+// For tests: reserves a port on 127.0.0.1 for a server that the test starts later and may restart.
 #pragma once
 
 #include <arpa/inet.h>
@@ -40,7 +40,7 @@ class ReservedPort {
   }
 
   std::uint16_t number() const { return number_; }
-  int descriptor() const { return holder_; }  // for a test that is the server itself
+  int descriptor() const { return holder_; }  // lets a test listen on the socket itself
 
  private:
   int holder_ = -1;

@@ -37,7 +37,7 @@ std::size_t hash_text(std::string_view text) {
   const char* at = text.data();
   const char* const end = at + text.size();
   for (; end - at >= 8; at += 8) mix(load<std::uint64_t>(at));
-  // The last bytes, and the size behind them.
+  // The final word holds the remaining bytes and the length.
   const std::size_t left = text.size() % 8;
   std::uint64_t rest = std::uint64_t{text.size()} << 56;
   if (left != 0 && text.size() >= 8) {

@@ -15,7 +15,7 @@ namespace coxswain {
 std::size_t hash_text(std::string_view text);
 
 struct TextHash {
-  using is_transparent = void;  // a std::string_view finds a std::string
+  using is_transparent = void;  // allows lookups by std::string_view
   // Not noexcept: only then does libstdc++ keep the hash of each element, and compares it before the text.
   std::size_t operator()(std::string_view text) const { return hash_text(text); }
 };

@@ -45,7 +45,7 @@ class Turns {
     if (at->second.items.empty()) drop(at);
   }
 
-  // The first item of the group whose turn it is. There must be one.
+  // The first item of the group whose turn it is. The queue must not be empty.
   const Item& next() const { return *groups_.find(turns_.front())->second.items.begin(); }
 
   // Removes next(), and the next group has its turn.
@@ -64,7 +64,7 @@ class Turns {
  private:
   struct Group {
     std::set<Item> items;                   // never empty
-    std::list<std::string>::iterator turn;  // in turns_
+    std::list<std::string>::iterator turn;  // the group's position in turns_
   };
   void drop(typename TextMap<Group>::iterator group) {
     turns_.erase(group->second.turn);

@@ -1,4 +1,4 @@
-// Text in UTF-8: checked, repaired and cut.
+// Validates, repairs and truncates UTF-8 text.
 #pragma once
 
 #include <cstddef>
@@ -44,7 +44,7 @@ inline std::string_view utf8_start(std::string_view text, std::size_t max_bytes)
   return text.substr(0, max_bytes);
 }
 
-// The end of `text`, in the same way.
+// Like utf8_start(), but returns the end of `text`.
 inline std::string_view utf8_end(std::string_view text, std::size_t max_bytes) {
   if (text.size() <= max_bytes) return text;
   std::size_t from = text.size() - max_bytes;

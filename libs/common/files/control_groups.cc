@@ -66,7 +66,8 @@ std::string groups_below_mounts(std::string_view groups, std::string_view mounti
 }
 
 std::string read_control_groups(pid_t process) {
-  static const std::string mounts = read_mounts_of_groups();  // a node with many pods has thousands of others
+  // Cached, because a node with many pods has thousands of unrelated mounts.
+  static const std::string mounts = read_mounts_of_groups();
   return groups_below_mounts(read_file("/proc/" + std::to_string(process) + "/cgroup").value_or(""), mounts);
 }
 

@@ -23,7 +23,7 @@ GroupFolder find_control_group(std::string_view groups, const std::string& contr
 // without a cgroup namespace, which is Docker's default with cgroup v1, has only its own group mounted there.
 std::string groups_below_mounts(std::string_view groups, std::string_view mountinfo);
 
-// The same for a running process. Empty if it has ended.
+// Returns groups_below_mounts() for a running process, or "" if the process has exited.
 std::string read_control_groups(pid_t process);
 
 }  // namespace coxswain

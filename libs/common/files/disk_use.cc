@@ -16,9 +16,9 @@
 namespace coxswain {
 namespace {
 
-constexpr int kUsual = 64;  // levels
+constexpr int kUsual = 64;  // the depth that is scanned without a lock
 constexpr int kDeepest = 1000;
-constexpr std::int64_t kBlockBytes = 512;  // of stx_blocks, whatever the file system's are
+constexpr std::int64_t kBlockBytes = 512;  // the unit of stx_blocks on every file system
 
 struct CloseFolder {
   void operator()(DIR* folder) const { ::closedir(folder); }
@@ -52,7 +52,7 @@ class Counter {
     if (::statx(folder, name.c_str(), AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT,
                 STATX_TYPE | STATX_NLINK | STATX_BLOCKS, &seen) != 0 ||
         (seen.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0) {
-      return;  // deleted meanwhile, or not of this file system
+      return;  // the file was deleted meanwhile, or is on another file system
     }
     const bool is_folder = S_ISDIR(seen.stx_mode);
     // A file's size is divided among its hard links, so the files already seen need not be remembered.

@@ -11,7 +11,7 @@ namespace coxswain {
 
 struct DiskUse {
   std::int64_t bytes = 0;
-  std::int64_t files = 0;  // also folders and links; each name counts
+  std::int64_t files = 0;  // includes folders, symlinks and each hard link
 };
 
 // Bytes of everything below `folder`, as du counts them: blocks that are in use, and a file with several

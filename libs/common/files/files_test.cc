@@ -49,7 +49,7 @@ void bind_mount(const std::string& from, const std::string& to) {
 
 }  // namespace
 
-TEST_CASE("files: what root makes for a daemon belongs to the user of that daemon") {
+TEST_CASE("files: files that root creates for a daemon are given to the daemon's user") {
   if (::geteuid() != 0) {
     WARN("SKIPPED: only root can give files away");
     return;
@@ -71,7 +71,7 @@ TEST_CASE("files: what root makes for a daemon belongs to the user of that daemo
   }
   REQUIRE(::stat(outside.c_str(), &found) == 0);
   CHECK(found.st_uid == 0);
-  // And back: what root is to own must not stay with another user.
+  // Ownership can also be transferred back to root.
   REQUIRE(give_to_owner_of(scratch.path + "/made", outside).ok());
   REQUIRE(::stat(file.c_str(), &found) == 0);
   CHECK((found.st_uid == 0 && found.st_gid == 0));
@@ -97,7 +97,7 @@ TEST_CASE("files: a folder and everything in it is deleted, links are not follow
   CHECK(remove_tree(scratch.path + "/tree//").ok());
   CHECK_FALSE(fs::exists(scratch.path + "/tree"));
   CHECK(fs::exists(outside));
-  CHECK(remove_tree(scratch.path + "/tree").ok());  // gone already
+  CHECK(remove_tree(scratch.path + "/tree").ok());  // the folder no longer exists
   CHECK(remove_tree(scratch.path + "/no/such").ok());
   fs::create_symlink("outside", scratch.path + "/link");
   CHECK(remove_tree(scratch.path + "/link").error().code == ErrorCode::kInvalidArgument);
@@ -107,7 +107,7 @@ TEST_CASE("files: a folder and everything in it is deleted, links are not follow
   }
 }
 
-TEST_CASE("files: a folder may be deeper than paths are long or descriptors many") {
+TEST_CASE("files: a tree may be deeper than the limits on path length and descriptors") {
   const Scratch scratch;
   Descriptor at(::open(scratch.folder("deep").c_str(), O_RDONLY | O_DIRECTORY));
   for (int i = 0; i < 5'000; ++i) {
@@ -143,7 +143,7 @@ TEST_CASE("files: nothing is deleted while something is mounted below, however t
     CHECK(fs::exists(data));
     CHECK(fs::exists(sibling));
   }
-  bind_mount(scratch.path + "/host data", tree + "/pods/x y");  // on top of the first
+  bind_mount(scratch.path + "/host data", tree + "/pods/x y");  // stacked on the first mount
   CHECK(unmount_below(tree).ok());
   CHECK(mounts_below(tree)->empty());
   CHECK(remove_tree(tree).ok());
@@ -151,8 +151,8 @@ TEST_CASE("files: nothing is deleted while something is mounted below, however t
   CHECK(fs::exists(data));
 }
 
-// Older releases left such copies of the user's folders.
-TEST_CASE("files: an unmount does not reach the disks of the host, of which there is a copy") {
+// Older releases left such bind mounts of the user's folders behind.
+TEST_CASE("files: unmounting a bind mount does not propagate to the host's mounts") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -170,14 +170,14 @@ TEST_CASE("files: an unmount does not reach the disks of the host, of which ther
   CHECK_FALSE(unmount(copy));
   CHECK(fs::exists(disk + "/file"));
   copy_all();
-  bind_mount(scratch.folder("other"), copy + "/data");  // appears on both sides
+  bind_mount(scratch.folder("other"), copy + "/data");  // propagates to the original, too
   CHECK(unmount_below(scratch.path + "/tree").ok());
   CHECK(mounts_below(scratch.path + "/tree")->empty());
   CHECK(unmount(scratch.path + "/srv/data"));
   CHECK(fs::exists(disk + "/file"));
 }
 
-TEST_CASE("files: what a folder takes on its disk") {
+TEST_CASE("files: the disk usage of a folder is measured") {
   const Scratch scratch;
   const std::string folder = scratch.folder("volume");
   const auto use = [&](std::int64_t enough = 1 << 30) { return disk_use(folder, enough).value().bytes; };
@@ -202,7 +202,7 @@ TEST_CASE("files: what a folder takes on its disk") {
   for (int i = 0; i < 8; ++i) write(folder + "/more" + std::to_string(i), 1 << 20);
   CHECK(use() >= empty + (9 << 20));
   CHECK(use(2 << 20) > 2 << 20);
-  CHECK(use(2 << 20) < 5 << 20);  // more than enough: the rest is not looked at
+  CHECK(use(2 << 20) < 5 << 20);  // the scan stops once the limit is exceeded
   std::string deep = folder;
   for (int i = 0; i < 500; ++i) fs::create_directory(deep += "/d");
   const std::int64_t before = use();
@@ -214,7 +214,7 @@ TEST_CASE("files: what a folder takes on its disk") {
   CHECK(use() > 1 << 30);  // too deep to be counted
 }
 
-TEST_CASE("files: what is mounted below a folder is not counted as its own") {
+TEST_CASE("files: the disk usage of a folder excludes mounts below it") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -228,7 +228,7 @@ TEST_CASE("files: what is mounted below a folder is not counted as its own") {
   CHECK(disk_use(scratch.path + "/volume", 1 << 30).value().bytes < 1 << 20);
 }
 
-TEST_CASE("files: a folder is opened inside of another one only") {
+TEST_CASE("files: open_inside cannot escape from its folder") {
   const Scratch scratch;
   scratch.file("root/sub/file");
   scratch.file("secret");
@@ -260,13 +260,13 @@ TEST_CASE("files: a file is replaced as a whole, or stays as it was") {
   CHECK_FALSE(write_file_atomic(scratch.path + "/none/state", text, 0600).ok());
 }
 
-TEST_CASE("files: a file of another program is brought to the disk, wherever it is") {
+TEST_CASE("files: another program's file can be synced on any file system") {
   const Scratch scratch;
   const std::string path = scratch.file("inner/copied");
   fs::permissions(path, fs::perms::owner_read);
   CHECK(sync_file(path).ok());
   CHECK(read_file(path).value() == "kept");
-  CHECK(sync_file("/proc/self/status").ok());  // it has no disk
+  CHECK(sync_file("/proc/self/status").ok());  // procfs has nothing to sync
   CHECK(sync_file(scratch.path + "/none").error().code == ErrorCode::kNotFound);
 }
 

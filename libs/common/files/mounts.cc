@@ -16,7 +16,7 @@
 namespace coxswain {
 namespace {
 
-constexpr std::size_t kSourceField = 3, kMountPointField = 4;  // of a line of mountinfo; see proc(5)
+constexpr std::size_t kSourceField = 3, kMountPointField = 4;  // columns of mountinfo; see proc(5)
 constexpr int kUnmountRounds = 64;                             // mounts may lie on top of each other
 
 Error failed(const std::string& what) {
@@ -128,7 +128,7 @@ Result<void> unmount_below(const std::string& folder) {
     COX_ASSIGN_OR_RETURN(std::vector<std::string> points, mounts_below(folder));
     if (points.empty()) return {};
     // Outer mounts come first, because the parent mount decides whether an unmount propagates. Nested mounts
-    // go with it, and are already gone when their turn comes.
+    // are removed along with their parent.
     std::sort(points.begin(), points.end());
     bool progress = false;
     for (const std::string& point : points) {

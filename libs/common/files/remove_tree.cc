@@ -16,8 +16,8 @@
 namespace coxswain {
 namespace {
 
-constexpr int kDeepest = 32;            // levels that are open at the same time
-constexpr int kMostPasses = 1'000'000;  // over the folder itself, while another process makes new files in it
+constexpr int kDeepest = 32;            // the maximum number of folders open at once
+constexpr int kMostPasses = 1'000'000;  // bounds the retries if another process keeps adding files
 
 struct CloseFolder {
   void operator()(DIR* folder) const { ::closedir(folder); }

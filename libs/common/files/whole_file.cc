@@ -29,7 +29,7 @@ bool write_whole(const std::string& path, const std::string& bytes, int mode, bo
     at += static_cast<std::size_t>(n);
   }
   if (synced && ::fsync(fd) != 0) return false;
-  return ::close(file.release()) == 0;  // some file systems only say now that the disk is full
+  return ::close(file.release()) == 0;  // some file systems report a full disk only at close()
 }
 
 // Makes the directory entry of `path` durable.

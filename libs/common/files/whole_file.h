@@ -18,7 +18,8 @@ Result<std::string> read_file_at_once(const std::string& path, std::size_t most_
 enum class Durability { kSynced, kRemade };
 
 // Replaces the content and the mode atomically: readers, and a process that starts after a crash, find the
-// old file or the new one, never a part. Until then the bytes are in PATH.tmp, so a file has one writer.
+// old file or the new one, never a part. Until then the bytes are in PATH.tmp, so concurrent writers are not
+// allowed.
 Result<void> write_file_atomic(const std::string& path, const std::string& bytes, int mode,
                                Durability durability = Durability::kSynced);
 

@@ -44,7 +44,7 @@ class CommandLine {
     return add(name, &target, help);
   }
   Option get_option(const std::string& name);
-  void set_version(const std::string& version);  // what --version prints
+  void set_version(const std::string& version);  // sets the output of --version
   // The flags of the program may follow the name of the subcommand, too.
   CommandLine add_subcommand(const std::string& name, const std::string& help);
 
@@ -57,7 +57,7 @@ class CommandLine {
 
   struct Program;
   std::shared_ptr<Program> program_;
-  flags::Syntax* syntax_;  // that of the program, or of one of its subcommands
+  flags::Syntax* syntax_;  // the syntax of the program or of a subcommand
 };
 
 }  // namespace coxswain

@@ -17,7 +17,7 @@ bool has(const std::vector<std::string>& words, const std::string& word) {
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-// Each assign() returns what kind of value it has expected, or "" if it has taken the value.
+// Each assign() returns "" on success, and otherwise a description of the expected value.
 std::string assign(const Flag& flag, const std::string& text, std::string* target) {
   if (!flag.one_of.empty() && !has(flag.one_of, text)) return "one of " + join(flag.one_of, ", ");
   *target = text;
@@ -122,7 +122,7 @@ class Parser {
 
   void take_positional(const std::string& word) {
     const Syntax* below = find_command(word);
-    // After an unknown command, the path must stay where that command was expected.
+    // After an unknown command, later words are not treated as subcommands, so the path ends at its parent.
     const bool is_lost = out_.outcome == Outcome::kUnknownWord && !looks_like_flag(out_.problem);
     if (below != nullptr && !is_lost) return out_.path.push_back(below);
     for (const Flag& flag : command().flags)

@@ -26,15 +26,15 @@ struct Flag {
   bool positive = false;
   bool one_value = false;     // a list takes one word after the flag, instead of all up to the next flag
   char delimiter = '\0';      // separates several values of a list in one word
-  std::string shown_default;  // for the help
-  std::string without_value;  // if set, the flag alone has this value, and others are written --flag=VALUE
+  std::string shown_default;  // the default that the help shows
+  std::string without_value;  // if set, the value of the bare flag; other values need --flag=VALUE
   std::vector<std::string> one_of;                             // if set, only these values are allowed
   std::optional<std::pair<std::int64_t, std::int64_t>> range;  // the lowest and the highest allowed number
 
   bool is_positional() const { return !name.starts_with('-'); }
   bool is_list() const;
   bool is_switch() const { return std::holds_alternative<bool*>(target); }
-  std::vector<std::string> spellings() const;  // without the "!" of an opposite
+  std::vector<std::string> spellings() const;  // all names of the flag, without any "!" prefix
 };
 
 // The members are lists, so that references to flags and subcommands stay valid while more are added.
@@ -52,7 +52,7 @@ struct Syntax {
 struct Parsed {
   enum class Outcome { kRun, kHelp, kVersion, kUnknownWord, kInvalid };
   Outcome outcome = Outcome::kRun;
-  std::string problem;              // the unknown word, or what is invalid
+  std::string problem;              // the unknown word, or the error message
   std::vector<const Syntax*> path;  // the program, and then the subcommands that were named
 
   std::string command(std::size_t from = 0) const;  // the names in `path`: "coxctl store status"

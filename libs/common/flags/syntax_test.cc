@@ -12,7 +12,7 @@ void list_values(const Syntax& syntax, std::vector<std::string>* out) {
   for (const Syntax& below : syntax.commands) list_values(below, out);
 }
 
-// The command, and the values that differ from their defaults or the reason why it does not run.
+// Returns the parsed command with its non-default values, or the parse error.
 std::string outcome_of(const std::string& line) {
   TestProgram program;
   std::vector<std::string> before, after;

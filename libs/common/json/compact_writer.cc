@@ -73,7 +73,7 @@ class CompactWriter {
     put({digits, std::to_chars(digits, digits + sizeof digits, number).ptr});
   }
 
-  // For a quote, a backslash or a control character.
+  // `c` is a quote, a backslash or a control character.
   void put_escape(char c) {
     constexpr std::string_view kWithLetter = "\"\\\b\f\n\r\t", kLetters = "\"\\bfnrt";
     constexpr std::string_view kHex = "0123456789ABCDEF";

@@ -20,7 +20,7 @@ constexpr bool has_escape(std::uint64_t word) {
 }
 
 // How many bytes at the start of `text` need no escape. Most of a document is such text, so this looks at
-// eight bytes at a time. The last ones may overlap with those before.
+// eight bytes at a time. The last word may overlap the previous word.
 inline std::size_t bytes_before_escape(std::string_view text) {
   const auto load = [&]<typename Word>(Word word, std::size_t from) {
     std::memcpy(&word, text.data() + from, sizeof word);

@@ -66,7 +66,7 @@ struct Object::Index {
   bool full() const { return used + used / 3 >= slots.size(); }
 
   std::vector<std::uint32_t> slots;
-  std::size_t used = 0;  // positions and erased ones
+  std::size_t used = 0;  // occupied slots, including kErased slots
 };
 
 Object::Object() = default;
@@ -84,7 +84,7 @@ Object& Object::operator=(Object&& other) noexcept {
   if (index_.load(std::memory_order_relaxed) != nullptr) drop_index();
   index_.store(other.index_.load(std::memory_order_relaxed), std::memory_order_relaxed);
   other.index_.store(nullptr, std::memory_order_relaxed);
-  members_ = std::move(other.members_);  // last: `other` may be part of what this destroys
+  members_ = std::move(other.members_);  // moved last, because the old members may own `other`
   return *this;
 }
 Object::~Object() {
@@ -128,7 +128,7 @@ Value& Object::append(std::string key, Value value) {
   if (!value.is_null()) member.second = std::move(value);
   if (Index* index = index_.load(std::memory_order_relaxed)) {
     if (index->full())
-      drop_index();  // the next search makes a larger one
+      drop_index();  // the next search builds a larger index
     else
       index->add(members_.back().first, members_.size() - 1);
   }
@@ -187,7 +187,7 @@ Value::Value(Array a) : type_(Type::kArray), array_(std::move(a)) {}
 Value::Value(Object o) : type_(Type::kObject), object_(std::move(o)) {}
 
 Value::Value(const Value& other) {
-  // The type comes last: a copy that fails leaves nothing to destroy.
+  // The type is set last, so that a failed copy leaves nothing to destroy.
   switch (other.type_) {
     case Type::kString:
       std::construct_at(&string_, other.string_);
@@ -213,7 +213,7 @@ Value& Value::operator=(Value&& other) noexcept {
     if (this != &other) take(other);
     return *this;
   }
-  Value taken(std::move(other));  // `other` may be a part of what this destroys, or this value
+  Value taken(std::move(other));  // `other` may be this value or be nested in it
   destroy();
   take(taken);
   return *this;
@@ -382,7 +382,7 @@ bool operator==(const Value& a, const Value& b) {
 
 namespace {
 
-// Stacks have room for so many levels from the start, so that they do not grow for most documents.
+// The initial capacity of the stacks, which is enough for most documents.
 constexpr std::size_t kUsualDepth = 8;
 
 // The number of members or elements of every container of a text, in the order in which they open: the parser

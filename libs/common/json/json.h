@@ -1,4 +1,4 @@
-// JSON documents as values. std-only header: RapidJSON stays behind json.cc.
+// JSON documents as values. This header does not include RapidJSON.
 //
 //   Value pod = Value::object();
 //   pod.set("kind", "Pod");
@@ -53,8 +53,8 @@ class Object {
   void reserve(std::size_t members);
   std::size_t size() const;
   bool empty() const;
-  // Values may be changed through these, keys may not (but a key may be moved out of an object that is
-  // discarded).
+  // Values may be changed through these iterators, but keys may not (but a key may be moved out of an object
+  // that is discarded).
   std::vector<Member>::iterator begin();
   std::vector<Member>::iterator end();
   std::vector<Member>::const_iterator begin() const;
@@ -63,7 +63,7 @@ class Object {
  private:
   struct Index;
   void drop_index();
-  Index* index() const;  // made when there is none
+  Index* index() const;  // builds the index on first use
 
   std::vector<Member> members_;
   // Null until a large object is searched. Atomic because concurrent const searches may build it.
@@ -145,7 +145,7 @@ class Value {
   friend bool operator==(const Value& a, const Value& b);
 
  private:
-  void destroy() noexcept;           // a string, an array or an object
+  void destroy() noexcept;           // frees a string, an array or an object
   void take(Value& other) noexcept;  // moves `other` into this value, which must own nothing
 
   Type type_ = Type::kNull;
@@ -226,7 +226,7 @@ std::string write(const Value& value);                // compact
 void write_to(const Value& value, std::string& out);  // appends
 // Compact text for messages, cut soon after `max_bytes`. The cost depends only on `max_bytes`.
 std::string write_start(const Value& value, std::size_t max_bytes);
-std::string write_pretty(const Value& value);                // two spaces
+std::string write_pretty(const Value& value);                // indents by two spaces
 void write_string(std::string_view text, std::string& out);  // one quoted, escaped string
 
 }  // namespace coxswain::json

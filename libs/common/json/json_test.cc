@@ -26,15 +26,15 @@ TEST_CASE("parse and write keep order, integers and text") {
   }
 }
 
-TEST_CASE("every byte of a string is written and read correctly, wherever it stands") {
-  const std::size_t size = GENERATE(3, 4, 7, 8, 9, 16, 19);  // strings are searched in words that overlap
+TEST_CASE("every byte of a string is written and read correctly, at any position") {
+  const std::size_t size = GENERATE(3, 4, 7, 8, 9, 16, 19);  // strings are scanned in overlapping words
   for (int byte = 0; byte < 256; ++byte) {
     for (std::size_t at = 0; at < size; ++at) {
       CAPTURE(byte, at);
       std::string text(size, 'a');
       text[at] = static_cast<char>(byte);
       const std::string written = json::write(text);
-      REQUIRE(written == json::write_pretty(text));  // which RapidJSON writes
+      REQUIRE(written == json::write_pretty(text));  // write_pretty() uses RapidJSON
       if (byte >= 0x80) continue;
       const auto parsed = json::parse(written);
       REQUIRE((parsed.ok() && *parsed == Value(text)));
@@ -101,7 +101,7 @@ TEST_CASE("equality ignores member order and number form") {
   CHECK_FALSE(*json::parse(R"({"a":1})") == *json::parse(R"({"a":1,"b":null})"));
 }
 
-TEST_CASE("what is said of duplicate keys is bounded, however many and long they are") {
+TEST_CASE("the report of duplicate keys is bounded in count and length") {
   std::vector<std::string> duplicates;
   json::ParseOptions options;
   options.duplicate_keys = &duplicates;
@@ -113,7 +113,7 @@ TEST_CASE("what is said of duplicate keys is bounded, however many and long they
   CHECK(duplicates[0] == std::string(json::PathText::kMaxBytes, 'k') + "...");
 }
 
-TEST_CASE("a client's long text that is hardly more than small numbers or empty lists is refused") {
+TEST_CASE("a large client document of mostly small numbers or empty lists is refused") {
   const auto parse_body = [](const std::string& text) {
     json::ParseOptions options;
     options.max_values = json::max_values_of(text.size());
@@ -177,7 +177,7 @@ TEST_CASE("a large object is searched, changed, copied and moved like a small on
   CHECK(object.size() > json::Object::kSmall);
 }
 
-TEST_CASE("a value of any type can take the place of any other, and of one that contains it") {
+TEST_CASE("a value of any type can be assigned to any other value, including its parent") {
   const std::vector<Value> values = {nullptr,
                                      true,
                                      -1,
@@ -228,7 +228,7 @@ TEST_CASE("indentation does not make a document many times larger") {
   CHECK(json::write_pretty(Value::array({1})) == "[\n  1\n]");
 }
 
-TEST_CASE("the start of a value's text costs no more than what is shown") {
+TEST_CASE("the cost of write_start depends only on the size of its output") {
   const Value small = Value::object({{"a", Value::array({1, "x", nullptr})}, {"b", Value::array()}});
   CHECK(json::write_start(small, 100) == json::write(small));
   CHECK(json::write_start(small, 5) == R"({"a":...)");
@@ -251,7 +251,7 @@ TEST_CASE("members that are missing, or have another type, are read as empty one
   CHECK_FALSE(json::int_at(document, "text").has_value());
 }
 
-TEST_CASE("a list of strings is read without its other elements") {
+TEST_CASE("reading a list of strings skips elements of other types") {
   const Value document = *json::parse(R"({"list":["a",1,null,"b"]})");
   const json::Array& list = json::list_at(document, "list");
   CHECK(json::strings_in(list) == std::vector<std::string>{"a", "b"});

@@ -16,7 +16,7 @@ const Array& list_at(const Value& object, std::string_view key);
 const Array& list_at_path(const Value& object, std::initializer_list<std::string_view> path);
 // Returns null if the member is not an object.
 const Value* object_at(const Value& object, std::string_view key);
-// For an integer that may be left out.
+// Reads an optional integer.
 std::optional<std::int64_t> int_at(const Value& object, std::string_view key);
 
 }  // namespace coxswain::json

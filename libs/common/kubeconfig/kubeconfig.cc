@@ -62,7 +62,7 @@ Result<std::vector<File>> read_files(const std::vector<std::string>& paths, bool
     if (path.empty()) continue;
     auto text = read_file(path);
     if (!text.ok()) {
-      // $KUBECONFIG may name files that are not there yet. One that is there and cannot be read is an error.
+      // $KUBECONFIG may name missing files. An existing file that cannot be read is an error.
       std::error_code unknown;
       const auto type = std::filesystem::status(path, unknown).type();
       if (must_exist || type != std::filesystem::file_type::not_found) return text.error();
@@ -166,7 +166,7 @@ Result<void> save(const std::string& path, const Config& config, const std::stri
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
   if (error)
     return make_error(ErrorCode::kIo, "cannot create the folder of " + path + ": " + error.message());
-  // Written again at every start of the api-server.
+  // No sync is needed, because the api-server rewrites the file at every start.
   return write_file_atomic(path, format(config, cluster_name), 0600, Durability::kRemade);
 }
 

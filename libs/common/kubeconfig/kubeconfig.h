@@ -1,5 +1,5 @@
-// kubeconfig files: the server, its CA and the identity of the client. Reads what kubectl reads, writes what
-// the cluster hands out.
+// kubeconfig files: the server, its CA and the identity of the client. Reads the same files as kubectl, and
+// writes the kubeconfigs that the cluster issues.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace coxswain::kubeconfig {
 
-// One context, resolved: certificates as PEM text whether they stood inline or in files.
+// One context, resolved: certificates as PEM text whether they were inline or in files.
 struct Config {
   std::string server;  // "https://127.0.0.1:6443", no trailing slash
   std::string ns;      // the context's namespace; "" when none

@@ -25,7 +25,7 @@ struct TempDir {
 };
 }  // namespace
 
-TEST_CASE("what is written is read back") {
+TEST_CASE("a saved kubeconfig loads with the same values") {
   TempDir dir;
   kubeconfig::Config config;
   config.server = "https://127.0.0.1:6443";
@@ -48,7 +48,7 @@ TEST_CASE("what is written is read back") {
   CHECK(loaded->key_pem == "KEY");
 }
 
-TEST_CASE("files beside the kubeconfig, several files, the first wins") {
+TEST_CASE("paths are relative to the kubeconfig, and the first of several files wins") {
   TempDir dir;
   dir.file("ca.pem", "THE CA");
   const std::string one =
@@ -100,7 +100,7 @@ TEST_CASE("errors name the file and why it cannot be used") {
   };
   const std::string missing = dir.path + "/missing";
   CHECK(said(missing).find("no kubeconfig found (" + missing + ")") == 0);
-  // A file instead of the folder: there is something, and it cannot be read (as after `sudo ./dev up`).
+  // A file in place of the parent folder simulates an unreadable path, as after `sudo ./dev up`.
   const std::string unreadable = dir.file("file", "x: y") + "/admin.conf";
   CHECK(said(unreadable).find(unreadable) != std::string::npos);
   const std::string text = dir.file("text", "no kubeconfig at all");

@@ -1,5 +1,5 @@
 // Catches exceptions at the boundary of a task. Our own code returns errors as values, but libraries throw
-// (std::bad_alloc, a length that is too large). Such an exception must cost the one request or task that
+// (std::bad_alloc, a length that is too large). Such an exception must fail only the request or task that
 // caused it, and never the whole process.
 #pragma once
 

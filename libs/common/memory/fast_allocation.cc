@@ -13,10 +13,10 @@ namespace coxswain::memory {
 namespace {
 
 std::atomic<bool> caches_enabled{false};
-pthread_key_t end_of_thread;  // its destructor runs after those of the thread_local variables
+pthread_key_t end_of_thread;  // this key's destructor runs after all thread_local destructors
 
 thread_local BlockCache* own_cache = nullptr;
-thread_local bool had_cache = false;  // a thread that is ending must not get a second one
+thread_local bool had_cache = false;  // an exiting thread must not get a second cache
 
 void free_own_cache(void* cache) {
   own_cache = nullptr;
@@ -56,7 +56,7 @@ void use_fast_allocation() {
 // Sanitizers must see each allocation, so they keep their own operators.
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 
-// The forms for arrays and without exceptions call these three. Those with an alignment do not use the cache.
+// The array and nothrow operators call these three operators. Aligned allocations bypass the cache.
 void* operator new(std::size_t size) {
   using namespace coxswain::memory;
   void* const block = own_cache == nullptr ? nullptr : own_cache->take(size);
@@ -70,7 +70,7 @@ void operator delete(void* block, std::size_t size) noexcept {
 
 void operator delete(void* block) noexcept {
   using coxswain::memory::BlockCache;
-  // If malloc has given more than a rounded size, the block does not belong on any shelf.
+  // If malloc has given more than a rounded size, the block fits no size class.
   const std::size_t size = ::malloc_usable_size(block);
   if (size == BlockCache::rounded(size))
     ::operator delete(block, size);

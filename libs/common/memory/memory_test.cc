@@ -12,7 +12,7 @@
 namespace coxswain::memory {
 namespace {
 
-TEST_CASE("a kept block serves exactly the sizes that are rounded like its own") {
+TEST_CASE("a cached block serves exactly the sizes of its size class") {
   constexpr std::size_t kLast = BlockCache::kLargestBlock;
   BlockCache cache;
   char block = 0;
@@ -47,7 +47,7 @@ TEST_CASE("threads free the blocks of other threads, and return their caches whe
   churn();
   const std::size_t before = ::mallinfo2().uordblks;
   for (int i = 0; i < 50; ++i) std::thread(churn).join();
-  CHECK(::mallinfo2().uordblks < before + (256u << 10));  // a single full cache has twice as much
+  CHECK(::mallinfo2().uordblks < before + (256u << 10));  // one leaked full cache would be twice this
 }
 
 }  // namespace

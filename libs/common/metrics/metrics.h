@@ -15,7 +15,7 @@ void family(std::string& out, std::string_view name, std::string_view type, std:
 // One value. `labels` are written as they are: a="b",c="d"
 void sample(std::string& out, std::string_view name, std::string_view labels, std::int64_t value);
 
-// The same in thousandths: times are kept in ms and shown in seconds.
+// Like sample(), but divides by 1,000: times are kept in ms and shown in seconds.
 void sample_thousandths(std::string& out, std::string_view name, std::string_view labels, std::int64_t value);
 
 // Sets the value that process() shows as certificate_days_left{name="..."}. Any thread.

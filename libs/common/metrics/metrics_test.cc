@@ -16,7 +16,7 @@ TEST_CASE("families and samples are written as Prometheus reads them") {
         "a_total{verb=\"GET\",code=\"200\"} -1\na_seconds 12.034\na_seconds 0.005\n");
 }
 
-TEST_CASE("a process tells of itself") {
+TEST_CASE("a process reports its own metrics") {
   std::string out;
   metrics::process(out);
   const auto value = [&](const std::string& name) {

@@ -85,7 +85,7 @@ Result<std::string> decrypt(const CipherKey& key, std::string_view context, std:
   if (state == nullptr || EVP_CIPHER_CTX_ctrl(state.get(), EVP_CTRL_AEAD_SET_TAG, kGcmTagBytes, tag) != 1)
     return openssl_failed("cannot decrypt");
   if (finish_gcm(state.get())) return text;
-  ERR_clear_error();  // TLS on this thread would take it for an error of its own
+  ERR_clear_error();  // otherwise the next TLS call on this thread would see this error
   return make_error(ErrorCode::kCorruption, "the ciphertext was changed, or was encrypted with another key");
 }
 

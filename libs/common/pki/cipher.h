@@ -1,4 +1,4 @@
-// Authenticated encryption with AES-256-GCM, and the making of its keys. Any thread.
+// Authenticated encryption with AES-256-GCM, and key generation. Thread-safe.
 #pragma once
 
 #include <array>

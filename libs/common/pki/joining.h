@@ -20,8 +20,9 @@ inline constexpr std::size_t kTokenIdSize = 6, kTokenSecretSize = 16;
 
 // On a joined node, kube-proxy and coxswain-dns belong to the group "coxswain:on:NODE".
 inline constexpr const char* kOnNodeGroupPrefix = "coxswain:on:";
-// The only DNS name in the serving certificate of a joined kubelet. No server has it (RFC 6761), so a node
-// cannot pose as one, whatever its own name is. Clients know a kubelet by the subject of its certificate.
+// The only DNS name in the serving certificate of a joined kubelet. The name is reserved (RFC 6761), so a
+// node cannot impersonate a server, whatever its node name is. Clients identify a kubelet by the subject of
+// its certificate.
 inline constexpr const char* kJoinedKubeletName = "kubelet.invalid";
 
 // "ID.SECRET", both of lower-case letters and digits.
@@ -38,7 +39,7 @@ Result<PinnedCa> pin_ca(const std::string& pem);
 Result<std::string> make_signing_request(const std::string& key_path, const CertificateRequest& request);
 
 struct RequestedKey {
-  std::string hash;  // as that of PinnedCa
+  std::string hash;  // same format as PinnedCa::hash
   std::vector<std::string> dns_names;
 };
 // Describes the key of a request; requested_names() in signer.h returns its names. kInvalidArgument: the

@@ -22,9 +22,9 @@ constexpr std::int64_t kCaDays = 3650;
 constexpr std::int64_t kLeafDays = 365;
 constexpr std::int64_t kRenewDays = 30;
 // A machine may start with a clock that is far ahead. Certificates that it signs then must also be valid when
-// the clock is set right, so all certificates begin on 2019-01-01. Apple limits the days of those that begin
-// after June 2019.
-constexpr std::time_t kLeastNowS = 1'704'067'200;  // 2024-01-01: a clock that says less is wrong
+// the clock is set right, so all certificates begin on 2019-01-01. Apple limits the lifetime of certificates
+// that begin after June 2019.
+constexpr std::time_t kLeastNowS = 1'704'067'200;  // 2024-01-01; any earlier clock reading is wrong
 constexpr std::time_t kStartS = 1'546'300'800;
 
 Result<std::string> key_pem(EVP_PKEY* key) {

@@ -28,8 +28,8 @@ struct CertificateRequest {
   bool client = false;                    // clientAuth
 };
 
-// <dir>/ca.crt and <dir>/ca.key, valid for ten years. Both are on the disk afterwards, also when an
-// administrator has copied them there.
+// <dir>/ca.crt and <dir>/ca.key, valid for ten years. Both files are synced to disk, even if an administrator
+// has copied them there.
 Result<KeyPair> ensure_ca(const std::string& dir, std::int64_t now_unix_ms);
 // <dir>/<name>.crt and .key, signed by `ca`, valid for a year.
 Result<KeyPair> ensure_certificate(const std::string& dir, const std::string& name, const KeyPair& ca,

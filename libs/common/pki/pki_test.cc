@@ -46,7 +46,7 @@ X509* read_certificate(const std::string& path) {
   return certificate;
 }
 
-// What `openssl verify -purpose` says at a time: X509_V_OK or why not.
+// Verifies like `openssl verify -purpose` at a given time. Returns X509_V_OK or the error code.
 int verify(const std::string& ca_path, const std::string& path, int purpose, std::int64_t at_unix_ms) {
   X509* ca = read_certificate(ca_path);
   X509* certificate = read_certificate(path);
@@ -67,7 +67,7 @@ int verify(const std::string& ca_path, const std::string& path, int purpose, std
 
 }  // namespace
 
-TEST_CASE("OpenSSL agrees: chain, purpose, time and names") {
+TEST_CASE("OpenSSL verifies the chain, purpose, validity period and names") {
   TempDir dir, other_dir;
   const auto ca = pki::ensure_ca(dir.path, kNowMs);
   const auto other = pki::ensure_ca(other_dir.path, kNowMs);
@@ -90,7 +90,7 @@ TEST_CASE("OpenSSL agrees: chain, purpose, time and names") {
       {ca->certificate_path, server->certificate_path, X509_PURPOSE_SSL_SERVER, 364, X509_V_OK},
       {ca->certificate_path, server->certificate_path, X509_PURPOSE_SSL_SERVER, 366,
        X509_V_ERR_CERT_HAS_EXPIRED},
-      // The clock was more than a year ahead when it was made, and has been set since.
+      // The clock was more than a year ahead when the certificate was issued, and has since been corrected.
       {ca->certificate_path, server->certificate_path, X509_PURPOSE_SSL_SERVER, -400, X509_V_OK},
       {ca->certificate_path, server->certificate_path, X509_PURPOSE_SSL_CLIENT, 0,
        X509_V_ERR_INVALID_PURPOSE},
@@ -111,7 +111,7 @@ TEST_CASE("OpenSSL agrees: chain, purpose, time and names") {
   X509_free(certificate);
 }
 
-TEST_CASE("what a machine makes whose clock says 1970 is valid then, and when the clock is right") {
+TEST_CASE("a machine whose clock says 1970 has valid certificates before and after the clock is set") {
   TempDir dir;
   const auto ca = pki::ensure_ca(dir.path, 0);
   REQUIRE(ca.ok());
@@ -123,7 +123,7 @@ TEST_CASE("what a machine makes whose clock says 1970 is valid then, and when th
   }
 }
 
-TEST_CASE("a start that was cut short is finished by the next") {
+TEST_CASE("an interrupted certificate setup is completed at the next start") {
   TempDir dir;
   auto ca = pki::ensure_ca(dir.path, kNowMs);
   SECTION("the CA's key without its certificate") {
@@ -161,7 +161,7 @@ TEST_CASE("certificates are made once and kept") {
   CHECK((info.st_mode & 0777) == 0600);
 }
 
-TEST_CASE("a certificate is made again when it must be") {
+TEST_CASE("a certificate is reissued when necessary") {
   TempDir dir;
   const auto ca = pki::ensure_ca(dir.path, kNowMs);
   const auto made = pki::ensure_certificate(dir.path, "apiserver", *ca, server_request(), kNowMs);
@@ -188,7 +188,7 @@ TEST_CASE("a certificate is made again when it must be") {
   CHECK(read_file(made->certificate_path)->find("BEGIN CERTIFICATE") != std::string::npos);
 }
 
-TEST_CASE("one name is one name, whatever it contains") {
+TEST_CASE("special characters in a name cannot inject another name") {
   TempDir dir;
   const auto ca = pki::ensure_ca(dir.path, kNowMs);
   const auto issue = [&](const std::string& dns, const std::string& ip) {

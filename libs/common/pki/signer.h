@@ -26,7 +26,7 @@ Result<RequestedNames> requested_names(const std::string& pem);
 struct Grant {
   bool server = false, client = false, digital_signature = false, key_encipherment = false;
   std::int64_t start_unix_ms = 0;
-  std::int64_t end_unix_ms = 0;  // or the end of the CA, if that is earlier
+  std::int64_t end_unix_ms = 0;  // capped at the expiry of the CA
 };
 
 // A certificate in PEM with the key, the subject and the alternative names of the request. All other

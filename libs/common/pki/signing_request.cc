@@ -14,7 +14,7 @@ namespace coxswain::pki {
 namespace {
 
 constexpr std::size_t kMostCertificates = 32;
-// OpenSSL takes 0.2 s for some other keys: see certificate_list.h.
+// Only these key types are accepted, because some others take OpenSSL 0.2 s to decode (certificate_list.h).
 constexpr const char* kReadable =
     "it must be smaller than 64 KiB, and its key RSA, Ed25519, Ed448, or on the curve P-256, P-384 or P-521";
 

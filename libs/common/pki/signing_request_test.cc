@@ -50,12 +50,12 @@ TEST_CASE("requests for certificates need a valid signature") {
   for (const std::string& text : {std::string(), std::string("x"), kCertificate})
     CHECK(pki::check_signing_request(text).error().message == "PEM block type must be CERTIFICATE REQUEST");
   std::string changed = kRequest;
-  const std::size_t at = changed.size() - 60;  // in the signature
+  const std::size_t at = changed.size() - 60;  // an offset inside the signature
   changed[at] = changed[at] == 'A' ? 'B' : 'A';
   CHECK_FALSE(pki::check_signing_request(changed).ok());
 }
 
-TEST_CASE("certificates are PEM blocks of their own") {
+TEST_CASE("a certificate list may contain only CERTIFICATE PEM blocks") {
   CHECK(pki::check_certificates(kCertificate).ok());
   CHECK(pki::check_certificates(kCertificate + kCertificate).ok());
   CHECK(pki::check_certificates("").error().message == "must contain at least one CERTIFICATE PEM block");

@@ -4,11 +4,11 @@
 
 using coxswain::pki::TokenKey;
 
-TEST_CASE("a key recognises what it has signed") {
+TEST_CASE("a key verifies its own signatures") {
   const std::string pem = TokenKey::make_pem().value();
   const TokenKey key = TokenKey::from_pem(pem).value(), same = TokenKey::from_pem(pem).value();
   const TokenKey other = TokenKey::from_pem(TokenKey::make_pem().value()).value();
-  for (int i = 0; i < 300; ++i) {  // numbers that begin with zeros come up by chance
+  for (int i = 0; i < 300; ++i) {  // enough rounds to hit signatures with leading zeros
     const std::string text = "text " + std::to_string(i);
     std::string signature = key.sign(text).value();
     REQUIRE(signature.size() == 64);

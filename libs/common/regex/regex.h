@@ -1,5 +1,5 @@
 // Regular expressions that clients write, in the syntax of Go. A search takes time in proportion to the size
-// of the text times the size of the pattern, at worst. RE2 stays behind regex.cc.
+// of the text times the size of the pattern, at worst. Only regex.cc includes RE2.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,8 @@ class Regex {
   bool search(std::string_view text) const;
   // The first match that starts at `from` or later; its data() is null when there is none.
   std::string_view find(std::string_view text, std::size_t from = 0) const;
-  // How many steps a search needs for each byte of the text, at worst. `a{1000}` is short, but large.
+  // How many steps a search needs for each byte of the text, at worst. `a{1000}` is a short pattern with a
+  // large size.
   std::size_t size() const;
 
  private:

@@ -25,7 +25,7 @@ TEST_CASE("a wrong regular expression gets the message of Go") {
   CHECK(Regex::compile("a{1001}").error().message == "error parsing regexp: invalid repeat count: `{1001}`");
 }
 
-TEST_CASE("a pattern that is costly to read is refused or has a large size, also if it matches little") {
+TEST_CASE("a pattern that is costly to parse is refused or reports a large size, even if it matches little") {
   const auto repeated = [](const std::string& part, int times) {
     std::string text;
     while (times-- > 0) text += part;

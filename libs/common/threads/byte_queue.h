@@ -29,8 +29,8 @@ class ByteQueue {
   bool push(std::string_view bytes);
   void close();
 
-  // The reader's thread. fd() can be read when there is something new, and take() empties it. After close()
-  // it stays readable, so that the reader cannot miss the end.
+  // Call these functions on the reader's thread. fd() becomes readable when data arrives, and take() resets
+  // it. After close() it stays readable, so that the reader cannot miss the end.
   int fd() const { return event_.get(); }
   Taken take();
 

@@ -15,7 +15,7 @@ bool readable(const ByteQueue& queue) {
 
 }  // namespace
 
-TEST_CASE("byte queue: its reader sees what is new, and its writer when there is room again") {
+TEST_CASE("byte queue: the reader is notified of new data, and the writer of free space") {
   const auto queue = ByteQueue::make(8).value();
   int rooms = 0;
   queue->on_room = [&] { ++rooms; };

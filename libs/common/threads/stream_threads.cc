@@ -30,7 +30,7 @@ void StreamThreads::run(std::function<void()> body, std::function<void()> cancel
       item.cancel = nullptr;
       item.done = true;
     });
-  } catch (const std::system_error&) {  // no more threads for this process: stop() must not join this one
+  } catch (const std::system_error&) {  // the thread could not start, so stop() must not join it
     items_.pop_back();
     throw;
   }

@@ -6,7 +6,7 @@
 
 using namespace coxswain;
 
-TEST_CASE("streams run beside each other, and all of them are cancelled and joined at the end") {
+TEST_CASE("streams run concurrently, and all of them are cancelled and joined at the end") {
   StreamThreads threads;
   std::promise<void> first, second;
   std::atomic<int> ended = 0;

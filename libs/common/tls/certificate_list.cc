@@ -77,7 +77,7 @@ bool is_cheap_algorithm(std::string_view algorithm) {
 
 bool is_cheap(std::string_view key) { return is_cheap_algorithm(Reader(key).element(kSequence)); }
 
-// The key can have a curve of its own, even when the PKCS #8 around it names one.
+// The key can define a custom curve, even if its PKCS #8 wrapper names a standard curve.
 bool is_cheap_elliptic_key(std::string_view key) {
   Reader fields(Reader(key).element(kSequence));
   fields.element(kInteger);  // version

@@ -16,9 +16,10 @@ bool may_read_certificates(std::string_view message, bool tls_1_3);
 
 // One certificate in DER. Only the strict form is accepted, in which there is one way to write a length.
 bool has_cheap_key(std::string_view certificate);
-// The same for a request for a certificate (PKCS #10).
+// Like has_cheap_key(), for a certificate request (PKCS #10).
 bool asks_with_cheap_key(std::string_view request);
-// The same for a private key (PKCS #8, PKCS #1 or SEC 1). OpenSSL needs a second to decode a large DSA key.
+// Like has_cheap_key(), for a private key (PKCS #8, PKCS #1 or SEC 1). OpenSSL needs a second to decode a
+// large DSA key.
 bool is_cheap_private_key(std::string_view key);
 
 }  // namespace coxswain::tls

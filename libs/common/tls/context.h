@@ -17,11 +17,11 @@ using Context = std::shared_ptr<ssl_ctx_st>;
 enum class Role {
   kServer,  // TLS 1.2 or newer. Whether clients need a certificate is up to the caller.
   kClient,  // TLS 1.2 or newer, and the server must have a certificate that is trusted
-  kMember,  // of a group whose members connect to each other: TLS 1.3, and both need a certificate
+  kMember,  // mutual TLS 1.3 between the members of a store
 };
 
-// The other side has the limits of peer_limits.h. It shows its certificate each time: sessions are never
-// resumed.
+// The limits of peer_limits.h apply to the peer. Sessions are never resumed, so every connection has a full
+// handshake.
 Result<Context> make_context(Role role);
 
 // PEM files. The error names the file, and says what is wrong with it.

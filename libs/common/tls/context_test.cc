@@ -10,7 +10,7 @@
 
 using namespace coxswain;
 
-TEST_CASE("what is wrong with the files of a certificate") {
+TEST_CASE("errors explain why certificate files cannot be used") {
   const std::string dir =
       std::filesystem::temp_directory_path() / ("coxswain-tls-" + std::to_string(::getpid()));
   std::filesystem::create_directories(dir);

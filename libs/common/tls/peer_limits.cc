@@ -12,13 +12,13 @@
 namespace coxswain::tls {
 namespace {
 
-constexpr std::uint64_t kMostHelloBytes = 8 * 1024;  // with keys that resist quantum computers: 2 KiB
-constexpr std::size_t kMostListBytes = 256;          // of algorithms; clients send about 30
+constexpr std::uint64_t kMostHelloBytes = 8 * 1024;  // a hello with post-quantum keys has 2 KiB
+constexpr std::size_t kMostListBytes = 256;          // the limit per algorithm list; clients send about 30
 constexpr long kMostCertificateBytes = 16 * 1024;
 constexpr std::uint64_t kMostHandshakeBytes = 32 * 1024;
 constexpr std::intptr_t kMostRecordsWithoutData = 64;  // a handshake has fewer than 10
 
-// Where a connection keeps the number of its records without data.
+// The index of the SSL ex_data slot that counts a connection's records without data.
 int records_index() {
   static const int index = SSL_get_ex_new_index(0, nullptr, nullptr, nullptr, nullptr);
   return index;
@@ -44,7 +44,7 @@ SSL_CTX* refusing_context() {
   return made;
 }
 
-// OpenSSL shows each message before it reads it, and each record before it reads the next one.
+// OpenSSL calls this before it parses each message, and for each record before it reads the next record.
 void on_message(int written, int, int kind, const void* data, std::size_t size, SSL* ssl, void*) {
   if (written != 0 || size == 0) return;
   const std::string_view bytes(static_cast<const char*>(data), size);

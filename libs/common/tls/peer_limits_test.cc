@@ -1,5 +1,5 @@
-// What the other side of a connection can make OpenSSL do. Both sides are in this process, and talk through
-// memory.
+// Tests the limits on the work that a peer can cause in OpenSSL. Both sides run in this process, connected by
+// memory buffers.
 #include "libs/common/tls/peer_limits.h"
 
 #include <openssl/err.h>
@@ -80,7 +80,7 @@ std::string der(const Certificate& certificate) {
 
 struct Identity {
   Key key;
-  std::vector<Certificate> chain;  // its own first
+  std::vector<Certificate> chain;  // the leaf certificate comes first
 };
 
 Context make_context(const Identity& identity, const Certificate& trusted, int version, bool limited) {
@@ -111,7 +111,7 @@ struct Side {
     BIO_set_mem_eof_return(SSL_get_rbio(ssl.get()), -1);
     server ? SSL_set_accept_state(ssl.get()) : SSL_set_connect_state(ssl.get());
   }
-  // False: the connection is broken.
+  // Returns false if the connection is broken.
   bool shake_hands() {
     const double before = processor_ms();
     ERR_clear_error();
@@ -119,7 +119,7 @@ struct Side {
     cost_ms += processor_ms() - before;
     return result == 1 || SSL_get_error(ssl.get(), result) == SSL_ERROR_WANT_READ;
   }
-  // 1: it has read some data, 0: it waits for more, -1: the connection is broken.
+  // Returns 1 if data was read, 0 if more input is needed, and -1 if the connection is broken.
   int read() {
     char byte = 0;
     ERR_clear_error();
@@ -140,7 +140,7 @@ struct Side {
   double cost_ms = 0;
 };
 
-// True: both have accepted the other.
+// Returns true if both sides accept the handshake.
 bool connect(Side& client, Side& server) {
   for (int i = 0; i < 5; ++i) {
     if (!client.shake_hands()) return false;
@@ -184,7 +184,7 @@ TEST_CASE("certificates with keys that are cheap to decode") {
       make_certificate(key, "\x06\x07\x2a\x06\x08\x2a\x06\x03\x2b\x65\x70", cluster.ca_key, cluster.ca))));
 }
 
-TEST_CASE("both sides accept each other as before") {
+TEST_CASE("the limits do not affect ordinary handshakes") {
   const Cluster cluster;
   const Key middle_key = make_key("P-384");
   const Certificate middle = make_certificate(middle_key, "middle", cluster.ca_key, cluster.ca);
@@ -215,7 +215,7 @@ TEST_CASE("certificates that take long to read are refused before they are read"
       const Context limited = make_context(cluster.member, cluster.ca, version, true);
       Side client(shown, false), server(limited, true);
       CHECK_FALSE(connect(client, server));
-      CHECK(server.cost_ms < 100);  // 600 without the limit
+      CHECK(server.cost_ms < 100);  // it takes 600 ms without the limit
       Side limited_client(limited, false), other_server(shown, true);
       CHECK_FALSE(connect(limited_client, other_server));
       CHECK(limited_client.cost_ms < 100);
@@ -277,7 +277,7 @@ TEST_CASE("data is not limited") {
   }
 }
 
-TEST_CASE("the first message of a client is short, and so are its lists") {
+TEST_CASE("the size of a ClientHello and of its lists is limited") {
   const Cluster cluster;
   const Context limited = make_context(cluster.member, cluster.ca, TLS1_3_VERSION, true);
   const auto sized = [](int bytes, const std::string& text) {

@@ -1,4 +1,4 @@
-// ip() and cidr(). An address is kept as the range that has only this address.
+// ip() and cidr(). An address is stored as a single-address CIDR.
 #include <algorithm>
 #include <string>
 

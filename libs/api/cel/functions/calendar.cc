@@ -19,7 +19,7 @@ constexpr std::size_t kMaxZoneBytes = 256 * 1024;
 
 std::optional<std::int64_t> named_offset(std::string_view name, std::int64_t seconds) {
   if (name.empty() || name == "UTC") return 0;
-  if (!is_time_zone(name)) return std::nullopt;  // it becomes a part of a path
+  if (!is_time_zone(name)) return std::nullopt;  // the name is used in a file path
   static std::mutex mutex;
   static std::map<std::string, std::optional<TimeZone>> zones;
   const std::lock_guard lock(mutex);

@@ -27,7 +27,8 @@ Value is_sorted(Machine& machine, Items& items, Arguments) {
 
 template <Kind kKind>
 Value sum(Machine&, Items& items, Arguments) {
-  Value total = integer_value(0, items.empty() ? kKind : items.front().kind);  // 0.0 has no bits set either
+  // All-zero bits also represent the double 0.0.
+  Value total = integer_value(0, items.empty() ? kKind : items.front().kind);
   for (std::size_t i = 0; i < items.size() && !total.is_error(); ++i) total = add(total, items[i]);
   return total;
 }

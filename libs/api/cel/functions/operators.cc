@@ -129,7 +129,7 @@ constexpr Definition kFunctions[] = {
     {"@in(A, list<A>) bool", in_list, Cost::kItemsOfSecond},
     {"@in(A, map<A, B>) bool",
      [](Machine& m, Arguments a) { return bool_value(m.find(a[1], a[0]).has_value()); }},
-// Numbers of different types have an order, too.
+// Numbers of different types can also be compared.
 #define COX_ORDER(symbol, Holds)                                                          \
   {symbol "($, $) bool", ordered<Holds>, Cost::kScanShorter, Size::kAny, kOrderedTypes},  \
       {symbol "(int, $) bool", ordered<Holds>, Cost::kUnit, Size::kAny, "uint double"},   \

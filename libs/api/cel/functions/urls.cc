@@ -31,7 +31,7 @@ std::string_view cut(std::string_view& text, char mark) {
   return rest;
 }
 
-// These return what is wrong, or null.
+// These functions return an error message, or null on success.
 const char* read_authority(std::string_view authority, Url& url) {
   const std::size_t at = authority.rfind('@');
   if (at != kNowhere && !has_only(authority.substr(0, at), "-._:~!$&'()*+,;=%@"))
