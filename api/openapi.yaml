@@ -5,6 +5,7 @@
 #
 # A schema's fields stand one a line. Beside plain OpenAPI:
 #   x-required          always present in answers          x-pointer   absent and zero differ
+#   x-keeps-zero        optional, but answers show its zero value (Go has no omitempty for it)
 #   x-protobuf          field number                       x-protobuf-inline  numbers of the messages around it
 #   x-kubernetes-patch-strategy, -patch-merge-key, -list-type, -list-map-keys, -map-type   merge rules
 #   x-any               any JSON; the value says how protobuf carries it
@@ -656,7 +657,7 @@ components:
       description: "How the pods of a StatefulSet are numbered."
       type: object
       properties:
-        start: {type: integer, format: int32, x-protobuf: 1, description: "Number of the first pod. 0 if left out."}
+        start: {type: integer, format: int32, x-keeps-zero: true, x-protobuf: 1, description: "Number of the first pod. 0 if left out."}
     io.k8s.api.apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy:
       description: "When the claims of a StatefulSet are deleted."
       type: object
@@ -671,7 +672,7 @@ components:
         selector: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector", x-required: true, x-pointer: true, x-protobuf: 2, description: "Which pods belong to it. Must match the labels of the template, and cannot change."}
         template: {$ref: "#/components/schemas/io.k8s.api.core.v1.PodTemplateSpec", x-required: true, x-protobuf: 3, description: "The pods to run."}
         volumeClaimTemplates: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.PersistentVolumeClaim"}, x-protobuf: 4, description: "Claims that each pod gets for itself. They replace volumes of the template with the same name."}
-        serviceName: {type: string, x-protobuf: 5, description: "Headless Service that gives the pods their DNS names. Cannot change."}
+        serviceName: {type: string, x-keeps-zero: true, x-protobuf: 5, description: "Headless Service that gives the pods their DNS names. Cannot change."}
         podManagementPolicy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.PodManagementPolicyType", x-protobuf: 6, description: "OrderedReady (the default): pods start and stop one after the other. Parallel: all at once."}
         updateStrategy: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetUpdateStrategy", x-protobuf: 7, description: "How the pods are replaced when the template changes."}
         revisionHistoryLimit: {type: integer, format: int32, x-pointer: true, x-protobuf: 8, description: "How many old revisions are kept for a rollback. 10 if left out."}
@@ -691,7 +692,7 @@ components:
         updateRevision: {type: string, x-protobuf: 7, description: "Name of the revision to which pods are updated."}
         collisionCount: {type: integer, format: int32, x-pointer: true, x-protobuf: 9, description: "How often the name of a new ControllerRevision was taken; part of the next name's hash."}
         conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.apps.v1.StatefulSetCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 10, description: "Latest observations."}
-        availableReplicas: {type: integer, format: int32, x-protobuf: 11, description: "Pods that have been ready for minReadySeconds."}
+        availableReplicas: {type: integer, format: int32, x-keeps-zero: true, x-protobuf: 11, description: "Pods that have been ready for minReadySeconds."}
     io.k8s.api.apps.v1.StatefulSetUpdateStrategy:
       description: "How the pods of a StatefulSet are replaced."
       type: object
@@ -1075,7 +1076,7 @@ components:
         lastScaleTime: {type: string, format: date-time, x-pointer: true, x-protobuf: 2, description: "When the number of pods last changed."}
         currentReplicas: {type: integer, format: int32, x-protobuf: 3, description: "How many pods there are."}
         desiredReplicas: {type: integer, format: int32, x-required: true, x-protobuf: 4, description: "How many pods there should be."}
-        currentMetrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricStatus"}, x-protobuf: 5, description: "Last values of the metrics."}
+        currentMetrics: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.MetricStatus"}, x-keeps-zero: true, x-protobuf: 5, description: "Last values of the metrics."}
         conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition"}, x-kubernetes-patch-strategy: merge, x-kubernetes-patch-merge-key: type, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 6, description: "Latest observations: AbleToScale, ScalingActive, ScalingLimited."}
     io.k8s.api.autoscaling.v2.MetricIdentifier:
       description: "Names a metric."
@@ -1681,7 +1682,7 @@ components:
       description: "An image a node has."
       type: object
       properties:
-        names: {type: array, items: {type: string}, x-protobuf: 1, description: "Its names."}
+        names: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 1, description: "Its names."}
         sizeBytes: {type: integer, format: int64, x-protobuf: 2, description: "Its size."}
     io.k8s.api.core.v1.ContainerPort:
       description: "A port the container listens on."
@@ -2370,7 +2371,7 @@ components:
       description: "A runtime a node offers."
       type: object
       properties:
-        name: {type: string, x-protobuf: 1, description: "Its name; empty for the default one."}
+        name: {type: string, x-keeps-zero: true, x-protobuf: 1, description: "Its name; empty for the default one."}
         features: {$ref: "#/components/schemas/io.k8s.api.core.v1.NodeRuntimeHandlerFeatures", x-pointer: true, x-protobuf: 2, description: "What it can do."}
     io.k8s.api.core.v1.NodeRuntimeHandlerFeatures:
       description: "What a runtime can do."
@@ -3001,7 +3002,7 @@ components:
       description: "Several sources in one directory."
       type: object
       properties:
-        sources: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeProjection"}, x-protobuf: 1, description: "The sources."}
+        sources: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.core.v1.VolumeProjection"}, x-keeps-zero: true, x-protobuf: 1, description: "The sources."}
         defaultMode: {type: integer, format: int32, x-pointer: true, x-protobuf: 2, description: "Permission bits of the files. 0644 if left out."}
     io.k8s.api.core.v1.Protocol:
       {type: string, x-values: [TCP, UDP, SCTP]}
@@ -3711,8 +3712,8 @@ components:
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object; the label kubernetes.io/service-name names the Service."}
         addressType: {type: string, x-required: true, x-protobuf: 4, description: "IPv4, IPv6 or FQDN. Cannot change."}
-        endpoints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.Endpoint"}, x-protobuf: 2, description: "The addresses, at most 1000."}
-        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointPort"}, x-protobuf: 3, description: "Ports of all of them."}
+        endpoints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.Endpoint"}, x-keeps-zero: true, x-protobuf: 2, description: "The addresses, at most 1000."}
+        ports: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.discovery.v1.EndpointPort"}, x-keeps-zero: true, x-protobuf: 3, description: "Ports of all of them."}
     io.k8s.api.discovery.v1.ForNode:
       description: "A node."
       type: object
@@ -3919,7 +3920,7 @@ components:
         apiGroups: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 2, description: "Groups of the resources. * for all."}
         resources: {type: array, items: {type: string}, x-required: true, x-kubernetes-list-type: set, x-protobuf: 3, description: "The resources, for example pods or pods/log. * for all."}
         clusterScope: {type: boolean, x-protobuf: 4, description: "True: also requests without a namespace."}
-        namespaces: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-protobuf: 5, description: "Namespaces of the requests. * for all."}
+        namespaces: {type: array, items: {type: string}, x-kubernetes-list-type: set, x-keeps-zero: true, x-protobuf: 5, description: "Namespaces of the requests. * for all."}
     io.k8s.api.flowcontrol.v1.ServiceAccountSubject:
       description: "A ServiceAccount."
       type: object
@@ -4303,7 +4304,7 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-protobuf: 2, description: "What it allows."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-keeps-zero: true, x-protobuf: 2, description: "What it allows."}
         aggregationRule: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.AggregationRule", x-pointer: true, x-protobuf: 3, description: "Other ClusterRoles whose rules it has. Then `rules` is written by the cluster."}
     io.k8s.api.rbac.v1.ClusterRoleBinding:
       description: "Gives users the rights of a ClusterRole in the whole cluster."
@@ -4346,7 +4347,7 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-protobuf: 2, description: "What it allows."}
+        rules: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.rbac.v1.PolicyRule"}, x-keeps-zero: true, x-protobuf: 2, description: "What it allows."}
     io.k8s.api.rbac.v1.RoleBinding:
       description: "Gives users the rights of a Role or ClusterRole in one namespace."
       x-resource:
@@ -4391,7 +4392,7 @@ components:
         pool: {type: string, x-required: true, x-protobuf: 2, description: "Pool that the device is in."}
         device: {type: string, x-required: true, x-protobuf: 3, description: "Name of the device in its pool."}
         shareID: {type: string, x-pointer: true, x-protobuf: 7, x-feature-gate: DRAConsumableCapacity, description: "Which share of the device it is, when several claims have one."}
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 4, description: "Latest observations."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.Condition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-keeps-zero: true, x-protobuf: 4, description: "Latest observations."}
         data: {x-any: raw-extension, x-pointer: true, x-protobuf: 5, description: "Data of the driver, any object of at most 10 KiB."}
         networkData: {$ref: "#/components/schemas/io.k8s.api.resource.v1.NetworkDeviceData", x-pointer: true, x-protobuf: 6, description: "What is known of a network device."}
     io.k8s.api.resource.v1.AllocationConfigSource:
@@ -4490,7 +4491,7 @@ components:
       description: "Which devices are wanted."
       type: object
       properties:
-        requests: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceRequest"}, x-protobuf: 1, description: "The wanted devices. All of them are given, or none."}
+        requests: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceRequest"}, x-keeps-zero: true, x-protobuf: 1, description: "The wanted devices. All of them are given, or none."}
         constraints: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceConstraint"}, x-protobuf: 2, description: "What the devices must have in common."}
         config: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.resource.v1.DeviceClaimConfiguration"}, x-protobuf: 3, description: "Settings for the devices."}
     io.k8s.api.resource.v1.DeviceClaimConfiguration:
@@ -4740,7 +4741,7 @@ components:
         apiVersion: {type: string, description: "Group and version of this object's schema, for example apps/v1."}
         kind: {type: string, description: "Which kind of object this is."}
         metadata: {$ref: "#/components/schemas/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", x-protobuf: 1, description: "Name, labels and other data about the object."}
-        value: {type: integer, format: int32, default: 0, x-protobuf: 2, description: "The priority; larger is more important. At most 1000000000."}
+        value: {type: integer, format: int32, default: 0, x-keeps-zero: true, x-protobuf: 2, description: "The priority; larger is more important. At most 1000000000."}
         globalDefault: {type: boolean, x-protobuf: 3, description: "Whether new pods that name no class get this one. Only one class can be the default."}
         description: {type: string, x-protobuf: 4, description: "When to use the class."}
         preemptionPolicy: {$ref: "#/components/schemas/io.k8s.api.core.v1.PreemptionPolicy", x-pointer: true, default: "PreemptLowerPriority", x-protobuf: 5, description: "Whether pods of this class may evict others with a lower priority: PreemptLowerPriority or Never."}
@@ -4800,7 +4801,7 @@ components:
       properties:
         name: {type: string, x-required: true, x-protobuf: 1, description: "Name of the driver."}
         nodeID: {type: string, x-required: true, x-protobuf: 2, description: "What the driver calls the node."}
-        topologyKeys: {type: array, items: {type: string}, x-protobuf: 3, description: "Labels of the node that say where it is, for this driver."}
+        topologyKeys: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 3, description: "Labels of the node that say where it is, for this driver."}
         allocatable: {$ref: "#/components/schemas/io.k8s.api.storage.v1.VolumeNodeResources", x-pointer: true, x-protobuf: 4, description: "How many volumes it can attach."}
     io.k8s.api.storage.v1.CSINodeSpec:
       description: "The CSI drivers of one node."
@@ -5019,9 +5020,9 @@ components:
       description: "What the server has made of a CustomResourceDefinition."
       type: object
       properties:
-        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-protobuf: 1, description: "Its state, aspect by aspect."}
+        conditions: {type: array, items: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition"}, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [type], x-keeps-zero: true, x-protobuf: 1, description: "Its state, aspect by aspect."}
         acceptedNames: {$ref: "#/components/schemas/io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames", x-protobuf: 2, description: "The names in use; they may differ from the wanted ones when those are taken."}
-        storedVersions: {type: array, items: {type: string}, x-protobuf: 3, description: "Versions in which objects may be stored; all of them must stay in the spec."}
+        storedVersions: {type: array, items: {type: string}, x-keeps-zero: true, x-protobuf: 3, description: "Versions in which objects may be stored; all of them must stay in the spec."}
         observedGeneration: {type: integer, format: int64, x-protobuf: 4, x-feature-gate: CRDObservedGenerationTracking, description: "Generation of the object that this status is about."}
     io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion:
       description: "One version of a custom resource."

@@ -97,6 +97,7 @@ class SchemaWriter {
     }
     if (field.required) out += ", .required = true";
     if (field.pointer) out += ", .nullable = true";
+    if (field.keeps_zero) out += ", .keeps_zero = true";
     if (field.patch_strategy.find("merge") != std::string::npos) out += ", .patch_merge = true";
     if (field.patch_strategy.find("retainKeys") != std::string::npos) out += ", .patch_retain_keys = true";
     if (!field.patch_merge_key.empty()) out += ", .patch_merge_key = " + quote(field.patch_merge_key);

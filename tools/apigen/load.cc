@@ -110,6 +110,7 @@ Field read_field(const std::string& name, const YAML::Node& node) {
                                                "x-any",
                                                "x-required",
                                                "x-pointer",
+                                               "x-keeps-zero",
                                                "x-protobuf",
                                                "x-protobuf-inline",
                                                "x-kubernetes-patch-strategy",
@@ -125,6 +126,7 @@ Field read_field(const std::string& name, const YAML::Node& node) {
   read_shape(node, field);
   field.required = flag_of(node, "x-required");
   field.pointer = flag_of(node, "x-pointer");
+  field.keeps_zero = flag_of(node, "x-keeps-zero");
   field.patch_strategy =
       choice_of(node, "x-kubernetes-patch-strategy", {"merge", "retainKeys", "merge,retainKeys", "replace"});
   field.patch_merge_key = text_of(node, "x-kubernetes-patch-merge-key");

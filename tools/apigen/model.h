@@ -35,6 +35,7 @@ struct Field {
   std::vector<std::string> values;  // known values
   bool required = false;
   bool pointer = false;
+  bool keeps_zero = false;
   std::string default_json;
   std::string patch_strategy;
   std::string patch_merge_key;

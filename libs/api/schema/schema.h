@@ -52,6 +52,7 @@ struct Field {
   AnyKind any = AnyKind::kNone;
   bool required = false;           // always present in answers ("required" in OpenAPI)
   bool nullable = false;           // a Go pointer: absent and zero differ
+  bool keeps_zero = false;         // optional, but answers show its zero value
   bool patch_merge = false;        // patchStrategy: merge
   bool patch_retain_keys = false;  // patchStrategy: retainKeys
   std::string_view patch_merge_key;

@@ -9,6 +9,7 @@
 #include "libs/registry/custom/pruning.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
@@ -167,6 +168,7 @@ void apply_defaults(const schema::Resource& resource, const Strategy& strategy, 
   if (const CustomKind* kind = custom_kind(resource))
     custom::set_defaults(kind->schema, object, kMaxDefaultBytesWithStatus);
   if (strategy.default_object != nullptr) strategy.default_object(object);
+  omit_empty_fields(*resource.type, object);
 }
 
 api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType kind,

@@ -26,7 +26,10 @@ NameCheck check_of(NameRule rule) {
 // Kubernetes asks for a slash in the names of finalizers only for its oldest kinds. Operators rely on that:
 // "resources-finalizer.argocd.argoproj.io".
 bool takes_any_finalizer(const api::schema::Resource& resource) {
-  return custom_kind(resource) != nullptr || resource.group == "apiextensions.k8s.io";
+  for (const char* group : {"admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",
+                            "coordination.k8s.io", "node.k8s.io", "policy"})
+    if (resource.group == group) return true;
+  return custom_kind(resource) != nullptr;
 }
 
 json::Value without_plain_finalizers(json::Value metadata) {
@@ -44,7 +47,7 @@ void check_metadata(const api::schema::Resource& resource, const Strategy& strat
   static const json::Value empty = json::Value::object();
   const json::Value* metadata = object.find("metadata");
   json::Value changed;
-  if (metadata != nullptr && takes_any_finalizer(resource) && !list_at(*metadata, "finalizers").empty()) {
+  if (metadata != nullptr && !list_at(*metadata, "finalizers").empty() && takes_any_finalizer(resource)) {
     changed = without_plain_finalizers(*metadata);
     metadata = &changed;
   }

@@ -11,7 +11,8 @@ bool by_value_struct(const schema::Field& field) {
 }
 
 void add_zero_scalar(const schema::Field& field, json::Value& object) {
-  if (!field.required || field.nullable || field.container != schema::Container::kOne) return;
+  if ((!field.required && !field.keeps_zero) || field.nullable || field.container != schema::Container::kOne)
+    return;
   switch (field.kind) {
     case schema::Kind::kString:
       object.set(field.name, "");
@@ -61,11 +62,32 @@ bool means_absent(const schema::Field& field, const json::Value& value) {
   return value == json::Value("") || value == json::Value(false) || value == json::Value(0);
 }
 
+bool has_omitempty(const schema::Field& field) {
+  using enum schema::Kind;
+  if (field.required || field.keeps_zero || field.nullable) return false;
+  return field.container != schema::Container::kOne || field.kind == kString || field.kind == kBytes ||
+         field.kind == kBool || field.kind == kInt32 || field.kind == kInt64;
+}
+
 }  // namespace
+
+void omit_empty_fields(const schema::Type& type, json::Value& object) {
+  if (!object.is_object()) return;
+  object.as_object().erase_if([&](json::Member& member) {
+    json::Value& value = member.second;
+    if (value.is_string() && !value.as_string().empty()) return false;  // most members need no lookup
+    const schema::Field* field = type.find(member.first);
+    if (field == nullptr) return false;
+    if (field->kind == schema::Kind::kStruct && field->type != nullptr)
+      visit_structs(*field, value, omit_empty_fields);
+    return has_omitempty(*field) && means_absent(*field, value);
+  });
+}
 
 void add_zero_structs(const schema::Type& type, json::Value& object) {
   if (!object.is_object()) return;
   for (const schema::Field& field : type.fields) {
+    if (field.keeps_zero && object.find(field.name) == nullptr) add_zero_scalar(field, object);
     if (field.kind != schema::Kind::kStruct || field.type == nullptr) continue;
     if (json::Value* value = object.find(field.name); value != nullptr && !value->is_null()) {
       visit_structs(field, *value, add_zero_structs);

@@ -13,7 +13,12 @@ namespace coxswain::registry {
 
 // Adds the missing by-value structs of `object`, at every depth; nothing that is there changes. In a struct
 // that is added, required numbers, booleans and strings are there with their zero value. Idempotent.
+// Numbers and strings with `x-keeps-zero` are added everywhere.
 void add_zero_structs(const api::schema::Type& type, json::Value& object);
+
+// Removes the fields that Kubernetes does not store, as Go's `omitempty` does: optional fields with an empty
+// string, list or map, `false` or 0. It keeps structs, pointers, and the content of custom objects.
+void omit_empty_fields(const api::schema::Type& type, json::Value& object);
 
 // Removes what a Go client omits or adds when it sends an object back: empty strings, lists, maps and
 // by-value structs, `false` and 0, at every depth. A field is kept if its absence means something else than

@@ -137,9 +137,10 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
     // Drops an address that is left over from the previous type, or that an earlier release accepted. A newly
     // requested address stays, so that validation rejects it.
     const std::string asked = spec.get_string("clusterIP");
-    const bool was_there = old != nullptr && (uses_cluster_ip(old->get_string_path({"spec", "type"})) ||
-                                              asked == old->get_string_path({"spec", "clusterIP"}));
-    if (was_there || asked.empty()) drop_cluster_ip(spec);
+    const bool was_there =
+        old != nullptr && (uses_cluster_ip(old->get_string_path({"spec", "type"})) ||
+                           (!asked.empty() && asked == old->get_string_path({"spec", "clusterIP"})));
+    if (was_there) drop_cluster_ip(spec);
     return;
   }
   check_families(spec, out);

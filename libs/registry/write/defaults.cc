@@ -150,6 +150,9 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
     if (is_from_client) record_manager(attempt);
     complete_new(attempt);
   } else {
+    // An earlier release may have stored other zero values, which must not count as changes.
+    omit_empty_fields(*attempt.resource().type, attempt.old);
+    add_zero_structs(*attempt.resource().type, attempt.old);
     COX_RETURN_IF_ERROR(complete_changed(attempt));
     if (is_from_client) record_manager(attempt);
   }

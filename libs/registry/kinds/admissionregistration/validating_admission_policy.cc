@@ -69,7 +69,8 @@ void validate_status(const Context&, const json::Value&, const json::Value& poli
         errors.required(indexed("status.typeChecking.expressionWarnings", i) + "." + member);
     }
   }
-  if (const json::Value* status = object_at(policy, "status")) validate_conditions(*status, "status", errors);
+  if (const json::Value* status = object_at(policy, "status"))
+    validate_conditions(*status, "status.conditions", errors);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "libs/api/meta/names.h"
 #include "libs/api/rules/addresses.h"
 #include "libs/common/base/strings.h"
+#include "libs/registry/documents/entry_limit.h"
 #include "libs/registry/kinds/kind.h"
 
 namespace coxswain::registry {
@@ -68,7 +69,7 @@ void selectable_fields(const json::Value& object, FieldValues& out) {
 
 // podCIDR and podCIDRs[0] are two names for one value. If they differ, podCIDR wins, as in Kubernetes. Only
 // podCIDRs is validated, so they must never differ afterwards.
-void default_object(json::Value& object) {
+void default_pod_cidrs(json::Value& object) {
   json::Value* spec = object.find("spec");
   if (spec == nullptr || !spec->is_object()) return;
   const std::string cidr = spec->get_string("podCIDR");
@@ -79,6 +80,14 @@ void default_object(json::Value& object) {
     spec->set("podCIDR", first);
   else
     spec->set("podCIDRs", json::Value::array({cidr}));
+}
+
+void default_object(json::Value& object) {
+  default_pod_cidrs(object);
+  const json::Value* capacity = object.find_path({"status", "capacity"});
+  if (capacity == nullptr || !capacity->is_object() || capacity->as_object().size() > kMostEntries) return;
+  if (object.find_path({"status", "allocatable"}) == nullptr)
+    object["status"].set("allocatable", json::Value(*capacity));
 }
 
 // Errors have a field path under metadata, as in Kubernetes.

@@ -43,7 +43,20 @@ void default_host_ports(json::Value& container) {
   }
 }
 
+// podIP and podIPs[0] are two names for one value. If they differ, podIP wins, as in Kubernetes.
+void default_pod_ips(json::Value& status) {
+  const std::string ip = status.get_string("podIP");
+  const json::Array& all = list_at(status, "podIPs");
+  const std::string first = all.empty() ? "" : all[0].get_string("ip");
+  if (ip == first) return;
+  if (ip.empty())
+    status.set("podIP", first);
+  else
+    status.set("podIPs", json::Value::array({json::Value::object({{"ip", ip}})}));
+}
+
 void default_object(json::Value& object) {
+  if (json::Value* status = object.find("status")) default_pod_ips(*status);
   json::Value* spec = object.find("spec");
   if (spec == nullptr || spec->is_null()) {  // as if it were `{}`: only what has no default is then missing
     object.set("spec", json::Value::object());
@@ -51,6 +64,7 @@ void default_object(json::Value& object) {
   }
   if (!spec->is_object()) return;
   default_pod_spec(*spec);
+  if (spec->get_int("terminationGracePeriodSeconds") < 0) spec->set("terminationGracePeriodSeconds", 1);
   if (spec->find("enableServiceLinks") == nullptr) spec->set("enableServiceLinks", true);
   for (const char* list : {"initContainers", "containers"}) {
     json::Value* containers = spec->find(list);

@@ -272,7 +272,7 @@ void validate_pod_status(const json::Value& old, const json::Value& pod, FieldEr
   std::size_t index = 0;
   for (const json::Value& condition : list_at(*status, "conditions")) {
     const std::string type = condition.get_string("type");
-    errors.invalid_each(indexed("metadata.conditions", index++) + ".Type", type,
+    errors.invalid_each(indexed("status.conditions", index++) + ".Type", type,
                         api::check_qualified_name(type));
   }
   const std::string nominated = status->get_string("nominatedNodeName");
@@ -282,9 +282,6 @@ void validate_pod_status(const json::Value& old, const json::Value& pod, FieldEr
   validate_states(old, pod, "containerStatuses", errors);
   validate_states(old, pod, "initContainerStatuses", errors);
   validate_states(old, pod, "ephemeralContainerStatuses", errors);
-  const std::string ip = status->get_string("podIP");
-  if (!ip.empty() && ip != old.get_string_path({"status", "podIP"}))
-    errors.invalid_each("status.podIP", ip, api::check_ip(ip));
   validate_ips(*status, "podIPs", errors);
   const json::Array& hosts = list_at(*status, "hostIPs");
   if (!hosts.empty() && hosts[0].get_string("ip") != status->get_string("hostIP"))

@@ -29,6 +29,19 @@ void validate_slice_address(const std::string& type, const std::string& address,
   if (!special && api::check_ip(address).empty()) validate_non_special_ip(address, path, errors);
 }
 
+void validate_hints(const json::Array& hints, NameCheck check_name, const std::string& path,
+                    FieldErrors& errors) {
+  constexpr std::size_t kMaxHints = 8;
+  if (hints.size() > kMaxHints) return errors.too_many(path, hints.size(), kMaxHints);
+  std::set<std::string> seen;
+  for (std::size_t i = 0; i < hints.size(); ++i) {
+    const std::string at = indexed(path, i) + ".name";
+    const std::string name = hints[i].get_string("name");
+    errors.invalid_each(at, name, check_name(name));
+    if (!seen.insert(name).second) errors.duplicate(at, name);
+  }
+}
+
 void validate_endpoint(const json::Value& endpoint, const std::string& type, bool special,
                        const std::string& path, FieldErrors& errors) {
   const json::Array& addresses = list_at(endpoint, "addresses");
@@ -46,15 +59,8 @@ void validate_endpoint(const json::Value& endpoint, const std::string& type, boo
     errors.invalid_each(path + ".hostname", *host, api::check_dns1123_label(host->as_string()));
   const json::Value* hints = object_at(endpoint, "hints");
   if (hints == nullptr) return;
-  const json::Array& zones = list_at(*hints, "forZones");
-  if (zones.size() > 8) errors.too_many(path + ".hints.forZones", zones.size(), 8);
-  std::set<std::string> seen;
-  for (std::size_t i = 0; i < zones.size(); ++i) {
-    const std::string at = indexed(path + ".hints.forZones", i) + ".name";
-    const std::string name = zones[i].get_string("name");
-    errors.invalid_each(at, name, api::check_label_value(name));
-    if (!seen.insert(name).second) errors.duplicate(at, name);
-  }
+  validate_hints(list_at(*hints, "forZones"), api::check_label_value, path + ".hints.forZones", errors);
+  validate_hints(list_at(*hints, "forNodes"), api::check_dns1123_subdomain, path + ".hints.forNodes", errors);
 }
 
 void validate_slice_ports(const json::Value& slice, FieldErrors& errors) {

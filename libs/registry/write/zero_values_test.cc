@@ -1,0 +1,63 @@
+// Manifests often have zero values such as `annotations: {}`, and clients written in Go leave them out.
+#include "libs/registry/documents/stored_object.h"
+#include "libs/registry/test_cluster.h"
+
+namespace coxswain::registry {
+namespace {
+
+const std::string kStatefulSets = "/apis/apps/v1/namespaces/default/statefulsets";
+const std::string kSetWithZeros =
+    R"({"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name":"s","annotations":{}},"spec":{)"
+    R"("replicas":0,"minReadySeconds":0,"serviceName":"",)"
+    R"("selector":{"matchLabels":{"a":""},"matchExpressions":[]},"template":{"metadata":{"labels":{"a":""}},)"
+    R"("spec":{"hostNetwork":false,"containers":[{"name":"c","image":"i:1","workingDir":"","env":[]}]}}}})";
+const std::string kSetWithoutZeros =
+    R"({"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name":"s"},"spec":{"replicas":0,)"
+    R"("selector":{"matchLabels":{"a":""}},"template":{"metadata":{"labels":{"a":""}},)"
+    R"("spec":{"containers":[{"name":"c","image":"i:1"}]}}}})";
+
+}  // namespace
+
+TEST_CASE("zero values: a write that only adds or removes them changes nothing") {
+  Cluster cluster;
+  const json::Value made =
+      cluster.json("POST", kStatefulSets, 201, GENERATE(kSetWithZeros, kSetWithoutZeros));
+  CHECK(made.find_path({"spec", "minReadySeconds"}) == nullptr);
+  CHECK(made.find("spec")->get_int("replicas", -1) == 0);             // its absence would mean 1
+  CHECK(made.find("status")->get_int("availableReplicas", -1) == 0);  // Kubernetes always shows it
+  for (const std::string& body : {kSetWithZeros, kSetWithoutZeros})
+    CHECK(json::write(cluster.json("PUT", kStatefulSets + "/s", 200, body)) == json::write(made));
+}
+
+TEST_CASE("zero values: an apply can reset a field with them, and changes nothing when it is repeated") {
+  Cluster cluster;
+  const auto apply = [&] {
+    return cluster.json("PATCH", kStatefulSets + "/s?fieldManager=me&force=true", 200, kSetWithZeros,
+                        "application/apply-patch+yaml");
+  };
+  cluster.json("POST", kStatefulSets, 201, kSetWithoutZeros);
+  cluster.json("PATCH", kStatefulSets + "/s", 200, R"({"spec":{"minReadySeconds":5}})",
+               "application/merge-patch+json");
+  const json::Value applied = apply();
+  CHECK(applied.find_path({"spec", "minReadySeconds"}) == nullptr);
+  CHECK(json::write(apply()) == json::write(applied));
+}
+
+TEST_CASE("zero values: an object that an earlier release stored with them can be updated") {
+  Cluster cluster;
+  json::Value old = cluster.json("POST", kStatefulSets, 201, kSetWithoutZeros);
+  old["spec"]["selector"].set("matchExpressions", json::Value::array());
+  old["spec"].erase("serviceName");
+  old["metadata"].erase("managedFields");
+  old["metadata"].erase("resourceVersion");
+  Encoded encoded = encode(old);
+  store::Txn txn;
+  txn.ops.push_back({store::Op::Type::kPut, "/registry/apps/statefulsets/default/s", std::move(encoded.bytes),
+                     encoded.splice_at});
+  REQUIRE(cluster.store->txn_wait(std::move(txn)).ok());
+  REQUIRE(cluster.json("GET", kStatefulSets + "/s", 200).find_path({"spec", "serviceName"}) == nullptr);
+  CHECK(cluster.json("PUT", kStatefulSets + "/s", 200, kSetWithoutZeros)["metadata"].get_int("generation") ==
+        1);
+}
+
+}  // namespace coxswain::registry
