@@ -32,7 +32,7 @@ coxswain_library(store
   SRCS open.cc
        env/ballast.cc env/env_posix.cc
        engine/adoption.cc engine/engine_rocksdb.cc engine/manifest.cc engine/rocksdb_files.cc engine/tables.cc
-       replica/admin.cc note.cc membership/identity.cc replica/replica.cc replica/reads.cc membership/replace.cc
+       replica/admin.cc note.cc membership/identity.cc replica/replica.cc replica/reads.cc replica/threads.cc membership/replace.cc
        replica/disk_care.cc replica/disk_check.cc replica/disk_damage.cc replica/room.cc replica/room_care.cc replica/room_keeper.cc
   DEPS cox_store_member cox_store_peer cox_base
   PRIVATE_DEPS cox_files cox_rocksdb)

@@ -1,4 +1,4 @@
-coxswain_library(proxy SRCS plan.cc ruleset.cc proxy.cc nft_dataplane.cc DEPS cox_api_rules cox_api_types cox_base cox_netfilter PRIVATE_DEPS cox_log)
+coxswain_library(proxy SRCS plan.cc ruleset.cc shared_rules.cc proxy.cc nft_dataplane.cc DEPS cox_api_rules cox_api_types cox_base cox_netfilter PRIVATE_DEPS cox_log)
 coxswain_executable(kube-proxy SRCS main.cc changes.cc health_ports.cc DEPS cox_proxy cox_files cox_client cox_controllers cox_log)
 if(COXSWAIN_TESTS)
   coxswain_library(proxy_fake SRCS fake_kernel.cc DEPS cox_proxy)

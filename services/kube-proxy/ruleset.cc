@@ -3,177 +3,20 @@
 #include <netinet/in.h>
 
 #include <algorithm>
-#include <array>
 #include <optional>
+
+#include "services/kube-proxy/shared_rules.h"
 
 namespace coxswain::proxy {
 namespace {
 
 using namespace netfilter;
 
-constexpr std::uint32_t kMasquerade =
-    0x4000;  // the mark of packets that get this node's address as their source
-// Docker translates the host ports of pods at the usual priority, -100. A node port belongs to its Service,
-// so the rules of Services come first, in whatever order kube-proxy and Docker were started: the kernel takes
-// the first translation.
-constexpr int kBeforeDocker = -101;
 // A single Service may exceed these limits.
 constexpr std::size_t kEndpointsPerMap = 256, kChoicesPerMap = 256;
 
-// The sets and maps that Services share. Rows refer to them by these numbers.
-enum Table : char {
-  kClusterIps,
-  kServices,          // ClusterIPs with endpoints
-  kExternalServices,  // external IPs with endpoints
-  kNodePorts,
-  kUnservedServices,  // verdicts for new connections that got no endpoint
-  kUnservedExternal,
-  kUnservedNodePorts,
-  kNeighbours,      // pods of this node that may reach themselves
-  kTakenNodePorts,  // the node ports of all Services
-  kNodes,           // addresses of nodes
-  kBalancers,       // addresses of load balancers
-  kUnservedBalancers,
-  kAllowedSources,  // load balancer source ranges: the Service's ClusterIP, a network, and its mask
-};
-const std::array<AddSet, 13> kTables{{
-    {"cluster_ips", {Part::kAddress}, {}},
-    {"service_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"external_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"node_ports", {Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"unserved_service_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"unserved_external_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"unserved_node_ports", {Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"neighbours", {Part::kAddress, Part::kAddress}, {}},
-    {"taken_node_ports", {Part::kProtocol, Part::kPort}, {}},
-    {"node_ips", {Part::kAddress}, {}},
-    {"balancer_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"unserved_balancer_ips", {Part::kAddress, Part::kProtocol, Part::kPort}, {Part::kVerdict}},
-    {"allowed_sources", {Part::kAddress, Part::kAddress, Part::kAddress}, {}},
-}};
-
 // Client, protocol, port of the Service, port of the endpoint.
 const std::vector<Part> kClientKey{Part::kAddress, Part::kProtocol, Part::kPort, Part::kPort};
-
-const Rule kLoadSource{LoadField{PacketField::kSourceAddress, 0}};
-const Rule kLoadDestination{LoadField{PacketField::kDestinationAddress, 0}};
-
-Rule follow(Table table) {
-  const bool with_address = kTables[table].key.size() == 3;
-  const int next = with_address ? 1 : 0;
-  return (with_address ? kLoadDestination : Rule{}) + Rule{LoadProtocol{next},
-                                                           LoadField{PacketField::kDestinationPort, next + 1},
-                                                           FollowMap{kTables[table].name, 0}};
-}
-
-Rule go_to(const std::string& chain) { return {Verdict{Verdict::kGoto, chain}}; }
-Rule jump(const std::string& chain) { return {Verdict{Verdict::kJump, chain}}; }
-
-// Node ports are not served on loopback, as in upstream's nftables mode: a packet from 127.0.0.1 cannot leave
-// for a pod.
-Rule to_this_node() {
-  return address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.0/8"), false) +
-         address_is_local(PacketField::kDestinationAddress);
-}
-
-// Matches a node port of another node. That node routes the packet itself.
-Rule to_other_node() {
-  return kLoadDestination + Rule{InSet{"node_ips", 0}, LoadProtocol{0},
-                                 LoadField{PacketField::kDestinationPort, 1}, InSet{"taken_node_ports", 0}};
-}
-
-// The node forwards packets, so any neighbouring machine could route to the pods through it. Most programs in
-// pods do not expect outside clients, which should use node ports, host ports and external addresses.
-void add_clients(const Surroundings& around, Transaction& out) {
-  const auto rule = [&out](const char* chain, Rule text) { out.push_back(AddRule{chain, std::move(text)}); };
-  if (around.pods.length == 0) return rule("cluster_ip_services", follow(kServices));
-  const Rule from_pods = address_in(PacketField::kSourceAddress, around.pods);
-  rule("cluster_ip_services", from_pods + follow(kServices));
-  // A client outside of the pods' network may not be able to receive a reply from a pod's address.
-  rule("from_outside", jump("mark_masquerade"));
-  rule("from_outside", follow(kServices));
-  // Any client may connect.
-  if (around.clients.empty()) return rule("cluster_ip_services", go_to("from_outside"));
-  rule("strangers", from_pods + Rule{Verdict{Verdict::kReturn, ""}});
-  std::vector<Rule> others{address_is_local(PacketField::kSourceAddress),
-                           kLoadSource + Rule{InSet{kTables[kNodes].name, 0}}};
-  for (const Range& range : around.clients) others.push_back(address_in(PacketField::kSourceAddress, range));
-  for (const DockerNetwork& network : around.containers)  // a neighbour can forge their addresses
-    others.push_back(address_in(PacketField::kSourceAddress, network.addresses) + arrives_at(network.bridge));
-  for (const Rule& client : others) {
-    rule("cluster_ip_services", client + go_to("from_outside"));
-    rule("strangers", client + Rule{Verdict{Verdict::kReturn, ""}});
-  }
-  rule("strangers", destination_is_translated() + Rule{Verdict{Verdict::kReturn, ""}});
-  rule("strangers", address_in(PacketField::kDestinationAddress, around.pods) + go_to("reject_service"));
-}
-
-// Destinations are translated first. A packet that still has a Service's address at the filter has no
-// endpoint. ClusterIPs are matched before external addresses, so that no externalIPs can capture them.
-void add_routing(const Surroundings& around, Transaction& out) {
-  const auto rule = [&out](const char* chain, Rule text) { out.push_back(AddRule{chain, std::move(text)}); };
-  const Rule to_cluster_ip = kLoadDestination + Rule{InSet{"cluster_ips", 0}};
-  rule("services", to_cluster_ip + go_to("cluster_ip_services"));
-  // Many Services have this node's address as an external one, for a port like 80. But a node port belongs to
-  // the Service that it was given to, so node ports come first.
-  rule("services", to_this_node() + follow(kNodePorts));
-  rule("services", to_other_node() + go_to("leave"));
-  // Load balancers also come before externalIPs: their addresses are assigned, while users choose externalIPs
-  // themselves.
-  rule("services", follow(kBalancers));
-  rule("services", follow(kExternalServices));
-  add_clients(around, out);
-
-  rule("unserved", to_cluster_ip + go_to("unserved_cluster_ip"));
-  rule("unserved", to_this_node() + follow(kUnservedNodePorts));
-  rule("unserved", to_other_node() + go_to("leave"));
-  rule("unserved", follow(kUnservedBalancers));
-  rule("unserved", follow(kUnservedExternal));
-  if (around.services.length != 0) {
-    rule("unserved",
-         address_in(PacketField::kDestinationAddress, around.services) + Rule{Verdict{Verdict::kDrop, ""}});
-  }
-  rule("unserved_cluster_ip", follow(kUnservedServices));
-  rule("unserved_cluster_ip", go_to("reject_service"));
-
-  rule("mark_masquerade", set_mark(kMasquerade));
-  rule("keep_destination", kLoadDestination + Rule{TranslateDestination{0}});
-  rule("reject_service", protocol_is(IPPROTO_TCP) + Rule{Reject{Reject::kTcpReset}});
-  rule("reject_service", {Reject{Reject::kPortUnreachable}});
-  rule("drop_service", {Verdict{Verdict::kDrop, ""}});
-}
-
-void add_hooks(Transaction& out) {
-  const auto hook = [&out](const char* chain, Hook where, Rule rule) {
-    out.push_back(AddChain{chain, where});
-    out.push_back(AddRule{chain, std::move(rule)});
-  };
-  hook("nat_prerouting", {Hook::kPrerouting, Hook::kNat, kBeforeDocker}, jump("services"));
-  hook("nat_output", {Hook::kOutput, Hook::kNat, kBeforeDocker}, jump("services"));
-  hook("filter_input", {Hook::kInput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
-  // A pod may accept a packet that conntrack considers invalid, and the pod's reply would open a connection.
-  hook("filter_forward", {Hook::kForward, Hook::kFilter, 0}, connection_is_unknown() + jump("strangers"));
-  out.push_back(AddRule{"filter_forward", connection_is_new() + jump("unserved")});
-  hook("filter_output", {Hook::kOutput, Hook::kFilter, 0}, connection_is_new() + jump("unserved"));
-  hook("nat_postrouting", {Hook::kPostrouting, Hook::kNat, 100},
-       mark_is_set(kMasquerade) + flip_mark(kMasquerade) + go_to("hide_source"));
-  // A pod that reaches itself must see another source, or it would answer itself directly.
-  out.push_back(AddRule{"nat_postrouting",
-                        destination_is_translated() + kLoadSource +
-                            Rule{LoadField{PacketField::kDestinationAddress, 1}, InSet{"neighbours", 0}} +
-                            go_to("hide_source")});
-}
-
-// Pods of other nodes connect to a node port with their node's address as the source.
-void add_masquerading(const Surroundings& around, Transaction& out) {
-  out.push_back(
-      AddRule{"hide_source", address_in(PacketField::kSourceAddress, around.pods) + go_to("hide_pod")});
-  out.push_back(
-      AddRule{"hide_source", kLoadSource + Rule{InSet{kTables[kNodes].name, 0}} + go_to("hide_pod")});
-  for (Rule& rule : masquerade_rules(kFirstPortForClients))
-    out.push_back(AddRule{"hide_source", std::move(rule)});
-  for (Rule& rule : masquerade_rules(kFirstPortForPods)) out.push_back(AddRule{"hide_pod", std::move(rule)});
-}
 
 std::string chain_name(const char* kind, const ServicePlan& plan, const PortPlan& port) {
   const char* protocol = port.protocol == IPPROTO_TCP   ? "/tcp/"
@@ -428,14 +271,7 @@ void Ruleset::reset(const Surroundings& surroundings, Clients clients, Changes& 
   // The table is added first, so that deleting it cannot fail. One transaction does all three steps, so no
   // packet passes in between.
   out.commands = {AddTable{}, DeleteTable{}, AddTable{}};
-  for (const AddSet& table : kTables) out.commands.push_back(table);
-  for (const char* chain : {"services", "cluster_ip_services", "unserved", "unserved_cluster_ip",
-                            "mark_masquerade", "keep_destination", "reject_service", "drop_service", "leave",
-                            "from_outside", "strangers", "hide_source", "hide_pod"})
-    out.commands.push_back(AddChain{chain, {}});
-  add_routing(surroundings, out.commands);
-  add_hooks(out.commands);
-  add_masquerading(surroundings, out.commands);
+  add_shared_rules(surroundings, out.commands);
   out.ends = {{out.commands.size(), ""}};
 }
 

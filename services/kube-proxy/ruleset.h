@@ -1,9 +1,9 @@
 // The proxy's nftables table as a value. It computes the commands that change the current table to match a
 // new plan. Pure.
 //
-// ruleset.cc describes the path of a packet. Each Service adds rows to a few shared maps, and chains with
-// names like "all/NAMESPACE/NAME/tcp/80". A name cannot contain a slash, so no two Services ever have the
-// same chain.
+// shared_rules.cc describes the path of a packet. Each Service adds rows to a few shared maps, and chains
+// with names like "all/NAMESPACE/NAME/tcp/80". A name cannot contain a slash, so no two Services ever have
+// the same chain.
 #pragma once
 
 #include <cstdint>
