@@ -1,4 +1,4 @@
-// What clients may send: wrong types, unknown and duplicate fields, protobuf, documents with parts missing.
+// Tests request bodies: wrong types, unknown and duplicate fields, protobuf, and incomplete documents.
 #include <fstream>
 #include <iterator>
 #include <catch2/catch.hpp>
@@ -76,7 +76,7 @@ constexpr const char* kProtobuf = "application/vnd.kubernetes.protobuf";
 
 }  // namespace
 
-TEST_CASE("wrong types are named with their place and what belongs there") {
+TEST_CASE("a type error names the field and the expected type") {
   struct Row {
     const char* collection;
     const char* body;
@@ -117,7 +117,7 @@ TEST_CASE("wrong types are named with their place and what belongs there") {
 }
 
 // One object with a time that Go cannot read breaks every typed list of its kind, for all clients.
-TEST_CASE("what is stored as a time, every client can read") {
+TEST_CASE("every client can parse the stored timestamps") {
   const std::string kEvents = "/api/v1/namespaces/default/events";
   const std::string kLeases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
   Cluster cluster;
@@ -166,7 +166,8 @@ TEST_CASE("a grace period of any length ends at a time that every client can rea
     return left;
   };
   CHECK(seconds_left(row.query) > 290LL * 365 * 86'400);
-  CHECK(seconds_left("?gracePeriodSeconds=100") <= 100);  // a shorter one still counts from the start
+  // A shorter grace period counts from the first deletion.
+  CHECK(seconds_left("?gracePeriodSeconds=100") <= 100);
 }
 
 TEST_CASE("field validation, in JSON and YAML, on create, update and patch") {
@@ -177,8 +178,8 @@ TEST_CASE("field validation, in JSON and YAML, on create, update and patch") {
     const char* target;
     const char* type;
     const char* body;
-    const char* strict;  // what Strict says
-    int code;            // with what code
+    const char* strict;  // the error message with fieldValidation=Strict
+    int code;            // the HTTP status of that error
     const char* warning;
   };
   const Row rows[] = {
@@ -216,21 +217,21 @@ TEST_CASE("field validation, in JSON and YAML, on create, update and patch") {
   }
 }
 
-TEST_CASE("protobuf bodies are worth what JSON bodies are, for every served kind") {
+TEST_CASE("protobuf and JSON bodies give the same result for every served kind") {
   Cluster cluster;
   for (const Kind& kind : kServed) {
     INFO(kind.sample);
     const std::string base = std::string("libs/api/protobuf/testdata/") + kind.sample;
     json::Value object = json::parse(read_file(base + ".json")).value();
-    // The samples name a namespace and a revision of their own; so the answer is a refusal or an object, and
-    // both must be the same whatever the body was written in.
+    // The samples have their own namespace and resourceVersion, so a request may be refused. Either way, both
+    // encodings must get the same response.
     const std::string text = json::write(object);
     const std::string target = std::string(kind.collection) + "?dryRun=All";
     auto from_json = cluster.send("POST", target, text);
     auto from_protobuf = cluster.send("POST", target, read_file(base + ".pb"), kProtobuf);
     CHECK(from_json->status() == from_protobuf->status());
     CHECK(comparable(from_json->body()) == comparable(from_protobuf->body()));
-    // An update goes further: past the checks of the target, into every rule of the kind.
+    // An update passes the checks of the target, and so reaches all rules of the kind.
     const std::string name = object.get_string_path({"metadata", "name"});
     auto put_json = cluster.send("PUT", std::string(kind.collection) + "/" + name, text);
     auto put_protobuf =
@@ -240,7 +241,7 @@ TEST_CASE("protobuf bodies are worth what JSON bodies are, for every served kind
   }
 }
 
-TEST_CASE("protobuf through every verb that takes a body") {
+TEST_CASE("every verb that takes a body accepts protobuf") {
   Cluster cluster;
   const auto meta = [](const std::string& name) { return field(1, field(1, name)); };
   const std::string map = meta("a") + field(2, field(1, "k") + field(2, "v"));
@@ -282,7 +283,7 @@ TEST_CASE("protobuf through every verb that takes a body") {
   CHECK(cluster.json("GET", kDeployments + "/d", 200).find("spec")->get_int("replicas") == 7);
 }
 
-TEST_CASE("what is hardly meant is warned of") {
+TEST_CASE("likely mistakes cause warnings") {
   Cluster cluster;
   const auto warnings = [&](const std::string& collection, const std::string& body) {
     auto exchange = cluster.send("POST", collection, body);
@@ -319,7 +320,7 @@ TEST_CASE("what is hardly meant is warned of") {
           R"(299 - "Coxswain stores this ResourceClaim, but does not act on it yet: no device is allocated")"});
 }
 
-TEST_CASE("times and quantities are kept in one spelling") {
+TEST_CASE("times and quantities are stored in canonical form") {
   Cluster cluster;
   const std::string leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
   const auto renewed = [&](const std::string& name, const std::string& time) {
@@ -332,7 +333,7 @@ TEST_CASE("times and quantities are kept in one spelling") {
   CHECK(renewed("b", "2026-01-02T03:04:05.123456+00:00") == "2026-01-02T03:04:05.123456Z");
   CHECK(renewed("c", "2026-01-02T03:04:05Z") == "2026-01-02T03:04:05.000000Z");
   CHECK(renewed("d", "2026-01-02T05:04:05.5+02:00") == "2026-01-02T03:04:05.500000Z");
-  // A client that writes what it read, in its own spelling.
+  // A client writes back the values that it has read, in a different notation.
   cluster.json("POST", kMaps, 201, R"({"metadata":{"name":"m"}})");
   json::Value map = cluster.json("GET", kMaps + "/m", 200);
   std::string& born = map.find_path({"metadata", "creationTimestamp"})->as_string();
@@ -376,9 +377,9 @@ TEST_CASE("bodies of subresources are objects of their kind") {
   CHECK(cluster.store->revision() == before);
 }
 
-// A json::Object's members move when one is added: every step that fills in what is missing is a place to get
-// that wrong. Each document here lacks parts that some step adds.
-TEST_CASE("documents with parts missing are completed or refused, never fatal") {
+// Adding a member to a json::Object invalidates references to its other members, so every step that adds
+// missing fields risks a dangling reference. Each document here lacks parts that some step adds.
+TEST_CASE("incomplete documents are completed or refused, and never crash the server") {
   Cluster cluster;
   const char* const parts[] = {
       "{}",

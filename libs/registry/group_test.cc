@@ -1,4 +1,4 @@
-// Three api-servers, each on its own member of a real group of three: one API.
+// Tests that three api-servers, each with its own member of a real Raft group, behave as one API.
 #include <atomic>
 #include <cstdlib>
 #include <filesystem>
@@ -44,8 +44,8 @@ struct Group {
   std::unique_ptr<store::testing::GroupStore> store;
   std::vector<std::unique_ptr<Registry>> servers;
 
-  // A server without a quorum refuses requests after so many ticks of 20 ms; by default late, so that a slow
-  // machine refuses none.
+  // A server without a quorum refuses requests after `patience_ticks` ticks of 20 ms. The default is high, so
+  // that no request is refused on a slow machine.
   explicit Group(int patience_ticks = 3000) {
     store::testing::GroupOptions group;
     group.patience_ticks = patience_ticks;
@@ -80,7 +80,7 @@ struct Group {
 
 }  // namespace
 
-TEST_CASE("what one server acknowledged every other one knows at once") {
+TEST_CASE("a write that one server acknowledged is visible at once on all servers") {
   Group group;
   for (int i = 0; i < 60; ++i) {
     const int at = i % kServers;
@@ -126,7 +126,7 @@ TEST_CASE("a list, its next page and its watch may come from three servers") {
   watch->close();
 }
 
-TEST_CASE("writers at all servers lose no update and share no address") {
+TEST_CASE("concurrent writes on all servers lose no update and allocate no address twice") {
   Group group;
   group.json(0, "POST", kMaps, 201, map_with("counter", "0"));
   constexpr int kEach = 20;
@@ -162,10 +162,10 @@ TEST_CASE("writers at all servers lose no update and share no address") {
   const json::Value services = group.json(2, "GET", kServices, 200);
   for (const json::Value& service : services.find("items")->as_array())
     addresses.insert(service.get_string_path({"spec", "clusterIP"}));
-  CHECK(addresses.size() == 1 + kServers * 8);  // and `kubernetes`
+  CHECK(addresses.size() == 1 + kServers * 8);  // includes the Service `kubernetes`
 }
 
-TEST_CASE("a server without a quorum serves nothing that may be old, and is itself again after that") {
+TEST_CASE("a server without a quorum refuses consistent reads, and recovers with the quorum") {
   Group group(300);
   group.json(0, "POST", kMaps, 201, map_with("m", "1"));
   const int cut = group.store->leader();
@@ -205,7 +205,7 @@ TEST_CASE("a server without a quorum serves nothing that may be old, and is itse
   CHECK(json::parse(healed.body)->get_string_path({"data", "k"}) == "2");
 }
 
-TEST_CASE("the Service kubernetes leads to all three servers") {
+TEST_CASE("the endpoints of the Service kubernetes list all three servers") {
   Group group;
   std::set<std::string> ips;
   for (int i = 0; i < 500 && ips.size() != kServers; ++i) {

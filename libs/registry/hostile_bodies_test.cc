@@ -47,7 +47,7 @@ void store_bytes(Cluster& cluster, const std::string& key, const std::string& va
 
 }  // namespace
 
-TEST_CASE("an answer about a body with many faults is short") {
+TEST_CASE("the response to a body with many errors is short") {
   Cluster cluster;
   std::string containers = "{}";
   for (int i = 1; i < 4000; ++i) containers += ",{}";
@@ -75,7 +75,7 @@ TEST_CASE("an answer about a body with many faults is short") {
   CHECK(warnings < 8192);
 }
 
-TEST_CASE("the depth of an object is bounded, whatever way it comes") {
+TEST_CASE("the depth of an object is limited however the object is sent") {
   Cluster cluster;
   CHECK(cluster.send("POST", kRevisions, deep_revision("fits", json::kMaxObjectDepth))->status() == 201);
   CHECK(cluster.send("POST", kRevisions, deep_revision("deep", json::kMaxObjectDepth + 1))->status() == 400);
@@ -99,7 +99,7 @@ TEST_CASE("the depth of an object is bounded, whatever way it comes") {
   CHECK(cluster.send("PATCH", kRevisions + "/flat", patch, "application/json-patch+json")->status() >= 400);
 }
 
-TEST_CASE("the deepest object goes through lists, Tables and watches") {
+TEST_CASE("an object of maximum depth works in lists, Tables and watches") {
   Cluster cluster;
   const std::string revision = std::to_string(cluster.store->revision());
   cluster.json("POST", kRevisions, 201, deep_revision("deep", json::kMaxObjectDepth));
@@ -119,7 +119,7 @@ TEST_CASE("the deepest object goes through lists, Tables and watches") {
   watch->close();
 }
 
-TEST_CASE("a stored object that cannot be read is answered with 500 by every verb, and ends nothing") {
+TEST_CASE("an unreadable stored object gives 500 for every verb, and the server keeps running") {
   Cluster cluster;
   store_bytes(cluster, "/registry/core/configmaps/default/bad", "{\"kind\":\"ConfigMap\",");
   const std::string target = kMaps + "/bad";

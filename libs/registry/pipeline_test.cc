@@ -1,4 +1,4 @@
-// The semantics around the rules: dry runs, collections, revisions, subresources, generations, expiry.
+// Tests generic API semantics: dry runs, collections, revisions, subresources, generations and expiry.
 #include <array>
 #include <atomic>
 #include <set>
@@ -38,7 +38,7 @@ std::vector<std::string> names(const json::Value& list) {
   return out;
 }
 
-// The same numbers again and again: names collide.
+// Repeats each number many times, so that generated names collide.
 class Stuck : public Random {
  public:
   std::uint64_t next() override { return sequence_++ / 40; }
@@ -47,7 +47,7 @@ class Stuck : public Random {
   std::uint64_t sequence_ = 0;
 };
 
-// Knows whether its answer was made on a worker.
+// Records whether the response was sent from a worker.
 struct TracedExchange : LocalExchange {
   using LocalExchange::LocalExchange;
   void respond(http::Response response) override {
@@ -83,7 +83,7 @@ TEST_CASE("answers to writes are made on workers also when the queue of their us
   CHECK(elsewhere == 0);
 }
 
-TEST_CASE("dry runs of every verb and subresource answer and store nothing") {
+TEST_CASE("dry runs of every verb and subresource return a result but store nothing") {
   Cluster cluster;
   cluster.json("POST", kMaps, 201, map_named("m"));
   cluster.json("POST", kPods, 201, kPod);
@@ -95,7 +95,7 @@ TEST_CASE("dry runs of every verb and subresource answer and store nothing") {
     std::string body;
     std::string type;
     int code;
-    const char* kind;  // of the answer
+    const char* kind;  // the kind of the response
   };
   const std::string json_type = "application/json";
   const Row rows[] = {
@@ -194,7 +194,7 @@ TEST_CASE("collections are deleted by selector, with finalizers, policies and pr
   CHECK(names(cluster.json("DELETE", kMaps + "?labelSelector=x%3D1&dryRun=All", 200)) ==
         std::vector<std::string>{"a", "b"});
   CHECK(names(cluster.json("GET", kMaps, 200)).size() == 3);
-  // A precondition holds for none of them.
+  // No object meets this precondition.
   CHECK(cluster.send("DELETE", kMaps + "?labelSelector=x%3D1", R"({"preconditions":{"uid":"none"}})")
             ->status() == 409);
   CHECK(names(cluster.json("DELETE", kMaps + "?labelSelector=x%3D1", 200)) ==
@@ -209,7 +209,7 @@ TEST_CASE("collections are deleted by selector, with finalizers, policies and pr
   CHECK(cluster.send("DELETE", "/api/v1/configmaps")->status() == 405);
 }
 
-TEST_CASE("an expired page comes with a token to go on without consistency") {
+TEST_CASE("an expired continue token is answered with a token for an inconsistent list") {
   Cluster cluster;
   for (int i = 0; i < 6; ++i) cluster.json("POST", kMaps, 201, map_named("m" + std::to_string(i)));
   const json::Value first = cluster.json("GET", kMaps + "?limit=2", 200);
@@ -219,7 +219,8 @@ TEST_CASE("an expired page comes with a token to go on without consistency") {
   const std::string token = first.get_string_path({"metadata", "continue"});
   const json::Value expired = cluster.json("GET", kMaps + "?limit=2&continue=" + token, 410);
   CHECK(expired.get_string("reason") == "Expired");
-  CHECK(cluster.send("GET", kPods + "?limit=2&continue=" + token)->status() == 400);  // of another list
+  // The token belongs to another list.
+  CHECK(cluster.send("GET", kPods + "?limit=2&continue=" + token)->status() == 400);
   std::string next = expired.get_string_path({"metadata", "continue"});
   REQUIRE_FALSE(next.empty());
   std::vector<std::string> rest;
@@ -228,10 +229,10 @@ TEST_CASE("an expired page comes with a token to go on without consistency") {
     for (const std::string& name : names(page)) rest.push_back(name);
     next = page.get_string_path({"metadata", "continue"});
   }
-  CHECK(rest == std::vector<std::string>{"m3", "m4", "m5", "m9"});  // what is there now, after m1
+  CHECK(rest == std::vector<std::string>{"m3", "m4", "m5", "m9"});  // the current objects after m1
 }
 
-TEST_CASE("resourceVersion and resourceVersionMatch mean what the table of the API says") {
+TEST_CASE("resourceVersion and resourceVersionMatch have their documented semantics") {
   Cluster cluster;
   const json::Value one = cluster.json("POST", kMaps, 201, map_named("m1"));
   const std::string at = one.get_string_path({"metadata", "resourceVersion"});
@@ -240,13 +241,13 @@ TEST_CASE("resourceVersion and resourceVersionMatch mean what the table of the A
   struct Row {
     std::string query;
     int code;
-    std::size_t items;  // when 200
+    std::size_t items;  // the number of items if the status is 200
   };
   const Row rows[] = {
       {"", 200, 2},
       {"?resourceVersion=0", 200, 2},
-      {"?resourceVersion=" + at, 200, 2},                // not older than
-      {"?resourceVersion=" + at + "&limit=10", 200, 1},  // a page: exactly
+      {"?resourceVersion=" + at, 200, 2},                // defaults to NotOlderThan
+      {"?resourceVersion=" + at + "&limit=10", 200, 1},  // defaults to Exact with a limit
       {"?resourceVersion=" + at + "&limit=10&resourceVersionMatch=NotOlderThan", 200, 2},
       {"?resourceVersion=" + at + "&resourceVersionMatch=NotOlderThan", 200, 2},
       {"?resourceVersion=" + at + "&resourceVersionMatch=Exact", 200, 1},
@@ -272,7 +273,7 @@ TEST_CASE("resourceVersion and resourceVersionMatch mean what the table of the A
             .get_string("reason") == "Expired");
 }
 
-TEST_CASE("remainingItemCount is told only where it is known") {
+TEST_CASE("remainingItemCount is reported only when it is known") {
   Cluster cluster;
   for (int i = 0; i < 5; ++i)
     cluster.json("POST", kMaps, 201, map_named("m" + std::to_string(i), R"({"a":"b"})"));
@@ -378,7 +379,7 @@ TEST_CASE("one namespace cannot take all node ports") {
   create("modest", "few", 5, 0, 201);
 }
 
-TEST_CASE("a balancer without node ports keeps those it has, and none is given twice") {
+TEST_CASE("a load balancer that stops allocating node ports keeps its ports exclusively") {
   Cluster cluster;
   const auto post = [&](const std::string& name, const std::string& port, int code) {
     return cluster.json(
@@ -404,11 +405,11 @@ TEST_CASE("a balancer without node ports keeps those it has, and none is given t
   CHECK(node_port(without) == node_port(with));
 }
 
-TEST_CASE("a Service of any type may become any other, and leaves behind what was the old one's") {
+TEST_CASE("a Service can change to any type, and loses the fields of its old type") {
   struct Form {
     const char* name;
-    const char* spec;   // written as a whole
-    const char* patch;  // what a user changes
+    const char* spec;   // the complete spec
+    const char* patch;  // a patch that changes a Service to this type
     std::set<std::string> owns;
   };
   const std::set<std::string> addressed = {"clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"};
@@ -456,7 +457,7 @@ TEST_CASE("a Service of any type may become any other, and leaves behind what wa
   }
 }
 
-TEST_CASE("addresses of one family") {
+TEST_CASE("Services have addresses of a single IP family") {
   Cluster cluster;
   const auto post = [&](const std::string& spec) {
     return cluster.send("POST", kServices,
@@ -471,7 +472,7 @@ TEST_CASE("addresses of one family") {
   };
   patch(R"({"clusterIP":"10.96.0.99"})", 422);
   patch(R"({"clusterIPs":["10.96.0.99"]})", 422);
-  // To ExternalName and back: the address goes and another comes.
+  // A change to ExternalName releases the cluster IP, and the change back allocates one again.
   CHECK(patch(R"({"type":"ExternalName","externalName":"a.b"})", 200).find_path({"spec", "clusterIP"}) ==
         nullptr);
   CHECK_FALSE(patch(R"({"type":"ClusterIP","externalName":null})", 200)
@@ -495,7 +496,7 @@ TEST_CASE("a generated name that is taken is replaced by another one") {
   CHECK(lengthy.get_string_path({"metadata", "name"}).size() == 63);
 }
 
-TEST_CASE("generation counts changes of what is wanted") {
+TEST_CASE("generation counts changes of the desired state") {
   Cluster cluster;
   CHECK(generation(cluster.json("POST", kDeployments, 201, kDeployment)) == 1);
   const auto patch = [&](const std::string& target, const std::string& body) {
@@ -514,7 +515,7 @@ TEST_CASE("generation counts changes of what is wanted") {
   CHECK(patch(kPods + "/p", R"({"spec":{"activeDeadlineSeconds":5}})") == 2);
 }
 
-TEST_CASE("status and the rest are written apart") {
+TEST_CASE("the status is written separately from the rest of the object") {
   Cluster cluster;
   cluster.json("POST", kDeployments, 201, kDeployment);
   const std::string d = kDeployments + "/d";
@@ -531,7 +532,7 @@ TEST_CASE("status and the rest are written apart") {
   CHECK(cluster.json("GET", d + "/status", 200) == cluster.json("GET", d, 200));
 }
 
-TEST_CASE("metadata that only the server writes") {
+TEST_CASE("clients cannot write the metadata that the server manages") {
   Cluster cluster;
   cluster.json("POST", kMaps, 201, map_named("m"));
   const auto code = [&](const std::string& body) {
@@ -554,7 +555,7 @@ TEST_CASE("metadata that only the server writes") {
         422);
 }
 
-TEST_CASE("scale answers with a Scale, whatever it did") {
+TEST_CASE("scale responds with a Scale, even if nothing changed") {
   Cluster cluster;
   cluster.json("POST", kDeployments, 201, kDeployment);
   const std::string scale = kDeployments + "/d/scale";
@@ -589,7 +590,7 @@ TEST_CASE("a RuntimeClass does not make small pods large") {
   make(101, 422);
 }
 
-TEST_CASE("the namespaces of a cluster are not deleted together") {
+TEST_CASE("namespaces cannot be deleted as a collection") {
   Cluster cluster;
   for (const char* target : {"/api/v1/namespaces", "/api/v1/namespaces/"})
     CHECK(cluster.send("DELETE", target)->status() == 405);
@@ -624,7 +625,7 @@ TEST_CASE("evictions are deletions with options") {
   CHECK(cluster.send("POST", kPods + "/p/eviction", R"({"metadata":{"name":"q"}})")->status() == 400);
 }
 
-TEST_CASE("pods are selected by node and phase, and by what these are not") {
+TEST_CASE("pods are selected by node and phase, with = and !=") {
   Cluster cluster;
   for (const auto& [name, node, phase] : {std::array{"a", "n1", "Running"}, std::array{"b", "n2", "Running"},
                                           std::array{"c", "n1", "Failed"}, std::array{"d", "", "Pending"}}) {
@@ -692,7 +693,7 @@ TEST_CASE("a namespace with too many events loses its oldest ones") {
   };
   create("kube-system", 0);
   for (int number = 34; number > 0; --number) create("default", number);
-  create("default", 0, 403);  // a writer must not be faster than the clean-up
+  create("default", 0, 403);  // a writer cannot add more than its share between two clean-ups
   create("kube-system", 1);
   CHECK(cluster.registry->expire_events() == 1);
   cluster.json("GET", "/api/v1/namespaces/default/events/e34", 404);
@@ -706,7 +707,7 @@ TEST_CASE("a dry run refuses an object that is too large") {
                    std::string(2'000'000, 'x') + "\"}");
 }
 
-TEST_CASE("what is not served says so") {
+TEST_CASE("unknown subresources and connections without an upgrade are refused") {
   Cluster cluster;
   cluster.json("POST", kPods, 201, kPod);
   CHECK(cluster.json("POST", kPods + "/p/unknown", 404).get_string("reason") == "NotFound");
@@ -716,7 +717,7 @@ TEST_CASE("what is not served says so") {
           "Upgrade request required");
 }
 
-TEST_CASE("pods that name what does not exist are refused, and a new namespace is ready for pods") {
+TEST_CASE("pods that reference missing objects are refused, and a new namespace accepts pods") {
   Cluster cluster;
   const auto pod = [](const std::string& spec) {
     return R"({"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}])" + spec + "}}";
@@ -734,7 +735,7 @@ TEST_CASE("pods that name what does not exist are refused, and a new namespace i
        R"(pods "p" is forbidden: pod rejected: RuntimeClass "gvisor" not found)"}};
   for (const Row& row : rows)
     CHECK(cluster.json("POST", kPods, 403, pod(row.spec)).get_string("message") == row.message);
-  // A client does not know a generated name before.
+  // The client does not know the generated name, so the error shows the prefix.
   const std::string generated =
       R"({"metadata":{"generateName":"web-"},"spec":{"serviceAccountName":"x","containers":[{"name":"c","image":"i"}]}})";
   CHECK(cluster.json("POST", kPods, 403, generated).get_string("message").starts_with(R"(pods "web-" is)"));
@@ -751,7 +752,7 @@ TEST_CASE("pods that name what does not exist are refused, and a new namespace i
   CHECK_FALSE(account.get_string_path({"metadata", "resourceVersion"}).empty());
   const json::Value first = cluster.json("POST", "/api/v1/namespaces/x/pods", 201, pod(""));
   CHECK(first.get_string_path({"spec", "serviceAccountName"}) == "default");
-  // The account was deleted: its controller makes it again, and until then there are no new pods.
+  // After the account is deleted, new pods are refused until the controller recreates it.
   cluster.json("DELETE", "/api/v1/namespaces/x/serviceaccounts/default", 200);
   cluster.json("POST", "/api/v1/namespaces/x/pods", 403, generated);
 }
@@ -765,7 +766,7 @@ TEST_CASE("a pod that is replaced with other tolerations gets the default ones a
   CHECK(pod.find_path({"spec", "tolerations"})->as_array().size() == 3);
 }
 
-TEST_CASE("only what has no default is missing in an empty object") {
+TEST_CASE("only fields without a default are reported as missing") {
   Cluster cluster;
   const auto fields = [&](const std::string& target, const std::string& body) {
     std::vector<std::string> out;
@@ -780,7 +781,7 @@ TEST_CASE("only what has no default is missing in an empty object") {
 }
 
 TEST_CASE("a Service cannot take the api-servers' address and port") {
-  Cluster cluster;  // it says of itself that it is at 127.0.0.1:6443
+  Cluster cluster;  // advertises 127.0.0.1:6443
   const json::Value servers = cluster.json("GET", "/api/v1/namespaces/default/endpoints/kubernetes", 200);
   REQUIRE(servers.find("subsets")->as_array().size() == 1);
   const std::string port =

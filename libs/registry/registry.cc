@@ -121,7 +121,7 @@ Registry::Answer Registry::call(const std::string& method, const std::string& ta
 }
 
 Result<void> Registry::bootstrap(std::stop_token stop) {
-  COX_CHECK(!core_->bootstrapped);  // the state that is read here belongs to the threads afterwards
+  COX_CHECK(!core_->bootstrapped);  // after bootstrap, only the background threads may use this state
   COX_RETURN_IF_ERROR(service_range(core_->options.settings));
   LogThrottle throttle(kLogPauseMs, core_->clock);
   while (true) {

@@ -22,22 +22,22 @@ namespace coxswain::registry {
 
 struct Options {
   ClusterSettings settings;
-  std::string advertise_address = "127.0.0.1";  // what the `kubernetes` Service points at
+  std::string advertise_address = "127.0.0.1";  // the endpoint address of the Service `kubernetes`
   std::int32_t advertise_port = 6443;
   // Whether other api-servers may share the store: then the `kubernetes` Service has the addresses of all
   // api-servers that are alive.
   bool several_servers = false;
-  bool authenticate = true;  // false: tests without TLS, everyone is admin
+  bool authenticate = true;  // if false, every client is an administrator (for tests without TLS)
   bool authorize = true;     // false: all users may do everything except administer the store
   // How to reach kubelets (certificates); base_url is filled in per node.
   http::ClientOptions kubelet_client;
   std::int64_t event_ttl_ms = 3'600'000;
   std::int64_t bookmark_interval_ms = 60'000;
   int workers = 4;                           // threads for slow requests; one user gets at most half
-  store::StoreAdmin* store_admin = nullptr;  // not owned, lives as long as the store; null: it has none
-  Clock* clock = nullptr;                    // null: the system's
-  Random* random = nullptr;                  // null: the system's
-  std::vector<AdmissionPlugin> admission;    // besides those of admission/
+  store::StoreAdmin* store_admin = nullptr;  // optional and not owned; lives as long as the store
+  Clock* clock = nullptr;                    // null: the system clock
+  Random* random = nullptr;                  // null: the system's random source
+  std::vector<AdmissionPlugin> admission;    // plugins in addition to the built-in ones
 };
 
 struct Core;

@@ -1,4 +1,4 @@
-// The pipeline without sockets: requests in, answers out, over the memory store.
+// Tests the request pipeline with an in-memory store and without sockets.
 #include <algorithm>
 #include <functional>
 #include <catch2/catch.hpp>
@@ -140,7 +140,7 @@ TEST_CASE("lists page consistently") {
     if (revision.empty()) {
       revision = page.get_string_path({"metadata", "resourceVersion"});
       CHECK(page.find("metadata")->get_int("remainingItemCount") == 4);
-      cluster.json("POST", kMaps, 201, config_map("m9"));  // after the snapshot: must not show up
+      cluster.json("POST", kMaps, 201, config_map("m9"));  // created after the list's revision, so not listed
     }
     CHECK(page.get_string_path({"metadata", "resourceVersion"}) == revision);
     token = page.get_string_path({"metadata", "continue"});
@@ -181,7 +181,7 @@ TEST_CASE("patches of all three kinds") {
             ->status() == 409);
 }
 
-TEST_CASE("finalizers and grace hold deletion") {
+TEST_CASE("finalizers and grace periods delay deletion") {
   Cluster cluster;
   cluster.json("POST", kMaps, 201, R"({"metadata":{"name":"a","finalizers":["x.io/hold"]}})");
   cluster.json("DELETE", kMaps + "/a", 200);
@@ -196,7 +196,7 @@ TEST_CASE("finalizers and grace hold deletion") {
   cluster.json("POST", kPods + "/p/binding", 201,
                R"({"metadata":{"name":"p"},"target":{"kind":"Node","name":"n"}})");
   CHECK(cluster.send("POST", kPods + "/p/binding", R"({"target":{"name":"n"}})")->status() == 409);
-  // Only a deletion that names a period shortens the one before.
+  // Only a deletion with an explicit gracePeriodSeconds can shorten the grace period.
   const std::pair<const char*, int> deletions[] = {{"?gracePeriodSeconds=600", 600},
                                                    {"", 600},
                                                    {"?gracePeriodSeconds=900", 600},
@@ -221,8 +221,8 @@ TEST_CASE("a node that has registered with one address twice can be cordoned") {
   cluster.json("PATCH", "/api/v1/nodes/n/status", 422, twice("2.2.2.2"), merge);
 }
 
-// Some objects that an earlier release has accepted cannot be changed any more. Without this, they could not
-// be deleted either, nor could their namespace.
+// Some objects that an earlier release accepted now fail validation. If their finalizers could not be
+// removed, neither they nor their namespace could be deleted.
 TEST_CASE("an object that is being deleted can lose its finalizers, whatever else is wrong with it") {
   Cluster cluster;
   const std::string merge = "application/merge-patch+json";
@@ -248,7 +248,7 @@ TEST_CASE("an object that is being deleted can lose its finalizers, whatever els
   CHECK(cluster.send("GET", node)->status() == 404);
 }
 
-TEST_CASE("namespaces empty before they go, and take nothing new meanwhile") {
+TEST_CASE("a terminating namespace refuses new objects, and is emptied before its removal") {
   Cluster cluster;
   cluster.json("POST", "/api/v1/namespaces", 201, R"({"metadata":{"name":"x"}})");
   cluster.json("DELETE", "/api/v1/namespaces/x", 200);
@@ -265,8 +265,8 @@ TEST_CASE("namespaces empty before they go, and take nothing new meanwhile") {
   CHECK(cluster.send("GET", "/api/v1/namespaces/x")->status() == 404);
 }
 
-TEST_CASE("a creation depends on whether its namespace stays, and on no other change of it") {
-  // Does `meanwhile` between the plan of each creation of a ConfigMap and its commit.
+TEST_CASE("a creation conflicts with the deletion of its namespace, but not with other changes of it") {
+  // Runs `meanwhile` just before each creation of a ConfigMap is committed.
   struct BusyStore : FollowerStore {
     using FollowerStore::FollowerStore;
     std::function<void()> meanwhile;
@@ -312,7 +312,7 @@ TEST_CASE("a creation depends on whether its namespace stays, and on no other ch
   CHECK(create("a") == 201);
   CHECK(store.creations == 1);
 
-  // A namespace that an earlier version has made.
+  // Simulates a namespace that an earlier release created without this key.
   store::Txn forget;
   forget.ops.push_back({store::Op::Type::kDelete, "/claims/namespace/x", {}});
   REQUIRE(cluster.store->txn_wait(std::move(forget)).ok());
@@ -336,7 +336,7 @@ TEST_CASE("a creation depends on whether its namespace stays, and on no other ch
   };
   CHECK(create("e") == 404);
   make_namespace();
-  store.meanwhile = [&] {  // another namespace with the same name
+  store.meanwhile = [&] {  // recreates the namespace with the same name
     if (store.creations > 1) return;
     remove();
     make_namespace();
@@ -345,7 +345,7 @@ TEST_CASE("a creation depends on whether its namespace stays, and on no other ch
   CHECK(store.creations == 2);
 }
 
-TEST_CASE("some namespaces stay") {
+TEST_CASE("protected system namespaces cannot be deleted") {
   Cluster cluster;
   for (const char* name : {"default", "kube-system", "kube-public", "kube-node-lease"}) {
     const json::Value status = cluster.json("DELETE", std::string("/api/v1/namespaces/") + name, 403);
@@ -412,13 +412,14 @@ TEST_CASE("events of both groups are the same objects") {
             .size() == 1);
 }
 
-TEST_CASE("watch sends what changed, once, and follows selectors") {
+TEST_CASE("a watch sends each change once, and applies its selectors") {
   Cluster cluster;
   cluster.json("POST", kMaps, 201, config_map("a", "{}", R"({"on":"1"})"));
   auto watch = std::make_shared<LocalExchange>(make_request("GET", kMaps + "?watch=1&labelSelector=on%3D1"));
   cluster.registry->handle(watch);
   const auto lines = [](const std::string& body) { return split(body, '\n').size() - 1; };
-  REQUIRE(watch->wait_body([&](const std::string& body) { return lines(body) == 1; }));  // it has begun
+  // Waits until the watch has started.
+  REQUIRE(watch->wait_body([&](const std::string& body) { return lines(body) == 1; }));
   cluster.json("POST", kMaps, 201, config_map("b"));
   cluster.json("PATCH", kMaps + "/b", 200, R"({"metadata":{"labels":{"on":"1"}}})",
                "application/merge-patch+json");
@@ -438,7 +439,7 @@ TEST_CASE("watch sends what changed, once, and follows selectors") {
   watch->close();
 }
 
-TEST_CASE("dry run answers and stores nothing") {
+TEST_CASE("a dry run returns a result but stores nothing") {
   Cluster cluster;
   const store::Revision before = cluster.store->revision();
   cluster.json("POST", kMaps + "?dryRun=All", 201, config_map("a"));

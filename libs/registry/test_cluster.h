@@ -1,4 +1,4 @@
-// A registry over a store in memory, spoken to without sockets. For tests.
+// For tests: a registry with an in-memory store, which is called without sockets.
 #pragma once
 
 #include <memory>

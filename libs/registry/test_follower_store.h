@@ -37,7 +37,7 @@ class FollowerStore : public store::Store, public store::HealthReport {
       done(std::move(result));
     });
   }
-  // Shows events beyond what is applied too: good enough where the test catches up first.
+  // The watch also shows events that are not applied yet, so tests must catch up first.
   Result<std::unique_ptr<store::Watcher>> watch(std::string_view prefix, store::Revision after) override {
     return leader_.watch(prefix, after == 0 ? now() : after);
   }
@@ -69,7 +69,7 @@ class FollowerStore : public store::Store, public store::HealthReport {
     const std::lock_guard lock(mutex_);
     return waiting_.size();
   }
-  // Applies what the leader has, and completes all barriers: on a thread of its own, as a store does.
+  // Applies the leader's writes, and completes all barriers on a separate thread, as a real store does.
   void catch_up() {
     apply_up_to(leader_.revision());
     answer({});

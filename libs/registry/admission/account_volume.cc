@@ -1,6 +1,6 @@
-// The containers of a new pod get a token of its ServiceAccount, the certificate of the cluster and the name
-// of the namespace in files, with which client libraries find the API. `automountServiceAccountToken: false`
-// in the pod or its ServiceAccount prevents it.
+// Mounts the ServiceAccount token, the cluster's CA certificate and the namespace name into the containers of
+// a new pod. Client libraries use these files to reach the API. `automountServiceAccountToken: false` in the
+// pod or its ServiceAccount turns this off.
 #include <algorithm>
 #include <cstdio>
 
@@ -23,7 +23,7 @@ bool wants_token(Surroundings& surroundings, const Operation& operation, const j
   return common == nullptr || !common->is_bool() || common->as_bool();
 }
 
-// The last part only has to differ from the names of the pod's own volumes.
+// The suffix only has to make the name unique among the pod's volumes.
 std::string volume_name(std::int64_t now_unix_ms) {
   char text[32];
   std::snprintf(text, sizeof text, "kube-api-access-%05x",
@@ -51,7 +51,7 @@ json::Value unnamed_volume() {
 }
 
 json::Value volume_named(const std::string& name) {
-  static const json::Value unnamed = unnamed_volume();  // a copy costs much less than making it again
+  static const json::Value unnamed = unnamed_volume();  // copying is much cheaper than rebuilding
   json::Value volume = unnamed;
   volume.set("name", name);
   return volume;

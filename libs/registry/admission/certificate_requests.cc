@@ -39,7 +39,8 @@ bool changes_status(const json::Value& old, const json::Value& request) {
 
 std::string refuse(Surroundings& surroundings, const Operation& operation) {
   if (operation.resource != "certificatesigningrequests" || operation.group != kGroup) return {};
-  const std::string signer = operation.object.get_string_path({"spec", "signerName"});  // it cannot change
+  // `signerName` is immutable.
+  const std::string signer = operation.object.get_string_path({"spec", "signerName"});
   if (operation.old == nullptr) return check_subject(operation.object, signer);
   if (operation.subresource == "approval") return check_right(surroundings, "approve", signer);
   if (operation.subresource == "status" && changes_status(*operation.old, operation.object))

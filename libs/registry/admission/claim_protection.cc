@@ -1,5 +1,5 @@
-// A PersistentVolumeClaim that is deleted stays until no pod uses it, and a PersistentVolume until its claim
-// is gone. The controller-manager removes the finalizers then.
+// Adds the finalizers that keep a deleted PersistentVolumeClaim until no pod uses it, and a deleted
+// PersistentVolume until its claim is gone. The controller-manager then removes the finalizers.
 #include "libs/api/rules/local_volume.h"
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"

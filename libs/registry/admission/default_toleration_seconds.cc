@@ -1,4 +1,4 @@
-// A pod stays for five minutes on a node that is not ready or cannot be reached, unless it says otherwise.
+// By default, a pod tolerates a node that is not ready or unreachable for five minutes.
 #include "libs/registry/admission/plugin.h"
 
 namespace coxswain::registry {

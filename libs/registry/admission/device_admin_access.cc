@@ -1,4 +1,4 @@
-// A claim can ask for devices that others use (`adminAccess`) only in a namespace that has a label for it.
+// A claim may ask for `adminAccess` to devices in use only if a label of its namespace allows that.
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/validation/field_errors.h"
 

@@ -41,7 +41,7 @@ std::set<std::pair<std::int64_t, std::string>> served_ports_of(const json::Value
   return out;
 }
 
-// The right can be for all addresses, or for those in the resourceNames of a role.
+// A role can grant the permission for all addresses, or only for the addresses in its resourceNames.
 std::string check_addresses(Surroundings& surroundings, const char* field, const ExternalAddresses& wanted,
                             const ExternalAddresses& granted) {
   Access access{.verb = "create", .resource = "services", .subresource = "externalips"};

@@ -1,5 +1,5 @@
-// The ingress controller creates its IngressClass, and the ConfigMap that records the owner of each host. A
-// role cannot limit the names of new objects.
+// The ingress controller may create only its own IngressClass and the ConfigMap that records the owner of
+// each host. This needs a plugin, because RBAC cannot restrict the names of new objects.
 #include "libs/registry/admission/plugin.h"
 
 namespace coxswain::registry {

@@ -1,5 +1,5 @@
-// LimitRanges: containers of new pods that do not say what they need get the defaults of the namespace, and
-// pods and PersistentVolumeClaims that ask for too little or too much are refused.
+// Enforces LimitRanges. Containers of new pods get the namespace's defaults for missing requests and limits.
+// Pods and PersistentVolumeClaims that ask for too little or too much are refused.
 #include <cstdio>
 #include <set>
 #include <vector>
@@ -18,8 +18,8 @@ using api::Quantity;
 constexpr const char* kAnnotation = "kubernetes.io/limit-ranger";
 
 // A small request must not make a large object.
-constexpr std::size_t kMostDefaults = 10'000;  // of all containers of a pod
-// Users write both the limits and the pod: at most this many errors are listed.
+constexpr std::size_t kMostDefaults = 10'000;  // the total for all containers of a pod
+// The error list is capped, because users control the size of both the LimitRanges and the pod.
 constexpr std::size_t kMostErrors = 100;
 
 // --- defaults --------------------------------------------------------------------------------------
@@ -182,7 +182,7 @@ class Check {
     add(begin + "provided ratio is " + shown);
   }
 
-  // `asked`: null if it is not specified.
+  // `asked` is null if the object does not specify the quantity.
   void fail(const char* bound, const std::string& type, const std::string& name, const Quantity& limit,
             const char* what, const Quantity* asked) {
     const std::string begin =

@@ -23,7 +23,7 @@ std::string range(const std::string& limits) {
 
 }  // namespace
 
-TEST_CASE("LimitRanger fills in what containers leave out") {
+TEST_CASE("LimitRanger sets missing requests and limits of containers") {
   json::Value pod = parsed(
       R"({"metadata":{"name":"p"},"status":{"qosClass":"BestEffort"},"spec":{
           "containers":[{"name":"a"},{"name":"b","resources":{"requests":{"cpu":"1"},"limits":{"cpu":"2","memory":"1Gi"}}}],
@@ -48,11 +48,11 @@ TEST_CASE("LimitRanger fills in what containers leave out") {
   CHECK(later.find_path({"metadata", "annotations"}) == nullptr);
 }
 
-TEST_CASE("LimitRanger refuses what is out of its limits") {
+TEST_CASE("LimitRanger refuses pods that violate a LimitRange") {
   struct Row {
     const char* limits;
-    const char* resources;  // of the only container
-    const char* refused;    // "": it is not
+    const char* resources;  // the resources of the only container
+    const char* refused;    // the expected error, or "" if the pod is admitted
   };
   const Row rows[] = {
       {R"({"type":"Container","min":{"cpu":"50m"},"max":{"cpu":"2"}})",
@@ -102,7 +102,7 @@ TEST_CASE("LimitRanger limits the storage of PersistentVolumeClaims") {
   }
 }
 
-TEST_CASE("LimitRanger does not make a large pod of a small one") {
+TEST_CASE("LimitRanger limits how much its defaults can enlarge a pod") {
   json::Value pod = parsed(R"({"metadata":{"name":"p"},"spec":{"containers":[]}})");
   for (int i = 0; i < 100; ++i)
     pod.find_path({"spec", "containers"})

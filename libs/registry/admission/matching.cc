@@ -19,7 +19,8 @@ bool lists(const json::Value& rule, std::string_view member, std::string_view wa
   });
 }
 
-// "pods" is the object alone, "pods/status" one subresource, and "pods/*" the object with all of them.
+// "pods" matches only the resource, "pods/status" one subresource, and "pods/*" the resource and all its
+// subresources.
 bool lists_resource(const json::Value& rule, std::string_view resource, std::string_view subresource) {
   for (const json::Value& item : json::list_at(rule, "resources")) {
     if (!item.is_string()) continue;

@@ -10,7 +10,7 @@ using namespace coxswain::registry;  // NOLINT
 
 TEST_CASE("rules match by operation, group, version, resource, subresource, scope and name") {
   struct Row {
-    const char* rule;  // what differs from a rule for everything
+    const char* rule;  // overrides for a rule that matches everything
     const char* group;
     const char* version;
     const char* resource;
@@ -73,7 +73,7 @@ TEST_CASE("selectors look at the object, the old object and the namespace") {
     const char* ns;
     const json::Value* object;
     const json::Value* old;
-    int outcome;  // 1: it matches; 0: it does not; else the code of the error
+    int outcome;  // 1: match; 0: no match; otherwise the error code
   };
   const Row rows[] = {
       {"{}", "pods", "gone", &options, nullptr, 1},

@@ -54,7 +54,7 @@ Result<json::Value> mutated(PolicyWork& work, const AdmissionRequest& request, c
   run.start(api::cel::kObjectBudget);
   COX_ASSIGN_OR_RETURN(const json::Value change, run.run(invocation.compiled->mutations[index]));
   json::Value object = object_as(request, *invocation.version);
-  work.count_copies(object, 4);  // it is also patched, compared and given its defaults
+  work.count_copies(object, 4);  // the object is also patched, compared and defaulted
   if (json::list_at(invocation.spec(), "mutations")[index].get_string("patchType") == "JSONPatch")
     return patched(change, object);
   return applied(change, std::move(object), request, *invocation.version);

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kConfigurations = "mutatingwebhookconfigurations";
 
-// As in Kubernetes, no failure policy ignores a patch that does not fit.
+// As in Kubernetes, a patch that cannot be applied is an error under every failurePolicy.
 api::ApiResult<void> apply(const Webhook& webhook, json::Array patch, AdmissionRequest& request,
                            const CatalogueEntry& version) {
   if (patch.empty()) return {};

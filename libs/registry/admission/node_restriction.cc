@@ -28,7 +28,7 @@ constexpr std::string_view kKubeletLabels[] = {"kubernetes.io/hostname",
                                                "failure-domain.beta.kubernetes.io/region",
                                                "failure-domain.beta.kubernetes.io/zone"};
 
-// Administrators choose with these labels where pods may run, so a node must not give them to itself.
+// Administrators use these labels to control where pods run, so a node must not set them on itself.
 bool is_reserved(std::string_view label) {
   const std::size_t slash = label.find('/');
   if (slash == std::string_view::npos) return false;
@@ -65,7 +65,8 @@ bool changes_member(const Operation& operation, std::initializer_list<std::strin
   return before == nullptr || after == nullptr ? before != after : !(*before == *after);
 }
 
-// A ReplicaSet would adopt a pod without a controller, and delete one of its own pods for it.
+// A ReplicaSet would adopt a mirror pod that has no controller, and then delete one of its real pods as
+// surplus.
 bool is_controlled_by_node(Surroundings& surroundings, const json::Value& pod, const std::string& name) {
   const json::Array& owners = json::list_at_path(pod, {"metadata", "ownerReferences"});
   const json::Value* node = surroundings.find("", "nodes", "", name);
@@ -103,7 +104,7 @@ std::string refuse_for_status(const Operation& operation, const std::string& sel
   if (!changed_label(operation, [](std::string_view) { return true; }).empty())
     return self + "cannot update labels through pod status";
   if (changes_list(operation, {"status", "resourceClaimStatuses"}))
-    return self + "cannot update resource claim statues";  // as Kubernetes spells it
+    return self + "cannot update resource claim statues";  // Kubernetes has the same typo
   if (changes_member(operation, {"status", "extendedResourceClaimStatus"}))
     return self + "cannot update extended resource claim status";
   return {};
@@ -192,7 +193,8 @@ std::string refuse(Surroundings& surroundings, const Operation& operation) {
   if (operation.group.empty() && operation.resource == "persistentvolumes" &&
       !ends_own_volume(operation, *node))
     return self + "can only change deleted persistentvolumes on its own disk, and not their spec";
-  // Kubernetes' kubelets write how far they have resized a volume. Coxswain's kubelets do not resize volumes.
+  // Upstream kubelets update claims to report the progress of a volume resize. Coxswain's kubelets do not
+  // resize volumes.
   if (operation.group.empty() && operation.resource == "persistentvolumeclaims")
     return self + "is not allowed to modify persistentvolumeclaims";
   if (operation.resource == "leases" && (operation.ns != "kube-node-lease" || operation.name != *node))

@@ -25,10 +25,10 @@ struct WebhookCall;       // backends/webhook_caller.h
 // The group of the objects with which administrators configure admission: webhooks and policies.
 inline constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.io";
 
-// Something that takes time, such as the call of a webhook.
+// An asynchronous request of a plugin, such as a webhook call.
 struct Question {
   using Answer = std::function<void(json::Value)>;
-  std::string key;  // equal for equal questions: each is sent once for a write
+  std::string key;  // a write sends only one question for each key
   // Must not block. Must call `answer` exactly once, from any thread, also after a timeout.
   std::function<void(Answer answer)> send;
 };
@@ -41,8 +41,8 @@ class Surroundings {
  public:
   explicit Surroundings(const Context& c) : context(c) {}
   virtual ~Surroundings() = default;
-  // Another object as it is stored now, by group, plural resource, namespace ("" for cluster scope) and name;
-  // null: it does not exist. Valid until the plugin returns.
+  // Returns another object as it is stored now, or null if it does not exist. `resource` is the plural, and
+  // `ns` is "" for cluster scope. The result is valid until the plugin returns.
   virtual const json::Value* find(std::string_view group, std::string_view resource, std::string_view ns,
                                   const std::string& name) = 0;
   // All objects of a kind in a namespace, or of a cluster-wide kind. It is for kinds with few objects, such
@@ -66,14 +66,14 @@ class Surroundings {
   // Whether the user who makes this write is also authorized for `access`.
   virtual bool user_may(const Access& access) = 0;
   virtual bool other_user_may(const UserInfo& user, const Access& access) = 0;
-  // The rules of all roles that the user has in a namespace; "": in the whole cluster.
+  // Returns the rules of all roles that the user has in `ns`, or cluster-wide if `ns` is empty.
   virtual std::vector<PolicyRule> rules_of_user(std::string_view ns) = 0;
   // Returns the answer to a question, or null while it is pending. The plugin should then return any result:
   // it runs again when the answer arrives. No thread waits meanwhile.
   virtual const json::Value* ask(Question question) = 0;
   // Like ask(), for a webhook call. `make` is not called if the answer has already arrived.
   struct WebhookAnswer {
-    const json::Value* review = nullptr;  // null without a failure: the call is pending
+    const json::Value* review = nullptr;  // the call is pending if this is null and there is no failure
     std::string failure;
   };
   virtual WebhookAnswer ask_webhook(const std::string& key, const std::function<WebhookCall()>& make) = 0;

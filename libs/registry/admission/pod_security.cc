@@ -13,7 +13,7 @@ namespace {
 using pod_standards::Standard;
 using pod_standards::Standards;
 
-// Kubernetes looks at as many pods, for a second at most.
+// Kubernetes checks the same number of pods, and stops after one second.
 constexpr Surroundings::Most kMostExistingPods{.objects = 3000, .bytes = 16 << 20};
 
 Standards standards_around(Surroundings& surroundings, const Operation& operation) {
@@ -78,7 +78,7 @@ void warn_of_existing_pods(Surroundings& surroundings, const Operation& operatio
       (now.minor == before.minor && now.level <= before.level))
     return;
   if (!surroundings.is_on_worker()) return surroundings.continue_on_worker();
-  std::map<std::string, std::vector<std::string>> pods;  // their names, by what they violate
+  std::map<std::string, std::vector<std::string>> pods;  // pod names, grouped by violation
   std::size_t checked = 0;
   const std::size_t all =
       surroundings.visit("", "pods", operation.name, kMostExistingPods, [&](const json::Value& pod) {

@@ -1,4 +1,4 @@
-// What the admission plugins add to pods, and which pods they refuse.
+// Tests how the admission plugins change pods, and which pods they refuse.
 #include <algorithm>
 #include <map>
 #include <catch2/catch.hpp>
@@ -8,10 +8,10 @@
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
 
-TEST_CASE("a pod is admitted by what it names") {
+TEST_CASE("the admission of a pod depends on the objects that it references") {
   struct Case {
-    const char* spec;      // the pod's, besides its containers
-    const char* expected;  // why not, from its beginning; else members of the admitted spec
+    const char* spec;      // the pod's spec without its containers
+    const char* expected;  // the start of the error, or members of the admitted spec
     bool admitted;
   };
   const char* const kPlain =
@@ -123,13 +123,13 @@ TEST_CASE("a mirror pod has no service account") {
         "a mirror pod may not reference service accounts");
 }
 
-TEST_CASE("a pod goes to the nodes of its RuntimeClass") {
+TEST_CASE("a pod gets the scheduling constraints of its RuntimeClass") {
   struct Case {
-    const char* scheduling;  // of the class
-    const char* spec;        // of the pod
+    const char* scheduling;  // the RuntimeClass's `scheduling`
+    const char* spec;        // the pod's spec
     const char* expected;    // members of the admitted spec, or why it is refused
   };
-  // How the lists are merged was compared with a kube-apiserver.
+  // The expected merge results were checked against a kube-apiserver.
   const Case cases[] = {
       {R"({"nodeSelector":{"a":"1"}})", "{}", R"({"nodeSelector":{"a":"1"}})"},
       {R"({"nodeSelector":{"a":"1"}})", R"({"nodeSelector":{"a":"1","b":"2"}})",
@@ -168,7 +168,7 @@ TEST_CASE("a pod goes to the nodes of its RuntimeClass") {
       continue;
     }
     CHECK(why.empty());
-    // Besides those that every pod gets.
+    // Ignores the default tolerations that every pod gets.
     if (json::Value* tolerations = pod.find_path({"spec", "tolerations"})) {
       json::Array& list = tolerations->as_array();
       list.erase(std::remove_if(list.begin(), list.end(),

@@ -1,6 +1,6 @@
-// Writes status.typeChecking of a ValidatingAdmissionPolicy: the mistakes that its expressions have when
-// `object` and `params` have the types of their kinds. That is done in the write that changes the spec, so no
-// controller is needed.
+// Writes status.typeChecking of a ValidatingAdmissionPolicy, which lists the type errors of its expressions
+// when `object` and `params` have the types of their kinds. The check runs in the write that changes the
+// spec, so no controller is needed.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -18,8 +18,9 @@ namespace {
 
 using api::schema::Resource;
 
-constexpr std::size_t kMaxKinds = 10;                 // as in Kubernetes
-constexpr std::size_t kMaxWarningBytes = 128 * 1024;  // of all together: the policy must fit into the store
+constexpr std::size_t kMaxKinds = 10;  // as in Kubernetes
+// Limits the total size of the warnings, so that the policy fits into the store.
+constexpr std::size_t kMaxWarningBytes = 128 * 1024;
 
 // The kinds that a rule names without a wildcard.
 std::vector<const Resource*> kinds_of(const json::Value& spec, const Catalogue& catalogue) {
@@ -65,8 +66,8 @@ json::Value check_types(Surroundings& surroundings, const json::Value& spec) {
     if (const CatalogueEntry* kind = find_param_kind(surroundings.catalogue(), *named))
       types.params = type_of(surroundings, *kind->resource);
   }
-  std::vector<std::string> warnings(
-      2 * json::list_at(spec, "validations").size());  // expression and message in turn
+  // Each validation has two entries: one for its expression, then one for its message.
+  std::vector<std::string> warnings(2 * json::list_at(spec, "validations").size());
   std::size_t bytes = 0;
   for (const Resource* kind : kinds_of(spec, surroundings.catalogue())) {
     types.object = type_of(surroundings, *kind);

@@ -1,4 +1,4 @@
-// The priority and preemptionPolicy of a pod are those of its PriorityClass, or of the default one.
+// A pod gets its priority and preemptionPolicy from its PriorityClass, or from the default class.
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/kinds/scheduling/global_default.h"
 
@@ -12,7 +12,7 @@ const json::Value* default_class(Surroundings& surroundings) {
   return surroundings.find_holder(kGroup, kClasses, kGlobalDefaultClaim);
 }
 
-// `priority_class` is null when the pod names none, and none is the default.
+// `priority_class` is null if the pod names no class and there is no default class.
 std::string set_priority(json::Value& spec, const json::Value* priority_class) {
   const std::int64_t priority = priority_class == nullptr ? 0 : priority_class->get_int("value");
   if (const json::Value* given = spec.find("priority");
@@ -47,7 +47,7 @@ std::string admit_new_pod(Surroundings& surroundings, json::Value& pod) {
   return set_priority(spec, found);
 }
 
-// A pod that is written again without its priority keeps it.
+// An update that omits the pod's priority keeps the old value.
 void keep_priority(const json::Value& old, json::Value& pod) {
   for (const char* key : {"priority", "preemptionPolicy"}) {
     const json::Value* before = old.find_path({"spec", key});
@@ -63,7 +63,8 @@ std::string mutate(Surroundings& surroundings, Operation& operation) {
   return {};
 }
 
-// The claim alone would refuse a second default class, too, but its error could not name the existing one.
+// The default class holds a claim (Strategy::claims), which already prevents a second default. This check
+// exists so that the error can name the current default class.
 std::string refuse_second_default(Surroundings& surroundings, const Operation& operation) {
   if (!operation.writes(kGroup, kClasses) || !operation.object.get_bool("globalDefault")) return {};
   const json::Value* found = default_class(surroundings);

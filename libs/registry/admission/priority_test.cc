@@ -1,4 +1,4 @@
-// PriorityClasses and pods together, over a store.
+// Tests PriorityClasses together with pods, using a store.
 #include <catch2/catch.hpp>
 
 #include "libs/registry/test_cluster.h"

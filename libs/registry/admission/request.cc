@@ -12,7 +12,7 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kMostObjectBytes = 3 * 1024 * 1024;  // as for the body of a request
+constexpr std::size_t kMostObjectBytes = 3 * 1024 * 1024;  // the same limit as for a request body
 
 json::Value convert(const AdmissionRequest& request, json::Value object, const CatalogueEntry& from,
                     const CatalogueEntry& to) {

@@ -25,9 +25,9 @@ struct AdmissionRequest {
   struct Body {
     std::string_view group;
     std::string_view version;
-    std::string_view kind;  // "": they are objects of the resource
+    std::string_view kind;  // empty if the objects have the resource's kind
   } body;
-  std::string ns;  // of a Namespace: its name
+  std::string ns;  // a Namespace has its own name here
   std::string name;
   const UserInfo* user = nullptr;
   bool dry_run = false;
@@ -38,18 +38,18 @@ struct AdmissionRequest {
   std::function<json::Value()> options;
 
   // --- only while plugins change the object ----------------------------------------------------
-  // They see a new object without what the server gives it: uid, creationTimestamp, and a generated name.
+  // Plugins see a new object without its uid, creationTimestamp and generated name, which the server sets.
   bool is_new = false;
   std::string generated_name;
   // When a webhook or a policy has changed the object, all plugins run a second time.
   bool is_second_round = false;
-  int changes = 0;                  // of the object so far
-  std::map<std::string, int> seen;  // `changes` when each webhook or policy had its turn
+  int changes = 0;                  // how often the object has been changed so far
+  std::map<std::string, int> seen;  // the value of `changes` after each webhook or policy ran
   json::Value changed;
 };
 
-// `version`, here and below: `request.entry`, or another version of it that a rule names (matching.h).
-// A null value: the request has no such object.
+// In the functions below, `version` is `request.entry`, or another version of the resource that a rule names
+// (matching.h). These two return null if the request has no such object.
 json::Value object_as(const AdmissionRequest& request, const CatalogueEntry& version);
 json::Value old_object_as(const AdmissionRequest& request, const CatalogueEntry& version);
 
@@ -65,9 +65,9 @@ api::ApiResult<void> change_object(AdmissionRequest& request, const CatalogueEnt
 // reinvocationPolicy IfNeeded, and only if the object was changed after its first run. `key` identifies the
 // webhook or policy.
 bool has_turn(const AdmissionRequest& request, const std::string& key, std::string_view reinvocation_policy);
-void end_turn(AdmissionRequest& request, const std::string& key);  // after its changes
+void end_turn(AdmissionRequest& request, const std::string& key);  // call it after applying the changes
 
-// The schema of a subresource's own kind; null: there is none.
+// Returns the schema of a subresource's own kind, or null if there is none.
 const api::schema::Type* type_of_body(const AdmissionRequest::Body& body);
 
 }  // namespace coxswain::registry

@@ -1,5 +1,5 @@
-// Users can grant with Roles and bindings only what they may do themselves, unless they may "escalate" the
-// role or "bind" it.
+// Users can grant only the permissions that they have themselves, unless they have the verb "escalate" or
+// "bind" for the role.
 #include "libs/registry/admission/plugin.h"
 
 namespace coxswain::registry {
@@ -28,7 +28,7 @@ std::string check_rules(Surroundings& around, const Operation& operation,
 }
 
 std::string check_role(Surroundings& around, const Operation& operation) {
-  // Labels can make the rules a part of other ClusterRoles (aggregationRule).
+  // A label change counts too, because labels can aggregate the rules into other ClusterRoles.
   if (!has_changed(operation, {"rules"}) && !has_changed(operation, {"aggregationRule"}) &&
       !has_changed(operation, {"metadata", "labels"}))
     return {};
@@ -39,7 +39,7 @@ std::string check_role(Surroundings& around, const Operation& operation) {
                        .name = operation.name}))
     return {};
   std::vector<PolicyRule> granted = rules_of_role(operation.object);
-  if (operation.object.find("aggregationRule") != nullptr)  // it will get rules that are not known yet
+  if (operation.object.find("aggregationRule") != nullptr)  // the aggregated rules are not known yet
     granted.push_back({{"*"}, {"*"}, {"*"}, {}, {}});
   return check_rules(around, operation, granted);
 }

@@ -1,5 +1,5 @@
-// A new pod names a RuntimeClass that exists. It gets the overhead of the class, and goes to nodes that have
-// its runtime.
+// The RuntimeClass of a new pod must exist. The pod gets the overhead and the scheduling constraints of the
+// class.
 #include <algorithm>
 #include <limits>
 
@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::int64_t kForever = std::numeric_limits<std::int64_t>::max();
 
-// Tolerations that differ only in how long they hold.
+// Returns a group key. The tolerations of a group differ only in tolerationSeconds.
 std::string group_of(std::string_view key, std::string_view op, std::string_view value,
                      std::string_view effect) {
   return json::write(json::Value::array({key, op, value, effect}));
@@ -56,7 +56,7 @@ json::Array merge_tolerations(const json::Array& own, const json::Array& of_clas
   for (const json::Array* list : {&own, &of_class}) {
     for (const json::Value& toleration : *list) all.emplace_back(&toleration, Toleration(toleration));
   }
-  TextMap<std::int64_t> longest;  // by group
+  TextMap<std::int64_t> longest;  // the longest duration in each group
   for (const auto& [document, toleration] : all) {
     std::int64_t& seconds = longest.try_emplace(toleration.group, toleration.seconds).first->second;
     seconds = std::max(seconds, toleration.seconds);
@@ -66,7 +66,7 @@ json::Array merge_tolerations(const json::Array& own, const json::Array& of_clas
     return found != longest.end() && found->second >= seconds;
   };
   json::Array merged;
-  TextSet taken;  // groups
+  TextSet taken;  // the groups that are already in `merged`
   for (const auto& [document, toleration] : all) {
     const std::vector<std::string> wider = toleration.wider_groups();
     const bool superfluous =

@@ -12,7 +12,7 @@
 namespace coxswain::registry {
 namespace {
 
-// An external address and port of a Service that are also those of an api-server.
+// An external address and port of a Service that an api-server also uses.
 struct Clash {
   ChosenAddress address;
   std::int64_t port = 0;

@@ -34,7 +34,7 @@ TEST_CASE("a Service may not have the address and port of an api-server") {
     service["spec"]["ports"].as_array()[0].set("port", c.port);
     CHECK(leaves_servers_alone(find, nullptr, service) == c.admitted);
     CHECK(leaves_servers_alone(find, &old, service) == c.admitted);
-    CHECK(leaves_servers_alone(find, &service, service));  // what is there may stay
+    CHECK(leaves_servers_alone(find, &service, service));  // an existing conflict may stay
   }
 }
 

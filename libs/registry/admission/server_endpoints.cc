@@ -36,8 +36,8 @@ std::string mutate(Surroundings&, Operation& operation) {
          "\"default\"), and only api-servers may change it";
 }
 
-// Api-servers restore the Service, but a user who repeats a change would still cut off the pods of all
-// namespaces.
+// The api-servers restore the Service, but a user who keeps changing it could still cut all pods off from the
+// API.
 std::string validate(Surroundings& surroundings, const Operation& operation) {
   if (operation.resource != "services" || !operation.group.empty() || operation.ns != "default" ||
       operation.action == Action::kDelete || operation.old == nullptr ||

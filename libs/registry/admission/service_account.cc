@@ -1,5 +1,5 @@
-// A new pod has a ServiceAccount that exists, "default" when it names none, and the account's
-// imagePullSecrets.
+// The ServiceAccount of a new pod must exist, and is "default" if the pod names none. The pod gets the
+// account's imagePullSecrets.
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/registry/admission/plugin.h"
 #include "libs/registry/validation/field_errors.h"

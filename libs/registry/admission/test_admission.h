@@ -19,8 +19,9 @@ inline json::Value parsed(const std::string& text) {
   return *value;
 }
 
-// Other objects, by group, plural resource, namespace and name. The holder of a claim has no namespace, and
-// the claim as its name. A list has no name, and is an array.
+// Looks up other objects by group, plural resource, namespace and name. To find the holder of a claim, it is
+// called with no namespace and the claim as the name. For a list, it is called with no name and returns an
+// array.
 using FindObject = std::function<std::optional<json::Value>(std::string_view group, std::string_view resource,
                                                             std::string_view ns, const std::string& name)>;
 
@@ -69,7 +70,7 @@ struct WrittenObject {
   std::string_view group;
   std::string_view resource;
   std::string_view subresource;
-  const json::Value* old = nullptr;  // null: it is new
+  const json::Value* old = nullptr;  // null for a new object
 };
 
 // Returns why the write of `object` is refused, or an empty string if it is admitted.

@@ -18,10 +18,10 @@ constexpr std::size_t kMaxWarnings = 100;
 struct Violation {
   std::string message;
   std::string reason = "Invalid";
-  bool always_denies = false;  // whatever the actions of the binding are
+  bool always_denies = false;  // overrides the binding's validationActions
 };
 
-// A messageExpression that fails, or gives no single line, counts as absent.
+// A messageExpression is ignored if it fails or its result is not a single line.
 std::string message_of(PolicyRun& run, const json::Value& validation, const PolicyExpression& expression) {
   if (expression.program) {
     const Result<json::Value> made = run.run(expression);
@@ -64,7 +64,7 @@ std::vector<Violation> violations_of(PolicyWork& work, const AdmissionRequest& r
     fail(holds.error().message, false);
     if (run.out_of_budget()) return found;
   }
-  // There is no audit log for the values of auditAnnotations, but their errors count.
+  // The values of auditAnnotations are discarded, because there is no audit log. Their errors still count.
   if (!policy.annotations.empty()) run.start(api::cel::kObjectBudget);
   for (const PolicyExpression& annotation : policy.annotations) {
     if (const Result<json::Value> value = run.run(annotation); !value.ok())

@@ -36,8 +36,8 @@ struct WebhookVerdict {
 std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const Webhook& webhook,
                                               const AdmissionRequest& request, const CatalogueEntry& version);
 
-// Reads the AdmissionReview that a webhook has answered. `review_version` and `uid`: those of the request.
-// Fails if the response is invalid.
+// Parses a webhook's response, and fails if it is invalid. `review_version` and `uid` are the values that
+// were sent in the request.
 Result<WebhookVerdict> read_verdict(const Webhook& webhook, const std::string& review_version,
                                     const std::string& uid, const json::Value& review);
 

@@ -1,4 +1,4 @@
-// tests/integration/test_webhooks.py has what webhooks see of each kind of request.
+// tests/integration/test_webhooks.py checks the reviews that webhooks receive for each kind of request.
 #include "libs/registry/admission/webhook.h"
 
 #include <netinet/in.h>
@@ -52,7 +52,8 @@ class HeldWebhook {
     std::filesystem::remove_all(dir_);
   }
 
-  // `count` validating webhooks for ConfigMaps, whose failures are ignored. `port`: 0 is this server's.
+  // Registers `count` validating webhooks for ConfigMaps, with the failurePolicy Ignore. Port 0 means this
+  // server's port.
   void configure(Cluster& cluster, int count, int port = 0) const {
     json::Value configuration = parsed(R"({"metadata":{"name":"c"}})");
     for (int i = 0; i < count; ++i) {
@@ -100,7 +101,7 @@ TEST_CASE("the answers of webhooks are checked") {
     bool is_mutating;
     const char* version;
     const char* response;
-    const char* outcome;  // a part of it
+    const char* outcome;  // a substring of the expected outcome
   };
   const Row rows[] = {
       {false, "v1", R"({"uid":"u","allowed":true})", "allowed with 0"},
@@ -158,7 +159,7 @@ TEST_CASE("validating webhooks are asked at the same time, and one of them can d
 TEST_CASE("a user with too many open calls of webhooks gets 429, whatever their failure policy is") {
   HeldWebhook webhook;
   Cluster cluster;
-  // The kernel takes connections to this port, and nothing ever answers on them.
+  // The kernel accepts connections to this port, but no server answers them.
   const Descriptor silent(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in address{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
   socklen_t size = sizeof address;
@@ -170,7 +171,7 @@ TEST_CASE("a user with too many open calls of webhooks gets 429, whatever their 
   cluster.json("POST", kMaps, 429, R"({"metadata":{"name":"m"}})");
 }
 
-TEST_CASE("a write whose webhook has not answered is not done when the server stops") {
+TEST_CASE("a write that still waits for its webhook is not committed when the server stops") {
   HeldWebhook webhook;
   Cluster cluster;
   webhook.configure(cluster, 1);

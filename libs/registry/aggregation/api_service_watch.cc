@@ -19,7 +19,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::string_view kPrefix = "/registry/apiregistration.k8s.io/apiservices/";
-constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // between two checks
+constexpr std::int64_t kAvailableMs = 30'000, kUnavailableMs = 2'000;  // the intervals between checks
 constexpr std::int64_t kAnswerMs = 5'000;
 constexpr std::int64_t kPauseMs = 100;  // api-servers that disagree must not keep each other busy
 constexpr std::size_t kMostListBytes = 1024 * 1024;
@@ -83,7 +83,7 @@ Result<void> ApiServiceWatch::read() {
     const auto before = known_.find(key);
     Known& known = now[key];
     if (before != known_.end()) known = before->second;
-    // The last known state of its server stays until the check, so that discovery does not flicker.
+    // The server's last known state is kept until the next check, so that discovery does not flicker.
     if (known.object != nullptr && !(spec_of(*known.object) == spec_of(**object))) known.due_ms = 0;
     known.object = *object;
   }

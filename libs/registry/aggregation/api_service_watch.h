@@ -26,7 +26,7 @@ class ApiServiceWatch {
  private:
   struct Known {
     ParsedObjects::Pointer object;
-    std::int64_t due_ms = 0;  // of the next check
+    std::int64_t due_ms = 0;  // the time of the next check
     json::Value condition;    // null: not checked yet
     json::Value resources;    // see ExtensionApi
   };

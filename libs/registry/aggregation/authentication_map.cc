@@ -11,7 +11,8 @@ using json::Value;
 
 constexpr char kName[] = "extension-apiserver-authentication";
 
-// All users have certificates of this CA, so the list of allowed names is what protects the headers.
+// This CA also signs the certificates of all users, so only the list of allowed names keeps them from forging
+// the identity headers.
 Value content_of(const std::string& ca_pem) {
   return Value::object({{"client-ca-file", ca_pem},
                         {"requestheader-client-ca-file", ca_pem},

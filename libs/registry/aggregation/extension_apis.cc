@@ -38,7 +38,7 @@ Value& group_in(json::Array& groups, const std::string& name, bool is_aggregated
 
 Value resources_for_discovery(const Value& list, const std::string& group, const std::string& version) {
   json::Array out;
-  TextMap<std::size_t> places;  // in `out`, by name
+  TextMap<std::size_t> places;  // maps each name to its index in `out`
   for (const Value& resource : json::list_at(list, "resources")) {
     const std::string name = resource.get_string("name");
     const std::size_t slash = name.find('/');

@@ -16,7 +16,7 @@ namespace coxswain::registry {
 struct ExtensionApi {
   std::string group;
   std::string version;
-  json::Value spec;       // of its APIService; without a `service` for usage/metrics_api.h
+  json::Value spec;       // the APIService's spec; it has no `service` for usage/metrics_api.h
   json::Value resources;  // in the form of aggregated discovery; null: its server does not answer
 
   bool operator==(const ExtensionApi&) const = default;
@@ -41,10 +41,10 @@ struct FrontProxy {
 class ExtensionApis {
  public:
   FrontProxy front_proxy;  // does not change once requests are served
-  // Request slots, separate from those of the proxies, which users of pods can hold indefinitely. While an
-  // APIService cannot be reached, namespaces are not deleted and pods are not scaled.
+  // APIServices have their own request slots, because users can hold the proxies' slots indefinitely. That
+  // would make APIServices unreachable, and so block namespace deletion and autoscaling.
   UserPlaces places{512, 128};
-  NodeReports node_reports;  // for metrics.k8s.io, while no other server serves it
+  NodeReports node_reports;  // used for metrics.k8s.io unless another server serves that group
 
   struct Snapshot {
     std::vector<ExtensionApi> apis;  // in the order of their priorities

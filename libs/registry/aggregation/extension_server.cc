@@ -14,7 +14,7 @@
 namespace coxswain::registry {
 namespace {
 
-// The spec of the APIService for /apis/GROUP/VERSION and the paths below it; null: there is none.
+// Returns the spec of the APIService that serves a path at or below /apis/GROUP/VERSION, or null.
 json::Value spec_for(const Core& core, const std::string& path) {
   const std::shared_ptr<const ExtensionApis::Snapshot> snapshot = core.extensions->get();
   if (snapshot == nullptr || !path.starts_with("/apis/")) return nullptr;

@@ -7,7 +7,8 @@
 
 namespace coxswain::registry {
 
-// Returns the options of a client with that certificate, or kUnavailable. `spec` is that of the APIService.
+// Returns the options of a client with the front proxy's certificate, or kUnavailable. `spec` is the
+// APIService's spec.
 Result<http::ClientOptions> client_of_extension(Core& core, const json::Value& spec);
 http::Headers identity_headers(const UserInfo& user);
 

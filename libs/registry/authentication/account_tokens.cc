@@ -62,7 +62,7 @@ Result<void> AccountTokens::load(store::Store& store) {
   if (!known.ok() && known.error().code == ErrorCode::kNotFound) {
     COX_ASSIGN_OR_RETURN(const std::string pem, pki::TokenKey::make_pem());
     store::Txn txn;
-    txn.compares.push_back({kStoreKey, 0});  // another api-server may be faster
+    txn.compares.push_back({kStoreKey, 0});  // another api-server may create the key first
     txn.ops.push_back({store::Op::Type::kPut, kStoreKey, pem, store::kNoSplice});
     COX_RETURN_IF_ERROR(store.txn_wait(std::move(txn)));
     known = store.get(kStoreKey);

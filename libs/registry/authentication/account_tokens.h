@@ -24,8 +24,8 @@ inline constexpr const char* kTokenIssuer = "https://kubernetes.default.svc.clus
 
 struct TokenClaims {
   std::string ns, account, account_uid;
-  std::string pod, pod_uid;    // the token is valid while this pod exists; "": it has no pod
-  std::string node, node_uid;  // of the pod when the token was made; informational only
+  std::string pod, pod_uid;    // the token is valid while this pod exists; empty if it is not bound to a pod
+  std::string node, node_uid;  // the pod's node when the token was issued; informational only
   std::string id;              // the token's id; "" in tokens of earlier releases
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
@@ -54,7 +54,8 @@ class AccountTokens {
   mutable std::mutex mutex_;
   // Guarded by mutex_.
   std::shared_ptr<const Key> key_;
-  TextMap<std::shared_ptr<const TokenClaims>> verified_;  // signatures cost more than all other checks
+  // A cache, because verifying a signature costs more than all other checks.
+  TextMap<std::shared_ptr<const TokenClaims>> verified_;
 };
 
 // Returns the user of a token, or nullopt if its ServiceAccount or its pod no longer exists.

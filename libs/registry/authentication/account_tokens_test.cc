@@ -37,7 +37,7 @@ struct TokenCluster : Cluster {
 
 }  // namespace
 
-TEST_CASE("a token is good as long as its ServiceAccount and its pod are there") {
+TEST_CASE("a token is valid as long as its ServiceAccount and its pod exist") {
   TokenCluster cluster;
   cluster.json("POST", kAccounts, 201, R"({"metadata":{"name":"robot"}})");
   cluster.json(
@@ -49,7 +49,7 @@ TEST_CASE("a token is good as long as its ServiceAccount and its pod are there")
   const std::string foreign = cluster.token(R"({"audiences":["vault"]})");
   CHECK(cluster.ask(free) == 200);
   CHECK(cluster.ask(bound) == 200);
-  CHECK(cluster.ask(foreign) == 401);  // it is for another program
+  CHECK(cluster.ask(foreign) == 401);  // the token has another audience
   CHECK(cluster.ask(free, "GET", kPods) == 403);
   CHECK(cluster.ask("") == 401);
   CHECK(cluster.ask("a.b.c") == 401);
@@ -69,11 +69,11 @@ TEST_CASE("a token is good as long as its ServiceAccount and its pod are there")
   CHECK(cluster.ask(bound) == 401);
   CHECK(cluster.ask(free) == 200);
   cluster.json("DELETE", kAccounts + "/robot", 200);
-  cluster.json("POST", kAccounts, 201, R"({"metadata":{"name":"robot"}})");  // another one
+  cluster.json("POST", kAccounts, 201, R"({"metadata":{"name":"robot"}})");  // same name, new uid
   CHECK(cluster.ask(free) == 401);
 }
 
-TEST_CASE("finalizers keep the tokens of a deleted pod or ServiceAccount good for a minute only") {
+TEST_CASE("tokens expire a minute after their pod or ServiceAccount is deleted, despite finalizers") {
   TestClock clock;
   Options options;
   options.clock = &clock;
@@ -95,7 +95,7 @@ TEST_CASE("finalizers keep the tokens of a deleted pod or ServiceAccount good fo
   CHECK(cluster.ask(free) == 401);
 }
 
-TEST_CASE("a TokenReview answers with the audiences that the token is meant for, and takes 100 of them") {
+TEST_CASE("a TokenReview returns the token's matching audiences, and accepts at most 100") {
   TokenCluster cluster;
   cluster.json("POST", kAccounts, 201, R"({"metadata":{"name":"robot"}})");
   const std::string token = cluster.token(R"({"audiences":["vault","a1"]})");
@@ -114,7 +114,7 @@ TEST_CASE("a TokenReview answers with the audiences that the token is meant for,
   CHECK(meant({"a1", "x", "vault"}, 100) == R"(["a1","vault"])");
   CHECK(meant({"vault"}, 1) == R"(["vault"])");
   CHECK(meant({"x"}, 100).empty());
-  CHECK(meant({}, 0).empty());  // it is not meant for the API of the cluster
+  CHECK(meant({}, 0).empty());  // the cluster's API is not an audience of the token
 
   const json::Value refused = review({"vault"}, 101, 422);
   const json::Value& cause = refused.find_path({"details", "causes"})->as_array().at(0);

@@ -13,7 +13,7 @@ inline std::string account_user_name(std::string_view ns, std::string_view accou
   return std::string(kAccountUserPrefix) + std::string(ns) + ":" + std::string(account);
 }
 
-// Without "system:authenticated", which all users have.
+// The result omits "system:authenticated", which all users have.
 inline std::vector<std::string> account_groups(std::string_view ns) {
   return {"system:serviceaccounts", "system:serviceaccounts:" + std::string(ns)};
 }

@@ -11,7 +11,8 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostCombinations = 10'000;
-constexpr std::size_t kMostComparisons = 20'000'000;  // each combination is compared with each owned text
+// Each combination of a wanted rule is compared with each string of the owned rules.
+constexpr std::size_t kMostComparisons = 20'000'000;
 
 using Names = std::vector<std::string>;
 
@@ -20,7 +21,7 @@ bool has(const Names& list, std::string_view wanted) {
                      [&](const std::string& one) { return one == "*" || one == wanted; });
 }
 
-// "*", "pods", "pods/log" or "*/scale"
+// An entry of `list` looks like "*", "pods", "pods/log" or "*/scale".
 bool has_resource(const Names& list, const Access& access) {
   return std::any_of(list.begin(), list.end(), [&](std::string_view one) {
     if (one == "*") return true;
@@ -33,7 +34,7 @@ bool has_resource(const Names& list, const Access& access) {
   });
 }
 
-// "/healthz", or "/healthz/*" for all below it
+// An entry of `list` is a path such as "/healthz", or a prefix pattern such as "/healthz/*".
 bool has_path(const Names& list, std::string_view path) {
   return std::any_of(list.begin(), list.end(), [&](std::string_view one) {
     return one == path || (one.ends_with('*') && path.starts_with(one.substr(0, one.size() - 1)));
@@ -44,7 +45,7 @@ Names names_at(const json::Value& rule, const char* member) {
   return json::strings_in(json::list_at(rule, member));
 }
 
-// `every_name`: the access is not for certain objects, so rules with resourceNames do not allow it.
+// With `every_name`, the access is to all objects, so rules with resourceNames do not allow it.
 bool any_allows(const std::vector<PolicyRule>& rules, const Access& access, bool every_name) {
   return std::any_of(rules.begin(), rules.end(), [&](const PolicyRule& rule) {
     return (!every_name || rule.names.empty()) && allows(rule, access);

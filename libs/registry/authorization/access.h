@@ -12,7 +12,7 @@ namespace coxswain::registry {
 
 struct Access {
   std::string_view verb;
-  std::string_view path;  // of a request that is not about objects, such as "/metrics"; else ""
+  std::string_view path;  // the path of a non-resource request, such as "/metrics"; otherwise ""
   std::string_view group;
   std::string_view resource;
   std::string_view subresource;

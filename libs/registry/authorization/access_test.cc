@@ -7,7 +7,7 @@
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
 
-TEST_CASE("a rule allows what it names") {
+TEST_CASE("a rule allows only the requests that it matches") {
   struct Row {
     const char* rule;
     Access access;
@@ -47,7 +47,7 @@ TEST_CASE("a rule allows what it names") {
   }
 }
 
-TEST_CASE("several rules can cover another one") {
+TEST_CASE("several rules together can cover another rule") {
   const auto covers = [](const std::vector<PolicyRule>& rules, const PolicyRule& wanted) {
     return find_uncovered(rules, {wanted}) == nullptr;
   };
@@ -77,7 +77,7 @@ TEST_CASE("long rules are compared with fewer combinations") {
   CHECK(find_uncovered(owned, {many}) != nullptr);
 }
 
-TEST_CASE("a kubelet may do what its node needs") {
+TEST_CASE("a kubelet has the permissions that its node needs") {
   const auto may = [](const Access& access, std::string_view selector = "") {
     return node_may("n1", access, {.fields = selector}) == Permission::kAllowed;
   };

@@ -1,4 +1,4 @@
-// Requests of users who are no administrators.
+// Tests requests of users who are not administrators.
 #include <chrono>
 #include <thread>
 
@@ -13,7 +13,7 @@ namespace {
 const std::string kRbac = "/apis/rbac.authorization.k8s.io/v1";
 const std::string kPods = "/api/v1/namespaces/default/pods";
 
-// The same store, for users with certificates.
+// Adds a second registry on the same store, which authenticates users by their certificates.
 struct UserCluster : Cluster {
   Registry users{*store, Options()};
   UserCluster() { REQUIRE(users.bootstrap().ok()); }
@@ -46,7 +46,7 @@ std::string binding(const std::string& user, const std::string& role, const std:
 
 }  // namespace
 
-TEST_CASE("users may do what roles allow, from the moment of their binding to its end") {
+TEST_CASE("users have the permissions of a role for as long as their binding exists") {
   UserCluster cluster;
   const std::string refused = cluster.as("jane", "GET", kPods);
   CHECK(refused.starts_with("403"));
@@ -85,7 +85,7 @@ TEST_CASE("users may do what roles allow, from the moment of their binding to it
   CHECK(cluster.soon("jane", kPods, "403"));
 }
 
-TEST_CASE("a rule for one name allows no creation of others") {
+TEST_CASE("a rule for one name does not allow creating objects with other names") {
   UserCluster cluster;
   const std::string maps = "/api/v1/namespaces/default/configmaps",
                     of_mine = "?fieldSelector=metadata.name%3Dmine";
@@ -98,7 +98,7 @@ TEST_CASE("a rule for one name allows no creation of others") {
   CHECK(cluster.as("jane", "POST", maps + of_mine, R"({"metadata":{"name":"other"}})").starts_with("403"));
 }
 
-TEST_CASE("users who may only read run no commands in containers") {
+TEST_CASE("read-only users cannot run commands in containers") {
   UserCluster cluster;
   cluster.json("POST", kRbac + "/clusterroles", 201,
                R"({"metadata":{"name":"auditor"},"rules":[{"verbs":["get","list","watch"],)"
@@ -163,7 +163,7 @@ TEST_CASE("users can grant only what they have") {
   CHECK(cluster.as("jane", "POST", bindings, binding("jane", "cluster-admin", "e")).starts_with("403"));
 }
 
-TEST_CASE("users cannot get the rules of a ClusterRole with its labels") {
+TEST_CASE("users cannot gain the rules of a ClusterRole by changing its labels") {
   UserCluster cluster;
   const std::string roles = kRbac + "/clusterroles";
   cluster.json("POST", roles, 201,
@@ -182,7 +182,7 @@ TEST_CASE("users cannot get the rules of a ClusterRole with its labels") {
 }
 
 // One small RoleBinding can name a user thousands of times, and one Role can have thousands of rules.
-TEST_CASE("a request looks at a limited number of rules, and those of the cluster come first") {
+TEST_CASE("a request checks a limited number of rules, cluster-wide rules first") {
   RoleBindings roles;
   const UserInfo jane{"jane", {"readers"}};
   const auto set = [&](const char* resource, const char* ns, const char* name, const std::string& text) {
@@ -201,7 +201,7 @@ TEST_CASE("a request looks at a limited number of rules, and those of the cluste
   const std::string me = R"({"kind":"User","name":"jane"})";
   set("roles", "shop", "many", R"({"rules":[)" + list(1'000, rule) + "]}");
   set("rolebindings", "shop", "b", bound("Role", "many", list(1'000, me)));
-  CHECK(roles.rules_of(jane, "shop").size() == 1'000);  // and not a million
+  CHECK(roles.rules_of(jane, "shop").size() == 1'000);  // a million without the limit
   CHECK(roles.allows(jane, {.verb = "get", .resource = "pods", .ns = "shop"}));
 
   set("roles", "shop", "more", R"({"rules":[)" + list(RoleBindings::kMostTexts, rule) + "]}");
@@ -217,7 +217,7 @@ TEST_CASE("a request looks at a limited number of rules, and those of the cluste
   CHECK_FALSE(roles.allows(jane, {.verb = "get", .resource = "pods", .ns = "shop"}));
 }
 
-TEST_CASE("long texts in roles count as many") {
+TEST_CASE("a long string in a role counts as several towards the limit") {
   RoleBindings roles;
   const json::Value role =
       json::parse(R"({"rules":[{"verbs":["get"],"resourceNames":[")" + std::string(500'000, 'x') + R"("]}]})")
@@ -230,7 +230,7 @@ TEST_CASE("long texts in roles count as many") {
   CHECK(roles.rules_of({"jane", {}}, "shop").size() == 2);
 }
 
-TEST_CASE("the name servers write only what leads to them") {
+TEST_CASE("the name servers may write only their own Service and EndpointSlices") {
   UserCluster cluster;
   std::vector<std::string> groups;
   const auto make = [&](const std::string& ns, const std::string& node, const std::string& service) {
@@ -244,7 +244,8 @@ TEST_CASE("the name servers write only what leads to them") {
         .substr(0, 3);
   };
   REQUIRE(cluster.soon("system:coxswain-dns", "/apis/discovery.k8s.io/v1/endpointslices", "200"));
-  CHECK(make("kube-system", "n0", "kube-dns") == "403");  // the certificate that all nodes had
+  // The old certificate, which all nodes shared, names no node.
+  CHECK(make("kube-system", "n0", "kube-dns") == "403");
   groups = {"coxswain:on:n1"};
   CHECK(make("kube-system", "n2", "kube-dns") == "403");
   CHECK(make("kube-system", "n1", "metrics") == "403");
@@ -252,7 +253,7 @@ TEST_CASE("the name servers write only what leads to them") {
   CHECK(make("kube-system", "n1", "kube-dns") == "201");
 }
 
-TEST_CASE("neither the node nor the user of a pod can take the room that others need in it") {
+TEST_CASE("neither a node nor a user can make a pod too large for other writers") {
   UserCluster cluster;
   const std::string merge = "application/merge-patch+json", target = kPods + "/p";
   cluster.json(
@@ -304,7 +305,7 @@ TEST_CASE("kubelets write the objects of their own node") {
     node.set("spec", json::parse(spec).value());
     CHECK(as_node("PUT", "/api/v1/nodes/n1", json::write(node)) == "403");
   }
-  // It leaves room for the taints of others.
+  // A kubelet must keep its Node small enough that taints can still be added.
   const auto with_status = [](std::size_t bytes) {
     return R"({"metadata":{"name":"n1"},"status":{"volumesInUse":[")" + std::string(bytes, 'v') + R"("]}})";
   };
@@ -318,12 +319,12 @@ TEST_CASE("kubelets write the objects of their own node") {
   CHECK(as_node("POST", kPods, pod("new", "n1")) == "403");
 }
 
-TEST_CASE("a node does not choose which pods come to it, nor replace the pods of others") {
+TEST_CASE("a node can neither attract pods nor displace the pods of a controller") {
   UserCluster cluster;
   const auto as_node = [&](const std::string& method, const std::string& target, const json::Value& body) {
     return cluster.as("system:node:n1", method, target, json::write(body), {"system:nodes"}).substr(0, 3);
   };
-  // The status of a PUT that changes one member of the metadata.
+  // Returns the HTTP status of a PUT that changes one member of the metadata.
   const auto change = [&](const std::string& target, const char* member, const std::string& value) {
     json::Value object = cluster.json("GET", target, 200);
     object["metadata"].set(member, json::parse(value).value());

@@ -61,7 +61,7 @@ bool add_selectors(json::Value& role, const json::Value& wanted) {
   return added;
 }
 
-// Compares subjects or references to roles. A text that is empty may also be left out.
+// Compares subjects or roleRefs. An empty string equals a missing member.
 bool is_same(const json::Value& a, const json::Value& b) {
   constexpr const char* kMembers[] = {"apiGroup", "kind", "namespace", "name"};
   return std::all_of(std::begin(kMembers), std::end(kMembers),

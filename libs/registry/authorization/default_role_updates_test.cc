@@ -14,7 +14,7 @@ using Update = std::optional<json::Value> (*)(const json::Value&, const json::Va
 struct Row {
   const char* about;
   const char* known;    // the stored object
-  const char* wanted;   // the default one
+  const char* wanted;   // the default object
   const char* updated;  // "": nothing is missing
 };
 
@@ -105,7 +105,7 @@ TEST_CASE("a default ClusterRoleBinding gets the subjects that it lacks") {
         });
 }
 
-TEST_CASE("a default object that is new lacks nothing") {
+TEST_CASE("a newly created default object needs no update") {
   for (const json::Value& role : default_cluster_roles()) {
     INFO(json::write(role));
     CHECK_FALSE(update_default_role(role, role).has_value());

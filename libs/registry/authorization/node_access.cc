@@ -45,7 +45,8 @@ Permission node_may(std::string_view node, const Access& access, const Selectors
       (reads && is_one_of(resource, {"pods", "serviceaccounts"})))
     return access.name.empty() || access.ns.empty() ? Permission::kRefused : Permission::kIfRelated;
   if (resource == "leases" && access.ns != "kube-node-lease") return Permission::kRefused;
-  // A node reads all Nodes, for the routes to their pods. The name of a new object is in the body.
+  // A node may read all Nodes, because it needs routes to their pods. A creation has its name only in the
+  // body, so the name cannot be checked here.
   const bool is_own = is_one_of(resource, {"leases", "csinodes"}) || (resource == "nodes" && !reads);
   return allowed_if(!is_own || access.verb == "create" || access.name == node);
 }

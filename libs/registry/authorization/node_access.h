@@ -1,4 +1,4 @@
-// The permissions of kubelets, as in Kubernetes' Node authorizer: no role gives them more or less. Pure.
+// The built-in permissions of kubelets, as in Kubernetes' Node authorizer. They do not depend on roles. Pure.
 #pragma once
 
 #include <optional>

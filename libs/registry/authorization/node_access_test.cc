@@ -1,4 +1,4 @@
-// What a node may read, and what its mirror pods may name.
+// Tests which objects a node may read, and which objects its mirror pods may reference.
 #include <memory>
 #include <string>
 #include <utility>
@@ -79,7 +79,7 @@ const Use kUses[] = {
 }  // namespace
 
 // The objects do not exist: 404 is the answer for a node that may read them.
-TEST_CASE("a node reads what its pods use, for as long as they exist") {
+TEST_CASE("a node may read the objects that its pods reference while the pods exist") {
   NodeCluster cluster;
   cluster.add_pod("plain", "n2");
   for (const Use& use : kUses) {
@@ -95,7 +95,7 @@ TEST_CASE("a node reads what its pods use, for as long as they exist") {
     CHECK(cluster.get("n1", "/api/v1/namespaces/kube-system/" + use.object) == 403);
     CHECK(cluster.get("n2", kDefault + "/" + use.object) == 403);
     cluster.remove_pod("p");
-    cluster.add_pod("p", "n2", use.spec);  // as a StatefulSet does
+    cluster.add_pod("p", "n2", use.spec);  // a StatefulSet reuses pod names like this
     CHECK(cluster.get("n1", kDefault + "/" + use.object) == 403);
     cluster.remove_pod("p");
   }
@@ -152,7 +152,7 @@ TEST_CASE("only the annotation makes a pod a mirror pod") {
   }
 }
 
-TEST_CASE("a node reads no pod of another node, and no Lease or attachment") {
+TEST_CASE("a node cannot read the pods, Lease or VolumeAttachments of another node") {
   NodeCluster cluster;
   cluster.add_pod("p", "n1");
   const std::string storage = "/apis/storage.k8s.io/v1";
@@ -172,11 +172,11 @@ TEST_CASE("a node reads no pod of another node, and no Lease or attachment") {
   CHECK(cluster.get("n2", kPods + "/p?fieldSelector=spec.nodeName%3Dn2") == 403);
   // The answer to a write that changes nothing would contain the pod, too.
   CHECK(cluster.ask("n2", "PATCH", kPods + "/p/status", "{}")->status() == 403);
-  // The errors of these patches would tell the name of its container.
+  // The errors of these patches would reveal the name of the pod's container.
   for (const char* patch : {R"([{"op":"copy","from":"/spec/containers/0/name","path":"/metadata/name"}])",
                             R"([{"op":"test","path":"/spec/containers/0/name","value":"a guess"}])"})
     CHECK(cluster.ask("n2", "PATCH", kPods + "/p/status", patch)->status() == 403);
-  // A conflict would tell the pod's UID, or that a guess is wrong.
+  // A conflict would reveal the pod's UID, or that a guessed UID is wrong.
   CHECK(cluster.ask("n2", "DELETE", kPods + "/p", R"({"preconditions":{"uid":"a guess"}})")->status() == 403);
   CHECK(cluster.ask("n2", "PUT", kPods + "/p/status", R"({"metadata":{"name":"p","resourceVersion":"1"}})")
             ->status() == 403);
@@ -213,7 +213,7 @@ TEST_CASE("a node reads the volumes of its pods and those on its disk") {
   CHECK(cluster.get("n2", kVolumes + "?fieldSelector=metadata.name%3Dfree") == 403);
 }
 
-TEST_CASE("a role can give a node more than its pods use") {
+TEST_CASE("a role can let a node read objects that its pods do not use") {
   Cluster cluster;
   cluster.json(
       "POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", 201,
@@ -263,7 +263,7 @@ TEST_CASE("a node cannot make its pods name other objects") {
   CHECK(cluster.get("n1", claims + "y") == 404);
   CHECK(write_status("q", R"({"status":{"message":"m"}})") == 200);
 
-  // Earlier releases have let nodes make such pods.
+  // Earlier releases allowed nodes to create such pods.
   cluster.json("POST", kPods, 201,
                R"({"metadata":{"name":"old","annotations":{"kubernetes.io/config.mirror":"x"}},)"
                R"("spec":{"nodeName":"n1",)" +
@@ -294,7 +294,7 @@ TEST_CASE("a node gets tokens only for the audiences that the pod names") {
   }
 }
 
-TEST_CASE("a node asks for no certificate of another node") {
+TEST_CASE("a node cannot request the certificate of another node") {
   const std::string of_n1 = R"(-----BEGIN CERTIFICATE REQUEST-----
 MIHsMIGSAgEAMDAxFTATBgNVBAoMDHN5c3RlbTpub2RlczEXMBUGA1UEAwwOc3lz
 dGVtOm5vZGU6bjEwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAQFnA4ntxCZJoMd

@@ -34,7 +34,7 @@ class NodeRelations {
   bool remembers(std::string_view node, const Access& access);
 
  private:
-  // A pod stays on its node, and its spec never stops naming an object.
+  // A cached pod stays valid while it exists, because it never changes its node or drops a reference.
   struct Pod {
     std::string key;
     store::Revision created = 0;

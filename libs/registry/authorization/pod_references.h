@@ -1,4 +1,4 @@
-// The objects of its namespace that a pod names. Its node may read them. Pure.
+// The objects that a pod references in its namespace. The pod's node may read them. Pure.
 #pragma once
 
 #include <compare>
@@ -18,12 +18,12 @@ struct PodReference {
   auto operator<=>(const PodReference&) const = default;
 };
 
-// Its ServiceAccount, Secrets, ConfigMaps, PersistentVolumeClaims and ResourceClaims. An object that the pod
-// names several times is in the list several times.
+// Returns the pod's ServiceAccount, Secrets, ConfigMaps, PersistentVolumeClaims and ResourceClaims. The list
+// may contain duplicates.
 std::vector<PodReference> references_of(const json::Value& pod);
 
-// A set of references without duplicates, in little more memory than their names take. Their resources must
-// be literals, as those of references_of() are.
+// A set of references that takes little more memory than their names. Each `resource` must be a string
+// literal, as in the result of references_of().
 class ReferenceSet {
  public:
   ReferenceSet() = default;
@@ -33,7 +33,7 @@ class ReferenceSet {
 
  private:
   struct Item {
-    std::uint32_t begin, size;  // in names_
+    std::uint32_t begin, size;  // a range of names_
   };
   struct Group {
     std::string_view resource;

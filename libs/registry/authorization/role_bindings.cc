@@ -11,14 +11,15 @@
 namespace coxswain::registry {
 namespace {
 
-// No namespace has a longer name. An access review can ask about any text, with very many groups.
+// The longest valid namespace name. An access review can combine a string of any length with very many
+// groups, which would be expensive without this limit.
 constexpr std::size_t kMostNamespaceBytes = 63;
 
-std::string role_key(std::string_view ns, std::string_view name) {  // "": a ClusterRole
+std::string role_key(std::string_view ns, std::string_view name) {  // `ns` is empty for a ClusterRole
   return std::string(ns) + "/" + std::string(name);
 }
 
-// The key of a user ('u') or group ('g') in a namespace; "": in the whole cluster.
+// Returns the key of a user ('u') or group ('g') in `ns`, or cluster-wide if `ns` is empty.
 std::string subject_key(char kind, std::string_view ns, std::string_view name) {
   return std::string(1, kind) + std::string(ns) + "/" + std::string(name);
 }

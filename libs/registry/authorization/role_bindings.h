@@ -1,5 +1,4 @@
-// All Roles, ClusterRoles and their bindings, arranged for the question of each request: may this user do
-// this? Thread-safe.
+// An index of all Roles, ClusterRoles and their bindings, for authorizing requests. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -17,8 +16,8 @@ namespace coxswain::registry {
 
 class RoleBindings {
  public:
-  // `resource`: "roles", "clusterroles", "rolebindings" or "clusterrolebindings". `object` null: it is
-  // deleted.
+  // `resource` is "roles", "clusterroles", "rolebindings" or "clusterrolebindings". A null `object` means a
+  // deletion.
   void set(std::string_view resource, std::string_view ns, std::string_view name, const json::Value* object);
 
   // The cost depends on the roles of the user and the user's groups, and users control their number and size.
@@ -26,13 +25,13 @@ class RoleBindings {
   // cluster-wide. Roles beyond these limits allow nothing.
   static constexpr std::size_t kMostRoles = 1'000, kMostTexts = 20'000;
   bool allows(const UserInfo& user, const Access& access) const;
-  // Everything that the user may do in a namespace; "": in the whole cluster.
+  // Returns the user's rules in `ns`, or cluster-wide if `ns` is empty.
   std::vector<PolicyRule> rules_of(const UserInfo& user, std::string_view ns) const;
 
  private:
   struct Role {
     std::vector<PolicyRule> rules;
-    std::size_t texts = 0;  // in all rules
+    std::size_t texts = 0;  // the sum of texts_of() over all rules
   };
   struct Binding {
     std::string role;                   // see role_key()
@@ -46,7 +45,8 @@ class RoleBindings {
   // Guarded by mutex_.
   TextMap<Role> roles_;
   TextMap<Binding> bindings_;
-  TextMap<std::map<std::string, std::size_t>> roles_by_subject_;  // with the number of bindings for each role
+  // For each subject, the number of its bindings to each role.
+  TextMap<std::map<std::string, std::size_t>> roles_by_subject_;
 };
 
 }  // namespace coxswain::registry

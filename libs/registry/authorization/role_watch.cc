@@ -16,7 +16,7 @@ constexpr std::string_view kPrefix = "/registry/rbac.authorization.k8s.io/";
 // Users decide how many objects there are, so the pause is longer when the last scan took long.
 constexpr std::int64_t kPauseTimes = 5, kMostPauseMs = 500;
 
-// "/registry/GROUP/RESOURCE/NAMESPACE/NAME", or without a namespace
+// `key` is "/registry/GROUP/RESOURCE/[NAMESPACE/]NAME".
 void tell(RoleBindings& roles, std::string_view key, const json::Value* object) {
   const std::vector<std::string> parts = split(key.substr(kPrefix.size()), '/');
   if (parts.size() == 2) roles.set(parts[0], "", parts[1], object);

@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kLeastAddedBytes = 256 * 1024;  // before any pod is forgotten
+constexpr std::size_t kLeastAddedBytes = 256 * 1024;  // the minimum growth between two clean-ups
 
 std::size_t bytes_of(std::string_view key, const ReferenceSet& references) {
   constexpr std::size_t kBytesOfItem = 192;  // overhead, without the strings

@@ -27,7 +27,7 @@ class SearchedPods {
 
  private:
   struct Pod {
-    store::Revision modified = 0;  // a pod can get more references
+    store::Revision modified = 0;  // a later version of the pod may have more references
     ReferenceSet references;
   };
   void forget_old_versions();  // mutex_ held
@@ -36,8 +36,8 @@ class SearchedPods {
   std::mutex mutex_;
   // Guarded by mutex_.
   TextMap<Pod> pods_;            // by key
-  std::size_t kept_bytes_ = 0;   // by the last forget_old_versions()
-  std::size_t added_bytes_ = 0;  // since then
+  std::size_t kept_bytes_ = 0;   // the cache size after the last forget_old_versions()
+  std::size_t added_bytes_ = 0;  // the growth since then
 };
 
 }  // namespace coxswain::registry

@@ -8,7 +8,7 @@
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
 
-TEST_CASE("searched pods are known by their version, and forgotten when the store has them no more") {
+TEST_CASE("searched pods are cached by version, and dropped when they are no longer stored") {
   const Cluster cluster;
   store::Txn txn;
   txn.ops.push_back({store::Op::Type::kPut, "/test/stays", "{}", store::kNoSplice});

@@ -11,8 +11,8 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kMostUnsentBytes = 256 * 1024;  // towards the backend
-constexpr int kStopCheckMs = 1'000;                   // while the backend does not read
+constexpr std::size_t kMostUnsentBytes = 256 * 1024;  // the limit of the queue to the backend
+constexpr int kStopCheckMs = 1'000;                   // the poll timeout while the backend does not read
 
 // Forwards bytes until the client or the backend closes the connection.
 void pass_bytes(http::Tunnel& backend, BackendStream& client) {

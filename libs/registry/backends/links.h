@@ -16,8 +16,8 @@ struct LinkPlaces {
 // A path from the root gets the prefix. Relative links and links to other servers stay as they are.
 std::string rewrite_link(std::string_view link, const LinkPlaces& places);
 
-// The same for the attributes of HTML that are links. Nothing else changes. nullopt: the page would grow to
-// more than four times its size and 64 KiB.
+// Applies rewrite_link() to the link attributes of an HTML page. Returns nullopt if the result would exceed
+// four times the page's size plus 64 KiB.
 std::optional<std::string> rewrite_page(std::string_view html, const LinkPlaces& places);
 
 }  // namespace coxswain::registry

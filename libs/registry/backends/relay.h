@@ -13,11 +13,11 @@ namespace coxswain::registry {
 
 struct Backend {
   http::ClientOptions server;
-  std::string path;  // on that server, as it is sent
+  std::string path;  // the path that is sent to the backend
   // The path of the API at which clients see the root of that server. Links and redirects are rewritten for
   // it.
   std::string prefix;
-  http::Headers headers;  // besides those of the client
+  http::Headers headers;  // sent in addition to the client's headers
   // False if clients treat the server's responses as the API's own: they would follow a redirect with their
   // credentials.
   bool may_redirect = true;

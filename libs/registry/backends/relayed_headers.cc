@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kMostValueBytes = 64 * 1024;
 
-// A name that ends with '-' stands for all that begin with it. Some servers read '_' as '-'.
+// An entry of `names` that ends with '-' matches as a prefix. '_' counts as '-', as it does on some servers.
 bool is_among(std::string name, std::initializer_list<std::string_view> names) {
   std::replace(name.begin(), name.end(), '_', '-');
   return std::any_of(names.begin(), names.end(), [&](std::string_view one) {
@@ -24,7 +24,7 @@ bool is_among(std::string name, std::initializer_list<std::string_view> names) {
   });
 }
 
-// Leaves out `dropped`, and the headers of one connection (RFC 9110, section 7.6.1).
+// Removes `dropped` and the hop-by-hop headers (RFC 9110, section 7.6.1).
 http::Headers end_to_end(const http::Headers& all, bool upgrades,
                          std::initializer_list<std::string_view> dropped) {
   TextSet of_connection;

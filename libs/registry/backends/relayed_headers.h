@@ -5,12 +5,11 @@
 
 namespace coxswain::registry {
 
-// Without the credentials of the client and its identity headers: any user may own the other server. An empty
-// value keeps the HTTP client from adding that header itself.
+// Drops the client's credentials and identity headers, because any user may own the backend. An empty value
+// keeps the HTTP client from adding that header itself.
 http::Headers headers_for_backend(const http::Request& request, bool upgrades);
 
-// Drops the headers that belong to one connection, that are malformed, or that allow other sites to use the
-// API.
+// Drops hop-by-hop headers, malformed headers, and headers that allow other sites to use the API.
 http::Headers headers_for_client(const http::Headers& answer, bool upgrades);
 
 }  // namespace coxswain::registry

@@ -46,7 +46,8 @@ Result<std::string> address_of_service(const json::Value& service, const json::V
   const std::optional<std::string> port_name = name_of_service_port(service, port);
   if (!port_name)
     return unavailable("no service port " + std::to_string(port) + " found for service " + name);
-  // A Service without a selector may have nothing but EndpointSlices. kube-proxy knows them.
+  // A Service without a selector may have only EndpointSlices. It is then reached at its cluster IP, through
+  // kube-proxy.
   const std::string cluster_ip = service.get_string_path({"spec", "clusterIP"});
   if (endpoints == nullptr && service.find_path({"spec", "selector"}) == nullptr && cluster_ip != "None")
     return at(cluster_ip, port);

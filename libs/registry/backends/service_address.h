@@ -1,5 +1,5 @@
-// Where the api-server reaches a Service. It connects to one of its endpoints, so it needs no kube-proxy on
-// its own machine.
+// Finds the address of a Service. The api-server connects directly to an endpoint, so its machine needs no
+// kube-proxy.
 #pragma once
 
 #include <cstdint>
@@ -15,8 +15,8 @@
 
 namespace coxswain::registry {
 
-// The name of the Service's TCP port with this number, which may be empty. nullopt: it has no such port.
-// Pure.
+// Returns the name (possibly empty) of the Service's TCP port with this number, or nullopt if there is no
+// such port. Pure.
 std::optional<std::string> name_of_service_port(const json::Value& service, std::int64_t number);
 
 struct ReadyEndpoint {

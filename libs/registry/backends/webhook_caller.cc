@@ -21,12 +21,12 @@ namespace {
 
 constexpr int kMostCalls = 1024, kMostCallsOfUser = 256;
 constexpr int kKeptConnections = 64;
-constexpr std::size_t kShownBytes = 512;  // of an answer that is an error
+constexpr std::size_t kShownBytes = 512;  // how much of an error response is quoted
 
 struct OpenCall {
   http::ClientOptions server;
   http::ClientRequest request;
-  std::string url;  // for messages
+  std::string url;  // used in error messages
   std::unique_ptr<http::AsyncClient> client;
   UserPlaces::Place place;
   WebhookCaller::Done done;
@@ -126,7 +126,7 @@ class WebhookCaller::Impl {
     return {};
   }
 
-  // With the failurePolicy Ignore, clients do not notice that a webhook fails.
+  // Failures are logged, because clients do not notice them with the failurePolicy Ignore.
   void log_failure(const Error& error) {
     if (error.code != ErrorCode::kCancelled && throttle_.due())
       log_warning("a webhook call failed", {{"error", error.message}});

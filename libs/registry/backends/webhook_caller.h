@@ -25,7 +25,8 @@ struct WebhookCall {
   json::Value client_config;  // a WebhookClientConfig: `url` or `service`, and `caBundle`
   std::string body;           // JSON
   int timeout_seconds = 30;
-  std::size_t max_answer_bytes = 5 * 1024 * 1024;  // a patch that replaces the largest body, in base64
+  // Large enough for a base64 patch that replaces the largest body.
+  std::size_t max_answer_bytes = 5 * 1024 * 1024;
 };
 
 class WebhookCaller {

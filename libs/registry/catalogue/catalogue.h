@@ -21,12 +21,12 @@ namespace coxswain::registry {
 struct CatalogueEntry {
   const api::schema::Resource* resource = nullptr;
   const Strategy* strategy = nullptr;
-  std::shared_ptr<const void> owner;  // keeps both alive; null: they are constants
+  std::shared_ptr<const void> owner;  // keeps the resource and strategy alive; null if they are static
 };
 
 // A CustomResourceDefinition as it was stored when the catalogue was made, whether or not it is served.
 struct DefinitionState {
-  std::int64_t revision = 0;  // 0: there was none
+  std::int64_t revision = 0;  // 0 if the definition did not exist
   bool terminating = false;
 };
 using DefinitionStates = std::map<std::string, DefinitionState, std::less<>>;  // by name
@@ -39,7 +39,7 @@ class Catalogue {
   // answer that says so.
   static const std::shared_ptr<const Catalogue>& built_in();
 
-  // Null: there is no such kind.
+  // Returns null if there is no such kind.
   const CatalogueEntry* find(std::string_view group, std::string_view version, std::string_view plural) const;
   // Finds a kind in any of its versions, which are all stored under the same keys.
   const CatalogueEntry* find(std::string_view group, std::string_view plural) const;

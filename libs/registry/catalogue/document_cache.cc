@@ -12,7 +12,7 @@ DocumentCache::Document DocumentCache::get(const std::string& key, const std::fu
     const auto at = documents_.find(key);
     if (at != documents_.end()) return at->second;
   }
-  // Not under the lock: a document of megabytes must not hold up the requests for small ones.
+  // The lock is not held here, so that building a large document does not delay requests for small ones.
   std::string bytes = make();
   if (bytes.empty()) return {};
   Document document;

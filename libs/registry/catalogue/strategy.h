@@ -59,13 +59,13 @@ struct Context {
   std::vector<std::string>* warnings = nullptr;  // become `Warning: 299` headers; may be null
 };
 
-// How metadata.name must look (generateName likewise, without its last character rule).
+// The format of metadata.name. It also applies to generateName, except for the rule about the last character.
 enum class NameRule : std::uint8_t {
-  kDnsSubdomain,  // RFC 1123 subdomain, 253: most kinds
-  kDnsLabel,      // RFC 1123 label, 63: Namespace
-  kDns1035Label,  // RFC 1035 label, 63: Service
-  kPathSegment,   // 1024; anything but ".", "..", "/", "%": events, RBAC
-  kIpAddress,     // in its canonical form: IPAddress
+  kDnsSubdomain,  // RFC 1123 subdomain, up to 253 characters (most kinds)
+  kDnsLabel,      // RFC 1123 label, up to 63 characters (Namespace)
+  kDns1035Label,  // RFC 1035 label, up to 63 characters (Service)
+  kPathSegment,   // up to 1024 characters; not "." or "..", and without "/" or "%" (events, RBAC)
+  kIpAddress,     // a canonical IP address (IPAddress)
 };
 
 // Answers "is this claim taken?" while allocating; backed by the store.
@@ -77,21 +77,21 @@ struct Strategy {
   // --- declarative -----------------------------------------------------------------------------
   NameRule name_rule = NameRule::kDnsSubdomain;
   bool has_generation = false;             // metadata.generation: 1, then +1 when spec changes
-  bool generation_of_annotations = false;  // annotations count as spec for it (Deployment)
+  bool generation_of_annotations = false;  // annotation changes also increment it (Deployment)
   bool allow_create_on_update = false;     // PUT of an absent name creates it (as for a Lease)
   bool allow_unconditional_update = true;  // PUT without resourceVersion
   bool deletion_returns_object = false;    // DELETE is answered with the object instead of a Status
   bool orphans_by_default = false;         // a deletion without a propagation policy orphans the dependents
 
   // The Kubernetes behaviour that is not implemented yet, such as "no pods are created". A user who creates
-  // an object gets a warning that says so. null: Coxswain does what this kind is for.
+  // an object gets it as a warning. It is null if nothing is missing.
   const char* missing_effect = nullptr;
 
   // --- create ----------------------------------------------------------------------------------
   // Defaults that the schema's static ones cannot express (imagePullPolicy from the tag...). Must be
   // idempotent: also runs on updates and on status writes.
   void (*default_object)(json::Value& object) = nullptr;
-  // Fields that users may not set are reset here (status where Kubernetes drops it).
+  // Resets the fields that users may not set, such as the status of kinds for which Kubernetes drops it.
   void (*prepare_create)(const Context&, json::Value& object) = nullptr;
   // Appends causes; the schema's checks (types, required, enumerations) have been done already.
   void (*validate_create)(const Context&, const json::Value& object, Causes& out) = nullptr;
@@ -100,8 +100,8 @@ struct Strategy {
   // (Namespace: its ServiceAccount "default", which every pod needs.) Each has kind, apiVersion and metadata.
   std::vector<json::Value> (*companions)(const json::Value& object) = nullptr;
 
-  // Objects that every cluster has from its first moment. The api-servers create those that are missing, also
-  // later. Each has metadata.name and what a client would send; kind and apiVersion are those of the kind.
+  // Returns the objects that every cluster must have. The api-servers create them whenever they are missing.
+  // Each has metadata.name and the fields that a client would send; kind and apiVersion are implied.
   std::vector<json::Value> (*system_objects)() = nullptr;
   // Updates an existing system object when an api-server starts, because an earlier release may have made it.
   // `wanted` comes from system_objects(). Returns nullopt to keep the object. A result without a uid replaces
@@ -125,21 +125,21 @@ struct Strategy {
   // takes new ones and drops old ones in the transaction of the object itself, so that a crash or a
   // race can neither leak nor double-allocate. Admission plugins can ask which object has a claim.
   void (*claims)(const json::Value& object, std::vector<std::string>& out) = nullptr;
-  // Fills what is unset (old == nullptr: create). Called again, with a fresh view, when another
-  // writer took the same claim first. Errors are causes (422).
+  // Allocates values for unset fields. `old` is null for a creation. It is called again if another writer
+  // took the same claim first. Errors are appended as causes (422).
   void (*allocate)(const Context&, const json::Value* old, json::Value& object, const ClaimTaken& taken,
                    Causes& out) = nullptr;
 
   // --- delete ----------------------------------------------------------------------------------
-  // Why the object may never be deleted (403); null: it may.
+  // Returns why the object may never be deleted (403), or null if it may be deleted.
   const char* (*forbids_deletion)(const json::Value& object) = nullptr;
   // For objects that the cluster cannot work without: returns the object that replaces the deleted one in the
   // same transaction. The pipeline gives it a new uid. If the function or its result is null, there is no
   // replacement.
   json::Value (*successor)(const json::Value& deleted) = nullptr;
-  // Seconds to keep the object, marked with deletionTimestamp, for a graceful end; 0: remove now.
-  // `requested` is DeleteOptions.gracePeriodSeconds. null: always 0. (Pods: spec value; 0 when not
-  // bound or already finished.)
+  // Returns the grace period in seconds; 0 removes the object at once. `requested` is
+  // DeleteOptions.gracePeriodSeconds. If the function is null, the period is always 0. (Pods default to the
+  // value in their spec, and get 0 when they are unbound or finished.)
   std::int64_t (*grace_period_seconds)(const json::Value& object,
                                        std::optional<std::int64_t> requested) = nullptr;
   // Runs when deletionTimestamp is set for the first time (Namespace: status.phase Terminating).
@@ -155,8 +155,9 @@ struct Strategy {
   // One cell for a column whose json_path is empty. `column` is PrinterColumn::name.
   json::Value (*table_cell)(const json::Value& object, std::string_view column,
                             std::int64_t now_unix_ms) = nullptr;
-  // Kinds whose stored form is another version's (events.k8s.io <-> core events). Values in and out
-  // carry apiVersion/kind. The other functions see the served form, selectors the stored one.
+  // Conversions for kinds that are stored as another version (events.k8s.io <-> core events). Arguments and
+  // results include apiVersion and kind. Selectors see the stored form, and the other functions see the
+  // served form.
   json::Value (*to_storage)(json::Value object) = nullptr;
   json::Value (*from_storage)(json::Value object) = nullptr;
 };

@@ -22,9 +22,9 @@ namespace cel = api::cel;
 constexpr std::uint64_t kMostRuleCost = 10'000'000, kMostSchemaCost = 100'000'000;
 constexpr std::size_t kMostMessageBytes = 5 * 1024;
 constexpr std::uint64_t kRequestBytes = 3 * 1024 * 1024;
-constexpr std::size_t kMostProgramBytes = 32u << 20;  // of all rules of a definition
-constexpr std::size_t kBytesOfRule = 512;             // beside its program
-constexpr std::size_t kOldSelf = 1;                   // its place among the inputs
+constexpr std::size_t kMostProgramBytes = 32u << 20;  // the total for all rules of a definition
+constexpr std::size_t kBytesOfRule = 512;             // a rule's overhead, excluding its program
+constexpr std::size_t kOldSelf = 1;                   // the index of `oldSelf` among the inputs
 
 struct Rule {
   std::string text, message, reason;
@@ -63,8 +63,8 @@ std::string too_costly(const std::string& what, std::uint64_t cost, std::uint64_
 // The context of a node in its schema.
 struct Scope {
   bool is_root = false;
-  std::optional<std::uint64_t> most_values =
-      1;  // in one object; nullopt: only the size of a request limits them
+  // How many values one object can have at this node. It is nullopt if only the request size limits them.
+  std::optional<std::uint64_t> most_values = 1;
   const DocumentPath* uncorrelated = nullptr;  // the enclosing list whose items have no old value
 
   Scope repeated(std::optional<std::int64_t> most) const {
@@ -132,7 +132,7 @@ class Compiler {
     }
   }
 
-  // `key`: "rule" or "messageExpression". `values`: how often it can run for one object.
+  // `key` is "rule" or "messageExpression". `values` is how often the expression can run for one object.
   Result<cel::Program> compile_expression(const json::Value& settings, const std::string& key,
                                           const cel::Environment& environment, std::uint64_t values,
                                           const DocumentPath& place) {
@@ -144,8 +144,8 @@ class Compiler {
     if (bytes_ > kMostProgramBytes) return error(kTooLarge);
     const bool is_rule = key == "rule";
     Result<cel::Program> program = cel::Program::compile(settings.get_string(key), environment);
-    // A failed compilation takes time, too. Its cost stops the compiler after as many errors as a response
-    // shows.
+    // A failed compilation takes time, too. It is charged so that the budget runs out when there are as many
+    // errors as a response can show.
     bytes_ += program.ok() ? copies_ * (kBytesOfRule + program->bytes())
                            : kMostProgramBytes / api::StatusCauses::kMax;
     if (!program.ok())

@@ -37,7 +37,7 @@ struct ScalePaths {
 // One version of a definition. Its functions are pure.
 class CustomKind : public api::schema::Resource {
  public:
-  // `settings`: the element of spec.versions.
+  // `settings` is this version's element of spec.versions.
   CustomKind(const Definition& of, const json::Value& settings, custom::DefinitionCost& cost);
 
   // Whether clients of this version get exactly these bytes. If not, the object was written in another
@@ -58,12 +58,12 @@ class CustomKind : public api::schema::Resource {
   json::Array table_cells(const json::Value& object, std::int64_t now_unix_ms) const;
 
   const Definition& definition;
-  const json::Value settings;  // without the schema
+  const json::Value settings;  // the element of spec.versions, without its schema
   const custom::Node schema;
   const std::string api_version;
   const bool has_status;
   std::optional<ScalePaths> scale;
-  std::string deprecation_warning;  // empty: it is not deprecated
+  std::string deprecation_warning;  // empty unless the version is deprecated
 
  private:
   void add_columns();
@@ -86,10 +86,11 @@ const CustomKind* custom_kind(const api::schema::Resource& resource);
 // Immutable, except for retire(). Thread-safe.
 class Definition {
  public:
-  // `object`: the parsed `entry`, a definition whose names are accepted.
+  // `object` is the parsed `entry`. The definition's names must have been accepted.
   Definition(store::EntryPtr entry, const json::Value& object);
 
-  // Equal for all states of a definition that serve the same kinds in the same way, on all api-servers.
+  // Returns a fingerprint that changes only when the definition's kinds are served differently. It is the
+  // same on all api-servers.
   static std::string fingerprint_of(const json::Value& object);
 
   const std::list<CustomKind>& versions() const { return versions_; }
@@ -122,7 +123,7 @@ class Definition {
   mutable std::vector<std::weak_ptr<std::function<void()>>> listeners_;
 };
 
-// The value at a path such as ".spec.replicas"; null: there is none.
+// Returns the value at a path such as ".spec.replicas", or null if there is none.
 const json::Value* find_scale_value(const json::Value& object, std::string_view path);
 
 }  // namespace coxswain::registry

@@ -16,14 +16,14 @@ namespace {
 constexpr std::int64_t kIdleMs = 600'000;  // a change wakes the thread earlier
 constexpr std::int64_t kRetryMs = 1'000;
 constexpr std::int64_t kLogPauseMs = 10'000;
-constexpr int kDeletionsInTurn = 100;  // then the other definitions have their turn
+constexpr int kDeletionsInTurn = 100;  // the batch size, so that other definitions are not starved
 
 std::string message_of(const Registry::Answer& answer) {
   const Result<json::Value> status = json::parse(answer.body);
   return status.ok() ? status->get_string("message") : answer.body;
 }
 
-// A merge patch keeps what it does not name, so names that are no longer accepted are set to null.
+// A merge patch keeps the fields that it omits, so names that are no longer accepted are set to null.
 json::Value status_patch(json::Value status) {
   json::Value& names = status["acceptedNames"];
   for (const char* key : {"shortNames", "categories"}) {
@@ -42,7 +42,7 @@ std::string path_of(const CustomKind& kind, std::string_view key) {
 bool is_being_deleted(const store::Entry& entry) {
   const std::string_view text = metadata_text(entry.value);
   if (text.find("\"deletionTimestamp\"") == std::string_view::npos) return false;
-  const Result<json::Value> metadata = json::parse(text);  // the word may also be the key of a label
+  const Result<json::Value> metadata = json::parse(text);  // the match may have been a label key
   return metadata.ok() && metadata->find("deletionTimestamp") != nullptr;
 }
 
@@ -95,7 +95,8 @@ void DefinitionController::run(std::stop_token stop) {
 DefinitionController::Next DefinitionController::reconcile(const KnownDefinition& known, json::Value status,
                                                            std::stop_token stop) {
   const Result<store::EntryPtr> stored = store_.get(std::string(kDefinitionPrefix) + known.name);
-  if (!stored.ok() || (*stored)->mod_revision != known.revision) return Next::kLater;  // set() will tell
+  // If the definition has changed, set() will deliver its new state.
+  if (!stored.ok() || (*stored)->mod_revision != known.revision) return Next::kLater;
 
   const json::Value& definition = known.summary;
   json::Array finalizers = json::list_at_path(definition, {"metadata", "finalizers"});

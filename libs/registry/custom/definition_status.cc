@@ -41,11 +41,11 @@ struct TakenNames {
 };
 
 struct Conflict {
-  std::string_view reason;  // empty: there is none
+  std::string_view reason;  // empty if there is no conflict
   std::string message;
 };
 
-// Gives `accepted` those of the wanted names that are free.
+// Copies the wanted names that are still free to `accepted`.
 Conflict accept_names(const json::Value& wanted, const TakenNames& taken, json::Value& accepted) {
   Conflict conflict;
   const auto in_use = [](const std::string& name) { return json::write(name) + " is already in use"; };

@@ -68,7 +68,7 @@ Result<void> DefinitionWatch::read() {
   try {
     publish();
   } catch (const std::bad_alloc&) {
-    known_.swap(other);  // so that the next read() retries
+    known_.swap(other);  // restores the old state, so that the next read() retries
     return make_error(ErrorCode::kUnavailable, "out of memory");
   }
   for (const auto& [name, before] : other) {
@@ -86,13 +86,13 @@ void DefinitionWatch::publish() {
   for (const auto& [name, known] : known_) {
     states[name] = {known->revision, known->summary.find_path({"metadata", "deletionTimestamp"}) != nullptr};
     if (known->served == nullptr) continue;
-    // The server itself deletes objects in the version that is stored, also when clients cannot use it.
+    // The storage version is included even if it is not served, because the server uses it to delete objects.
     for (const CustomKind& kind : known->served->versions()) {
       if (kind.served || &kind == &known->served->storage_version())
         entries.push_back({&kind, &strategy, known->served});
     }
   }
-  // Clients take the first kind in discovery that has the name which a user has typed.
+  // The order matters, because clients resolve an ambiguous name to the first matching kind in discovery.
   const auto place = [](const CatalogueEntry& entry) {
     const api::schema::Resource& kind = *entry.resource;
     return std::make_tuple(entry.owner != nullptr, kind.group, kind.version, kind.plural);

@@ -34,7 +34,7 @@ class DefinitionWatch {
   CurrentCatalogue& catalogue_;
   DefinitionController controller_;
   std::map<std::string, std::shared_ptr<const KnownDefinition>> known_;  // by name
-  PrefixFollower follower_;                                              // last: its thread uses the others
+  PrefixFollower follower_;  // last, because its thread uses the other members
 };
 
 }  // namespace coxswain::registry

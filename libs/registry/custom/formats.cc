@@ -95,7 +95,7 @@ bool is_card(std::string_view text) {
 }
 
 struct Format {
-  std::string_view name;  // without hyphens
+  std::string_view name;  // the format's name without hyphens
   FormatCheck check;
 };
 

@@ -21,7 +21,7 @@ void prune_metadata(json::Value& metadata, const DocumentPath& place, Pruned& ou
   if (!wrong.empty()) out.unreadable = place.text() + ": " + wrong.front().message;
 }
 
-// `keeps`: the list that this value is in keeps unknown fields, and so do its items.
+// `keeps` is true if the value is an item of a list that preserves unknown fields.
 void prune_at(const Node& node, json::Value& value, bool is_object, bool keeps, const DocumentPath& place,
               Pruned& out) {
   static const Node nothing;

@@ -19,7 +19,7 @@ struct Pruned {
 // is a whole object, and keeps its apiVersion, kind and metadata.
 Pruned prune(const Node& schema, json::Value& value, bool is_object = true);
 
-// About how much memory set_defaults() would add. It stops counting above `most`.
+// Estimates how much memory set_defaults() would add. Stops counting above `most`.
 std::size_t default_bytes(const Node& schema, const json::Value& value, std::size_t most);
 
 // Idempotent. It adds about `most_bytes` at most, because defaults in lists of defaults grow exponentially.

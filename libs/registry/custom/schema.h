@@ -47,16 +47,16 @@ enum class ValueType : std::uint8_t {
   kObject,
   kIntOrString
 };
-std::string_view to_string(ValueType type);  // as schemas name it
+std::string_view to_string(ValueType type);  // returns the name used in schemas
 
 struct Node;
 
 // Rarely used keywords of a schema node.
 struct Details {
   json::Value default_value;  // null: there is none
-  std::string default_text;   // the same as JSON
+  std::string default_text;   // `default_value` as JSON text
   std::vector<std::string> required;
-  std::vector<std::string> map_keys;  // of a list of the type "map"
+  std::vector<std::string> map_keys;  // x-kubernetes-list-map-keys
   json::Array choices;                // `enum`
   std::string format;
   std::unique_ptr<const Pattern> pattern;
@@ -68,7 +68,7 @@ struct Details {
 };
 
 struct Node {
-  std::string name;  // of a property
+  std::string name;  // the property name, if this node is a property
   ValueType type = ValueType::kAny;
   api::schema::ListType list_type = api::schema::ListType::kAtomic;
   bool nullable = false;
@@ -76,11 +76,11 @@ struct Node {
   bool embedded = false;        // x-kubernetes-embedded-resource: it has apiVersion, kind and metadata
   bool atomic_map = false;      // x-kubernetes-map-type
   bool forbids_others = false;  // additionalProperties: false
-  bool has_defaults = false;    // below this node
+  bool has_defaults = false;    // whether any descendant has a default
   bool has_rules = false;       // x-kubernetes-validations, at this node or below it
 
   std::vector<Node> properties;          // sorted by name
-  std::vector<std::uint32_t> defaulted;  // which of them have a default
+  std::vector<std::uint32_t> defaulted;  // the indexes of the properties with a default
   std::unique_ptr<const Node> items;
   std::unique_ptr<const Node> others;  // additionalProperties
   std::unique_ptr<const Details> details;

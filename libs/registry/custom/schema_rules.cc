@@ -24,7 +24,7 @@ bool is_among(std::string_view word, std::initializer_list<std::string_view> wor
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-// Clients in Go cannot tell most empty values from absent ones, and so Kubernetes does not either.
+// Most empty values count as absent, as in Kubernetes, because Go clients cannot tell the two apart.
 bool is_set(const json::Value& schema, std::string_view key) {
   const json::Value* value = schema.find(key);
   if (value == nullptr || value->is_null()) return false;
@@ -69,8 +69,8 @@ enum class Level { kRoot, kItem, kField };
 
 struct Scope {
   Level level = Level::kRoot;
-  bool in_metadata = false;      // of the object, or of an embedded one
-  std::string_view no_defaults;  // why there may be none here; empty: there may
+  bool in_metadata = false;      // inside the metadata of the object or of an embedded object
+  std::string_view no_defaults;  // why defaults are forbidden here; empty if they are allowed
 };
 
 class Rules {
@@ -146,7 +146,7 @@ class Rules {
   }
 
  private:
-  // For all schemas, alternatives included.
+  // These checks apply to all schemas, including alternatives.
   void check_keywords(const json::Value& schema, const DocumentPath& place) {
     for (const char* key :
          {"id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"}) {
@@ -170,7 +170,8 @@ class Rules {
   // separately when it is used, so each occurrence counts. Even the smallest pattern may take 16 KiB then.
   void check_pattern(const std::string& pattern, const DocumentPath& place) {
     constexpr std::size_t kMostPatterns = 1'000, kMostSize = 2'000'000, kSizeOfPlace = 400;
-    constexpr std::size_t kSizeOfWrongOne = 50'000;  // it may have failed because it is too large
+    // An invalid pattern is charged a large size, because it may have failed for being too large.
+    constexpr std::size_t kSizeOfWrongOne = 50'000;
     if (cost_.size_of_patterns > kMostSize) return;  // an error has been reported
     auto known = cost_.good_patterns.find(pattern);
     if (known == cost_.good_patterns.end()) {
@@ -307,7 +308,8 @@ class Rules {
       if (name.is_string()) required.insert(name.as_string());
     }
     const DocumentPath properties = of_items.member("properties");
-    // Server-side apply names each item by its keys and their defaults, even if the item is `{}`.
+    // Keys must be short, because managedFields repeat the keys and their defaults for each item, even for
+    // `{}`.
     constexpr std::size_t kMostKeyBytes = 256;
     std::size_t key_bytes = 0;
     for (const json::Value& key : json::list_at(schema, kMapKeys)) {
@@ -343,7 +345,7 @@ class Rules {
     }
   }
 
-  // `is_field`: the first of allOf may say that the value is an integer or a string.
+  // With `is_field`, the first element of allOf may declare the value as an integer or a string.
   void check_alternatives(const json::Value& schema, bool skip_any_of, bool is_field,
                           const DocumentPath& place) {
     for_each_alternative(schema, place, [&](const json::Value& each, const DocumentPath& at) {
@@ -386,7 +388,7 @@ class Rules {
 void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status,
                        const DocumentPath& place, DefinitionCost& cost, api::StatusCauses& out) {
   FieldErrors errors(out);
-  // The status is checked alone, so no rule at the root may relate it to the rest.
+  // The status is validated separately, so no root keyword may relate it to the rest of the object.
   if (has_status && !sets_only(schema, {"description",  "type",
                                         "format",       "title",
                                         "maximum",      "exclusiveMaximum",

@@ -10,8 +10,8 @@
 
 namespace coxswain::registry::custom {
 
-// `schema` is the openAPIV3Schema at `place`, and `compiled` what compile() has made of it. `has_status`: its
-// version has the status subresource.
+// `schema` is the openAPIV3Schema at `place`, and `compiled` is the result of compile(). `has_status` says
+// whether the version has the status subresource.
 void check_root_schema(const json::Value& schema, const Node& compiled, bool has_status,
                        const DocumentPath& place, DefinitionCost& cost, api::StatusCauses& out);
 

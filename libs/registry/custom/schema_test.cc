@@ -1,4 +1,4 @@
-// The pure functions over schemas: which schemas are allowed, and what they make of values.
+// Tests which schemas are allowed, and how they validate, prune and default values.
 #include "libs/registry/custom/schema.h"
 
 #include <catch2/catch.hpp>
@@ -23,7 +23,7 @@ json::Value parsed(std::string text) {
   return *value;
 }
 
-// A schema whose only field `a` has this one.
+// Returns an object schema with a single field `a`, which has the given schema.
 json::Value with_field(const std::string& schema) {
   return parsed("{'type':'object','properties':{'a':" + schema + "}}");
 }
@@ -208,7 +208,7 @@ TEST_CASE("rules in CEL") {
   }
 }
 
-TEST_CASE("unknown fields go, and defaults come") {
+TEST_CASE("unknown fields are pruned, and defaults are applied") {
   struct Case {
     std::string schema, before, after;
     std::vector<std::string> unknown = {};
@@ -246,7 +246,7 @@ TEST_CASE("unknown fields go, and defaults come") {
   }
 }
 
-TEST_CASE("a schema cannot make a small object cost much") {
+TEST_CASE("a schema cannot make a small object expensive to process") {
   std::string nested = "{'default':1}";
   for (int i = 0; i < 12; ++i)
     nested = "{'default':[{},{},{},{},{},{}],'items':{'properties':{'a':" + nested + "}}}";
@@ -264,7 +264,7 @@ TEST_CASE("a schema cannot make a small object cost much") {
   expect(causes, "takes too long");
 }
 
-TEST_CASE("a pattern counts at each place that has it") {
+TEST_CASE("each occurrence of a pattern counts towards the limit") {
   for (const int places : {100, 3'000}) {
     std::string all = "{}";
     for (int i = 0; i < places; ++i) all += ",{'pattern':'a{1000}'}";
@@ -296,7 +296,7 @@ TEST_CASE("the defaults of all versions share the limits of one object") {
   }
 }
 
-TEST_CASE("a stored definition compiles no more rules than a new one may have") {
+TEST_CASE("the limit on compiled rules also applies to stored definitions") {
   const json::Value schema =
       with_field("{'type':'integer','x-kubernetes-validations':[{'rule':'self > 0'}]}");
   const Node root = compile(schema);
@@ -318,7 +318,7 @@ TEST_CASE("the keys of a list and their defaults are short") {
   expect(causes, "at most 256 bytes together");
 }
 
-// With a copy of the message for each item, this takes minutes.
+// This test would take minutes if the message were copied for each item.
 TEST_CASE("the message of a rule is only made for errors that are shown") {
   constexpr std::size_t kItems = 200'000;
   for (const char* rule : {"self > 0", "1 / self > 0"}) {

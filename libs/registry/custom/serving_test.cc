@@ -1,4 +1,4 @@
-// Definitions and their objects at a registry with a store in memory.
+// Tests definitions and their objects, using a registry with an in-memory store.
 #include <algorithm>
 #include <chrono>
 #include <functional>
@@ -109,7 +109,7 @@ TEST_CASE("custom objects are pruned, get defaults and are checked") {
   shop.ask("POST", kShirts, 400, "{'metadata':{'name':'b','labels':[]}}");
   CHECK_THAT(shop.ask("PATCH", kShirts + "/a", 422, "{'spec':{'size':'L'}}").get_string("message"),
              Contains("failed rule: self == oldSelf"));
-  shop.ask("PUT", kShirts + "/a", 422, "{'metadata':{'name':'a'}}");  // it needs a resourceVersion
+  shop.ask("PUT", kShirts + "/a", 422, "{'metadata':{'name':'a'}}");  // a PUT needs a resourceVersion
   shop.json("PATCH", kShirts + "/a", 415, "{}", "application/strategic-merge-patch+json");
   shop.ask("GET", "/apis/example.com/v3/shirts", 404);
   shop.ask("GET", "/apis/example.com/v1/socks", 404);
@@ -142,7 +142,7 @@ TEST_CASE("custom objects have status, scale, columns and selectable fields") {
   CHECK(shop.count(kShirts) == 1);
 }
 
-TEST_CASE("custom objects are applied by their schema") {
+TEST_CASE("server-side apply merges custom objects according to their schema") {
   Shop shop;
   const auto apply = [&](const std::string& manager, const std::string& spec, int code) {
     return shop.json("PATCH", kShirts + "/a?fieldManager=" + manager, code,
@@ -180,7 +180,7 @@ TEST_CASE("all versions of a custom kind show the same objects") {
     CHECK(item.get_string("apiVersion") == "example.com/v2beta1");
 }
 
-TEST_CASE("a changed schema holds for the next request, also for stored objects, and ends watches") {
+TEST_CASE("a schema change applies to the next request and to stored objects, and ends watches") {
   Shop shop;
   shop.ask("POST", kShirts, 201, "{'metadata':{'name':'a'},'spec':{'count':1}}");
   const auto watch = shop.watch(kShirts);
@@ -231,7 +231,7 @@ TEST_CASE("a table has a limited number of columns") {
              Contains("must have at most 100 items"));
 }
 
-TEST_CASE("a definition goes after its objects") {
+TEST_CASE("a definition is removed only after its objects") {
   Shop shop;
   shop.ask("POST", kShirts, 201, "{'metadata':{'name':'free'}}");
   shop.ask("POST", kShirts, 201, "{'metadata':{'name':'held','finalizers':['example.com/f']}}");
@@ -266,7 +266,7 @@ TEST_CASE("the objects of a definition are deleted also when none of its version
   CHECK(shop.store->count("/registry/example.com/") == 0);
 }
 
-TEST_CASE("a definition waits for a name that another one has") {
+TEST_CASE("a definition waits while another definition holds its name") {
   Shop shop;
   const std::string shoes = "/apis/example.com/v1/shoes";
   shop.ask("POST", kDefinitions, 201, definition("shoes", "'kind':'Shoe','shortNames':['sh']"));
@@ -301,7 +301,7 @@ TEST_CASE("custom kinds are in discovery and OpenAPI") {
         "{'x-kubernetes-preserve-unknown-fields':true}");
 }
 
-TEST_CASE("another api-server has the custom kinds from its first answer") {
+TEST_CASE("a newly started api-server serves custom kinds from its first response") {
   Shop shop;
   shop.ask("POST", kShirts, 201, "{'metadata':{'name':'a'}}");
   Registry other(*shop.store, {});

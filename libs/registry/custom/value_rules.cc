@@ -19,7 +19,7 @@ using api::schema::ListType;
 // A schema can check each value in thousands of ways. Real objects take less than a million steps.
 constexpr std::size_t kMostSteps = 10'000'000;
 constexpr std::size_t kShownBytes = 2048;
-constexpr char kNoField[] = "<nil>";  // what Kubernetes names for errors of several fields
+constexpr char kNoField[] = "<nil>";  // Kubernetes' field name for errors that concern several fields
 
 bool is_whole(const json::Value& value) {
   constexpr double kMostExact = 9007199254740991.0;
@@ -148,7 +148,7 @@ class Checker {
                      path});
   }
 
-  // "PATH in body should TEXT"
+  // Reports the error "PATH in body should TEXT".
   void should(const DocumentPath& place, const json::Value& value, std::string_view text,
               std::string_view limit = {}, std::string_view end = {}) {
     if (!fail()) return;

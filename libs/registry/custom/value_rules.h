@@ -16,7 +16,7 @@ namespace coxswain::registry::custom {
 // can become stricter while objects exist that break it ("ratcheting").
 void check_value(const Node& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, api::StatusCauses& out);
-// The same for several values that share one limit: it adds to `steps`.
+// This overload adds to `steps`, so that several values can share one limit.
 void check_value(const Node& schema, const json::Value& value, const json::Value* old,
                  const DocumentPath& place, std::size_t& steps, api::StatusCauses& out);
 
@@ -24,7 +24,7 @@ void check_value(const Node& schema, const json::Value& value, const json::Value
 class OldItems {
  public:
   OldItems(const Node& list, const json::Value* old);
-  const json::Value* find(const json::Value& item) const;  // null: it is new
+  const json::Value* find(const json::Value& item) const;  // returns null for a new item
 
  private:
   const Node& list_;

@@ -16,8 +16,8 @@ struct DocumentPath {
 
   const DocumentPath* parent = nullptr;
   Step step = Step::kRoot;
-  std::string_view name;  // kName, kKey
-  std::size_t index = 0;  // kIndex
+  std::string_view name;  // used by kName and kKey
+  std::size_t index = 0;  // used by kIndex
 
   DocumentPath member(std::string_view key) const { return {this, Step::kName, key}; }
   DocumentPath element(std::size_t at) const { return {this, Step::kIndex, {}, at}; }

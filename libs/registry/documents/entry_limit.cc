@@ -18,7 +18,7 @@ std::size_t entries_in(const api::schema::Type& type, const json::Value& object,
     if (value.is_object()) {
       if (is_struct && field->container == Container::kOne) count += entries_in(*field->type, value);
       if (field->kind == Kind::kString && !is_top) count += value.as_object().size();
-    } else if (type.name.ends_with(".ObjectMeta")) {  // its finalizers and owner references
+    } else if (type.name.ends_with(".ObjectMeta")) {  // counts finalizers and owner references
       count += value.as_array().size();
     } else if (is_struct) {
       for (const json::Value& element : value.as_array()) count += entries_in(*field->type, element);

@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 namespace {
 
-// `element` with each number in place of its #.
+// Repeats `element` `count` times, and replaces its # with the index.
 std::string many_entries(std::size_t count, const std::string& element = R"("k#":"")") {
   std::string out;
   for (std::size_t i = 0; i < count; ++i)
@@ -18,7 +18,7 @@ const std::string kInDefault = "/api/v1/namespaces/default/";
 
 }  // namespace
 
-TEST_CASE("an object has a limited number of labels and the like, wherever they are") {
+TEST_CASE("an object has a limited number of labels and similar entries, at any depth") {
   struct Row {
     std::string resource, head, element, tail;
   };
@@ -55,7 +55,7 @@ TEST_CASE("an object has a limited number of labels and the like, wherever they 
   cluster.json("POST", kInDefault + "pods/x/binding", 422, R"({"target":{"name":"n"},)" + annotated);
 }
 
-TEST_CASE("an object with more labels from an earlier release can change and go, but not grow") {
+TEST_CASE("an old object with too many labels can be updated and deleted, but cannot grow") {
   Cluster cluster;
   const Encoded old = encode(*json::parse(
       R"({"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"x","namespace":"default","uid":"u","labels":{)" +

@@ -179,7 +179,8 @@ api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType
     case PatchType::kMerge:
       return api::apply_merge_patch(patch, current);
     case PatchType::kApply:
-      return api::bad_request("server-side apply is not possible here");  // it needs managers (write/apply.h)
+      // Server-side apply needs the managedFields, so write/apply.h handles it.
+      return api::bad_request("server-side apply is not possible here");
     case PatchType::kStrategic:
       break;
   }

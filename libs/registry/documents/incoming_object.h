@@ -15,7 +15,7 @@
 namespace coxswain::registry {
 
 enum class FieldValidation { kIgnore, kWarn, kStrict };
-// From the query value; empty means Warn. 422 for anything else.
+// Parses the query parameter. An empty value means Warn, and an unknown value fails with 422.
 api::ApiResult<FieldValidation> parse_field_validation(std::string_view text);
 
 // How much memory the defaults of an object may take. The limit is higher with a status, so that an object at
@@ -32,7 +32,8 @@ api::ApiResult<json::Value> decode_object(const api::schema::Resource& resource,
                                           std::size_t most_default_bytes = kMaxDefaultBytes);
 // Parses JSON from a client, at a cost that is bounded by its size. `duplicates` may be null.
 Result<json::Value> parse_json(std::string_view text, std::vector<std::string>* duplicates = nullptr);
-// A body of any known kind (DeleteOptions, Scale, Binding, Eviction): JSON, YAML or protobuf, unchecked.
+// Decodes a JSON, YAML or protobuf body of any known kind (DeleteOptions, Scale, Binding, Eviction), without
+// validating it.
 api::ApiResult<json::Value> decode_any(std::string_view body, BodyType type);
 
 // Drops unknown fields of a document and checks the types of the rest; 400, see decode_object.
@@ -46,7 +47,7 @@ void apply_defaults(const api::schema::Resource& resource, const Strategy& strat
 // Applies a patch in any of the formats that PATCH takes.
 api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType kind,
                                         const json::Value& patch, const json::Value& current);
-// The same for the bytes of a patch and an object of `resource`, whose kind cannot change.
+// This overload takes an unparsed patch for an object of `resource`. The patch cannot change the kind.
 api::ApiResult<json::Value> apply_patch(const api::schema::Resource& resource, PatchType type,
                                         std::string_view patch, const json::Value& current,
                                         std::vector<std::string>* duplicates);

@@ -23,8 +23,8 @@ NameCheck check_of(NameRule rule) {
   return api::check_dns1123_subdomain;
 }
 
-// Kubernetes asks for a slash in the names of finalizers only for its oldest kinds. Operators rely on that:
-// "resources-finalizer.argocd.argoproj.io".
+// Kubernetes requires a slash in finalizer names only for its oldest kinds. Operators rely on that, with
+// names such as "resources-finalizer.argocd.argoproj.io".
 bool takes_any_finalizer(const api::schema::Resource& resource) {
   for (const char* group : {"admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",
                             "coordination.k8s.io", "node.k8s.io", "policy"})

@@ -14,7 +14,7 @@ namespace {
 
 namespace schema = api::schema;
 
-// `items` and `additionalProperties` of a JSON schema hold another schema, or something else.
+// Whether the value is a nested schema. `items` and `additionalProperties` may also hold other types.
 bool holds_schema(const schema::Field& field, const json::Value& value) {
   return field.kind == schema::Kind::kAny && field.type != nullptr && value.is_object();
 }
@@ -34,7 +34,7 @@ void for_each_value(const schema::Field& field, Value& value, const DocumentPath
 // Estimates the bytes that defaults add to an object of this type, even to `{}`: static defaults, members
 // that Go always writes, and members that kinds declare (kinds/kind.h).
 std::size_t default_bytes(const schema::Type& type) {
-  constexpr std::size_t kMemberBytes = 2 * sizeof(json::Member);  // vectors have room to spare
+  constexpr std::size_t kMemberBytes = 2 * sizeof(json::Member);  // doubled for the spare capacity of vectors
   std::size_t bytes = 0;
   for (const schema::Field& field : type.fields) {
     const bool part = field.kind == schema::Kind::kStruct && field.type != nullptr && !field.nullable &&
@@ -212,7 +212,7 @@ struct Checked {
   const schema::Type& type;
   const schema::Field& field;
   const DocumentPath& place;
-  bool element = false;  // of a list or map
+  bool element = false;  // whether the value is an element of a list or map
 };
 
 void mismatch(const Checked& at, const json::Value& value, Causes& out) {

@@ -21,8 +21,8 @@ std::string_view uid_text(std::string_view text);
 
 class Selectable {
  public:
-  Selectable() = default;  // nothing
-  // `text`: the stored bytes, with the resourceVersion or without it, as encode() writes them.
+  Selectable() = default;  // no labels and no fields
+  // `text` is the output of encode(), with or without the resourceVersion.
   Selectable(std::string_view text, const FieldValues& fields);
 
   // `text`: the stored bytes.
@@ -31,7 +31,7 @@ class Selectable {
     std::string_view key;
     std::string_view value;
   };
-  Label label_at(std::string_view text, std::size_t index) const;  // in the order of their keys
+  Label label_at(std::string_view text, std::size_t index) const;  // labels are sorted by key
   std::size_t labels() const { return labels_.size(); }
   // Returns "" if the object does not have the field.
   std::string_view field(std::string_view name) const;
@@ -41,7 +41,7 @@ class Selectable {
   // The offsets of the label keys, sorted by key. They count from the end of the text, because the
   // resourceVersion is inserted before the labels.
   std::vector<std::uint32_t> labels_;
-  std::string fields_;  // for each: the lengths of its name and its value, name, value
+  std::string fields_;  // each field as: name length, value length, name, value
 };
 
 }  // namespace coxswain::registry

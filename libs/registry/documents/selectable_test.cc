@@ -17,20 +17,20 @@ Encoded encoded(const std::string& object) {
 
 }  // namespace
 
-TEST_CASE("the uid is found without the object around it") {
+TEST_CASE("the uid is found without parsing the object") {
   CHECK(uid_text(R"({"metadata":{"labels":{"uid":"x"},"name":"a","uid":"u-1"},"spec":{"uid":"y"}})") ==
         "u-1");
   CHECK(uid_text(R"({"metadata":{"name":"a"},"spec":{"uid":"y"}})").empty());
   CHECK(uid_text(R"({"spec":{"uid":"y"}})").empty());
 }
 
-TEST_CASE("labels are found in the stored text, whatever stands around them") {
+TEST_CASE("labels are found in the stored text regardless of the surrounding fields") {
   const Encoded object = encoded(R"({"kind":"K","apiVersion":"v1","metadata":{
     "name":"n","annotations":{"labels":"{\"z\":\"1\"}","q\"":"\\"},"finalizers":["labels",{"labels":{"no":"x"}}],
     "labels":{"b":"2","a/b.c":"","a":"1","aa":"x-y"}},"labels":{"other":"1"},"spec":{"labels":{"no":"y"}}})");
   const Selectable selectable(object.bytes, {});
   std::string stored = object.bytes;
-  stored.insert(object.splice_at, "123456789");  // by the store
+  stored.insert(object.splice_at, "123456789");  // the store inserts the revision like this
   for (const std::string& text : {object.bytes, stored}) {
     CHECK(selectable.label(text, "a") == "1");
     CHECK(selectable.label(text, "aa") == "x-y");
@@ -41,7 +41,7 @@ TEST_CASE("labels are found in the stored text, whatever stands around them") {
   }
 }
 
-TEST_CASE("objects without labels, and text that is no object, have none") {
+TEST_CASE("no labels are found in unlabelled objects or in text that is not an object") {
   for (const std::string text :
        {R"({"metadata":{"labels":{}}})", R"({"metadata":{"labels":null}})", R"({"metadata":{}})",
         R"({"a":[1,2]})", "{}", "", "[", "{\"", "{\"metadata\":{\"labels\":{\"a\\"}) {
@@ -51,7 +51,7 @@ TEST_CASE("objects without labels, and text that is no object, have none") {
   }
 }
 
-TEST_CASE("fields are kept apart whatever is in them") {
+TEST_CASE("selectable fields stay separate whatever bytes they contain") {
   const std::string odd("x\0type\0Warning", 14);
   const Selectable selectable("{}", {{"reason", odd}, {"type", ""}, {"source", "s"}});
   CHECK(selectable.field("reason") == odd);
@@ -60,7 +60,7 @@ TEST_CASE("fields are kept apart whatever is in them") {
   CHECK(selectable.field("none").empty());
 }
 
-TEST_CASE("what selectors look at takes less than half as much as the object") {
+TEST_CASE("a Selectable takes less than half the memory of its object") {
   std::string labels;
   for (int i = 0; i < 130'000; ++i)
     labels += std::string(i == 0 ? "" : ",") + "\"" + std::to_string(100'000 + i) + R"(":"")";

@@ -26,7 +26,7 @@ bool may_select(const api::schema::Resource& resource, std::string_view field) {
 
 using Op = api::Requirement::Op;
 
-// An object without the label does not match.
+// Whether the requirement fails for an object that lacks the label.
 bool needs_label(const api::Requirement& requirement) {
   return requirement.op != Op::kNotIn && requirement.op != Op::kNotExists;
 }

@@ -1,4 +1,4 @@
-// Selectors of requests: however often they name a label or a field, they mean what all terms say together.
+// Tests that a selector matches only if all its terms match, even if they repeat a label or a field.
 #include <catch2/catch.hpp>
 
 #include "libs/common/base/clock.h"

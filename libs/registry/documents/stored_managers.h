@@ -20,7 +20,7 @@ api::ApiResult<json::Value> decode_without(std::string_view stored, std::string_
 // How many bytes a list adds to an object.
 std::size_t managed_fields_bytes(std::string_view list);
 
-// `bytes` and `splice_at` are what encode() has made of an object without the list.
+// `bytes` and `splice_at` come from encode(), for an object without managedFields.
 void insert_managed_fields(std::string_view list, std::size_t splice_at, std::string& bytes);
 
 // Adds the list to a parsed object, for a response that is not made of stored bytes.

@@ -136,7 +136,7 @@ std::string api_version(const api::schema::Resource& resource) {
 
 Encoded encode(const json::Value& object) {
   Encoded out;
-  out.bytes.reserve(3072);  // most pods fit, with their managers
+  out.bytes.reserve(3072);  // enough for most pods, including their managedFields
   out.bytes += "{\"kind\":";
   json::write_string(object.get_string("kind"), out.bytes);
   out.bytes += ",\"apiVersion\":";

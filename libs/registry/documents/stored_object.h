@@ -18,7 +18,7 @@
 
 namespace coxswain::registry {
 
-// Ends with '/'. `ns` empty: all namespaces.
+// The result ends with '/'. An empty `ns` means all namespaces.
 std::string key_prefix(const api::schema::Resource& resource, std::string_view ns);
 std::string object_key(const api::schema::Resource& resource, std::string_view ns, std::string_view name);
 std::string claim_key(std::string_view claim);
@@ -26,14 +26,14 @@ std::string claim_key(std::string_view claim);
 std::string api_version(const api::schema::Resource& resource);  // "apps/v1", "v1"
 
 struct Encoded {
-  std::string bytes;  // without the resourceVersion
+  std::string bytes;  // the object without its resourceVersion
   std::size_t splice_at = 0;
 };
 // `object` is complete but for metadata.resourceVersion, which is ignored. The strategy's to_storage
 // has been applied already.
 Encoded encode(const json::Value& object);
-// Would committing `encoded` over `stored` change nothing but the revision? `stored` has
-// `skipped` bytes behind its resourceVersion that do not count (stored_managers.h).
+// Whether `encoded` differs from `stored` only in the revision. The `skipped` bytes after the resourceVersion
+// of `stored` are ignored (stored_managers.h).
 bool same_content(const Encoded& encoded, const store::Entry& stored, std::size_t skipped = 0);
 
 // Parses stored bytes. They were validated before their commit, so only corruption or data of an old release

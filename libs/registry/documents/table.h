@@ -1,4 +1,4 @@
-// Table answers (meta.k8s.io/v1): what kubectl prints. Pure.
+// Builds the Table responses (meta.k8s.io/v1) that kubectl prints. Pure.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,12 @@
 
 namespace coxswain::registry {
 
-// api::human_duration since an RFC 3339 text; "<unknown>" when absent or malformed.
+// Formats the time since an RFC 3339 timestamp with api::human_duration. Returns "<unknown>" if the timestamp
+// is absent or malformed.
 std::string human_age(const json::Value* timestamp, std::int64_t now_unix_ms);
 
-// `.spec.replicas`, `.spec.containers[*].name`, `.metadata.labels['app']`; several values are joined by
-// commas. null when absent.
+// Evaluates a path such as `.spec.replicas`, `.spec.containers[*].name` or `.metadata.labels['app']`. Several
+// values are joined by commas. Returns null if there is no value.
 json::Value evaluate_json_path(const json::Value& object, std::string_view path);
 
 // A Table without rows.

@@ -46,7 +46,7 @@ TEST_CASE("structs that Kubernetes holds by value are always there") {
   }
 }
 
-TEST_CASE("a struct made from nothing has its required scalars") {
+TEST_CASE("an added struct has its required scalars") {
   const json::Value node = filled("", "Node", R"({"metadata":{}})");
   const json::Value* info = node.find_path({"status", "nodeInfo"});
   REQUIRE(info != nullptr);
@@ -56,7 +56,7 @@ TEST_CASE("a struct made from nothing has its required scalars") {
   CHECK(endpoint->get_int("Port", -1) == 0);
 }
 
-TEST_CASE("what a client in Go leaves out or adds does not count") {
+TEST_CASE("zero values that a Go client omits or adds are ignored") {
   const api::schema::Type& type = *api::schema::find_type("io.k8s.api.core.v1.PodSpec");
   struct Row {
     const char* before;
@@ -69,7 +69,7 @@ TEST_CASE("what a client in Go leaves out or adds does not count") {
        R"({"containers":[{"name":"c","env":[{"name":"A"}]}]})"},
       {R"({"containers":[{"env":[{"name":"A","valueFrom":{"resourceFieldRef":{"resource":"r","divisor":"0"}}}]}]})",
        R"({"containers":[{"env":[{"name":"A","valueFrom":{"resourceFieldRef":{"resource":"r"}}}]}]})"},
-      // Here an absent value means something else.
+      // For these fields, an absent value differs from the zero value.
       {R"({"enableServiceLinks":false,"containers":[{"securityContext":{"allowPrivilegeEscalation":false}}]})",
        R"({"enableServiceLinks":false,"containers":[{"securityContext":{"allowPrivilegeEscalation":false}}]})"},
       {R"({"volumes":[{"name":"v","emptyDir":{}}],"nodeSelector":{"a":""}})",

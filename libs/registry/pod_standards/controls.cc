@@ -70,11 +70,12 @@ struct Subject {
     }
     return names;
   }
-  // The same for one member of their securityContext, which is null where it is missing.
+  // Like containers(), but `is_bad` gets one member of the securityContext, or null if it is missing.
   Texts containers_by(std::string_view member, const Test& is_bad) const {
     return containers([&](const json::Value& c) { return is_bad(part(c, {"securityContext", member})); });
   }
-  // The same for a member that the pod has, too: `pod`, `containers "a", "b"`, or both.
+  // Like containers_by(), but also checks the pod's securityContext. Returns `pod`, `containers "a", "b"`, or
+  // both.
   Texts setters(std::string_view member, const Test& is_bad) const {
     Texts out;
     if (is_bad(part(spec, {"securityContext", member}))) out.push_back("pod");
@@ -82,7 +83,7 @@ struct Subject {
       out.push_back(listed("container", names));
     return out;
   }
-  // The containers that have no value for such a member, neither their own nor that of the pod.
+  // Returns the containers that neither set this member nor inherit it from the pod.
   Texts containers_without(std::string_view member) const {
     if (!part(spec, {"securityContext", member}).is_null()) return {};
     return containers_by(member, &json::Value::is_null);
@@ -92,7 +93,8 @@ struct Subject {
 bool is_true(const json::Value& value) { return value.is_bool() && value.as_bool(); }
 bool is_false(const json::Value& value) { return value.is_bool() && !value.as_bool(); }
 
-// For seccomp and AppArmor. Adds the forbidden types to `types`.
+// Returns the pod and containers that set a forbidden seccomp or AppArmor profile type. Adds these types to
+// `types`.
 Texts unconfined_setters(const Subject& pod, std::string_view member, Texts& types) {
   Texts setters = pod.setters(member, [&](const json::Value& profile) {
     const std::string type = profile.get_string("type");
@@ -178,7 +180,7 @@ Finding host_namespaces(const Subject& pod) {
 }
 
 Finding host_paths(const Subject& pod) {
-  if (pod.is_restricted()) return {};  // volume_types() reports them
+  if (pod.is_restricted()) return {};  // volume_types() reports these volumes
   Texts names;
   for (const json::Value& volume : json::list_at(pod.spec, "volumes"))
     if (!part(volume, {"hostPath"}).is_null()) names.push_back(volume.get_string("name"));
@@ -255,7 +257,7 @@ Finding se_linux(const Subject& pod) {
 
 Finding baseline_seccomp(const Subject& pod) {
   if (pod.since(19)) return pod.restricts_linux(19) ? Finding() : unconfined_seccomp(pod);
-  // Earlier versions know annotations only.
+  // Earlier versions of the standard check only the annotations.
   Texts keys{"seccomp.security.alpha.kubernetes.io/pod"}, wrong;
   for (const std::string& name : pod.containers([](const json::Value&) { return true; }))
     keys.push_back("container.seccomp.security.alpha.kubernetes.io/" + name);

@@ -7,7 +7,7 @@
 namespace coxswain::registry::pod_standards {
 namespace {
 
-// The cases are written with ' for ".
+// The cases use single quotes in place of double quotes.
 std::string as_json(std::string text) {
   std::replace(text.begin(), text.end(), '\'', '"');
   return text;
@@ -18,7 +18,8 @@ void lay_over(json::Value& base, const json::Value& change) {
   for (const auto& [key, value] : change.as_object()) lay_over(base[key], value);
 }
 
-// A pod that keeps to `restricted`, with a change. Its only container is written as `container`.
+// Returns a pod that meets `restricted`, with `change` applied. In `change`, `container` means its only
+// container.
 json::Value good_pod_with(const std::string& change) {
   json::Value pod =
       *json::parse(as_json("{'spec':{'securityContext':{'runAsNonRoot':true,'seccompProfile':{'type':'"
@@ -44,7 +45,7 @@ std::string annotated(const std::string& members) { return "{'metadata':{'annota
 struct ControlCase {
   Level level;
   std::string passes, fails, message;
-  std::int64_t since = 0;  // the version before it lets both pods pass
+  std::int64_t since = 0;  // the first version with this control; both pods pass the version before
 };
 
 void check_control(const ControlCase& c) {
@@ -171,7 +172,7 @@ TEST_CASE("pod security: each control of restricted has a pod that passes and on
   for (const ControlCase& c : cases) check_control(c);
 }
 
-TEST_CASE("pod security: a pod that calls itself one of Windows gets no capabilities") {
+TEST_CASE("pod security: a pod gains no capabilities by claiming to be a Windows pod") {
   const json::Value pod = good_pod_with(
       "{'spec':{'os':{'name':'windows'}},'container':{'securityContext':{'capabilities':{'add':['SYS_ADMIN']}"
       "}}}");
@@ -187,7 +188,7 @@ TEST_CASE("pod security: the labels of a namespace are checked") {
   cluster.json("POST", kNamespaces, 201, labelled("audit-version", "v1.99"));
   for (const char* version : {"1.30", "v1.03", "v2.0", "v1.-1", ""})
     cluster.json("PATCH", kNamespaces + "/n", 422, labelled("warn-version", version), kMergePatch);
-  // An earlier release has stored any label.
+  // Earlier releases stored these labels without validation.
   const json::Value old = *json::parse(labelled("enforce", "strict"));
   Causes causes;
   check_labels(&old, old, causes);
@@ -195,7 +196,7 @@ TEST_CASE("pod security: the labels of a namespace are checked") {
   CHECK(name_of(standards_of(old).enforce) == "restricted:latest");
 }
 
-TEST_CASE("pod security: a label refuses new pods and new programs, and warns of old pods and of templates") {
+TEST_CASE("pod security: a label refuses new pods and images, and warns of old pods and templates") {
   using Texts = std::vector<std::string>;
   Cluster cluster;
   const std::string pods = kNamespaces + "/n/pods", bad = in_spec("'hostPID':true");

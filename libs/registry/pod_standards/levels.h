@@ -10,20 +10,20 @@
 
 namespace coxswain::registry::pod_standards {
 
-enum class Level : std::uint8_t { kPrivileged, kBaseline, kRestricted };  // from the loosest
+enum class Level : std::uint8_t { kPrivileged, kBaseline, kRestricted };  // least strict first
 
 inline constexpr std::int64_t kLatest = std::numeric_limits<std::int64_t>::max();
 
 struct Standard {
   Level level = Level::kPrivileged;
-  std::int64_t minor = kLatest;  // as Kubernetes 1.MINOR has defined it
+  std::int64_t minor = kLatest;  // the standard's version, Kubernetes 1.MINOR
   bool operator==(const Standard&) const = default;
 };
 std::string name_of(const Standard& standard);  // "baseline:v1.30", "restricted:latest"
 
 struct Standards {
   Standard enforce;
-  Standard warn;  // without a label of its own, the one that is enforced
+  Standard warn;  // defaults to the enforced standard
 };
 
 // An invalid level means `restricted` for enforcement, and no warnings. An invalid version means `latest`.

@@ -130,7 +130,8 @@ CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types)
 std::shared_ptr<const CompiledPolicy> remembered_policy(const std::string& name, const json::Value& spec) {
   static std::mutex mutex;
   static TextMap<std::shared_ptr<const RememberedPolicy>> known;
-  static std::size_t bytes = 0;  // of all that was added, so deleted policies are forgotten, too
+  // Counts every insertion. The cache is cleared at the limit, which also drops deleted policies.
+  static std::size_t bytes = 0;
   std::shared_ptr<const RememberedPolicy> found;
   {
     const std::lock_guard lock(mutex);

@@ -27,18 +27,18 @@ enum PolicyInput : std::size_t {
 
 struct PolicyExpression {
   std::string source;
-  std::optional<api::cel::Program> program;  // none: the source is blank, or has a mistake
+  std::optional<api::cel::Program> program;  // nullopt if the source is blank or invalid
   std::string mistake;
 };
 
-// Each list has one element for each element of its list in the spec.
+// Each list parallels the corresponding list in the spec.
 struct CompiledPolicy {
   std::vector<PolicyExpression> conditions, variables, validations, messages, annotations, mutations;
   std::bitset<kPolicyInputs> uses;
   std::size_t bytes = 0;
 };
 
-// For type checking. Without them the objects have the type dyn.
+// The types for type checking. If they are null, the objects have the type dyn.
 struct PolicyTypes {
   api::cel::TypePtr object, params;
 };
@@ -46,7 +46,7 @@ struct PolicyTypes {
 // `spec` is the spec of a policy of either kind, or a webhook. It need not be valid. Pure.
 CompiledPolicy compile_policy(const json::Value& spec, const PolicyTypes& types = {});
 
-// The same, but remembers the result while `name` has the same spec. Any thread.
+// Like compile_policy(), but caches the result while `name` has the same spec. Thread-safe.
 std::shared_ptr<const CompiledPolicy> remembered_policy(const std::string& name, const json::Value& spec);
 
 }  // namespace coxswain::registry

@@ -56,7 +56,8 @@ Result<std::vector<const json::Value*>> find_params(Surroundings& surroundings,
   return found;
 }
 
-// `invocation` has all but the parameters. `kind` is that of the parameters; null: the policy takes none.
+// `invocation` is complete except for its parameters. `kind` is their kind, or null if the policy has no
+// parameters.
 Result<void> add_binding(Surroundings& surroundings, const AdmissionRequest& request,
                          const CatalogueEntry* kind, Invocation invocation, std::vector<Invocation>& to) {
   COX_ASSIGN_OR_RETURN(

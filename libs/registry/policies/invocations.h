@@ -18,7 +18,7 @@ struct Invocation {
   const json::Value* binding = nullptr;  // null: `failure` concerns the policy itself
   std::string failure;                   // the configuration is wrong; the members below are not set then
   std::shared_ptr<const CompiledPolicy> compiled;
-  const CatalogueEntry* version = nullptr;  // in which the policy sees the objects
+  const CatalogueEntry* version = nullptr;  // the version in which the policy sees the objects
   const json::Value* params = nullptr;
   std::shared_ptr<const json::Value> converted_params;  // owns `params` when they are stored in another form
 
@@ -29,11 +29,12 @@ struct Invocation {
   std::string names() const;
 };
 
-// In the order of the names of policies, bindings and parameters. The arguments are plural resources.
+// The result is sorted by the names of policy, binding and parameters. `policies` and `bindings` are plural
+// resource names.
 std::vector<Invocation> find_invocations(Surroundings& surroundings, const AdmissionRequest& request,
                                          std::string_view policies, std::string_view bindings);
 
-// The kind that the paramKind of a policy names; null: it is not served.
+// Returns the kind that a policy's paramKind names, or null if it is not served.
 const CatalogueEntry* find_param_kind(const Catalogue& catalogue, const json::Value& param_kind);
 
 // 403 for the object of the request.

@@ -13,7 +13,7 @@ namespace {
 namespace cel = api::cel;
 
 constexpr std::uint64_t kSmallBudget = 20'000;  // about a millisecond
-constexpr std::uint64_t kCostOfRun = 50;        // of preparing the inputs
+constexpr std::uint64_t kCostOfRun = 50;        // the cost of preparing the inputs
 constexpr std::size_t kMaxShownSourceBytes = 2048;
 
 Error failure(std::string message) { return make_error(ErrorCode::kInvalidArgument, std::move(message)); }

@@ -29,7 +29,7 @@ struct PolicyWork {
   void count_copies(const json::Value& value, std::uint64_t copies);
 
  private:
-  const json::Value* binding_ = nullptr;  // that runs now
+  const json::Value* binding_ = nullptr;  // the binding that is running
   std::uint64_t cost_before_binding_ = 0;
 };
 
@@ -45,7 +45,7 @@ class PolicyRun {
   // Whether all match conditions hold. A false condition takes precedence over the errors of the others.
   Result<bool> matches();
 
-  // The expressions from now on share this budget, and the values of the policy's variables.
+  // All expressions that run after this call share `budget` and the values of the policy's variables.
   void start(std::uint64_t budget);
   // Errors have the same wording as in Kubernetes.
   Result<json::Value> run(const PolicyExpression& expression);
@@ -57,7 +57,7 @@ class PolicyRun {
   PolicyWork& work_;
   const AdmissionRequest& request_;
   const CompiledPolicy& policy_;
-  json::Value object_, old_, description_;  // only those that are not at hand in the right form
+  json::Value object_, old_, description_;  // storage for inputs that had to be built or converted
   api::cel::Authorizer authorizer_;
   api::cel::AccessQuestion own_resource_;
   std::vector<api::cel::Input> inputs_;

@@ -11,7 +11,7 @@ namespace coxswain::registry {
 
 struct ComputedKind {
   const api::schema::Resource& resource;
-  const Strategy& strategy;  // for the cells of a Table
+  const Strategy& strategy;  // computes the cells of a Table
   std::string_view api_version;
 };
 

@@ -15,7 +15,7 @@ namespace coxswain::registry {
 
 class InitialObjects {
  public:
-  InitialObjects() = default;  // of a watch that shows none
+  InitialObjects() = default;  // the state of a watch without initial events
   explicit InitialObjects(store::Revision began_at) : began_at_(began_at), ended_(false) {}
 
   // The key after which reading continues.
@@ -45,13 +45,13 @@ class InitialObjects {
   }
   // Whether a client that has all events up to `revision` knows all objects that existed at that revision.
   bool complete_at(store::Revision revision) const { return ended_ && revision >= ended_at_; }
-  // All events up to `revision` were sent: they have covered the skipped objects.
+  // Records that all events up to `revision` were sent. These events report the skipped objects.
   void caught_up(store::Revision revision) {
     if (began_at_ != 0 && complete_at(revision)) *this = InitialObjects();
   }
 
  private:
-  struct Part {  // the keys after those of the previous part
+  struct Part {  // a key range that starts after the previous part
     std::string last_key;
     store::Revision revision = 0;
   };

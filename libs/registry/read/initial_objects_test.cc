@@ -40,7 +40,7 @@ struct World {
 
 }  // namespace
 
-TEST_CASE("whatever changes meanwhile, a client learns of each object once, and of all of them") {
+TEST_CASE("a client learns of every object exactly once, despite concurrent changes") {
   for (unsigned seed = 0; seed < 500; ++seed) {
     CAPTURE(seed);
     std::minstd_rand random(seed + 1);

@@ -21,11 +21,11 @@ constexpr std::size_t kPageBytes = 4 * 1024 * 1024;
 
 struct Page {
   std::vector<store::EntryPtr> entries;
-  std::size_t bytes = 0;  // of the entries
+  std::size_t bytes = 0;  // the total size of the entries
   store::Revision revision = 0;
   std::string continue_token;
   std::int64_t remaining = 0;  // 0 if it is not reported
-  std::size_t own_bytes = 0;   // of entries that the store read for this page and does not keep
+  std::size_t own_bytes = 0;   // the size of the entries that the store read only for this page
 };
 
 // The list's revision was compacted. The error contains a token with which the client can continue from the
@@ -41,7 +41,7 @@ api::Status continue_expired(const std::string& after) {
   return status;
 }
 
-// Reads until the page is full or there are no more.
+// Reads until the page is full or no objects are left.
 api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, const Selection& selection) {
   Page page;
   std::string ns = call.info.ns;
@@ -67,7 +67,7 @@ api::ApiResult<Page> read_page(const Call& call, const ListOptions& options, con
     page.revision = result->revision;
     range.revision = result->revision;
     const bool more = result->more && !by_name;
-    std::size_t left = result->entries.size();  // behind those that were looked at
+    std::size_t left = result->entries.size();  // the entries not examined yet
     bool full = false;
     for (store::EntryPtr& entry : result->entries) {
       --left;

@@ -11,7 +11,7 @@
 namespace coxswain::registry {
 
 struct ListOptions {
-  store::Revision revision = 0;  // 0: "" or "0"
+  store::Revision revision = 0;  // 0 if resourceVersion is "" or "0"
   bool revision_set = false;     // a resourceVersion was given ("0" included)
   bool exact = false;            // resourceVersionMatch=Exact
   std::size_t limit = 0;

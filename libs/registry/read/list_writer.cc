@@ -9,8 +9,8 @@ namespace {
 
 constexpr std::size_t kPieceBytes = 64 * 1024;
 
-// `text` with `spaces` more in front of each line but the first. A line break in JSON is never part of a
-// string.
+// Appends `text`, and indents each line but the first by `spaces`. This is safe, because JSON strings contain
+// no raw line breaks.
 void append_indented(const std::string& text, std::size_t spaces, std::string& out) {
   for (const char c : text) {
     out += c;

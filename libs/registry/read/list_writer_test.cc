@@ -54,7 +54,7 @@ struct Maps : Cluster {
 
 }  // namespace
 
-TEST_CASE("a list that is written object by object reads like one that is written at once") {
+TEST_CASE("a list that is written object by object equals a list that is written at once") {
   json::Value head = json::parse(R"({"kind":"List","metadata":{"resourceVersion":"7"}})").value();
   const json::Value object = json::parse(R"({"metadata":{"name":"a","labels":{}},"lines":"one\n\n  two\n",)"
                                          R"("deep":[[1,{"x":[]}],[]],"long":")" +
@@ -80,7 +80,7 @@ TEST_CASE("a list that is written object by object reads like one that is writte
   }
 }
 
-TEST_CASE("a list that finds no room is given up while it is made, whatever its form") {
+TEST_CASE("a list in any format is aborted as soon as it exceeds the memory limit") {
   Maps cluster;
   const auto [query, accept] = GENERATE(table<const char*, const char*>(
       {{"", "application/yaml"}, {"?pretty=1", "application/json"}, {"?includeObject=Object", kTable}}));
@@ -88,13 +88,13 @@ TEST_CASE("a list that finds no room is given up while it is made, whatever its 
   const auto refused = cluster.ask("GET", query, accept, 200'000);
   CHECK(refused->status() == 429);
   CHECK(http::find_header(refused->headers(), "Retry-After") == "5");
-  CHECK(refused->most < 300'000);  // of 600,000
+  CHECK(refused->most < 300'000);  // the whole list has 600,000 bytes
   const auto answered = cluster.ask("GET", query, accept, 1'000'000);
   CHECK(answered->status() == 200);
   CHECK(answered->most > 500'000);
 }
 
-TEST_CASE("a collection is deleted as far as there is room to say so, and the rest when asked again") {
+TEST_CASE("deletecollection stops when its response exceeds the memory limit, and can be repeated") {
   Maps cluster;
   const auto left = [&] { return cluster.json("GET", kMaps, 200).find("items")->as_array().size(); };
   const auto refused = cluster.ask("DELETE", "", "application/json", 200'000);
@@ -106,7 +106,7 @@ TEST_CASE("a collection is deleted as far as there is room to say so, and the re
   CHECK(left() == 0);
 }
 
-TEST_CASE("a collection whose names find no room is not deleted") {
+TEST_CASE("a collection is not deleted if its keys exceed the memory limit") {
   Maps cluster;
   const auto refused = cluster.ask("DELETE", "", "application/json", 1'000);
   CHECK(refused->status() == 429);

@@ -30,7 +30,7 @@ void respond_text(const CallPtr& call, int code, std::string text,
 }
 
 void respond_version(const CallPtr& call) {
-  const std::string_view own = std::string_view(kVersion).substr(1);  // without the v
+  const std::string_view own = std::string_view(kVersion).substr(1);  // strips the "v"
   const std::string version = std::string(kKubernetesVersion) + "+coxswain." + std::string(own);
   respond_json(call, 200,
                json::Value::object({{"major", kKubernetesRelease.substr(0, 1)},
@@ -66,7 +66,7 @@ std::string metrics_text(const Core& core) {
 
 struct Check {
   std::string_view name;
-  std::string (*problem)(const Core& core);  // empty: it passes
+  std::string (*problem)(const Core& core);  // returns "" if the check passes
   bool readiness_only;
 };
 const std::array<Check, 5> kChecks = {{
@@ -128,7 +128,8 @@ DocumentCache::Document cached(const CallPtr& call, const std::string& key,
   });
 }
 
-// A list of groups, with those of APIServices. `only`: the result is this one group of it.
+// Returns the list of API groups, including the groups of APIServices. If `only` is set, returns just that
+// group.
 DocumentCache::Document cached_groups(const CallPtr& call, const std::string& key,
                                       const std::function<json::Value()>& make,
                                       const std::string& only = {}) {
@@ -264,7 +265,8 @@ void respond_root(const CallPtr& call) {
 }  // namespace
 
 bool is_public_path(std::string_view path) {
-  if (path == "/cacerts") return true;  // machines that join compare it with a hash before they send a token
+  // Joining nodes verify the CA certificate against a hash before they send their token.
+  if (path == "/cacerts") return true;
   for (const std::string_view open : {"/healthz", "/livez", "/readyz", "/version"}) {
     if (path == open || (path.size() > open.size() && path.rfind(open, 0) == 0 && path[open.size()] == '/'))
       return true;

@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 
 void handle_nonresource(const CallPtr& call);
-// Reachable without credentials.
+// Whether the path can be requested without credentials.
 bool is_public_path(std::string_view path);
 
 }  // namespace coxswain::registry

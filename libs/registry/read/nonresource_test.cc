@@ -1,4 +1,4 @@
-// Discovery as clients ask for it: one document for all, or the legacy ones.
+// Tests aggregated and legacy discovery.
 #include <algorithm>
 #include <catch2/catch.hpp>
 
@@ -14,7 +14,7 @@ const std::string kAggregated = "application/json;g=apidiscovery.k8s.io;v=v2;as=
 
 }  // namespace
 
-TEST_CASE("discovery is aggregated for those who ask for it, and legacy for the others") {
+TEST_CASE("discovery is aggregated if the client asks for that, and legacy otherwise") {
   struct Row {
     std::string accept;
     const char* path;
@@ -25,7 +25,7 @@ TEST_CASE("discovery is aggregated for those who ask for it, and legacy for the 
   const Row rows[] = {
       {kAggregated, "/api", "APIGroupDiscoveryList", kAggregated},
       {kAggregated, "/apis", "APIGroupDiscoveryList", kAggregated},
-      // What kubectl sends: the newest first, the legacy form last.
+      // kubectl's Accept header lists the newest form first and the legacy form last.
       {kAggregated + ",application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList," + json,
        "/apis", "APIGroupDiscoveryList", kAggregated},
       {"application/json;as=APIGroupDiscoveryList;v=v2;g=apidiscovery.k8s.io", "/apis",
@@ -54,7 +54,7 @@ TEST_CASE("discovery is aggregated for those who ask for it, and legacy for the 
   }
 }
 
-TEST_CASE("the two forms of discovery tell of the same groups") {
+TEST_CASE("both forms of discovery list the same groups") {
   Cluster cluster;
   std::vector<std::string> legacy;
   const json::Value groups = cluster.json("GET", "/apis", 200);
@@ -70,7 +70,7 @@ TEST_CASE("the two forms of discovery tell of the same groups") {
   CHECK(aggregated == legacy);
 }
 
-TEST_CASE("a document that the client knows is not sent again") {
+TEST_CASE("a document is not sent again if the client has its ETag") {
   Cluster cluster;
   const auto first = cluster.send("GET", "/apis", "", "", {{"Accept", kAggregated}});
   const std::string etag(http::find_header(first->headers(), "ETag"));
@@ -78,11 +78,11 @@ TEST_CASE("a document that the client knows is not sent again") {
   const auto again = cluster.send("GET", "/apis", "", "", {{"Accept", kAggregated}, {"If-None-Match", etag}});
   CHECK(again->status() == 304);
   CHECK(again->body().empty());
-  // The other form is another document.
+  // The other form of discovery has a different ETag.
   CHECK(cluster.send("GET", "/apis", "", "", {{"If-None-Match", etag}})->status() == 200);
 }
 
-TEST_CASE("a server whose store has no quorum is alive but not ready, and says why to those who may know") {
+TEST_CASE("a server without a quorum is live but not ready, and tells authenticated users why") {
   Cluster cluster;
   FollowerStore store(*cluster.store);
   Registry registry(store, Options{});

@@ -31,7 +31,7 @@ void ParseShares::parsed(const std::string& user, std::int64_t began_ms, std::in
     share.next_ms.erase(share.order.extract(share.order.begin()).value().second);
   std::int64_t& next_ms = share.next_ms[user];
   share.order.erase({next_ms, user});
-  // The users that wait now, and this one.
+  // Counts the waiting users plus this user.
   const auto users = static_cast<std::int64_t>(share.order.size()) + 1;
   // A quick watch must not shorten the delay that another watch has caused.
   next_ms = std::max(next_ms, ended_ms + took_ms * (kParts * users - 1));

@@ -38,14 +38,14 @@ struct ParsedInTurn {
 // Times are milliseconds of one clock. Thread-safe.
 class ParseShares {
  public:
-  // How long a watch of this user has to wait before it parses more; 0: it may now.
+  // Returns how long a watch of this user must wait before it parses more, or 0.
   std::int64_t wait_ms(const std::string& user, std::int64_t now_ms);
   void parsed(const std::string& user, std::int64_t began_ms, std::int64_t ended_ms);
 
  private:
   struct Share {
     TextMap<std::int64_t> next_ms;                         // by user: when the user's watches may parse again
-    std::set<std::pair<std::int64_t, std::string>> order;  // the same by time, without times in the past
+    std::set<std::pair<std::int64_t, std::string>> order;  // the future entries of next_ms, sorted by time
   };
   Share& share_of(std::string_view user);
 

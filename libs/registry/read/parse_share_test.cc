@@ -1,5 +1,4 @@
-// Watches that parse what they send leave most of an I/O thread to the other clients, and users share the
-// rest.
+// Tests that watches which parse objects get a limited part of an I/O thread, shared among users.
 #include "libs/registry/read/parse_share.h"
 
 #include <map>
@@ -11,13 +10,13 @@
 
 using namespace coxswain::registry;
 
-TEST_CASE("parsing is followed by twice as long for others") {
+TEST_CASE("after parsing, a watch pauses for twice the time that it took") {
   struct Row {
     std::int64_t began, ended, next;
   };
   const Row rows[] = {
       {100, 100, 100},  // no time at all: no pause
-      {100, 130, 190},  // 30 ms, then 60 for others
+      {100, 130, 190},  // 30 ms of parsing, then a pause of 60 ms
       {100, 90, 100},   // a clock that goes back adds no waiting time
   };
   for (const Row& row : rows) {
@@ -41,7 +40,7 @@ TEST_CASE("however many watches want to parse, they get a third of the time, and
       ParseShares shares;
       std::map<std::string, std::int64_t> parsed;
       std::int64_t now = 0, all = 0;
-      while (now < 300'000) {  // all users always have one more
+      while (now < 300'000) {  // every user always has more to parse
         const std::int64_t before = now;
         for (const std::string& user : users) {
           if (shares.wait_ms(user, now) > 0) continue;
@@ -77,7 +76,8 @@ TEST_CASE("a user with very many watches does not hold up other users, nor the d
   CHECK(shares.wait_ms("system:kube-controller-manager", now + 10) == 20);  // one daemon
   shares.parsed("system:serviceaccount:mallory:default", now, now + 10);
   CHECK(shares.wait_ms("system:kube-scheduler", now + 10) == 0);
-  CHECK(shares.wait_ms("system:serviceaccount:mallory:default", now + 10) == 80);  // a user, too
+  // A ServiceAccount counts as a user, not as a daemon.
+  CHECK(shares.wait_ms("system:serviceaccount:mallory:default", now + 10) == 80);
 }
 
 TEST_CASE("a watch is too far behind only if one revision has waited too long") {

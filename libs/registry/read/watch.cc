@@ -1,6 +1,6 @@
-// WATCH: stored bytes framed as events, straight from the store's shared history. A watcher pulls when
-// its connection can take more, so that events pile up (and are sent in one write) only in front of
-// slow clients, and cost other clients nothing.
+// WATCH: sends stored bytes as events, straight from the store's shared history. A watch reads only when its
+// connection can take more data. So events accumulate only for slow clients, which get them in one write, and
+// other clients are not affected.
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -22,8 +22,9 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMaxBatch = 256;
-constexpr std::size_t kLongSelector = 1024;  // bytes; to compare it with an object can take milliseconds
-constexpr std::size_t kMaxQueuedBytes = 512 * 1024;  // a slow client: stop pulling above this
+// Matching an object against a selector with more bytes than this can take milliseconds.
+constexpr std::size_t kLongSelector = 1024;
+constexpr std::size_t kMaxQueuedBytes = 512 * 1024;  // a watch stops reading while more than this is unsent
 // With many watchers, each one pauses after a write, and then sends the accumulated events in one write. With
 // few watchers or rare events, there is no delay.
 constexpr std::int64_t kManyWatchers = 256;
@@ -46,39 +47,39 @@ struct Watch : std::enable_shared_from_this<Watch> {
   CallPtr call;
   Selection selection;
   std::unique_ptr<store::Watcher> watcher;
-  std::string prefix;                      // of the keys that it reads
-  std::string exact_key;                   // one object by name: its key
+  std::string prefix;                      // the prefix of the watched keys
+  std::string exact_key;                   // the object's key, if a single object is watched by name
   std::vector<store::EntryPtr> stored;     // objects that are sent first, all at once
-  std::string_view stored_type = "ADDED";  // of their events
+  std::string_view stored_type = "ADDED";  // the event type for `stored`
   InitialObjects initial;                  // other initial objects, which are read when they can be sent
   store::Revision revision = 0;            // everything up to here was sent
   store::Revision bookmarked = 0;
-  store::Revision repeats = 0;           // the first event of this revision is still to come, and is not sent
-  ParsedInTurn turn;                     // since pump() was called
-  std::int64_t pumped_ms = 0;            // when events were last sent
-  std::int64_t framed = 0;               // events in the current batch
-  std::size_t looked_objects = 0;        // since pump() was called, whether or not they were sent
-  std::size_t looked_bytes = 0;          // the size of those objects
-  std::size_t most_objects = kMaxBatch;  // objects that it looks at in a turn
+  store::Revision repeats = 0;     // this revision's first event is skipped: see repeat_shared_revision()
+  ParsedInTurn turn;               // the parsing done since pump() was called
+  std::int64_t pumped_ms = 0;      // when events were last sent
+  std::int64_t framed = 0;         // events in the current batch
+  std::size_t looked_objects = 0;  // objects examined since pump() was called, sent or not
+  std::size_t looked_bytes = 0;    // the size of those objects
+  std::size_t most_objects = kMaxBatch;  // the most objects to examine in one turn
   WatchLag lag;
   bool bookmarks = false;
   bool initial_bookmark = false;  // a bookmark follows the initial events (sendInitialEvents)
   bool table = false;
   bool first_row = true;
-  bool raw = false;    // it sends stored bytes
-  bool cuts = false;   // it sends only the metadata of the stored bytes
-  bool parses = true;  // its next read probably needs much parsing
+  bool raw = false;    // events contain the stored bytes unchanged
+  bool cuts = false;   // events contain only the metadata of the stored bytes
+  bool parses = true;  // the next read probably needs much parsing
   bool yaml = false;   // a stream of YAML documents
   bool over = false;
   bool waiting_for_client = false;
-  bool has_turn = false;  // pump() is called when this watch is due again
+  bool has_turn = false;  // a call of pump() is scheduled
 
   // Only for custom kinds.
   std::shared_ptr<std::function<void()>> on_retired;
   bool retired = false;     // the definition changed or was deleted; the watch drains and ends
   bool converts = false;    // objects of other versions go to the conversion webhook first
-  bool converting = false;  // it waits for the webhook
-  std::optional<store::RangeResult> converted_page;  // what it has read, after the conversion
+  bool converting = false;  // the watch is waiting for the webhook
+  std::optional<store::RangeResult> converted_page;  // the last page read, after its conversion
   std::optional<store::WatchBatch> converted_batch;
 
   ~Watch() { call->core.metrics.watchers.fetch_sub(1, std::memory_order_relaxed); }
@@ -94,14 +95,14 @@ struct Watch : std::enable_shared_from_this<Watch> {
   // Whether the client has received the object's state from before `event`.
   bool passed_before(const store::Event& event) {
     if (event.previous == nullptr || !initial.has_shown(*event.previous, event.revision)) return false;
-    return passes(selection.everything() ? *event.entry : *event.previous);  // the key is the same
+    return passes(selection.everything() ? *event.entry : *event.previous);  // both states have the same key
   }
 
   json::Value shaped(json::Value object) {
     if (call->output.shape == Output::Shape::kPartial) return partial_metadata(object);
     if (!table) return object;
     json::Value result = table_head(*call->resource, object.get_string_path({"metadata", "resourceVersion"}));
-    if (!first_row) result.set("columnDefinitions", nullptr);  // only in the first event
+    if (!first_row) result.set("columnDefinitions", nullptr);  // only the first event has them
     first_row = false;
     result["rows"].push_back(table_row(*call->resource, *call->strategy, object,
                                        call->request().query_value("includeObject"),
@@ -128,7 +129,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void frame_metadata(std::string_view type, std::string_view stored, std::vector<http::Chunk>& out) {
     constexpr std::size_t kLarge = 16 * 1024;
     std::string text = partial_metadata_text(stored);
-    if (text.size() > kLarge) turn.add(text.size());  // it is a copy, unlike stored bytes
+    if (text.size() > kLarge) turn.add(text.size());  // copying a large text counts as parsing
     out.push_back(http::Chunk::literal(event_prefix(type)));
     out.push_back(http::Chunk::of(text.append(kSuffix)));
   }
@@ -143,7 +144,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void frame_object(std::string_view type, json::Value object, std::vector<http::Chunk>& out) {
     if (yaml) {
       json::Value event = json::Value::object({{"type", std::string(type)}});
-      event.set("object", std::move(object));  // a list in braces would copy it
+      event.set("object", std::move(object));  // an initializer list would copy the object
       out.push_back(http::Chunk::of("---\n" + yaml::write(event)));
       return;
     }
@@ -224,7 +225,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
     return true;
   }
 
-  // Stored bytes go out at once, and count as unread from then on.
+  // Sends all of `stored` at once. The bytes then count as an unread response.
   void send_stored() {
     std::vector<http::Chunk> out;
     out.reserve(stored.size() * 3);
@@ -458,8 +459,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
   void tick() {
     if (over) return;
     if (call->core.stopping.load(std::memory_order_relaxed) || call->exchange->closed()) return finish();
-    // Changes of other objects do not wake this watch. It looks at the present revision here, for its
-    // bookmark.
+    // Changes of other objects do not wake this watch, so it catches up here to get a current revision for
+    // its bookmark.
     if (bookmarks) pump();
     if (over) return;
     if (bookmarks && !waiting_for_client && initial.ended() && !initial_bookmark && revision > bookmarked) {
@@ -471,7 +472,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
     schedule_tick();
   }
 
-  // Ends the watch without a quorum: other api-servers may accept writes that the client would silently miss.
+  // Ends the watch if the store has lost its quorum, because the client would silently miss the writes that
+  // other api-servers accept.
   void end_without_quorum() {
     call->exchange->post(kElectionMs, [weak = weak_from_this()] {
       const std::shared_ptr<Watch> self = weak.lock();
@@ -538,9 +540,9 @@ bool needs_webhook(const Watch& watch) {
          (!watch.cuts || watch.selection.reads_custom_fields());
 }
 
-// One write changes all ResourceQuotas of its namespace (write/quota.cc), so their events have one revision.
-// A client that continues from it may have got only the first of them. So the others are sent again, which
-// changes nothing for a client that has them. No other kind has two objects in one transaction.
+// One write changes all ResourceQuotas of its namespace (write/quota.cc), so their events share a revision. A
+// client that resumes from that revision may have received only the first event. So the other events are sent
+// again; duplicates are harmless. No other kind has two objects in one transaction.
 void repeat_shared_revision(Watch& watch) {
   if (watch.revision <= 1 || !watch.prefix.starts_with("/registry/core/resourcequotas/")) return;
   Result<std::unique_ptr<store::Watcher>> earlier =
@@ -558,9 +560,9 @@ void repeat_shared_revision(Watch& watch) {
     if (entry->mod_revision == watch.revision && watch.passes(*entry)) watch.stored.push_back(entry);
 }
 
-// Prepares the initial objects of the watch. A few objects whose stored bytes are sent go out as soon as the
-// watch has its thread. Many of them, and all other forms, follow when their client has room for them:
-// nothing of the store is kept for it until then.
+// Prepares the initial objects of the watch. A small set that can be sent as stored goes out as soon as the
+// watch starts. Otherwise objects are read only when the client can take them, so the watch holds no store
+// entries meanwhile.
 api::ApiResult<void> take_snapshot(Watch& watch) {
   const bool few = !watch.exact_key.empty() || !watch.selection.everything() ||
                    watch.call->core.store.count(watch.prefix) <= static_cast<std::int64_t>(kMaxBatch);
@@ -629,7 +631,8 @@ void handle_watch(const CallPtr& call) {
   }
   Result<std::unique_ptr<store::Watcher>> watcher = call->core.store.watch(prefix, watch->revision);
   if (!watcher.ok()) {
-    // kOutOfRange: the revision has not come in time (request/freshness.h), so it is of another history.
+    // kOutOfRange means that the revision did not arrive in time (request/freshness.h). So it belongs to
+    // another history, for example from before a restore.
     const bool unknown = watcher.error().code == ErrorCode::kOutOfRange;
     if (!unknown && watcher.error().code != ErrorCode::kCompacted)
       return respond_status(call, status_of_store_error(watcher.error()));

@@ -1,4 +1,4 @@
-// What a watch costs others: how much it parses before they have their turn, and what it keeps in memory.
+// Tests how much a watch parses before it yields, and how much memory it holds.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -22,7 +22,7 @@ namespace {
 const std::string kMaps = "/api/v1/namespaces/default/configmaps";
 const std::string kKeys = "/registry/core/configmaps/default/";
 
-// Each turn of the watch is taken when the test says so, and its client reads when the test says so.
+// An exchange that lets the test decide when the watch runs and when its client reads.
 struct SteppedExchange : TimedExchange {
   using TimedExchange::TimedExchange;
   std::function<void()> writable;
@@ -97,7 +97,7 @@ std::shared_ptr<SteppedExchange> open_watch(Cluster& cluster, const std::string&
   return exchange;
 }
 
-// Written by another api-server, or read from the disk: nothing was parsed out of it yet.
+// Stores an object without a cached Selectable, as if it came from another api-server or from the disk.
 void put_unparsed(Cluster& cluster, const std::string& name, std::size_t bytes) {
   const Encoded encoded = encode(
       json::Value::object({{"kind", "ConfigMap"},
@@ -122,7 +122,7 @@ int parsed(const Cluster& cluster) {
   return count;
 }
 
-// What a client knows. Each event must fit what it knew before.
+// The client's view of the objects. Each event must be consistent with the previous view.
 struct Known {
   std::map<std::string, std::string> revisions;  // by name
   std::string bookmark;
@@ -159,8 +159,8 @@ std::map<std::string, std::string> stored_revisions(Cluster& cluster) {
   return out;
 }
 
-// What the client knows when it has read all that is stored. The store's thread may still be about to say
-// that an event has come.
+// Reads until the client's view matches the store, and returns the view. A notification from the store's
+// thread may still be pending.
 Known read_until_current(SteppedExchange& watch, Cluster& cluster) {
   const std::map<std::string, std::string> stored = stored_revisions(cluster);
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(30);
@@ -176,7 +176,7 @@ constexpr const char* kMetadata = "application/json;as=PartialObjectMetadata;g=m
 
 }  // namespace
 
-TEST_CASE("a selector parses a few objects of the past at a time, and none for a client that is gone") {
+TEST_CASE("a selector parses old objects a few at a time, and stops when the client disconnects") {
   struct Row {
     std::size_t object_bytes;
     int each_turn;
@@ -204,8 +204,8 @@ TEST_CASE("a selector parses a few objects of the past at a time, and none for a
   }
 }
 
-TEST_CASE("watches that only select share their time with all that parse") {
-  struct BusyClock : ManualClock {  // whatever is done takes a millisecond
+TEST_CASE("watches that parse only for their selector share the time limit for parsing") {
+  struct BusyClock : ManualClock {  // every operation appears to take a millisecond
     std::int64_t now_ms() const override { return ++passed_ms; }
     mutable std::atomic<std::int64_t> passed_ms{0};
   } clock;
@@ -222,7 +222,7 @@ TEST_CASE("watches that only select share their time with all that parse") {
   watch->close_and_forget();
 }
 
-TEST_CASE("a watch that selects recent objects parses nothing, and needs no more turns than another") {
+TEST_CASE("a watch that selects recent objects parses nothing, and needs no extra turns") {
   Cluster cluster;
   const std::string before = std::to_string(cluster.store->revision());
   for (int i = 0; i < 90; ++i) {
@@ -266,13 +266,13 @@ TEST_CASE("a watch that is not read keeps no objects in memory") {
     };
     const long before = holders();
     const auto watch = open_watch(cluster, "", false, accept);
-    CHECK(watch->writable);  // it has sent something, and waits for its client
+    CHECK(watch->writable);  // the watch has sent data, and waits for its client
     CHECK(holders() == before);
     watch->close_and_forget();
   }
 }
 
-TEST_CASE("a slow client learns of all that changes while it reads what was there at first") {
+TEST_CASE("a slow client learns of all changes made while it reads the initial objects") {
   for (const bool bookmark : {false, true}) {
     CAPTURE(bookmark);
     Cluster cluster;
@@ -289,7 +289,7 @@ TEST_CASE("a slow client learns of all that changes while it reads what was ther
       if (i % 4 == 1) cluster.json("DELETE", path, 200);
       if (i % 8 == 1) cluster.json("POST", kMaps, 201, object);
     };
-    for (int i = 0; i < 64; ++i) change(i, "m");  // of those that were sent already, and of others
+    for (int i = 0; i < 64; ++i) change(i, "m");  // changes both sent and unsent objects
     cluster.json("POST", kMaps, 201, R"({"metadata":{"name":"new"}})");
     // The client takes a little, and more is changed before it takes the rest.
     watch->written = false;
@@ -307,7 +307,7 @@ TEST_CASE("a slow client learns of all that changes while it reads what was ther
   }
 }
 
-TEST_CASE("what only asks for the metadata of objects parses none of them") {
+TEST_CASE("metadata-only requests parse no objects") {
   Cluster cluster;
   for (int i = 0; i < 64; ++i) put_unparsed(cluster, numbered("m", i), 10);
   const auto wanted = [&](const std::string& name) {
@@ -317,8 +317,8 @@ TEST_CASE("what only asks for the metadata of objects parses none of them") {
                                 {"metadata", *object.find("metadata")}});
   };
   const auto watch = open_watch(cluster, "", true, kMetadata);
-  CHECK(
-      watch->delays_ms().empty());  // it did not have to wait for its share of a thread, as those that parse
+  // The watch parsed nothing, so it was not throttled.
+  CHECK(watch->delays_ms().empty());
   const std::string added = watch->body().substr(0, watch->body().find('\n'));
   CHECK(json::parse(added).value() == json::Value::object({{"type", "ADDED"}, {"object", wanted("m00")}}));
   cluster.json("DELETE", kMaps + "/m63", 200);
@@ -347,7 +347,7 @@ TEST_CASE("a watch of large metadata sends a little in each turn") {
   watch->close_and_forget();
 }
 
-TEST_CASE("a watch of very many objects begins with some of them") {
+TEST_CASE("a watch of very many objects sends its initial events in batches") {
   Cluster cluster;
   for (int i = 0; i < 1'000; ++i) put_unparsed(cluster, "m" + std::to_string(1'000 + i), 10);
   const auto watch = open_watch(cluster, "");
@@ -358,8 +358,8 @@ TEST_CASE("a watch of very many objects begins with some of them") {
   CHECK(events() == 256);
   REQUIRE(watch->turn());
   CHECK(events() == 512);
-  cluster.json("DELETE", kMaps + "/m1001", 200);  // the client knows it
-  cluster.json("DELETE", kMaps + "/m1900", 200);  // and not this one
+  cluster.json("DELETE", kMaps + "/m1001", 200);  // the client has received this object
+  cluster.json("DELETE", kMaps + "/m1900", 200);  // the client has not received this object yet
   CHECK(read_until_current(*watch, cluster).revisions == stored_revisions(cluster));
   CHECK(watch->body().find("m1900") == std::string::npos);
   watch->close_and_forget();

@@ -12,7 +12,7 @@ class WatchLag {
  public:
   static constexpr std::int64_t kMostMs = 10'000;
 
-  // Whether the watch has still not `sent` a revision that was the `newest` one more than kMostMs ago.
+  // Whether `sent` is still below a revision that was `newest` more than kMostMs ago.
   bool is_too_long(store::Revision sent, store::Revision newest, std::int64_t now_ms) {
     if (sent >= goal_) {
       goal_ = newest;

@@ -27,7 +27,7 @@ struct WatchUnderTest {
   }
   ~WatchUnderTest() { exchange->close(); }
 
-  // "ADDED a", "BOOKMARK 7": names, and of bookmarks the revision.
+  // Returns the events as "ADDED a" (with the name) or "BOOKMARK 7" (with the revision).
   std::vector<std::string> seen() const {
     std::vector<std::string> out;
     for (const std::string& line : split(exchange->body(), '\n')) {
@@ -47,7 +47,7 @@ struct WatchUnderTest {
 
 using Seen = std::vector<std::string>;
 
-// Counts what a watch costs its I/O thread.
+// Counts the turns and writes of a watch.
 struct CountingExchange : TimedExchange {
   using TimedExchange::TimedExchange;
   int turns = 0;
@@ -62,7 +62,7 @@ struct CountingExchange : TimedExchange {
     ++turns;
     TimedExchange::take_turn(delay_ms, std::move(task));
   }
-  // Runs what is due. The store's thread may still be about to say that an event has come.
+  // Runs the tasks that are due. A notification from the store's thread may still be pending.
   void run_until(std::ptrdiff_t events) {
     wait_body(
         [events](const std::string& all) { return std::count(all.begin(), all.end(), '\n') >= events; });
@@ -107,7 +107,7 @@ struct BusyObject {
     clock.advance_ms(ms);
     for (const auto& watch : watches) watch->advance_ms(ms);
   }
-  // What each watch has done since the last call, and the events that it has sent in all.
+  // Checks each watch's turns and writes since the last call, and its total number of events.
   void expect(int turns, int writes, int events) {
     for (const auto& watch : watches) {
       watch->run_until(events);
@@ -135,7 +135,7 @@ TEST_CASE("a quiet watch gets a bookmark after the interval, if it asked for boo
   CHECK(without.seen().empty());
 }
 
-TEST_CASE("bookmarks follow what happens elsewhere, so that a quiet watch outlives compaction") {
+TEST_CASE("bookmarks advance with unrelated writes, so that an idle watch survives compaction") {
   Options options;
   options.bookmark_interval_ms = 1'000;
   Cluster cluster(options);
@@ -145,7 +145,7 @@ TEST_CASE("bookmarks follow what happens elsewhere, so that a quiet watch outliv
   cluster.json("POST", "/api/v1/namespaces", 201, map_named("elsewhere"));
   const std::string after = std::to_string(cluster.store->revision());
   watch.exchange->advance_ms(1'000);
-  watch.exchange->advance_ms(1'000);  // nothing new: nothing to say
+  watch.exchange->advance_ms(1'000);  // no new revision, so no bookmark
   CHECK(watch.seen() == Seen{"BOOKMARK " + before, "BOOKMARK " + after});
 }
 
@@ -156,7 +156,7 @@ TEST_CASE("a bookmark comes after the events that it covers") {
   WatchUnderTest watch(
       cluster, "&allowWatchBookmarks=true&resourceVersion=" + std::to_string(cluster.store->revision()));
   cluster.json("POST", kMaps, 201, map_named("a"));
-  watch.exchange->advance_ms(1'000);  // before the watch's own thread was woken
+  watch.exchange->advance_ms(1'000);  // the bookmark is due before the event wakes the watch
   CHECK(watch.seen() == Seen{"ADDED a", "BOOKMARK " + std::to_string(cluster.store->revision())});
   cluster.json("POST", kMaps, 201, map_named("b"));
   CHECK(watch.exchange->wait_body([](const std::string& body) { return body.find("\"b\"") != body.npos; }));
@@ -192,7 +192,7 @@ TEST_CASE("a watch of quotas that was interrupted within a revision misses none 
   CHECK(events_after(before + 1) == Seen{"one", "two"});
 }
 
-TEST_CASE("many watches of a busy object take one turn and one write for all events of 20 ms") {
+TEST_CASE("with many watches of a busy object, each batches 20 ms of events into one turn and write") {
   BusyObject busy;
   busy.write(1);
   busy.expect(2, 1, 1);  // the first event is sent at once; then the watch rests
@@ -203,7 +203,7 @@ TEST_CASE("many watches of a busy object take one turn and one write for all eve
     busy.expect(1, 1, 1 + 5 * round);
   }
   busy.pass_ms(20);
-  busy.expect(0, 0, 51);  // nothing has come: from now on the watch waits for the store to wake it
+  busy.expect(0, 0, 51);  // no event arrived, so the watch now waits for the store to wake it
   busy.write(1);
   busy.expect(2, 1, 52);
 }

@@ -83,7 +83,7 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
       : call(std::move(c)), go_on(next), warnings(call->warnings.size()) {}
   const CallPtr call;
   const Call::Handler go_on;
-  const std::size_t warnings;  // their number before the first attempt
+  const std::size_t warnings;  // the number of warnings before the first attempt
   Remembered remembered;
   int rounds_left = kQuestionRounds;
 
@@ -117,7 +117,7 @@ struct WaitingRequest : std::enable_shared_from_this<WaitingRequest> {
     request.ns = attempt.operation.ns = call->info.ns;
     request.name = attempt.operation.name =
         call->info.name.empty() ? object.get_string_path({"metadata", "name"}) : call->info.name;
-    request.dry_run = call->dry_run && !connects(*call);  // a connection is made in any case
+    request.dry_run = call->dry_run && !connects(*call);  // connections have no dry run
     request.object = &object;
     COX_RETURN_IF_ERROR(mutate_request(attempt, request));
     request.is_second_round = attempt.questions.empty() && request.changes > 0;

@@ -50,7 +50,8 @@ bool reaches_into_pod(const RequestInfo& info, const http::Request& head) {
   return subresource != nullptr && subresource->leaves_http;
 }
 
-// The ingress controller faces the network, and a role cannot limit it to the Secrets of one type.
+// The ingress controller is exposed to the network, so it may read only one type of Secret. RBAC cannot
+// express that.
 bool is_secret_beyond_ingress(const UserInfo& user, const RequestInfo& info, const Selectors& selectors) {
   return user.name == "system:coxswain-ingress" && info.resource == "secrets" &&
          (!info.name.empty() || selected_value(selectors.fields, "type") != "kubernetes.io/tls");

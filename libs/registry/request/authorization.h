@@ -1,5 +1,5 @@
-// May this user do this? Administrators may do everything, kubelets what their node needs, and all others
-// what Roles and their bindings allow.
+// Authorizes requests. Administrators may do everything, kubelets have the permissions that their node needs,
+// and other users get their permissions from RBAC.
 #pragma once
 
 #include "libs/http/server.h"

@@ -13,7 +13,7 @@ std::size_t max_body_bytes(const Call& call) {
 }
 
 api::ApiResult<void> unpack_body(Call& call) {
-  constexpr std::size_t kMaxBytes = 3 * 1024 * 1024;  // unpacked; Kubernetes' limit
+  constexpr std::size_t kMaxBytes = 3 * 1024 * 1024;  // Kubernetes' limit, applied after decompression
   if (call.subresource != nullptr && call.subresource->is_proxy) return {};
   const Result<void> unpacked = http::unpack_body(call.exchange->mutable_request(), kMaxBytes);
   if (unpacked.ok()) return {};

@@ -7,7 +7,7 @@
 
 namespace coxswain::registry {
 
-// How large the body of such a request may be. Known when its headers are here.
+// Returns the size limit of the request's body. It depends only on the headers.
 std::size_t max_body_bytes(const Call& call);
 
 // Decompresses a gzipped body in place. Fails with 400, 413 or 415.

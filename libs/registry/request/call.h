@@ -26,11 +26,11 @@ struct Call {
   std::shared_ptr<http::Exchange> exchange;
   RequestInfo info;
   const std::shared_ptr<const Catalogue> catalogue;  // the same for the whole request
-  const api::schema::Resource* resource = nullptr;   // what the request is about, of the catalogue
+  const api::schema::Resource* resource = nullptr;   // the requested resource; owned by `catalogue`
   const Strategy* strategy = nullptr;
   std::unique_ptr<const Strategy> changed_strategy;  // see set_strategy()
-  const Subresource* subresource = nullptr;          // null: the verb is one of those that all objects have
-  Handler handler = nullptr;                         // what the route leads to
+  const Subresource* subresource = nullptr;          // null for the standard verbs of an object
+  Handler handler = nullptr;                         // the handler that routing has chosen
   UserInfo user;
   Output output;
   std::int64_t now_unix_ms = 0;
@@ -38,7 +38,7 @@ struct Call {
   bool from_inside = false;  // a request of this server to itself
   bool dry_run = false;
   bool needs_relation = false;  // not authorized yet: see when_related()
-  bool on_worker = false;       // it costs too much for an I/O thread
+  bool on_worker = false;       // the request is too expensive for an I/O thread
   std::vector<std::string> warnings;
   // The user whose share of the server the request takes: its sender, not the user that the sender
   // impersonates. All ServiceAccounts of a namespace have one share together.
@@ -57,7 +57,7 @@ struct Call {
   const http::Request& request() const { return exchange->request(); }
   Context context();
   api::GroupResource group_resource() const;
-  std::string key() const;  // of the object that the request names
+  std::string key() const;  // the store key of the requested object
 };
 using CallPtr = std::shared_ptr<Call>;
 

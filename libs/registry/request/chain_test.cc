@@ -1,5 +1,5 @@
-// The steps of a request before its handler: the user, what is asked for, how much may follow, and where it
-// is handled.
+// Tests the steps before a request's handler: authentication, routing, body limits and the choice of a
+// thread.
 #include <future>
 #include <catch2/catch.hpp>
 
@@ -24,7 +24,7 @@ Options without_roles() {
   return options;
 }
 
-// With certificates, unlike Cluster.
+// A registry that requires client certificates, unlike Cluster.
 struct Guarded {
   std::unique_ptr<store::Store> store = std::move(store::open_memory_store().value());
   Registry registry{*store, without_roles()};
@@ -43,8 +43,8 @@ struct Asked {
   const char* user;
   const char* method;
   const char* target;
-  int refused;           // 0: it may go on...
-  std::size_t body = 0;  // ...with a body of so many bytes
+  int refused;           // the HTTP status, or 0 if the request is accepted
+  std::size_t body = 0;  // the body limit of an accepted request
   http::Headers headers = {};
 };
 
@@ -52,7 +52,7 @@ const Asked kAsked[] = {
     {"", "POST", "/api/v1/namespaces/default/configmaps", 401},
     {"", "GET", "/api/v1/secrets", 401},
     {"", "GET", "/metrics", 401},
-    {"", "GET", "/healthz/../api/v1/secrets", 0, 1024},  // a health check of that name: 404 later
+    {"", "GET", "/healthz/../api/v1/secrets", 0, 1024},  // an unknown health check, which gets 404 later
     {"", "GET", "/store/v1/status", 401},
     {"", "GET", "/version", 0, 1024},
     {"", "GET", "/readyz?verbose", 0, 1024},
@@ -60,12 +60,13 @@ const Asked kAsked[] = {
     {"node", "PATCH", "/api/v1/namespaces/default/configmaps/a", 0, kNoLimit},
     {"node", "GET", "/api/v1/namespaces/default/configmaps/a", 0, 64 * 1024},
     {"node", "DELETE", "/api/v1/namespaces/default/configmaps/a", 0, 64 * 1024},
-    {"node", "POST", "/store/v1/members", 403},  // of the group system:masters only
+    {"node", "POST", "/store/v1/members", 403},  // requires the group system:masters
     {"kube-apiserver-kubelet-client", "GET", "/api/v1/pods", 403},
     {"kube-apiserver-kubelet-client", "GET", "/version", 0, 64 * 1024},
     {"node", "POST", "/api/v1/namespaces/default/nothings", 404},
     {"node", "PUT", "/api/v1/namespaces/default/events/a%C3%A9", 0, kNoLimit},
-    {"node", "PUT", "/api/v1/namespaces/default/events/a%FFb", 0, 64 * 1024},  // no name: 404 later
+    // A name with invalid UTF-8 passes the gate, and gets 404 later.
+    {"node", "PUT", "/api/v1/namespaces/default/events/a%FFb", 0, 64 * 1024},
     {"node", "PUT", "/api/v1/namespaces/default/events/a\xff", 0, 64 * 1024},
     {"node", "POST", "/api/v1/namespaces/default/configmaps/a", 405},
     {"node", "POST", "/api/v1/namespaces/default/configmaps?dryRun=Some", 422},
@@ -123,7 +124,7 @@ TEST_CASE("the gate decides with the headers alone") {
   }
 }
 
-// Otherwise a user would have as many shares as they can think of names.
+// Otherwise a user could get any number of shares by inventing names.
 TEST_CASE("impersonated users and ServiceAccounts have no share of their own") {
   Guarded server;
   Core core(*server.store, without_roles());
@@ -151,7 +152,7 @@ TEST_CASE("the HTTP server learns the payer of a request, and its rank") {
     http::Headers headers = {};
   };
   const Row rows[] = {
-      {{"", {"system:masters"}}, "", Rank::kUser},  // without a name, it is a stranger
+      {{"", {"system:masters"}}, "", Rank::kUser},  // a client without a user name is a stranger
       {{"jane", {"system:nodes"}}, "jane", Rank::kUser},
       {{"system:serviceaccount:shop:web", {}}, "system:serviceaccount:shop", Rank::kUser},
       {{"system:node:a", {"system:nodes"}}, "system:node:a", Rank::kNode},
@@ -175,7 +176,7 @@ TEST_CASE("the HTTP server learns the payer of a request, and its rank") {
   }
 }
 
-TEST_CASE("a large body that would find no room is not read") {
+TEST_CASE("a large body is not read if the user's worker queue is full") {
   Guarded server;
   Core core(*server.store, without_roles());
   core.bootstrapped = true;
@@ -192,12 +193,12 @@ TEST_CASE("a large body that would find no room is not read") {
     return passed.ok() ? 0 : passed.error().code;
   };
   CHECK(code("busy", "2000000") == 429);
-  CHECK(code("busy", "2000") == 0);  // it needs no worker
+  CHECK(code("busy", "2000") == 0);  // a small body needs no worker
   CHECK(code("other", "2000000") == 0);
   go_on.set_value();
 }
 
-TEST_CASE("what the gate decided holds for the handler, and is not decided twice") {
+TEST_CASE("the handler reuses the gate's decision") {
   Guarded server;
   http::Request head = make_request("GET", "/api/v1/namespaces/default");
   head.peer.common_name = "alice";
@@ -209,7 +210,7 @@ TEST_CASE("what the gate decided holds for the handler, and is not decided twice
   CHECK(exchange->status() == 200);
 }
 
-TEST_CASE("what costs more than a little is told from what is stored and sent") {
+TEST_CASE("the cost of a request is estimated from the stored objects and the request") {
   Cluster cluster;
   const std::string big(40'000, 'x');
   cluster.json("POST", "/api/v1/namespaces/default/configmaps", 201,
@@ -317,7 +318,7 @@ TEST_CASE("a user whose small request took long is remembered for a while") {
   slow.add("a", SlowUsers::kSlowUs, 3'000);
   CHECK(slow.contains("a", 2'000 + SlowUsers::kMemoryMs - 1));
   CHECK_FALSE(slow.contains("a", 2'000 + SlowUsers::kMemoryMs));
-  // Many requests that are hardly slow count together, if they come within a short time.
+  // Requests below the threshold add up if they arrive within a short time.
   constexpr std::int64_t kEachUs = 2'000, kEnough = SlowUsers::kMostUs / kEachUs;
   for (int i = 1; i < kEnough; ++i) slow.add("many", kEachUs, 20'000);
   CHECK_FALSE(slow.contains("many", 20'000));

@@ -11,8 +11,8 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kReviewBytes =
-    512 * 1024;  // a long list is sent in several reviews, one after the other
+// A long list is split into several reviews, which are sent one after the other.
+constexpr std::size_t kReviewBytes = 512 * 1024;
 
 struct Conversion : std::enable_shared_from_this<Conversion> {
   CallPtr call;

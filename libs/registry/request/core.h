@@ -38,25 +38,25 @@ struct Core {
   const Options options;
   Clock& clock;
   Random& random;
-  const std::vector<AdmissionPlugin> admission;  // in their order
+  const std::vector<AdmissionPlugin> admission;  // sorted by `order`
   CurrentCatalogue catalogue;
-  ParsedObjects parsed_objects;  // that admission plugins read
+  ParsedObjects parsed_objects;  // a cache of the objects that admission plugins read
   RoleBindings roles;
   AccountTokens account_tokens;
-  WriteTurns turns;  // of writes that also change a shared object, such as a quota; by namespace
+  WriteTurns turns;  // serializes a namespace's writes that also change a shared object, such as a quota
   EventShares event_shares;
   Metrics metrics;
   WorkerPool workers;
   SlowUsers slow_users;
   StreamThreads log_threads;
   UserPlaces log_places{256, 64};
-  UserPlaces relay_places{512, 128};  // of requests that are passed on; their threads are log_threads
+  UserPlaces relay_places{512, 128};  // slots for proxied requests, which run on log_threads
   WebhookCaller webhooks{store, parsed_objects, random};
   StreamThreads store_threads;                          // snapshots, hashes, compactions
-  std::atomic<std::int64_t> store_tasks{0};             // of store_threads
+  std::atomic<std::int64_t> store_tasks{0};             // the number of tasks on store_threads
   std::atomic<bool> stopping{false};                    // readyz fails, watches end
   std::atomic<bool> bootstrapped{false};                // system objects exist
-  const std::shared_ptr<ParseShares> parse_shares;      // of watches; see read/parse_share.h
+  const std::shared_ptr<ParseShares> parse_shares;      // throttles watches; see read/parse_share.h
   const std::shared_ptr<ExtensionApis> extensions;      // see aggregation/extension_apis.h
   const std::shared_ptr<NodeRelations> node_relations;  // see authorization/node_relations.h
 };

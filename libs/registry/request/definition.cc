@@ -9,7 +9,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::int64_t kLookEveryMs = 5;
-constexpr std::int64_t kMostMs = 30'000;  // since the request has arrived
+constexpr std::int64_t kMostMs = 30'000;  // the longest wait, counted from the request's arrival
 
 bool is_current(const Call& call, const Catalogue& catalogue) {
   const std::string name = call.info.resource + "." + call.info.group;

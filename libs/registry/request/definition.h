@@ -1,6 +1,6 @@
-// A step of a request for a custom kind, or for a kind that is not known: makes sure that its catalogue has
-// the definition as it is stored. So a client that has seen a definition, at any api-server, gets no 404 and
-// no old schema from this one.
+// A request step for custom and unknown kinds: ensures that the request's catalogue has the currently stored
+// definition. So a client that has seen a definition on any api-server never gets a 404 or an old schema
+// here.
 #pragma once
 
 #include "libs/registry/request/call.h"
@@ -10,7 +10,7 @@ namespace coxswain::registry {
 // Whether a CustomResourceDefinition could define the resource of this request.
 bool could_be_custom(const RequestInfo& info);
 
-// The handler of such a request when its catalogue has no such kind: 404.
+// Responds with 404 to a request whose kind is not in the catalogue.
 void handle_unknown_kind(const CallPtr& call);
 
 // Whether the stored definition is the one in the catalogue of the request.

@@ -14,8 +14,8 @@ void count(const Call& call, int code) {
                           call.core.clock.now_ms() - call.started_ms);
 }
 
-// I/O threads and the store's thread have no time to compress. If no worker has room either, the client gets
-// the answer uncompressed.
+// Compression is too slow for I/O threads and the store's thread. If the workers' queue is full, the response
+// is sent uncompressed.
 void pack_on_worker(const CallPtr& call, http::Response response) {
   const auto shared = std::make_shared<http::Response>(std::move(response));
   if (call->core.workers.submit(lane_of(*call), call->payer,

@@ -48,7 +48,7 @@ std::optional<FairQueue::Turn> FairQueue::pop() {
 
 void FairQueue::done(const std::string& user) {
   const auto own = users_.find(user);
-  if (own == users_.end()) return;  // cleared meanwhile
+  if (own == users_.end()) return;  // the queue was cleared meanwhile
   --own->second.running;
   if (own->second.running <= 0 && own->second.waiting.empty()) users_.erase(own);
 }

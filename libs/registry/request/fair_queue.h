@@ -16,7 +16,7 @@ namespace coxswain::registry {
 class FairQueue {
  public:
   struct Limits {
-    std::size_t waiting = 1024;          // in all
+    std::size_t waiting = 1024;          // the limit for all users together
     std::size_t waiting_per_user = 128;  // further tasks of the user are refused
     int running_per_user = 1;
   };
@@ -44,8 +44,8 @@ class FairQueue {
 
   Limits limits_;
   std::size_t waiting_ = 0;
-  TextMap<User> users_;           // those with something waiting or running
-  std::list<std::string> turns_;  // those with something waiting, the next one first
+  TextMap<User> users_;           // the users with waiting or running tasks
+  std::list<std::string> turns_;  // the users with waiting tasks, in the order of their turns
 };
 
 }  // namespace coxswain::registry

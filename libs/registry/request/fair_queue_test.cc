@@ -17,7 +17,7 @@ namespace {
 
 void nothing() {}
 
-// The users in the order of their turns, until none may run.
+// Pops tasks until none may run, and returns their users in order.
 std::string order(FairQueue& queue) {
   std::string users;
   while (const auto turn = queue.pop()) users += turn->user;
@@ -33,7 +33,7 @@ bool eventually(Condition condition) {
 
 }  // namespace
 
-TEST_CASE("users take turns, however much one of them asks for") {
+TEST_CASE("users take turns, however many tasks one user queues") {
   FairQueue queue({.running_per_user = 100});
   for (int i = 0; i < 4; ++i) CHECK(queue.push("a", nothing));
   CHECK(queue.push("b", nothing));
@@ -42,7 +42,7 @@ TEST_CASE("users take turns, however much one of them asks for") {
   CHECK(order(queue) == "abcabaa");
 }
 
-TEST_CASE("a user that runs as much as it may is passed over") {
+TEST_CASE("a user at the limit of running tasks is skipped") {
   FairQueue queue({.running_per_user = 1});
   for (int i = 0; i < 3; ++i) queue.push("a", nothing);
   queue.push("b", nothing);
@@ -55,7 +55,7 @@ TEST_CASE("a user that runs as much as it may is passed over") {
   CHECK(order(queue) == "a");
 }
 
-TEST_CASE("the ServiceAccounts of any number of namespaces leave room in queues and places") {
+TEST_CASE("the ServiceAccounts of all namespaces together cannot fill a queue or take all places") {
   FairQueue queue({.waiting = 8});
   UserPlaces places(8, 2);
   std::vector<UserPlaces::Place> taken;
@@ -68,7 +68,7 @@ TEST_CASE("the ServiceAccounts of any number of namespaces leave room in queues 
   CHECK(places.take("admin") != nullptr);
 }
 
-TEST_CASE("the queue is bounded for each user and in all") {
+TEST_CASE("the queue has a limit per user and a total limit") {
   FairQueue queue({.waiting = 5, .waiting_per_user = 3, .running_per_user = 10});
   for (int i = 0; i < 3; ++i) CHECK(queue.push("a", nothing));
   CHECK_FALSE(queue.push("a", nothing));
@@ -91,7 +91,7 @@ TEST_CASE("long work of one user leaves threads to others and to the system") {
   REQUIRE(pool.submit(Lane::kOrdinary, "other", [&] { ++done; }));
   CHECK(eventually([&] { return done == 1; }));
   REQUIRE(pool.submit(Lane::kOrdinary, "second", wait));
-  CHECK(eventually([&] { return stuck == 2; }));  // both threads
+  CHECK(eventually([&] { return stuck == 2; }));  // two threads are blocked
   REQUIRE(pool.submit(Lane::kSystem, "node", [&] { ++done; }));
   CHECK(eventually([&] { return done == 2; }));
   release = true;

@@ -16,7 +16,7 @@ namespace {
 // The most bytes that an I/O thread parses. For an ordinary object, this takes a fraction of a millisecond.
 constexpr std::size_t kInlineBytes = 16 * 1024;
 constexpr std::size_t kSystemBytes = 256 * 1024;  // more than any lease or node status has
-constexpr std::int64_t kFullMs = 20;              // between two tries to find room in the workers' queue
+constexpr std::int64_t kFullMs = 20;              // the retry interval while the workers' queue is full
 constexpr std::size_t kUnknown = static_cast<std::size_t>(-1);
 
 std::int64_t clock_us(clockid_t clock) {
@@ -76,7 +76,7 @@ bool lists_many(const Call& call) {
   return call.core.store.count(key_prefix(*call.resource, call.info.ns)) > static_cast<std::int64_t>(kMany);
 }
 
-// Whether a list is of a given revision, which the store may have to search for on its disk.
+// Whether a list asks for a specific revision, which the store may have to read from disk.
 bool reads_past(const http::Request& request) {
   if (!request.has_query("continue") && !request.has_query("resourceVersion")) return false;
   const api::ApiResult<ListOptions> options = parse_list_options(request, false);
@@ -122,7 +122,7 @@ std::size_t bytes_to_parse(const Call& call) {
   if (verb == "deletecollection" || !http::find_header(request.headers, "Content-Encoding").empty())
     return kUnknown;
   if (call.resource->group == "authorization.k8s.io")
-    return kUnknown;  // the review of a node searches its pods
+    return kUnknown;  // an access review for a node searches the node's pods
   // The patterns, rules and defaults of a schema can take seconds for a small body.
   const bool runs_schema =
       custom_kind(*call.resource) != nullptr || call.resource->group == "apiextensions.k8s.io";

@@ -17,8 +17,8 @@ api::Status too_many_waiting();
 // worker and this user's share of the queue is full.
 api::ApiResult<void> check_room(Call& call, const http::Request& head);
 
-// When the body is here: runs `handle`, on this thread or a worker. 429 when too many of this user's requests
-// wait.
+// Runs `handle` on this thread or a worker, once the body has arrived. Responds with 429 if the user has too
+// many waiting requests.
 void take_turn(const CallPtr& call, void (*handle)(const CallPtr&));
 
 // Continues a request after a callback of the store: runs `task` on the connection's thread, or on a worker

@@ -5,8 +5,8 @@
 
 namespace coxswain::registry {
 
-// A browser sends such a request for a page of any site. Before a request with another content type or
-// method, it asks the server whether the page may send it (CORS), and this server never allows it.
+// Any web page can make a browser send a form-style POST. Other content types and methods need a CORS
+// preflight, which this server never approves.
 api::ApiResult<void> refuse_foreign_page(Call&, const http::Request& head) {
   const bool sent_without_asking = head.method == "POST" && http::websocket::is_foreign_page(head) &&
                                    is_form_type(http::find_header(head.headers, "Content-Type"));

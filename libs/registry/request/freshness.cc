@@ -30,8 +30,8 @@ struct Wait {
   void (*go_on)(const CallPtr&);
   store::Revision revision = 0;  // 0: the barrier is enough
   Result<void> passed;
-  std::atomic<bool> met{
-      false};  // set by the first of the two threads that is ready; the second one continues
+  // Both threads set this flag. The thread that finds it already set continues the request.
+  std::atomic<bool> met{false};
   int looks_left = kLooks;
 };
 
@@ -85,7 +85,7 @@ void when_fresh(const CallPtr& call, void (*go_on)(const CallPtr&)) {
   wait->revision = wanted.revision;
   store.barrier([wait](Result<void> passed) {
     wait->passed = std::move(passed);
-    if (!wait->met.exchange(true)) return;  // called back at once: the asking thread goes on
+    if (!wait->met.exchange(true)) return;  // the callback came first, so the requesting thread continues
     wait->call->exchange->post(0, [wait] {
       if (!wait->call->exchange->closed()) after_barrier(wait);
     });

@@ -25,7 +25,7 @@ std::string map_with(const std::string& name, const std::string& value) {
   return R"({"metadata":{"name":")" + name + R"("},"data":{"k":")" + value + R"("}})";
 }
 
-// Cluster `ahead` writes; `behind` is a second api-server, whose member has seen none of it since start.
+// Writes go to `ahead`. `behind` is a second api-server, whose store member has not applied them.
 struct TwoServers {
   Cluster ahead;
   std::unique_ptr<FollowerStore> follower;
@@ -60,7 +60,7 @@ struct Row {
   std::string type = "application/json";
 };
 
-// What is asked of the server that is behind, after `prepare` at the other one.
+// The requests that are sent to `behind` after `prepare` has run on `ahead`.
 std::vector<Row> rows() {
   const std::string merge = "application/merge-patch+json";
   return {
@@ -102,7 +102,7 @@ void prepare(Cluster& ahead) {
   ahead.json("POST", kDeployments, 201, kDeploymentBody);
 }
 
-// "ADDED a", ... of the lines so far.
+// Returns the events received so far, such as "ADDED a".
 std::vector<std::string> events_of(const LocalExchange& exchange) {
   std::vector<std::string> out;
   for (const std::string& line : split(exchange.body(), '\n')) {
@@ -122,7 +122,7 @@ json::Value body_of(const LocalExchange& exchange) {
 
 }  // namespace
 
-TEST_CASE("every verb waits until this server knows what another one acknowledged") {
+TEST_CASE("every verb waits for the writes that another server has acknowledged") {
   for (const Row& row : rows()) {
     INFO(row.what);
     TwoServers servers;
@@ -132,7 +132,7 @@ TEST_CASE("every verb waits until this server knows what another one acknowledge
     CHECK(exchange->status() == 0);
     REQUIRE(servers.follower->waiting() == 1);
     servers.follower->catch_up();
-    CHECK(exchange->status() == 0);  // off the store's thread
+    CHECK(exchange->status() == 0);  // the request does not continue on the store's thread
     REQUIRE(exchange->wait_done());
     INFO(exchange->body());
     CHECK(exchange->status() == row.code);
@@ -140,7 +140,7 @@ TEST_CASE("every verb waits until this server knows what another one acknowledge
   }
 }
 
-TEST_CASE("without a quorum every verb is told to try again, and nothing happens") {
+TEST_CASE("without a quorum, every verb gets a retryable error and changes nothing") {
   for (const Row& row : rows()) {
     INFO(row.what);
     TwoServers servers;
@@ -159,7 +159,7 @@ TEST_CASE("without a quorum every verb is told to try again, and nothing happens
   }
 }
 
-TEST_CASE("what may be of any age, or is asked for by a revision that is here, does not wait") {
+TEST_CASE("reads that accept stale data or an already applied revision do not wait") {
   TwoServers servers;
   const std::string here = std::to_string(servers.follower->revision());
   prepare(servers.ahead);
@@ -170,7 +170,7 @@ TEST_CASE("what may be of any age, or is asked for by a revision that is here, d
         kMaps + "?resourceVersion=" + here + "&resourceVersionMatch=NotOlderThan"}) {
     INFO(target);
     const auto exchange = servers.ask("GET", target);
-    REQUIRE(exchange->wait_done());  // for a worker, not for the other server
+    REQUIRE(exchange->wait_done());  // waits only for a worker, not for the other server
     REQUIRE(exchange->status() == 200);
     CHECK(exchange->body().find("\"stale\"") != std::string::npos);
   }
@@ -184,7 +184,7 @@ TEST_CASE("what may be of any age, or is asked for by a revision that is here, d
   CHECK(servers.follower->waiting() == 0);
 }
 
-TEST_CASE("a revision that another server told of is waited for, and served as soon as it is here") {
+TEST_CASE("a request for a revision from another server is served once that revision is applied") {
   for (const std::string& target : {kMaps + "/new?resourceVersion=", kMaps + "?resourceVersion=",
                                     kMaps + "?resourceVersionMatch=Exact&resourceVersion="}) {
     INFO(target);
@@ -200,7 +200,7 @@ TEST_CASE("a revision that another server told of is waited for, and served as s
   }
 }
 
-TEST_CASE("a revision of the future is waited for until 3 s are over") {
+TEST_CASE("a request for a future revision times out after 3 s") {
   for (const std::string& target :
        {kMaps + "/m?", kMaps + "?",
         kMaps +
@@ -239,7 +239,7 @@ TEST_CASE("a revision of the future is waited for until 3 s are over") {
   }
 }
 
-// A store that was restored on a machine whose clock is behind has lower revisions than the one before it.
+// After a restore on a machine whose clock is behind, revisions are lower than before the restore.
 TEST_CASE("a watch from a revision that does not come within 3 s ends with 410") {
   TwoServers servers;
   const std::string target =
@@ -267,7 +267,7 @@ TEST_CASE("a watch from a revision that does not come within 3 s ends with 410")
   in_time->close();
 }
 
-TEST_CASE("the next page of a list comes from any server, of the same revision") {
+TEST_CASE("any server can serve the next page of a list at the same revision") {
   TwoServers servers;
   prepare(servers.ahead);
   const json::Value first = servers.ahead.json("GET", kMaps + "?limit=1", 200);
@@ -281,7 +281,7 @@ TEST_CASE("the next page of a list comes from any server, of the same revision")
   CHECK(exchange->body().find("\"new\"") != std::string::npos);
 }
 
-TEST_CASE("a watch from now begins with what was acknowledged before, and repeats none of it") {
+TEST_CASE("a watch without a resourceVersion starts with all acknowledged writes, and repeats none") {
   for (const std::string query : {"", "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan"}) {
     INFO(query);
     TwoServers servers;
@@ -327,7 +327,7 @@ TEST_CASE("the request of a client that disconnects while it waits is dropped") 
   CHECK(servers.ahead.store->revision() == before);
 }
 
-TEST_CASE("a write whose outcome is unknown is not said to have failed, nor to be safe to repeat") {
+TEST_CASE("a write with an unknown outcome is reported neither as failed nor as safe to retry") {
   struct Silent : FollowerStore {
     using FollowerStore::FollowerStore;
     void txn(store::Txn, TxnDone done) override {
@@ -348,7 +348,7 @@ TEST_CASE("a write whose outcome is unknown is not said to have failed, nor to b
   CHECK(http::find_header(exchange->headers(), "Retry-After").empty());
 }
 
-TEST_CASE("who still waits when the store is closed is told so") {
+TEST_CASE("waiting requests get an error when the store is closed") {
   TwoServers servers;
   prepare(servers.ahead);
   const auto read = servers.ask("GET", kMaps + "/m");
@@ -362,5 +362,5 @@ TEST_CASE("who still waits when the store is closed is told so") {
   const auto late = servers.ask("POST", kMaps, map_with("large", std::string(300 * 1024, 'x')));
   servers.follower->catch_up();
   REQUIRE(late->wait_done());
-  CHECK(late->status() == 429);  // no worker any more
+  CHECK(late->status() == 429);  // the workers have stopped
 }

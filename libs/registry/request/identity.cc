@@ -72,8 +72,9 @@ Access impersonation_of(std::string_view user) {
           .name = colon == std::string_view::npos ? "" : user.substr(colon + 1)};
 }
 
-// Users make as many ServiceAccounts in a namespace as they like. kube-proxy and the name server are the same
-// users on all nodes, and one node must not use up the share of the others.
+// The ServiceAccounts of a namespace share one payer, because users can create any number of them. kube-proxy
+// and the name server have the same user names on all nodes, so they are charged per node: one node must not
+// use up the share of the others.
 std::string payer_of(const UserInfo& user) {
   for (const std::string& group : user.groups)
     if (group.starts_with(pki::kOnNodeGroupPrefix)) return user.name + " " + group;
@@ -81,7 +82,7 @@ std::string payer_of(const UserInfo& user) {
   return std::string(kAccountUserPrefix) + std::string(impersonation_of(user.name).ns);
 }
 
-// `kubectl --as USER --as-group GROUP`: the request counts as one of this other user, if its sender may
+// Implements `kubectl --as USER --as-group GROUP`: the request runs as that user, if its sender may
 // impersonate the user.
 api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
   constexpr std::string_view kPrefix = "Impersonate-";

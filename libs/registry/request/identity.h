@@ -17,14 +17,15 @@ struct TokenUser {
   UserInfo user;
   std::vector<std::string> audiences;  // the requested audiences for which the token is valid
 };
-// The user of a ServiceAccount's token that is meant for one of these audiences; nullopt: it is not valid.
+// Returns the user of a ServiceAccount token, or nullopt if the token is not valid for any of `audiences`.
 std::optional<TokenUser> user_of_token(Core& core, std::string_view token,
                                        const std::vector<std::string>& audiences);
 
-// Fills in call.user from the client certificate, or from the token of a ServiceAccount. Without them, only
-// health and version may be asked for (401).
+// Sets call.user from the client certificate or a ServiceAccount token. Without credentials, only public
+// paths such as health and version are allowed (401).
 //
-// With the header Impersonate-User, the request is that of another user: 403 when its sender may not do that.
+// With the header Impersonate-User, the request runs as that user. Fails with 403 if the sender may not
+// impersonate the user.
 api::ApiResult<void> identify(Call& call, const http::Request& head);
 
 }  // namespace coxswain::registry

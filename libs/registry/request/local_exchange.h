@@ -39,7 +39,7 @@ class LocalExchange : public http::Exchange {
   bool wait_done(std::int64_t timeout_ms = 30'000);
   // Streams: runs posted tasks until `enough(body so far)`; false after `timeout_ms`.
   bool wait_body(const std::function<bool(const std::string&)>& enough, std::int64_t timeout_ms = 5'000);
-  void close();  // the client goes away: what is posted from now on is dropped
+  void close();  // simulates a disconnect; tasks that are posted later are dropped
 
   int status() const;
   http::Headers headers() const;
@@ -53,8 +53,7 @@ class LocalExchange : public http::Exchange {
   // guarded by mutex_
   std::condition_variable changed_;
   std::deque<std::function<void()>> tasks_;
-  std::multimap<std::chrono::steady_clock::time_point, std::function<void()>>
-      timers_;  // by when they are due
+  std::multimap<std::chrono::steady_clock::time_point, std::function<void()>> timers_;  // keyed by due time
   std::function<void()> on_closed_;
   int status_ = 0;
   http::Headers headers_;

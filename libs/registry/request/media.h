@@ -1,4 +1,4 @@
-// Content negotiation: what the client sent and what it wants back. Pure.
+// Content negotiation: the formats of the request body and of the response. Pure.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 
 enum class BodyType { kJson, kYaml, kProtobuf };
-// From Content-Type; absent means JSON. nullopt: unsupported (415).
+// Parses a Content-Type, which defaults to JSON. Returns nullopt if it is unsupported (415).
 std::optional<BodyType> body_type(std::string_view content_type);
 // Whether a browser sends this content type to another site without a CORS preflight: the types of HTML
 // forms, or none.

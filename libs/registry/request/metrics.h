@@ -20,8 +20,8 @@ class Metrics {
 
  private:
   struct Verb {
-    std::string_view verb;   // as in rules of RBAC
-    std::string_view shown;  // as metrics name it
+    std::string_view verb;   // the RBAC verb
+    std::string_view shown;  // the label value in metrics
   };
   static constexpr std::array<Verb, 9> kVerbs = {{{"get", "GET"},
                                                   {"list", "LIST"},

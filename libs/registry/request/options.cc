@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-// A review is an answer and is not stored, so it has no columns.
+// Reviews are not stored and have no printer columns, so they cannot be shown as a Table.
 std::optional<Output> negotiate_without_table(std::string_view accept) {
   std::optional<Output> output = negotiate(accept);
   if (!output || output->shape != Output::Shape::kTable) return output;

@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 namespace {
 
-using std::string_view_literals::operator""sv;  // a comparison with a char* measures it each time
+using std::string_view_literals::operator""sv;  // comparing with a char* would call strlen each time
 
 // Returns false if a part is not valid UTF-8. A part can become the name of an object, which is stored as
 // JSON.
@@ -48,7 +48,8 @@ std::string verb_of(const http::Request& request, const RequestInfo& info, bool 
   if (method == "PATCH"sv) return "patch";
   if (method == "DELETE"sv) return info.name.empty() ? "deletecollection" : "delete";
   if (method == "HEAD"sv && info.subresource == "proxy"sv) return "get";
-  // HEAD is not a Kubernetes verb, and a list or watch without an answer would cost its client nothing.
+  // HEAD is not treated as GET. It is not a Kubernetes verb, and would let a client start lists and watches
+  // without having to receive them.
   if (method != "GET"sv) return to_lower(method);
   if (watch_path) return "watch";
   if (!info.name.empty()) return "get";

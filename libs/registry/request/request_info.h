@@ -21,10 +21,10 @@ struct RequestInfo {
   std::string resource;
   std::string name;
   std::string subresource;  // "status"; deeper paths keep their slashes: "status/a/b"
-  std::string proxy_path;   // what follows the subresource "proxy", as it was sent: "", "/", "/a%20b/c"
+  std::string proxy_path;   // the raw path after "proxy": "", "/", "/a%20b/c"
 };
 
-// `is_resource` is false for anything else, malformed escapes included.
+// `is_resource` is false if the path does not follow this grammar or has malformed escapes.
 RequestInfo parse_request_info(const Catalogue& catalogue, const http::Request& request);
 
 }  // namespace coxswain::registry

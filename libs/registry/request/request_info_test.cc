@@ -7,7 +7,7 @@
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
 
-TEST_CASE("the catalogue of the request says what is a subresource of a namespace") {
+TEST_CASE("the request's catalogue decides which names are subresources of a namespace") {
   const http::Request status = make_request("GET", "/api/v1/namespaces/a/status");
   const RequestInfo of_namespace = parse_request_info(*Catalogue::built_in(), status);
   CHECK(of_namespace.resource == "namespaces");

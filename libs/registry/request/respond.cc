@@ -147,7 +147,7 @@ api::Status status_of_store_error(const Error& error) {
       return api::timeout(error.message);
     case ErrorCode::kInvalidArgument:
       return api::request_too_large(error.message);
-    case ErrorCode::kUnavailable:  // nothing happened
+    case ErrorCode::kUnavailable:  // the request had no effect
       return api::service_unavailable(error.message, 1);
     case ErrorCode::kCancelled:
       return api::service_unavailable(error.message);

@@ -10,20 +10,20 @@ namespace coxswain::registry {
 void respond_status(const CallPtr& call, const api::Status& status);
 http::Response response_of(const Call& call, const api::Status& status);  // builds it without sending
 void respond_json(const CallPtr& call, int code, const json::Value& value);
-// A stored object in the shape the client asked for; raw bytes when that is enough.
+// Responds with a stored object in the requested format. Sends the stored bytes if possible.
 void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry);
-// Whether raw bytes are enough for this client, if is_served_as_stored() agrees.
-// If not, answering takes as long as parsing what is stored.
+// Whether the requested format allows sending stored bytes; is_served_as_stored() must also hold. Otherwise
+// the response requires parsing the object.
 bool answers_stored_bytes(const Call& call);
 // Like respond_entry(), for an object that is not in the store (dry runs, deleted objects).
 void respond_object(const CallPtr& call, int code, const json::Value& object);
 void respond_success(const CallPtr& call, const std::string& uid);
-// 201 with a bare Status: what bindings and evictions are answered with.
+// Responds with 201 and a bare Status, as bindings and evictions do.
 void respond_created(const CallPtr& call);
 
 // Converts an error of the store to a Status.
 api::Status status_of_store_error(const Error& error);
-// The same when one object was read: 404 when it does not exist.
+// Like status_of_store_error(), for the read of one object. A missing object gives 404.
 api::Status status_of_read_error(const Error& error, const api::GroupResource& resource,
                                  const std::string& name);
 

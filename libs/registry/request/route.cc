@@ -75,7 +75,7 @@ api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   if (const api::ApiResult<void> found = find_target(call); !found.ok()) {
     if (call.resource == nullptr && route_to_extension(call, head)) return {};
     if (found.error().code != 404 || !could_be_custom(call.info)) return found;
-    call.handler = handle_unknown_kind;  // unless the store has a newer definition than the catalogue
+    call.handler = handle_unknown_kind;  // the request is routed again if the store has a newer definition
     return {};
   }
   // A custom kind may have the plural of a built-in one, but has only the subresources that any kind can

@@ -5,7 +5,8 @@
 
 namespace coxswain::registry {
 
-// Fills in resource, strategy and handler from call.info: 404, 405; 503 while the server starts.
+// Sets resource, strategy and handler from call.info. Fails with 404 or 405, or with 503 while the server
+// starts.
 api::ApiResult<void> find_route(Call& call, const http::Request& head);
 
 }  // namespace coxswain::registry

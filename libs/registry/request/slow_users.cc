@@ -4,9 +4,9 @@
 
 namespace coxswain::registry {
 
-// A request of 5 ms sends its user to the workers for 100 ms, and a longer one for up to kMemoryMs. On a
-// virtual machine, even a cheap request sometimes seems to take milliseconds, so a long fixed time would keep
-// every busy user there.
+// After a request of 5 ms, the user's requests go to workers for 100 ms. Slower requests extend this, up to
+// kMemoryMs. A long fixed penalty would hit every busy user, because on a virtual machine even a cheap
+// request sometimes seems to take milliseconds.
 constexpr std::int64_t kPenaltyFactor = 20;
 
 void SlowUsers::add(const std::string& user, std::int64_t took_us, std::int64_t now_ms) {

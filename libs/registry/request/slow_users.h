@@ -13,8 +13,8 @@ namespace coxswain::registry {
 
 class SlowUsers {
  public:
-  // CPU time thresholds: below the first, a request is not counted; the second limits one request, and the
-  // third all requests in a window.
+  // CPU time thresholds. A request below kLittleUs is ignored. kSlowUs limits one request, and kMostUs all
+  // requests in a window.
   static constexpr std::int64_t kLittleUs = 500, kSlowUs = 5'000, kMostUs = 20'000;
   static constexpr std::int64_t kWindowMs = 100, kMemoryMs = 10'000;
 
@@ -25,7 +25,7 @@ class SlowUsers {
  private:
   struct Use {
     std::int64_t window_ends_ms = 0;
-    std::int64_t took_us = 0;  // in the window
+    std::int64_t took_us = 0;  // the CPU time used in the current window
     std::int64_t slow_until_ms = 0;
   };
   // No user is slow after this time. It is usually in the past, and then contains() needs no lock.

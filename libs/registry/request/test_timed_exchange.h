@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// Delayed tasks run when the test says that their time has come, on its thread.
+// Delayed tasks run on the test's thread when the test advances the time.
 class TimedExchange : public LocalExchange {
  public:
   using LocalExchange::LocalExchange;

@@ -28,8 +28,8 @@ struct UserPlaces::Table {
   const int total;
   const int share;
   std::mutex mutex;
-  int taken = 0;         // guarded by mutex, like the next
-  TextMap<int> by_user;  // no zeros
+  int taken = 0;         // guarded by mutex
+  TextMap<int> by_user;  // guarded by mutex; has no entries with the value 0
 
   bool take(const std::string& user) {
     const std::lock_guard lock(mutex);

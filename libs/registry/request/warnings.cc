@@ -11,7 +11,8 @@ constexpr std::size_t kMaxAll = 4 * 1024;
 constexpr std::size_t kMaxOne = 256;     // the limit of each warning when they are truncated
 constexpr std::size_t kMaxHeaders = 50;  // Python's http.client refuses answers with more than 100 headers
 
-bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }  // of UTF-8
+// Whether the byte starts a UTF-8 character.
+bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }
 
 // Returns at most the first `most` characters, and sets `count` to their number.
 std::string_view cut(std::string_view text, std::size_t most, std::size_t& count) {

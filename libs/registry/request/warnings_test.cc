@@ -20,20 +20,20 @@ std::vector<std::string> headers(const std::vector<std::string>& warnings) {
 
 }  // namespace
 
-TEST_CASE("warnings are quoted, and told once") {
+TEST_CASE("warnings are quoted and deduplicated") {
   CHECK(headers({}).empty());
   CHECK(headers({"a", "b", "a", ""}) == std::vector<std::string>{"299 - \"a\"", "299 - \"b\""});
   CHECK(headers({"x\r\nSet-Cookie: \"y\\\""}) ==
         std::vector<std::string>{"299 - \"xSet-Cookie: \\\"y\\\\\\\"\""});
 }
 
-TEST_CASE("up to 4,096 characters they are whole") {
+TEST_CASE("warnings of up to 4,096 characters are not truncated") {
   const std::string long_one(4000, 'a');
   CHECK(headers({long_one, std::string(96, 'b')}).front().size() == long_one.size() + 8);
   CHECK(headers({long_one, std::string(97, 'b')}).front().size() == 256 + 8);
 }
 
-TEST_CASE("thousands of warnings are a few kilobytes") {
+TEST_CASE("thousands of warnings are truncated to a few kilobytes") {
   std::vector<std::string> many;
   for (int i = 0; i < 30'000; ++i) many.push_back("unknown field \"" + std::to_string(i) + "\"");
   const std::vector<std::string> values = headers(many);

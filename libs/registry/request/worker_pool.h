@@ -36,8 +36,8 @@ class WorkerPool {
   const int threads_wanted_;
   std::mutex mutex_;
   // guarded by mutex_
-  std::condition_variable wake_;         // the threads that do everything
-  std::condition_variable wake_system_;  // the one for the system's lane
+  std::condition_variable wake_;         // wakes the general threads
+  std::condition_variable wake_system_;  // wakes the thread of the system lane
   bool system_thread_idle_ = false;
   FairQueue ordinary_;
   FairQueue system_;

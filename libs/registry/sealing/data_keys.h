@@ -16,7 +16,7 @@ struct DataKeys {
   store::EntryPtr row;  // null: the store has no ring yet
   KeyRing ring;         // empty when there is no row, or it is damaged
   std::map<KeyNumber, pki::CipherKey> keys;
-  std::optional<Error> problem;  // why a row has no `keys`
+  std::optional<Error> problem;  // why `keys` could not be read from the row
 
   KeyNumber newest() const { return ring.keys.empty() ? 0 : ring.keys.back().number; }
   // Returns a transaction condition that holds while the stored ring is unchanged.
@@ -24,9 +24,10 @@ struct DataKeys {
     return {std::string(kKeyRingKey), row == nullptr ? 0 : row->mod_revision};
   }
 
-  // Replaces the value by a sealed one. Needs a row.
+  // Encrypts the value of `op`. `row` must not be null.
   Result<void> seal(store::Op& op) const;
-  // Decrypts a sealed entry. kCompacted: the ring does not have its key any more. Otherwise kCorruption.
+  // Decrypts a sealed entry. Fails with kCompacted if the ring no longer has its key, and with kCorruption
+  // for other errors.
   Result<PlainValue> open(const store::Entry& entry) const;
 };
 using DataKeysPtr = std::shared_ptr<const DataKeys>;
@@ -36,9 +37,9 @@ class CurrentKeys {
  public:
   CurrentKeys(const store::Store& store, const KeyWrapper& wrapper) : store_(store), wrapper_(wrapper) {}
 
-  // The keys of the ring that the store has now. Errors are those of the store.
+  // Returns the keys of the currently stored ring. Fails only if the store fails.
   Result<DataKeysPtr> get() const;
-  // The wrapper may have new master keys: a ring that could not be unwrapped is tried again.
+  // Makes the next get() retry a ring that could not be unwrapped. Call it when there may be new master keys.
   void forget_problem();
 
  private:

@@ -52,7 +52,7 @@ class KeyFile : public KeyWrapper {
           path_, std::string(kKeyFileComment) + base64_encode(pki::bytes_of(derived.key)) + "\n", 0600);
     }
     if (synced_ == id) return {};
-    COX_RETURN_IF_ERROR(sync_file(path_));  // it may have been copied here just now
+    COX_RETURN_IF_ERROR(sync_file(path_));  // a freshly copied file may not be durable yet
     synced_ = id;
     using std::filesystem::perms;
     std::error_code ignored;
@@ -79,7 +79,7 @@ class KeyFile : public KeyWrapper {
   }
 
  private:
-  // A link to a disk that is not mounted is not a missing file.
+  // A dangling symlink, for example to an unmounted disk, does not count as a missing file.
   bool is_derived() const {
     std::error_code ignored;
     return !seed_path_.empty() &&

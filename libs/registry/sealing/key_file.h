@@ -14,7 +14,7 @@ struct MasterKey {
   std::string id;  // derived from the key; not secret
   pki::CipherKey key;
 };
-// At least one key. Errors never quote the text.
+// Returns at least one key. Errors never quote the text.
 Result<std::vector<MasterKey>> parse_key_file(std::string_view text);
 
 // While the file is missing, the only master key is derived from the file `seed_path`, unless that path is

@@ -89,8 +89,8 @@ store::Txn put_ring_and_copy(const DataKeys& before, const KeyRing& ring) {
   return txn;
 }
 
-// In a quiet store, rows that are written together can share a block. So the copy is written again when the
-// hourly flush has stored the ring.
+// In an idle store, the ring and its copy can end up in the same disk block, and be damaged together. So the
+// copy is written again after the hourly flush has stored the ring.
 bool copy_rewrite_is_due(const store::Store& store, const DataKeys& keys) {
   constexpr std::int64_t kFlushedAfterMs = 2 * 3'600'000;
   const store::EntryPtr copy = store.get(kKeyRingCopyKey).value_or(nullptr);
@@ -114,13 +114,13 @@ KeyKeeper::KeyKeeper(store::Store& store, KeyWrapper& wrapper, CurrentKeys& keys
       keys_(keys),
       options_(std::move(options)),
       decided_(std::move(decided)),
-      // The ring, the reports, and the leases of the api-servers.
+      // This prefix covers the ring, the reports, and the leases of the api-servers.
       follower_(store, "/coxswain/", [this](const std::stop_token& stop) { return look(stop); }) {
-  static_cast<void>(refresh());  // for the first request; the thread logs an error
+  static_cast<void>(refresh());  // loads the keys for the first request; the thread logs any error
   follower_.start();
 }
 
-// ---- what the thread and the operator share ----
+// ---- shared by the thread and the operator's requests ----
 
 Result<std::vector<std::string>> KeyKeeper::refresh() {
   Result<std::vector<std::string>> masters = wrapper_.refresh();
@@ -139,8 +139,8 @@ Result<std::vector<LiveServer>> KeyKeeper::others() const {
   return servers;
 }
 
-// The errors are those of check_all_can_read(). The store's level is checked too, because only it covers
-// members that are down.
+// Returns the same errors as check_all_can_read(). Also checks the store's level, because members that are
+// down have no report.
 Result<void> KeyKeeper::check_readers(const std::string& master) const {
   if (options_.admin != nullptr && options_.admin->status().level < kSealingLevel) {
     return make_error(
@@ -329,8 +329,8 @@ Result<std::int64_t> KeyKeeper::begin(const Result<std::vector<std::string>>& ma
   return kLookAgainMs;
 }
 
-// Each write of an encrypted value requires an unchanged key ring. So the Secrets that the cursor has passed
-// keep the newest key.
+// Each write of an encrypted value requires an unchanged key ring. So no Secret that the cursor has passed
+// can be written with an older key.
 Result<void> KeyKeeper::rewrite_some(const DataKeys& keys, const std::stop_token& stop) {
   Cursor next = rewriting_.cursor;
   COX_ASSIGN_OR_RETURN(const std::vector<store::EntryPtr> entries, read_some(next));
@@ -467,7 +467,8 @@ Result<std::int64_t> KeyKeeper::reset(bool dry_run, const std::stop_token& stop)
     if (!has_master(*masters, keys->ring.master) && server.has(keys->ring.master))
       return not_now("the master key is not lost: copy the key file of the api-server " + server.address +
                      " to " + wrapper_.place());
-    // Behind a load balancer, the operator does not choose the api-server that is asked.
+    // The other api-servers are checked too, because behind a load balancer the operator cannot choose which
+    // one gets the request.
     if (keys->problem && !server.in_use.empty() && server.in_use == keys->ring.master)
       return not_now(
           "the api-server " + server.address +

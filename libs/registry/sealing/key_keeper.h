@@ -23,8 +23,9 @@ namespace coxswain::registry::sealing {
 inline constexpr store::Level kSealingLevel = 3;
 
 struct SealingOptions {
-  std::vector<std::string> prefixes = {"/registry/core/secrets/"};  // of the keys whose values are sealed
-  std::string server;  // IP:PORT as in its lease; empty: no other api-server has this store
+  // The values under these key prefixes are sealed.
+  std::vector<std::string> prefixes = {"/registry/core/secrets/"};
+  std::string server;  // this server's IP:PORT, as in its lease; empty if the store is not shared
   const store::StoreAdmin* admin = nullptr;  // not owned; null: the store has no levels
   // The api-servers of a new cluster need a moment to learn that none of them runs an earlier release. The
   // first Secrets wait this long, instead of being stored in plain text.
@@ -35,7 +36,7 @@ struct KeyStatus {
   KeyRing ring;
   std::map<KeyNumber, std::int64_t> sealed;  // how many values each data key has; 0: unknown formats
   std::int64_t plain = 0;
-  std::string place;                 // of the master keys of this api-server
+  std::string place;                 // where this api-server keeps its master keys
   std::vector<std::string> masters;  // the master keys that are in `place`
   std::vector<LiveServer> others;
   std::string problem;  // includes the remedy; empty: no problem
@@ -54,7 +55,8 @@ class KeyKeeper {
 
   void stop() { follower_.stop(); }
 
-  // These are for the operator. They wait for the store, and may be called from any thread.
+  // The next functions serve the operator's requests. They wait for the store, and may be called from any
+  // thread.
   Result<KeyStatus> status();
   // Adds a data key, and wraps all data keys with the first master key. Values are rewritten afterwards.
   // Returns kConflict, with the reason, if a rotation is not possible now.
@@ -70,19 +72,20 @@ class KeyKeeper {
     std::string after;
   };
   struct Rewriting {
-    KeyNumber to = 0;  // 0: another api-server rewrites
+    KeyNumber to = 0;  // the target data key; 0 if another api-server rewrites
     Cursor cursor;
     std::int64_t failed = 0;
     bool done = false;
-    bool again = false;  // an earlier release on the same etcd may have written plain values meanwhile
+    // Another pass is needed, because an earlier release on the same etcd may have written plain values.
+    bool again = false;
   };
 
   Result<PrefixFollower::Next> look(const std::stop_token& stop);
-  Result<std::int64_t> care(const std::stop_token& stop);  // returns the time until the next look
+  Result<std::int64_t> care(const std::stop_token& stop);  // returns the time until the next check
   Result<void> report(const std::vector<std::string>& masters, const DataKeys& keys,
                       const std::stop_token& stop);
   Result<std::int64_t> begin(const Result<std::vector<std::string>>& masters, const std::stop_token& stop);
-  Result<void> rewrite(const DataKeysPtr& keys, const std::stop_token& stop);  // for about a second
+  Result<void> rewrite(const DataKeysPtr& keys, const std::stop_token& stop);  // runs for about a second
   Result<void> rewrite_some(const DataKeys& keys, const std::stop_token& stop);
   Result<void> end_rewriting(const DataKeys& keys, const std::stop_token& stop);
 

@@ -1,4 +1,4 @@
-// The rows of the store that sealing needs, and what follows from them. Pure.
+// The rows of the store that sealing needs, and the decisions based on them. Pure.
 //
 //   /coxswain/sealing/keys             the key ring: the data keys, wrapped by one master key
 //   /coxswain/sealing/servers/IP:PORT  the master keys that this api-server has, when several share the store
@@ -23,22 +23,23 @@ struct WrappedKey {
   KeyNumber number = 0;
   std::string wrapped;
   std::int64_t created_unix_ms = 0;
-  // From this revision on, only old versions of objects need the key. 0: it may be in use.
+  // From this revision on, only old versions of objects need the key. It is 0 while current objects may need
+  // it.
   store::Revision unused_since = 0;
   bool operator==(const WrappedKey&) const = default;
 };
 
 struct KeyRing {
   std::string master;            // the id of the master key
-  std::vector<WrappedKey> keys;  // at least one, by their numbers; the last one seals
+  std::vector<WrappedKey> keys;  // never empty, sorted by number; the last key encrypts new values
   bool operator==(const KeyRing&) const = default;
 };
 std::string encode_key_ring(const KeyRing& ring);
-Result<KeyRing> parse_key_ring(std::string_view text);  // kCorruption
+Result<KeyRing> parse_key_ring(std::string_view text);  // fails with kCorruption
 
 // The keys that objects, or their versions after the revision `compacted`, may still need.
 std::vector<WrappedKey> keys_to_keep(const KeyRing& ring, store::Revision compacted);
-// The ring when all objects have its last key at `revision`.
+// Returns the updated ring, given that all objects use its newest key at `revision`.
 KeyRing after_rewriting(KeyRing ring, store::Revision revision);
 
 // A report belongs to one lease of its server (system/server_endpoints_plan.h). So it does not count for an
@@ -55,12 +56,12 @@ struct LiveServer {
   std::string in_use;
   bool has(const std::string& master) const;
 };
-// One for each lease, in the order of the leases.
+// Returns one server for each lease, in the order of the leases.
 std::vector<LiveServer> live_servers(const std::vector<store::EntryPtr>& leases,
                                      const std::vector<store::EntryPtr>& reports);
 
-// Whether all of `servers` could read a ring with this master key.
-// kUnimplemented: one runs an earlier release. kConflict: one lacks the key.
+// Checks that all `servers` could read a ring with this master key. Fails with kUnimplemented if a server
+// runs an earlier release, and with kConflict if a server lacks the key.
 Result<void> check_all_can_read(const std::vector<LiveServer>& servers, const std::string& master);
 
 }  // namespace coxswain::registry::sealing

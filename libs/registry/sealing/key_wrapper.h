@@ -1,5 +1,5 @@
-// The owner of the master keys, which encrypt ("wrap") the data keys in the store. key_file.h is one; a key
-// management service would be another. Any thread.
+// The interface to the master keys, which encrypt ("wrap") the data keys in the store. key_file.h implements
+// it, and a key management service could too. Thread-safe.
 #pragma once
 
 #include <string>

@@ -50,7 +50,8 @@ class SealedStore final : public store::Store, public store::HealthReport {
   const std::vector<std::string> prefixes_;
   CurrentKeys keys_;
   std::mutex mutex_;
-  // The decision for writes while there is no ring (KeyKeeper::Decided). None: they wait. Guarded by mutex_.
+  // The decision for writes while there is no ring (KeyKeeper::Decided). Writes wait while it is unset.
+  // Guarded by mutex_.
   std::optional<Result<void>> without_ring_;
   std::vector<std::pair<store::Txn, TxnDone>> waiting_;  // guarded by mutex_
   KeyKeeper keeper_;                                     // last, because its thread uses the other members

@@ -17,11 +17,11 @@
 
 namespace coxswain::registry::sealing {
 
-using KeyNumber = std::uint64_t;  // of a data key; the first one is 1
+using KeyNumber = std::uint64_t;  // identifies a data key; numbers start at 1
 
-// As in store::Op.
+// The fields have the same meaning as in store::Op.
 struct PlainValue {
-  std::string bytes;  // without the revision
+  std::string bytes;  // the value without its revision
   std::size_t splice_at = store::kNoSplice;
 };
 
@@ -36,7 +36,7 @@ Result<std::string> seal_value(KeyNumber number, const pki::CipherKey& data_key,
 Result<PlainValue> open_value(const pki::CipherKey& data_key, std::string_view store_key,
                               std::string_view value);
 
-// An object that is stored in plain text, as it was before the store put its revision in.
+// Returns the value of an unencrypted entry, without the revision that the store inserted.
 PlainValue without_revision(const store::Entry& entry);
 
 }  // namespace coxswain::registry::sealing

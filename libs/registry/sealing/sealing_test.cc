@@ -127,7 +127,8 @@ struct Sealing {
 
 }  // namespace
 
-// Stored data depends on these bytes for ever. The cipher is test case 16 of the specification of GCM.
+// These results must never change, because stored data depends on them. The cipher's vector is test case 16
+// of the GCM specification.
 TEST_CASE("the cipher and the derivation of keys agree with published examples") {
   const auto bytes = [](const std::string& hex) {
     std::string out;
@@ -149,7 +150,7 @@ TEST_CASE("the cipher and the derivation of keys agree with published examples")
         "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843");  // RFC 4231
 }
 
-TEST_CASE_METHOD(Sealing, "what the first release with sealing has stored stays readable") {
+TEST_CASE_METHOD(Sealing, "data from the first release with sealing stays readable") {
   put_raw(std::string(kKeyRingKey),
           R"({"master":"93d351a03eae9518","keys":[{"number":1,"wrapped":)"
           R"("bm5ubm5ubm5ubm5uK6FqcRykmkL1R7DUsFiQvCO8iwdl4MQKx7hB7PS8uoctt9TIqE3xLc/JtqQA9+LT"}]})");
@@ -161,7 +162,7 @@ TEST_CASE_METHOD(Sealing, "what the first release with sealing has stored stays 
   CHECK(reads("ns/a", "canary"));
 }
 
-TEST_CASE("a sealed value opens only unchanged, under its own name and with its own key") {
+TEST_CASE("decrypting a sealed value needs the unchanged bytes, the same name and the same key") {
   const pki::CipherKey key = pki::random_cipher_key().value();
   const std::string value = seal_value(7, key, "/a", "text", 2).value();
   CHECK(value != seal_value(7, key, "/a", "text", 2).value());
@@ -190,7 +191,7 @@ TEST_CASE("key files have keys and comments, and errors do not quote them") {
   }
 }
 
-TEST_CASE_METHOD(Sealing, "all reads give plain values, and the store below has none") {
+TEST_CASE_METHOD(Sealing, "all reads return plain text, and the underlying store holds none") {
   start();
   const store::Revision first = put("ns/a", "canary-1"), second = put("ns/a", "canary-2");
   CHECK(sealed->get(kSecrets + "ns/a").value()->value == secret_at(second, "canary-2"));
@@ -257,7 +258,7 @@ TEST_CASE("a report counts only for the lease that it was written with") {
   CHECK_FALSE(live_servers({lease}, {report(2)}).at(0).masters.has_value());
 }
 
-TEST_CASE_METHOD(Sealing, "a rotation rewrites all values, and keeps old keys as long as old versions") {
+TEST_CASE_METHOD(Sealing, "a rotation rewrites all values, and keeps old keys while old versions need them") {
   start();
   const store::Revision first = put("ns/a", "one");
   rotate();
@@ -272,7 +273,7 @@ TEST_CASE_METHOD(Sealing, "a rotation rewrites all values, and keeps old keys as
   CHECK(reads("ns/a", "one"));
 }
 
-// A watch continues behind the revision of its last event, and would miss other events of that revision.
+// A watch resumes after the revision of its last event, and would miss other events of that revision.
 TEST_CASE_METHOD(Sealing, "a rotation and a reset give each Secret a revision of its own") {
   start();
   const store::Revision before = put("ns/a", "one");
@@ -302,7 +303,8 @@ TEST_CASE_METHOD(Sealing, "when the api-server that rewrites is gone, the next o
   CHECK(soon([this] { return raw->count(kReportPrefix) == 1; }));
 }
 
-TEST_CASE_METHOD(Sealing, "an api-server that still knows a lost master key saves all Secrets") {
+TEST_CASE_METHOD(Sealing,
+                 "a reset keeps all Secrets if the api-server still has the lost master key in memory") {
   write("keys", key_line('a'));
   start();
   put("ns/a", "one");
@@ -345,7 +347,7 @@ TEST_CASE_METHOD(Sealing, "a wrong master key changes nothing until the operator
   const KeyRing before = ring();
   const std::string right = read_file(dir + "/keys").value();
   sealed.reset();
-  put_raw(kSecrets + "ns/a", stored("ns/a"));  // as after a restart, nothing is decrypted
+  put_raw(kSecrets + "ns/a", stored("ns/a"));  // drops the cached plain text, as a restart does
   std::filesystem::remove(dir + "/keys");
   write("ca.key", "another CA");
   start({.server = "10.0.0.1:6443"});
@@ -377,7 +379,7 @@ TEST_CASE_METHOD(Sealing, "a wrong master key changes nothing until the operator
     write("other", key_line('n'));
     write("keys", key_line('n'));
     REQUIRE(soon([&] {
-      add_server("10.0.0.2:6443", std::nullopt);  // a renewal of its lease makes it read the file
+      add_server("10.0.0.2:6443", std::nullopt);  // a lease change makes the keeper reread the key file
       return is_refused("10.0.0.2:6443 still has the master key in memory");
     }));
     CHECK(fails_with(sealed->keeper().reset(false, {}), ErrorCode::kConflict, "in memory"));
@@ -394,7 +396,7 @@ TEST_CASE_METHOD(Sealing, "a wrong master key changes nothing until the operator
   }
 }
 
-TEST_CASE_METHOD(Sealing, "a reset deletes only what cannot be decrypted") {
+TEST_CASE_METHOD(Sealing, "a reset deletes only the values that cannot be decrypted") {
   start();
   put("ns/a", "one");
   put_raw(kSecrets + "thief/a", stored("ns/a"));
@@ -404,7 +406,8 @@ TEST_CASE_METHOD(Sealing, "a reset deletes only what cannot be decrypted") {
   CHECK(reads("ns/a", "one"));
 }
 
-TEST_CASE_METHOD(Sealing, "a key file that was named is never made, and no Secret is stored without it") {
+TEST_CASE_METHOD(Sealing,
+                 "an explicitly named key file is never created, and no Secret is stored without it") {
   start({.patience_ms = 0}, false);
   CHECK(fails_with(sealed->txn_wait(put_secret("ns/a", "one")), ErrorCode::kUnavailable, dir + "/keys"));
   CHECK_FALSE(std::filesystem::exists(dir + "/keys"));

@@ -15,7 +15,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::string_view kRoot = "/store/v1";
-constexpr std::int64_t kPatienceMs = 60'000;  // for a change that the store does not finish
+constexpr std::int64_t kPatienceMs = 60'000;  // the timeout for a change that the store does not finish
 constexpr std::size_t kMaxBodyBytes = 64 * 1024;
 
 // ---- output ----
@@ -165,8 +165,7 @@ api::Status status_of_change(const Error& error, const std::string& id) {
 
 using Answer = std::function<void(const CallPtr&)>;
 
-// The store answers on its own thread, and perhaps too late: the first result is sent, from the connection's
-// thread.
+// The store's callback races with a timeout. The first result is sent, from the connection's thread.
 std::function<void(Answer)> answer_later(const CallPtr& call) {
   auto once = std::make_shared<std::atomic<bool>>(false);
   call->exchange->post(kPatienceMs, [weak = std::weak_ptr<Call>(call), once] {
@@ -196,7 +195,7 @@ store::StoreAdmin::MemberDone respond_member(const CallPtr& call, int code, cons
 struct Target {
   const CallPtr& call;
   store::StoreAdmin& admin;
-  std::uint64_t id = 0;  // of a member, where the path has one
+  std::uint64_t id = 0;  // the member id in the path, if any
 };
 
 void get_status(const Target& target) {
@@ -270,7 +269,7 @@ void reset_keys(const CallPtr& call) {
 
 struct Route {
   std::string_view method;
-  std::string_view path;  // below kRoot; {id} is a member's
+  std::string_view path;  // relative to kRoot; {id} stands for a member id
   void (*handler)(const Target& target);
   void (*for_any_store)(const CallPtr& call) = nullptr;  // instead of `handler`
 };

@@ -17,7 +17,7 @@ namespace {
 using store::MemberRecord;
 using store::MemberRole;
 
-// Answers from a thread of its own, as the store does, with what the test wants.
+// Returns the results that the test has set. Like the real store, it calls back from its own thread.
 class FakeAdmin : public store::StoreAdmin {
  public:
   explicit FakeAdmin(std::shared_ptr<store::Engine> engine) : engine_(std::move(engine)) {}
@@ -80,7 +80,7 @@ class FakeAdmin : public store::StoreAdmin {
   }
 
   std::string asked;
-  Error failure;                 // without a message: none
+  Error failure;                 // an empty message means success
   mutable int stale_images = 0;  // the number of empty images that are returned first
 
  private:
@@ -93,7 +93,7 @@ class FakeAdmin : public store::StoreAdmin {
   std::vector<std::thread> threads_;
 };
 
-// A store in memory of which the engine is known.
+// An in-memory store whose engine the test can access.
 struct Administered {
   std::shared_ptr<store::Engine> engine = store::open_memory_engine();
   std::unique_ptr<store::Store> store;
@@ -143,7 +143,7 @@ std::string field_of(const json::Value& status) {
 
 }  // namespace
 
-TEST_CASE("the store's status and members are told") {
+TEST_CASE("the store's status and members are reported") {
   Administered cluster;
   const json::Value status = cluster.json("GET", "/store/v1/status", 200);
   CHECK(status.get_string("clusterId") == "c0ffee");
@@ -162,7 +162,7 @@ TEST_CASE("the store's status and members are told") {
   const json::Array& list = members.find("members")->as_array();
   REQUIRE(list.size() == 2);
   CHECK(list[0].get_string("id") == "1");
-  CHECK(list[0].get_string("dataId") == "18446744073709551615");  // no client rounds it
+  CHECK(list[0].get_string("dataId") == "18446744073709551615");  // a string, so no client rounds it
   CHECK(list[0].find("matchIndex") == nullptr);
   CHECK(list[1].get_string("role") == "learner");
   CHECK(list[1].get_int("matchIndex", 0) == 27);
@@ -171,7 +171,7 @@ TEST_CASE("the store's status and members are told") {
   CHECK(json::write(*status.find("members")) == json::write(*members.find("members")));
 }
 
-TEST_CASE("members are changed, and the leader is") {
+TEST_CASE("the members and the leader can be changed") {
   Administered cluster;
   const json::Value added =
       cluster.json("POST", "/store/v1/members", 201, R"({"name":"three","peerAddress":"10.0.0.3:2380"})");
@@ -190,7 +190,7 @@ TEST_CASE("members are changed, and the leader is") {
   CHECK(cluster.json("POST", "/store/v1/leader", 200, R"({"member":"4"})").get_string("leader") == "4");
 }
 
-TEST_CASE("what the store refuses is a Status that says so") {
+TEST_CASE("errors of the store are returned as a Status with the reason") {
   Administered cluster;
   struct Row {
     ErrorCode code;
@@ -221,7 +221,7 @@ TEST_CASE("bad requests to the store name their field and change nothing") {
     const char* path;
     const char* body;
     int code;
-    const char* field;  // null: none
+    const char* field;  // the field that the error names, or null
   };
   const Row rows[] = {
       {"POST", "members", R"({"peerAddress":"h:1"})", 422, "name"},
@@ -268,7 +268,7 @@ TEST_CASE("bad requests to the store name their field and change nothing") {
   CHECK(cluster.admin.asked.empty());
 }
 
-TEST_CASE("only masters administer the store") {
+TEST_CASE("only system:masters may administer the store") {
   Administered cluster(true, true);
   const http::PeerIdentity node{"system:node:n1", {"system:nodes"}};
   for (const char* path : {"/store/v1/status", "/store/v1/snapshot", "/store/v1/nothing", "/store/v1"}) {
@@ -284,7 +284,7 @@ TEST_CASE("only masters administer the store") {
   CHECK(cluster.send("GET", "/store/v10/status", "", {"root", {"system:masters"}})->status() == 404);
 }
 
-TEST_CASE("a store of another kind says what to use instead") {
+TEST_CASE("with an external store, the error says which tool to use instead") {
   Administered cluster(false);
   const json::Value answer = cluster.json("GET", "/store/v1/status", 501);
   CHECK(answer.get_string("reason") == "NotImplemented");
@@ -292,7 +292,7 @@ TEST_CASE("a store of another kind says what to use instead") {
   CHECK(cluster.json("GET", "/store/v1/nothing", 404).get_string("kind") == "Status");
 }
 
-TEST_CASE("a snapshot is streamed, and is the state of its revision") {
+TEST_CASE("a snapshot is streamed, and contains the state at its revision") {
   Administered cluster;
   for (int i = 0; i < 50; ++i) {
     const std::string body = R"({"metadata":{"name":"m)" + std::to_string(i) + R"("},"data":{"v":")" +
@@ -323,7 +323,7 @@ TEST_CASE("a snapshot is streamed, and is the state of its revision") {
   CHECK(hash.get_int("keys", 0) == static_cast<std::int64_t>(n));
 }
 
-TEST_CASE("the hash of a revision stays as it is while the store goes on") {
+TEST_CASE("later writes do not change the hash of a revision") {
   Administered cluster;
   const std::string maps = "/api/v1/namespaces/default/configmaps";
   cluster.json("POST", maps, 201, R"({"metadata":{"name":"a"},"data":{"v":"1"}})");
@@ -342,7 +342,7 @@ TEST_CASE("the hash of a revision stays as it is while the store goes on") {
   CHECK(cluster.json("GET", "/store/v1/hash?revision=" + at, 410).get_string("reason") == "Expired");
 }
 
-TEST_CASE("what is read is never older than what was acknowledged, though the engine follows") {
+TEST_CASE("hashes and snapshots include all acknowledged writes, even if the engine lags") {
   Administered cluster;
   const json::Value hash = cluster.json("GET", "/store/v1/hash", 200);
   const std::string at = std::to_string(hash.get_int("revision", 0));
@@ -358,14 +358,14 @@ TEST_CASE("what is read is never older than what was acknowledged, though the en
   CHECK(std::to_string(decoder.finish()->header.revision) == at);
 }
 
-TEST_CASE("a snapshot that cannot be taken is a Status, and a client that leaves ends it") {
+TEST_CASE("a failed snapshot returns a Status, and a disconnect cancels a snapshot") {
   Administered cluster;
   cluster.admin.failure = make_error(ErrorCode::kUnavailable, "being reopened");
   CHECK(cluster.json("GET", "/store/v1/snapshot", 503).get_string("message").find("being reopened") !=
         std::string::npos);
   CHECK(cluster.json("GET", "/store/v1/hash", 503).get_string("kind") == "Status");
   cluster.admin.failure = {};
-  for (int i = 0; i < 20; ++i) {  // more than there may be at once: each gives its place back
+  for (int i = 0; i < 20; ++i) {  // more than the concurrency limit, so each request must free its slot
     auto exchange = std::make_shared<LocalExchange>(make_request("GET", "/store/v1/snapshot"));
     cluster.registry->handle(exchange);
     exchange->close();

@@ -19,7 +19,7 @@ namespace {
 constexpr std::int64_t kMaxTasks = 4;
 constexpr std::size_t kPieceBytes = 256 * 1024;
 constexpr auto kPoll = std::chrono::milliseconds(20);
-constexpr int kPolls = 500;  // 10 s, for a barrier or for the engine to catch up
+constexpr int kPolls = 500;  // waits up to 10 s for a barrier, or for the engine to catch up
 
 struct Task : http::BlockingStream {
   explicit Task(CallPtr c) : BlockingStream(c->exchange), call(std::move(c)) {}

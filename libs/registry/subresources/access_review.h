@@ -1,5 +1,4 @@
-// The kinds of authorization.k8s.io: questions to the server about what a user may do, as `kubectl auth
-// can-i` asks them.
+// The access reviews of authorization.k8s.io, with which `kubectl auth can-i` checks a user's permissions.
 #pragma once
 
 #include "libs/registry/request/call.h"

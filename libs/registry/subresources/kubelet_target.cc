@@ -22,7 +22,7 @@ std::string why_not_there(const std::string& address, std::int64_t port, const S
   if (!traits) {
     if (!api::check_host(address).empty() || api::looks_like_number(address))
       return "is neither an IP address nor a DNS name";
-    return {};  // whatever it resolves to must have the node's certificate
+    return {};  // a DNS name is safe, because the server must present the node's certificate
   }
   if (traits->unspecified || traits->reserved) return "is not the address of a host";
   if (traits->link_local) return "is a link-local address";

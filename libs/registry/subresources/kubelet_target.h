@@ -1,9 +1,8 @@
-// Where the kubelet of a Node is, and who must answer there. Pure.
+// Finds the address and the expected TLS identity of a Node's kubelet. Pure.
 //
-// The address comes from the Node's status, which nodes write themselves: it must not lead the api-server to
-// anything but that node's kubelet. So an address is an IP address or a DNS name and never a piece of a URL,
-// addresses where no kubelet can be are refused, and the server that answers must have the certificate of
-// that very node.
+// The address comes from the Node's status, which nodes write themselves, and must not direct the api-server
+// to any other server. So it must be an IP address or a DNS name, never a part of a URL. Addresses that
+// cannot belong to a kubelet are refused, and the server must present that node's certificate.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +13,14 @@
 
 namespace coxswain::registry {
 
-// Addresses that a Node must not give as its kubelet's: the api-server's own, and those of Services.
+// The addresses that a Node must not report for its kubelet: the api-server's address and the Service range.
 struct ServerPlace {
-  std::string address;  // its own, as advertised
+  std::string address;  // the api-server's advertised address
   std::int32_t port = 0;
   std::string service_cluster_ip_range;
 };
 
-// `client` with everything that depends on the node filled in; 500 when no address of the node is usable.
+// Returns `client` with the node-specific options set. Fails with 500 if the node has no usable address.
 api::ApiResult<http::ClientOptions> kubelet_client_of(const json::Value& node, const ServerPlace& self,
                                                       http::ClientOptions client);
 

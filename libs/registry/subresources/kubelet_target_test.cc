@@ -1,4 +1,4 @@
-// Where pods/log may lead the api-server, whatever a Node's status says.
+// Tests that a Node's status cannot redirect pods/log to other servers.
 #include "libs/registry/subresources/kubelet_target.h"
 
 #include <atomic>
@@ -23,13 +23,13 @@ json::Value node_at(const std::string& type, const std::string& address, std::in
 
 }  // namespace
 
-TEST_CASE("a kubelet is asked where it can be, and must have its node's certificate") {
+TEST_CASE("a kubelet must have an allowed address and its node's certificate") {
   struct Row {
     const char* type;
     const char* address;
     std::int64_t port;
     const char* self;
-    const char* expected;  // where it connects to; else a part of why not
+    const char* expected;  // the address to connect to, or a part of the error
     bool good;
   };
   const Row rows[] = {
@@ -37,7 +37,7 @@ TEST_CASE("a kubelet is asked where it can be, and must have its node's certific
       {"InternalIP", "192.0.2.7", 8443, "192.0.2.10", "192.0.2.7:8443", true},
       {"InternalIP", "2001:db8::7", 0, "192.0.2.10", "[2001:db8::7]:10250", true},
       {"Hostname", "node-7.example", 0, "192.0.2.10", "node-7.example:10250", true},
-      // One machine has it all: the kubelet's port is another one.
+      // A kubelet may share the api-server's address, but not its port.
       {"InternalIP", "192.0.2.10", 10250, "192.0.2.10", "192.0.2.10:10250", true},
       {"InternalIP", "192.0.2.10", 6443, "192.0.2.10", "the api-server's own address", false},
       {"InternalIP", "::ffff:192.0.2.10", 6443, "192.0.2.10", "the api-server's own address", false},
@@ -80,7 +80,7 @@ TEST_CASE("a kubelet is asked where it can be, and must have its node's certific
   }
 }
 
-TEST_CASE("an address that is refused does not hide a good one") {
+TEST_CASE("a refused address does not prevent the use of a valid address") {
   json::Value node = node_at("InternalIP", "169.254.1.1");
   node["status"]["addresses"].push_back(
       json::Value::object({{"type", "ExternalIP"}, {"address", "192.0.2.7"}}));
@@ -140,7 +140,7 @@ TEST_CASE("logs come from the kubelet of the pod's node, and no other server is 
   std::filesystem::remove_all(dir);
 }
 
-TEST_CASE("the certificate for kubelets opens nothing here") {
+TEST_CASE("the api-server refuses its own kubelet client certificate") {
   Cluster cluster;
   Registry registry(*cluster.store, Options{});
   REQUIRE(registry.bootstrap().ok());
@@ -153,7 +153,7 @@ TEST_CASE("the certificate for kubelets opens nothing here") {
     REQUIRE(exchange->wait_done());
     return exchange->status();
   };
-  // Older releases gave it the group of administrators: such a certificate is good for a year.
+  // Earlier releases issued this certificate with the group system:masters, and it stays valid for a year.
   for (const char* group : {"coxswain:kubelet-clients", "system:masters"}) {
     INFO(group);
     for (const char* target :

@@ -12,7 +12,7 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::int64_t kAnswerMs = 30'000;  // of a kubelet
+constexpr std::int64_t kAnswerMs = 30'000;  // the timeout for the kubelet's response
 
 // The request and response headers that both ends need to agree on a protocol.
 constexpr std::array<std::string_view, 6> kPassedHeaders = {"Upgrade",

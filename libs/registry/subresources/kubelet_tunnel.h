@@ -10,11 +10,11 @@
 
 namespace coxswain::registry {
 
-// Parameters of the query, as clients name them and as kubelets do.
+// Pairs of query parameter names: the client's name and the kubelet's name.
 using PassedParameters = std::initializer_list<std::pair<const char*, const char*>>;
 
-// `path`: on the kubelet. With `of_container`, the name of the container is added to it. Answers every
-// request.
+// `path` is the path on the kubelet. With `of_container`, the container's name is appended. Always sends a
+// response.
 void open_kubelet_tunnel(const CallPtr& call, const std::string& path, bool of_container,
                          PassedParameters parameters);
 

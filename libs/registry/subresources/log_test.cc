@@ -71,7 +71,7 @@ class LogServers {
     std::filesystem::remove_all(dir_);
   }
 
-  // With a container `c`, and others that `more` describes.
+  // Adds a pod with a container `c` and the containers that `more` describes.
   void add_pod(const std::string& name, const std::string& more) {
     const std::string pod = R"({"metadata":{"name":")" + name +
                             R"("},"spec":{"nodeName":"n1","containers":[{"name":"c","image":"i"})" + more +
@@ -100,7 +100,7 @@ class LogServers {
 
 }  // namespace
 
-TEST_CASE("places are shared among users, and come back") {
+TEST_CASE("places are shared among users, and are released after use") {
   UserPlaces places(3, 2);
   UserPlaces::Place first = places.take("a");
   const UserPlaces::Place second = places.take("a");
@@ -116,7 +116,7 @@ TEST_CASE("places are shared among users, and come back") {
 }
 
 TEST_CASE("a user who follows many logs leaves places for others") {
-  std::signal(SIGPIPE, SIG_IGN);  // as in every daemon: clients go away
+  std::signal(SIGPIPE, SIG_IGN);  // daemons ignore it too, because clients may disconnect
   LogServers servers;
   std::vector<std::shared_ptr<LocalExchange>> logs;
   for (int i = 0; i < 64; ++i) {
@@ -149,7 +149,7 @@ TEST_CASE("the log of the only container needs no name, also when there are init
   CHECK(refused->body().find("pod two, choose one of: [i c d]") != std::string::npos);
 }
 
-TEST_CASE("only the beginning of a long refusal of a kubelet is used") {
+TEST_CASE("a long error response from a kubelet is truncated") {
   std::signal(SIGPIPE, SIG_IGN);
   LogServers servers;
   servers.add_pod("hostile", "]");

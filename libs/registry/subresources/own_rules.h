@@ -1,11 +1,11 @@
-// For a subresource that is the object itself, with other rules for what may change.
+// A helper for subresources that serve the whole object, but have their own update rules.
 #pragma once
 
 #include "libs/registry/request/call.h"
 
 namespace coxswain::registry {
 
-// Handles an update or a patch with these two rules in place of those of the kind.
+// Handles an update or a patch with `prepare` and `validate` instead of the kind's functions.
 void write_with_rules(const CallPtr& call, decltype(Strategy::prepare_update) prepare,
                       decltype(Strategy::validate_update) validate);
 

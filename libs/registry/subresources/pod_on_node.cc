@@ -65,7 +65,7 @@ api::ApiResult<http::ClientOptions> find_kubelet(const Core& core, const std::st
 }
 
 api::Status refusal_of_kubelet(const Call& call, const http::ClientResponse& response) {
-  constexpr std::size_t kMostBytes = 16 << 10;  // parsed, a text can take much more memory
+  constexpr std::size_t kMostBytes = 16 << 10;  // parsed JSON can take much more memory than its text
   const std::string why(trim(std::string_view(response.body).substr(0, kMostBytes)));
   if (const Result<json::Value> parsed = json::parse(why);
       parsed.ok() && parsed->get_string("kind") == "Status") {

@@ -1,7 +1,7 @@
-// Where pods/proxy, services/proxy and nodes/proxy may lead.
+// Restricts the targets of pods/proxy, services/proxy and nodes/proxy.
 //
-// Kubelets write the addresses of pods and nodes, and users write Endpoints. None of them must make the
-// api-server call what only it can reach: its own machine, or the metadata service of a cloud.
+// Kubelets write the addresses of pods and nodes, and users write Endpoints. Neither must be able to direct
+// the api-server to targets that only it can reach, such as its own machine or a cloud's metadata service.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ struct ProxyName {
 std::optional<ProxyName> split_proxy_name(std::string_view text);
 
 struct OwnAddresses {
-  std::vector<std::string> of_machine;  // canonical
+  std::vector<std::string> of_machine;  // this machine's addresses, in canonical form
   std::string service_cluster_ip_range;
 };
 
@@ -33,7 +33,7 @@ struct OwnAddresses {
 // number, or "" for the scheme's default. As in Kubernetes, the server's certificate is not checked. Pure.
 api::ApiResult<http::ClientOptions> client_of_address(const std::string& scheme, const std::string& ip,
                                                       const std::string& port, const OwnAddresses& own);
-// The same with the addresses that this machine has now.
+// This overload uses the current addresses of this machine.
 api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const std::string& scheme,
                                                       const std::string& ip, const std::string& port);
 
@@ -41,7 +41,7 @@ api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const st
 api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const std::string& resource,
                                                         const std::string& name);
 
-// Answers the request with the server that `find` chooses.
+// Forwards the request to the server that `find` chooses.
 using FindServer = api::ApiResult<http::ClientOptions> (*)(const Call& call, const ProxyName& named);
 void relay_to(const CallPtr& call, FindServer find);
 

@@ -1,4 +1,4 @@
-// tests/integration/test_proxy.py has requests that are passed on.
+// tests/integration/test_proxy.py tests the forwarding of requests.
 #include "libs/registry/subresources/proxy_target.h"
 
 #include <optional>
@@ -20,7 +20,7 @@ TEST_CASE("the name of a proxy may have a scheme and a port") {
   }
 }
 
-TEST_CASE("a proxy does not lead to what only the api-server can reach") {
+TEST_CASE("a proxy refuses addresses that only the api-server can reach") {
   const OwnAddresses own{{"192.168.1.2", "fd00::2"}, "10.96.0.0/16"};
   for (const char* ip : {"", "localhost", "example.com", "127.1", "127.0.0.2", "::1", "::ffff:127.0.0.1",
                          "0.0.0.0", "::", "169.254.169.254", "fe80::1", "224.0.0.1", "255.255.255.255",

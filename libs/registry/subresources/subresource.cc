@@ -24,7 +24,7 @@ const Subresource* find_subresource(std::string_view resource, std::string_view 
 }
 
 Call::Handler find_handler(const Subresource& subresource, std::string_view verb) {
-  if (subresource.is_proxy && verb == "options") verb = "get";  // discovery has no word for it
+  if (subresource.is_proxy && verb == "options") verb = "get";  // discovery has no verb for OPTIONS
   for (const Subresource::Verb& known : subresource.verbs) {
     if (known.name == verb) return known.handler;
   }

@@ -22,10 +22,10 @@ struct Subresource {
     std::string_view version;
     std::string_view kind;
   };
-  std::string_view resource;  // "": every resource that has it
+  std::string_view resource;  // empty for a subresource that several resources share
   std::string_view name;      // "": a virtual resource such as TokenReview, which is never stored
   std::vector<Verb> verbs;
-  // The kind of object that clients send and get; without a kind: that of the resource.
+  // The kind of the request and response bodies. If it is empty, they have the resource's kind.
   Body body;
   // The answer is a stream of bytes. It has no other form, and browsers can also get it over a WebSocket.
   bool streams = false;
@@ -37,8 +37,8 @@ struct Subresource {
   bool is_proxy = false;
   // The answer is about the request itself, so it does not wait for fresh data.
   bool needs_no_data = false;
-  // The fields that an apply to it can own, with all that is below them (libs/api/apply/field_set.h); empty:
-  // all.
+  // The fields, including their children, that a server-side apply to this subresource can own
+  // (libs/api/apply/field_set.h). Empty means all fields.
   std::string_view writes;
   // Converts the stored object for the response; null: the object itself.
   json::Value (*present)(const api::schema::Resource& resource, const json::Value& served) = nullptr;

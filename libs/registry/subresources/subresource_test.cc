@@ -1,4 +1,4 @@
-// What discovery says of subresources follows from their files.
+// Tests that discovery is derived from the declarations of the subresources.
 #include "libs/registry/subresources/subresource.h"
 
 #include <map>

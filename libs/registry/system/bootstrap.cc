@@ -47,7 +47,7 @@ bool leads_to_the_api(const json::Value& spec, const json::Value& wanted, const 
          (ip == wanted.get_string("clusterIP") || (parsed && !service_range.contains(*parsed)));
 }
 
-// Takes away what users have added to the metadata and the status of an object that has become too large.
+// Removes users' additions from the metadata and the status of an object that has become too large.
 void leave_out_extras(const OwnCall& call, const std::string& target, json::Value metadata,
                       json::Value& object, std::stop_token stop) {
   metadata.set("resourceVersion", object.get_string_path({"metadata", "resourceVersion"}));
@@ -137,7 +137,7 @@ Result<void> update_object(const OwnCall& call, const std::string& collection, c
     }
     if (refused.code != 409 && refused.code != 404) break;
     Registry::Answer current = call("GET", target, {}, stop);  // another server may have changed it meanwhile
-    if (current.code != 200) return {};                        // what is missing is made again soon
+    if (current.code != 200) return {};                        // a missing object is recreated soon
     stored = std::move(current.body);
   }
   Error error = error_of("cannot bring " + target + " up to date", refused);
@@ -146,8 +146,8 @@ Result<void> update_object(const OwnCall& call, const std::string& collection, c
   return {};
 }
 
-// The ServiceCIDR `kubernetes` tells clients the range of the addresses of Services. Its range cannot change,
-// so an api-server that starts with another one replaces it.
+// The ServiceCIDR `kubernetes` publishes the range of cluster IPs. The range is immutable, so an api-server
+// that starts with a different range replaces the object.
 Result<void> make_service_cidr(const OwnCall& call, const std::string& range, KnownObjects known,
                                std::stop_token stop) {
   const std::string collection = "/apis/networking.k8s.io/v1/servicecidrs";
@@ -195,9 +195,10 @@ std::vector<std::string> vital_keys() {
   std::vector<std::string> keys = {"/registry/coordination.k8s.io/leases/kube-node-lease/",
                                    "/registry/coordination.k8s.io/leases/kube-system/",
                                    std::string(kServerLeasePrefix),
-                                   "/claims/clusterip/"};  // written with a Service only
+                                   "/claims/clusterip/"};  // only written together with a Service
   keys.insert(keys.end(), std::begin(kServerObjectKeys), std::end(kServerObjectKeys));
-  keys.emplace_back("/registry/discovery.k8s.io/endpointslices/default/kubernetes-");  // for each other port
+  // The prefix of the slices for additional api-server ports.
+  keys.emplace_back("/registry/discovery.k8s.io/endpointslices/default/kubernetes-");
   keys.emplace_back("/registry/networking.k8s.io/servicecidrs/kubernetes");
   const Catalogue& catalogue = *Catalogue::built_in();
   for (const SystemObject& object : system_objects(catalogue)) {

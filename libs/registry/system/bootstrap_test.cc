@@ -1,4 +1,4 @@
-// What exists before the first write of a client.
+// Tests the objects that the api-server creates at bootstrap.
 #include <catch2/catch.hpp>
 
 #include <algorithm>
@@ -33,7 +33,7 @@ std::string text(const json::Value& object, std::initializer_list<std::string_vi
   return found == nullptr ? "" : json::write(*found);
 }
 
-// Where the Service, then the Endpoints and the EndpointSlice, lead to.
+// Checks the target address and port in the Service, the Endpoints and the EndpointSlice.
 void check_endpoints(Cluster& cluster, const std::string& address, const std::string& port) {
   const std::string ports = R"([{"name":"https","port":)" + port + R"(,"protocol":"TCP"}])";
   const json::Value endpoints = cluster.json("GET", kInDefault + "/endpoints/kubernetes", 200);
@@ -71,8 +71,8 @@ TEST_CASE("a cluster always has its two PriorityClasses") {
   CHECK(cluster.json("DELETE", classes + "/system-node-critical", 403)
             .get_string("message")
             .ends_with("this is a system priority class and cannot be deleted"));
-  // As in the store of an earlier version.
-  cluster.registry->begin_shutdown();  // else it could make the class again at once
+  // Simulates the store of an earlier release, which lacks the class.
+  cluster.registry->begin_shutdown();  // otherwise the server could recreate the class at once
   const std::string key = "/registry/scheduling.k8s.io/priorityclasses/system-node-critical";
   REQUIRE(cluster.store->txn_wait({{}, {{store::Op::Type::kDelete, key, {}, store::kNoSplice}}}).ok());
   cluster.json("GET", classes + "/system-node-critical", 404);
@@ -80,7 +80,7 @@ TEST_CASE("a cluster always has its two PriorityClasses") {
   CHECK(cluster.json("GET", classes + "/system-node-critical", 200).get_int("value") == 2'000'001'000);
 }
 
-TEST_CASE("the Service kubernetes leads to the advertised address") {
+TEST_CASE("the Service kubernetes points to the advertised address") {
   Cluster cluster(advertising("192.0.2.7", 7443));
   const json::Value service = cluster.json("GET", kInDefault + "/services/kubernetes", 200);
   CHECK(service.get_string_path({"spec", "type"}) == "ClusterIP");
@@ -107,7 +107,7 @@ TEST_CASE("a second start corrects the endpoints and leaves the rest alone") {
   CHECK(cluster.store->revision() == before);
 }
 
-TEST_CASE("an api-server that starts adds what is missing to the default roles and their bindings") {
+TEST_CASE("a starting api-server adds missing entries to the default roles and their bindings") {
   const std::string rbac = "/apis/rbac.authorization.k8s.io/v1/", merge = "application/merge-patch+json";
   const std::string role = rbac + "clusterroles/system:basic-user",
                     mine = rbac + "clusterroles/system:discovery",
@@ -117,7 +117,8 @@ TEST_CASE("an api-server that starts adds what is missing to the default roles a
   const json::Value role_before = cluster.json("GET", role, 200);
   const json::Value binding_before = cluster.json("GET", binding, 200);
   const json::Value other_before = cluster.json("GET", other, 200);
-  cluster.registry->begin_shutdown();  // else it could make the binding again that is deleted here
+  // Otherwise the server could recreate the binding that is deleted below.
+  cluster.registry->begin_shutdown();
   cluster.json("PATCH", role, 200, R"({"rules":[]})", merge);
   cluster.json(
       "PATCH", mine, 200,
@@ -158,7 +159,7 @@ TEST_CASE("when a client deletes the Service kubernetes, another one takes its p
   };
   const std::string patch = R"({"metadata":{"labels":{"team":"a"},"finalizers":["example.com/a"]}})";
 
-  // The answer is the deleted object: kubectl waits until there is none with its uid.
+  // The response must be the deleted object, because kubectl waits until that uid is gone.
   CHECK(cluster.json("DELETE", target, 200).get_string_path({"metadata", "uid"}) == *uids.begin());
   CHECK(is_new());
   const json::Value all = cluster.json("DELETE", services, 200);
@@ -175,12 +176,12 @@ TEST_CASE("when a client deletes the Service kubernetes, another one takes its p
   const auto changes = watch->poll(100).value();
   CHECK(changes.events.size() == 5);
   for (const auto& event : changes.events) CHECK(event->type == store::Event::Type::kPut);
-  // Its address is still its own.
+  // No other Service can take the cluster IP.
   cluster.json("POST", services, 422,
                R"({"metadata":{"name":"a"},"spec":{"clusterIP":"10.32.0.1","ports":[{"port":443}]}})");
 }
 
-TEST_CASE("the Service kubernetes gets back what leads pods to the API") {
+TEST_CASE("the fields of the Service kubernetes that pods need are restored") {
   const std::string target = kInDefault + "/services/kubernetes";
   const std::string merge = "application/merge-patch+json";
   const char* const kDamages[][2] = {
@@ -198,7 +199,8 @@ TEST_CASE("the Service kubernetes gets back what leads pods to the API") {
   Cluster cluster(advertising("192.0.2.7", 7443));
   const json::Value good = cluster.json("GET", target, 200);
   for (const auto& damage : kDamages) {
-    cluster.registry->begin_shutdown();  // else it would restore the Service before the second change
+    // Otherwise the server would restore the Service before the second change.
+    cluster.registry->begin_shutdown();
     for (const char* patch : damage) {
       INFO(patch);
       if (*patch != '\0') cluster.json("PATCH", target, 200, patch, merge);
@@ -230,11 +232,12 @@ TEST_CASE("a running server restores the Service kubernetes at once") {
   CHECK(restored());
 }
 
-TEST_CASE("the Service kubernetes is restored, also when its labels leave no room for that") {
+TEST_CASE("the Service kubernetes is restored even if its labels bring it to the size limit") {
   const std::string target = kInDefault + "/services/kubernetes";
   Cluster cluster(advertising("192.0.2.7", 7443));
   const json::Value good = cluster.json("GET", target, 200);
-  cluster.registry->begin_shutdown();  // else it would restore the Service before all labels are there
+  // Otherwise the server would restore the Service before all labels are added.
+  cluster.registry->begin_shutdown();
   int labels = 0;
   const auto add = [&](int count, int length) {
     json::Value patch = json::Value::object();
@@ -247,7 +250,7 @@ TEST_CASE("the Service kubernetes is restored, also when its labels leave no roo
     if (code == 200) labels += count;
     return code;
   };
-  // An object cannot have enough labels to fill all of it.
+  // The number of labels is limited, so a long owner reference helps to reach the size limit.
   cluster.json("PATCH", target, 200,
                R"({"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"K","uid":"u","name":")" +
                    std::string(1'500'000, 'x') + R"("}]}})",
@@ -259,7 +262,7 @@ TEST_CASE("the Service kubernetes is restored, also when its labels leave no roo
   CHECK(*cluster.json("GET", target, 200).find("spec") == *good.find("spec"));
 }
 
-TEST_CASE("a range of addresses that is none is refused") {
+TEST_CASE("an invalid Service address range is refused") {
   const std::unique_ptr<store::Store> store = std::move(store::open_memory_store().value());
   Options options;
   options.settings.service_cluster_ip_range = "10.32.0.0";
@@ -269,7 +272,7 @@ TEST_CASE("a range of addresses that is none is refused") {
   CHECK(made.error().message.find("--service-cluster-ip-range") != std::string::npos);
 }
 
-TEST_CASE("what a full store still takes") {
+TEST_CASE("a full store still accepts writes of vital keys") {
   struct Row {
     const char* key;
     bool vital;
@@ -335,7 +338,7 @@ TEST_CASE("a server starts with a full store, so that clients can make room") {
   }
 }
 
-TEST_CASE("servers that start at once make one cluster") {
+TEST_CASE("servers that start concurrently bootstrap a single cluster") {
   for (int round = 0; round < 20; ++round) {
     const std::unique_ptr<store::Store> store = std::move(store::open_memory_store().value());
     std::vector<std::unique_ptr<Registry>> servers;
@@ -359,7 +362,7 @@ TEST_CASE("servers that start at once make one cluster") {
   }
 }
 
-TEST_CASE("a store without a quorum is waited for, and resources are refused meanwhile") {
+TEST_CASE("bootstrap waits for a quorum, and resource requests are refused meanwhile") {
   const std::unique_ptr<store::Store> leader = std::move(store::open_memory_store().value());
   FollowerStore store(*leader);
   Options options;

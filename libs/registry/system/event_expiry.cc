@@ -27,7 +27,7 @@ std::int64_t last_written_unix_ms(const store::Entry& entry) {
 
 int EventExpiry::run() {
   const std::int64_t now = clock_.now_ms();
-  store::Revision old_enough = 0;  // written at or before this: expired
+  store::Revision old_enough = 0;  // events written at or before this revision have expired
   bool know = false;
   store::Revision first_seen = 0;
   {
@@ -49,7 +49,7 @@ int EventExpiry::run() {
   for (const store::EntryPtr& entry : events->entries) {
     std::size_t& bytes = bytes_by_namespace[entry->key.substr(0, entry->key.find('/', kEventsPrefix.size()))];
     bytes += entry->key.size() + entry->value.size();
-    // Without a sample from that time, this process has not seen the writes of old events.
+    // If no sample is old enough, events from before this process started are judged by their own timestamps.
     const bool expired =
         know ? entry->mod_revision <= old_enough
              : entry->mod_revision <= first_seen && last_written_unix_ms(*entry) < clock_.unix_ms() - ttl_ms_;

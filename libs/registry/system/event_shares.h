@@ -1,6 +1,5 @@
-// No quota counts events, and the users of a namespace can make daemons write any number of them. So each
-// namespace has a share: it may keep that many bytes, and add that many between two clean-ups
-// (event_expiry.h).
+// No quota counts events, and users can make daemons write any number of them. So each namespace has a share,
+// which limits both its stored event bytes and the bytes added between two clean-ups (event_expiry.h).
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// How the api-server's own loops write: through its API, so that all rules hold for them, too.
+// The api-server's background loops write through its own API, so that all rules apply to them, too.
 #pragma once
 
 #include <functional>

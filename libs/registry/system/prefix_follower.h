@@ -19,8 +19,8 @@ class PrefixFollower {
  public:
   // When to read the keys again.
   struct Next {
-    std::int64_t earliest_ms = 0;     // after a change
-    std::int64_t latest_ms = 60'000;  // without a change
+    std::int64_t earliest_ms = 0;     // the minimum delay, even after a change
+    std::int64_t latest_ms = 60'000;  // the delay if nothing changes
   };
   // Reads the keys with the prefix. It runs at the start and after each change, and soon again after an error
   // or an exception.

@@ -10,7 +10,7 @@
 namespace coxswain::registry {
 namespace {
 
-TEST_CASE("a follower looks again after an exception, an error, a change and a new start") {
+TEST_CASE("a PrefixFollower reads again after an exception, an error, a change and a restart") {
   Cluster cluster;
   std::atomic<int> looks{0};
   const auto reaches = [&](int count) {

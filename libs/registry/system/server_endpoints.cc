@@ -19,7 +19,7 @@ constexpr std::int64_t kPauseMs = 10;
 // Users decide how large the objects are, so the pause is longer when the last reconciliation took long.
 constexpr std::int64_t kPauseTimes = 5, kMostPauseMs = 500;
 constexpr int kAttempts = 5;               // others may change the objects at the same time
-constexpr std::size_t kMaxServers = 1000;  // what a slice holds at most
+constexpr std::size_t kMaxServers = 1000;  // the most endpoints that an EndpointSlice can hold
 
 }  // namespace
 
@@ -87,7 +87,8 @@ void ServerEndpoints::run(std::stop_token stop) {
     if (clock_.now_ms() >= next_renewal_ms_) done = renew(stop);
     if (done.ok()) {
       done = look(stop, false);
-      const Result<void> made = settings_.make_objects(stop);  // also when the store refuses the endpoints
+      // This runs even if the store has refused the endpoints.
+      const Result<void> made = settings_.make_objects(stop);
       if (done.ok()) done = made;
     }
     if (stop.stop_requested()) return;
@@ -103,7 +104,7 @@ void ServerEndpoints::run(std::stop_token stop) {
       wait_ms = kRetryMs;
     }
     wake_->wait_ms(std::max<std::int64_t>(wait_ms, 10), stop);
-    sleep_for_ms(pause_ms, stop);  // users can change the objects all the time
+    sleep_for_ms(pause_ms, stop);  // a rate limit, because users can change the objects constantly
   }
 }
 

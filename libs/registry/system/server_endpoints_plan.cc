@@ -79,7 +79,7 @@ void settle(const char* collection, const json::Value& current, json::Value want
   }
 }
 
-// "kubernetes" and, for another port, "kubernetes-6444".
+// Matches "kubernetes", and names such as "kubernetes-6444" for additional ports.
 bool is_slice_name(const std::string& name) {
   const std::string prefix = std::string(kName) + "-";
   return name == kName || (name.rfind(prefix, 0) == 0 && parse_uint64(name.substr(prefix.size())));

@@ -1,8 +1,8 @@
-// Which api-servers live, and what the endpoints of the Service `kubernetes` must be then. Pure.
+// Decides which api-servers are alive, and plans the endpoints of the Service `kubernetes`. Pure.
 //
-// Every server keeps a lease: a key that it writes again every 10 s. The clocks of servers are never
-// compared: a server is taken for dead when, on the observer's clock, its lease has not changed for 15 s.
-// (The periods are those of Kubernetes' lease endpoint reconciler.)
+// Every server has a lease: a key that it rewrites every 10 s. The clocks of servers are never compared. A
+// server counts as dead when its lease has not changed for 15 s on the observer's clock. Kubernetes' lease
+// endpoint reconciler uses the same periods.
 #pragma once
 
 #include <compare>
@@ -36,16 +36,16 @@ std::optional<ServerAddress> parse_server_lease_key(std::string_view key);
 
 struct ServerLease {
   ServerAddress server;
-  store::Revision renewed = 0;  // the revision of its last renewal: moves with each one
+  store::Revision renewed = 0;  // the revision of the last renewal
 };
 
 // Remembers the leases of the api-servers between checks.
 class ServerLeases {
  public:
   struct Outcome {
-    std::vector<ServerAddress> live;   // sorted; the observer always among them
+    std::vector<ServerAddress> live;   // sorted; always includes the observer
     std::vector<ServerLease> expired;  // to be removed, unless they are renewed first
-    std::int64_t next_expiry_ms = 0;   // when the next one may expire; 0: none
+    std::int64_t next_expiry_ms = 0;   // when the next lease may expire, or 0
   };
   // After a gap between checks, renewals may have been missed, so every lease gets its full duration again.
   // So does a lease that is seen for the first time.
@@ -73,7 +73,7 @@ struct ObjectChange {
 // to the Service `kubernetes` or have a name that the api-servers use.
 bool are_server_endpoints(const json::Value& endpoints);
 bool is_server_slice(const json::Value& slice);
-// Whether a slice is as the api-servers make it: it has such a name, and belongs to the Service.
+// Whether a slice has a name that the api-servers use, and also belongs to the Service `kubernetes`.
 bool is_made_by_servers(const json::Value& slice);
 
 // Returns the changes that give the objects the addresses of `live`. `endpoints` is the stored object, or

@@ -1,4 +1,4 @@
-// Which api-servers the Service `kubernetes` leads to.
+// Tests which api-servers are in the endpoints of the Service `kubernetes`.
 #include "libs/registry/system/server_endpoints.h"
 #include "libs/registry/test_clock.h"
 
@@ -55,7 +55,7 @@ std::string targets(const std::vector<json::Value>& slices) {
   return text_of(out);
 }
 
-// "create endpointslices/kubernetes": in the order of the plan.
+// Describes each change of the plan, such as "create endpointslices/kubernetes".
 std::vector<std::string> steps(const std::vector<ObjectChange>& plan) {
   std::vector<std::string> out;
   for (const ObjectChange& change : plan) {
@@ -68,7 +68,7 @@ std::vector<std::string> steps(const std::vector<ObjectChange>& plan) {
 }
 using Steps = std::vector<std::string>;
 
-// The objects as a server without other duties would hold them.
+// A minimal fake of the stored Endpoints and EndpointSlices, to which plans are applied.
 struct Objects {
   json::Value endpoints;
   std::map<std::string, json::Value> slices;
@@ -142,7 +142,7 @@ bool leads_to(Registry& server, const std::string& wanted) {
 
 }  // namespace
 
-TEST_CASE("lease keys say whose they are") {
+TEST_CASE("a lease key identifies its server") {
   CHECK(server_lease_key(kA) == "/coxswain/masterleases/192.0.2.1:6443");
   CHECK(parse_server_lease_key(server_lease_key(kC)) == kC);
   for (const char* bad : {"", "/coxswain/masterleases/", "/coxswain/masterleases/10.0.0.1",
@@ -154,7 +154,7 @@ TEST_CASE("lease keys say whose they are") {
   }
 }
 
-TEST_CASE("a server is dead when its lease has not moved for 15 s on the observer's clock") {
+TEST_CASE("a server is dead when its lease has not changed for 15 s on the observer's clock") {
   struct Look {
     std::int64_t at_ms;
     std::vector<ServerLease> leases;
@@ -206,7 +206,7 @@ TEST_CASE("a server is dead when its lease has not moved for 15 s on the observe
   }
 }
 
-TEST_CASE("the objects are brought from any state to the servers that live, and then left alone") {
+TEST_CASE("the endpoints converge from any state to the live servers, and then stay unchanged") {
   struct Step {
     std::vector<ServerAddress> live;
     Steps wanted;
@@ -217,7 +217,7 @@ TEST_CASE("the objects are brought from any state to the servers that live, and 
        {{kA, kB}, {}},
        {{kB}, {"replace endpoints/kubernetes", "replace endpointslices/kubernetes"}},
        {{}, {}}},  // the last server leaves, and its address stays
-      // Several on one machine: a slice for each port.
+      // Several servers on one machine get a slice for each port.
       {{{kA, kC},
         {"create endpoints/kubernetes", "create endpointslices/kubernetes",
          "create endpointslices/kubernetes-6444"}},
@@ -245,7 +245,7 @@ TEST_CASE("the objects are brought from any state to the servers that live, and 
   }
 }
 
-TEST_CASE("what others wrote into the objects is put right, and what they made beside them removed") {
+TEST_CASE("foreign changes to the endpoints are reverted, and foreign slices are removed") {
   Objects objects;
   objects.reach({kA});
   SECTION("an address by hand") {
@@ -270,7 +270,7 @@ TEST_CASE("what others wrote into the objects is put right, and what they made b
   }
 }
 
-TEST_CASE("servers that share a store are all led to; one that leaves is not") {
+TEST_CASE("the endpoints list all servers that share a store, until a server leaves") {
   Shared shared;
   const auto a = shared.start(kA);
   const auto b = shared.start(kB);
@@ -288,12 +288,13 @@ TEST_CASE("servers that share a store are all led to; one that leaves is not") {
   CHECK(leads_to(*a, text(kA)));  // the address of the last server stays
 }
 
-TEST_CASE("a server that dies is taken out after 15 s, not before, and its lease is removed") {
+TEST_CASE("a dead server and its lease are removed after 15 s, and not before") {
   Shared shared;
   const auto a = shared.start(kA);
   shared.put_lease(kB);
   REQUIRE(leads_to(*a, text_of(std::vector{kA, kB})));
-  const ServerAddress waker{"192.0.2.9", 1};  // its leases wake the keeper, whose own wait is of real time
+  // The thread waits in real time, so the test wakes it by writing a lease for this address.
+  const ServerAddress waker{"192.0.2.9", 1};
   shared.clock.advance_ms(10'000);
   shared.put_lease(waker);
   REQUIRE(leads_to(*a, text_of(std::vector{kA, kB, waker})));
@@ -310,7 +311,7 @@ TEST_CASE("a server that dies is taken out after 15 s, not before, and its lease
   CHECK(shared.store->get(server_lease_key(kA)).ok());
 }
 
-TEST_CASE("a server alone writes no lease, and once all is right nothing at all") {
+TEST_CASE("a single server writes no lease, and writes nothing once the endpoints are correct") {
   Cluster cluster;
   CHECK(cluster.store->count(kServerLeasePrefix) == 0);
   const store::Revision before = cluster.store->revision();
@@ -319,14 +320,14 @@ TEST_CASE("a server alone writes no lease, and once all is right nothing at all"
   CHECK(cluster.store->revision() == before);
 }
 
-TEST_CASE("a lease is all that a server which shares its store writes when nothing changes") {
+TEST_CASE("a server with a shared store writes only its lease while nothing changes") {
   Shared shared;
   const auto a = shared.start(kA);
   const store::Revision before = shared.store->revision();
   for (int i = 1; i <= 3; ++i) {
     const store::Revision renewed = shared.store->get(server_lease_key(kA)).value()->mod_revision;
     shared.clock.advance_ms(kServerLeaseRenewMs);
-    shared.put_lease(kB);  // wakes it
+    shared.put_lease(kB);  // wakes the server's thread
     for (int n = 0; n < 60'000; ++n) {
       if (shared.store->get(server_lease_key(kA)).value()->mod_revision > renewed) break;
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
@@ -334,7 +335,7 @@ TEST_CASE("a lease is all that a server which shares its store writes when nothi
     CHECK(shared.store->get(server_lease_key(kA)).value()->mod_revision > renewed);
     REQUIRE(leads_to(*a, text_of(std::vector{kA, kB})));
   }
-  // 3 leases of B, 3 of A, and the two objects once.
+  // The writes are 3 leases of B, 3 leases of A, the Endpoints and the EndpointSlice.
   CHECK(shared.store->revision() == before + 8);
 }
 
@@ -379,7 +380,7 @@ TEST_CASE("without a quorum a shutdown is not held up") {
   }
 }
 
-TEST_CASE("servers on one machine may be led to by loopback, each by its own port") {
+TEST_CASE("servers on one machine may advertise loopback addresses, each with its own port") {
   Shared shared;
   const ServerAddress first{"127.0.0.1", 6443};
   const ServerAddress second{"127.0.0.1", 6444};
@@ -390,12 +391,12 @@ TEST_CASE("servers on one machine may be led to by loopback, each by its own por
 
 TEST_CASE("an address that is refused keeps no other server from starting") {
   Shared shared;
-  shared.put_lease({"2001:db8::1", 6443});  // not of the family of the slices
+  shared.put_lease({"2001:db8::1", 6443});  // an IPv6 address, but the slices are IPv4
   const auto a = shared.start(kA);
   CHECK(a->call("GET", "/api/v1/namespaces/default").code == 200);
 }
 
-TEST_CASE("only the api-servers write where the Service kubernetes leads") {
+TEST_CASE("only the api-servers may write the endpoints of the Service kubernetes") {
   Cluster cluster;
   const std::string slices = kSlices + "/";
   const std::string ports = R"("ports":[{"name":"https","port":6443,"protocol":"TCP"}])";
@@ -456,7 +457,7 @@ TEST_CASE("the Service kubernetes and its endpoints are made again after a delet
     Shared shared;
     const auto a = shared.start(kA);
     REQUIRE(a->call("DELETE", service).code == 200);
-    shared.put_lease(kB);  // wakes it
+    shared.put_lease(kB);  // wakes the server's thread
     CHECK(returns(*a, service));
   }
   SECTION("by a server alone") {
@@ -485,7 +486,7 @@ TEST_CASE("the Service kubernetes and its endpoints are made again after a delet
   SECTION("meanwhile no other Service gets its address") {
     Cluster cluster;
     const std::string ip = cluster.json("GET", service, 200).get_string_path({"spec", "clusterIP"});
-    cluster.registry->begin_shutdown();  // it would make the Service again
+    cluster.registry->begin_shutdown();  // otherwise the server would recreate the Service
     for (const std::string key : {"/registry/core/services/default/kubernetes", "/claims/clusterip/IP"}) {
       const std::size_t at = key.find("IP");
       const std::string name = at == std::string::npos ? key : key.substr(0, at) + ip;

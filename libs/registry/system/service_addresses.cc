@@ -26,7 +26,7 @@ std::string node_port_claim(const std::string& protocol, std::int64_t port) {
   return "nodeport/" + protocol + "/" + std::to_string(port);
 }
 
-// The cluster IP and the node ports that a Service has; null: none.
+// Returns the claims for a Service's cluster IP and node ports. `service` may be null.
 std::set<std::string> claims_of(const json::Value* service) {
   std::vector<std::string> claims;
   if (service != nullptr) service_claims(*service, claims);
@@ -59,7 +59,7 @@ std::uint32_t reserved_band(std::uint32_t size) {
 }
 
 std::string pick_cluster_ip(const Ipv4Range& range, const json::Value& service, const ClaimTaken& taken) {
-  const std::uint32_t usable = range.size() - 2;  // neither network nor broadcast
+  const std::uint32_t usable = range.size() - 2;  // excludes the network and broadcast addresses
   const std::uint32_t band = reserved_band(usable);
   const std::uint32_t span = usable - band;
   const std::uint32_t start = start_of(service, span);
@@ -118,8 +118,8 @@ bool is_kept_for_api(const Context& context, const json::Value& service, const s
            service.get_string_path({"metadata", "name"}) == "kubernetes");
 }
 
-// Pods send their DNS queries to the tenth address, as in clusters of kubeadm. It is only for a Service of
-// kube-system that asks for it, also while there is no such Service.
+// Pods send their DNS queries to the tenth address, as in kubeadm clusters. The address is always reserved
+// for a Service in kube-system that requests it.
 bool is_kept_for_dns(const Context& context, const json::Value& service, const std::string& claim) {
   const std::optional<Ipv4Range> range = parse_service_range(context.settings->service_cluster_ip_range);
   if (!range) return false;
@@ -146,7 +146,7 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
   check_families(spec, out);
   std::string ip = wanted_ip(old, spec, out);
   if (!out.empty()) return;
-  // With another type, the Service may have had any text there.
+  // If the old type uses no cluster IP, the old clusterIP may be any unvalidated string.
   const bool had_ip = old != nullptr && uses_cluster_ip(old->get_string_path({"spec", "type"}));
   const std::string old_ip = had_ip ? old->get_string_path({"spec", "clusterIP"}) : "";
   if (ip.empty() && !old_ip.empty()) ip = old_ip;
@@ -251,8 +251,8 @@ class NodePorts {
   const std::int64_t count_;
   const std::int64_t start_;
   const ClaimTaken& taken_;
-  const std::set<std::string> owned_;  // by the Service as it was
-  std::set<std::string> mine_;         // by the Service as it will be
+  const std::set<std::string> owned_;  // the Service's claims before this write
+  std::set<std::string> mine_;         // the Service's claims after this write
   std::map<std::string, std::int64_t> tried_;
 };
 
@@ -270,8 +270,8 @@ void allocate_node_port(json::Value& port, std::int64_t number, const std::strin
   port.set("nodePort", number);
 }
 
-// A port without a node port keeps the one that the port of the same name had, unless another port has it
-// now. Clients outside of the cluster know that number.
+// A port that omits its node port keeps the node port of the old port with the same name, unless another port
+// now uses it. External clients depend on that number.
 void keep_node_ports(const json::Array& before, json::Array& ports) {
   std::map<std::string, std::int64_t> numbers;  // by the name of the port
   for (const json::Value& port : before) numbers.emplace(port.get_string("name"), port.get_int("nodePort"));
@@ -317,8 +317,8 @@ void allocate_node_ports(const Context& context, const json::Value* old, json::V
   }
   if (had && wants_node_ports(spec)) keep_node_ports(before->as_array(), ports->as_array());
   NodePorts range(context, old, service, taken);
-  std::map<std::int64_t, std::int64_t> numbers;  // by port
-  // Ports that have a number take it before the others look for a free one.
+  std::map<std::int64_t, std::int64_t> numbers;  // maps each port to its node port
+  // Explicit node ports are taken first, before free ones are allocated for the other ports.
   for (const bool has_number : {true, false}) {
     std::size_t index = 0;
     for (json::Value& port : ports->as_array()) {
@@ -326,7 +326,7 @@ void allocate_node_ports(const Context& context, const json::Value* old, json::V
       const std::int64_t number = port.get_int("nodePort");
       if ((number != 0) != has_number || (!has_number && !wants_node_ports(spec))) continue;
       if (!has_known_protocol(port)) continue;
-      // The same port for another protocol has the same node port, for example that of DNS.
+      // Ports that differ only in their protocol share a node port, such as DNS over TCP and UDP.
       const auto same = numbers.find(port.get_int("port"));
       if (!has_number && same != numbers.end() &&
           range.take(port.get_string("protocol", "TCP"), same->second))
@@ -349,7 +349,8 @@ void allocate_health_check(const Context& context, const json::Value* old, json:
   const std::int64_t before = old_spec == nullptr ? 0 : old_spec->get_int("healthCheckNodePort");
   std::int64_t number = spec.get_int("healthCheckNodePort");
   if (!needs_health_check(spec)) {
-    if (number != 0 && number == before) spec.erase("healthCheckNodePort");  // left over
+    // The old health check port is no longer needed.
+    if (number != 0 && number == before) spec.erase("healthCheckNodePort");
     return;
   }
   if (number == 0) number = before;

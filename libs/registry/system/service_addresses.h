@@ -16,19 +16,20 @@
 
 namespace coxswain::registry {
 
-// --service-cluster-ip-range. nullopt: not an IPv4 range that cluster IPs can come from.
+// Parses --service-cluster-ip-range. Returns nullopt unless it is an IPv4 range that is usable for cluster
+// IPs.
 std::optional<Ipv4Range> parse_service_range(std::string_view cidr);
 // The range of cluster IPs. kInvalidArgument: --service-cluster-ip-range is not an IPv4 range.
 Result<Ipv4Range> service_range(const ClusterSettings& settings);
 
-// "clusterip/10.96.0.10", "nodeport/TCP/30080".
+// Appends the Service's claims, such as "clusterip/10.96.0.10" and "nodeport/TCP/30080".
 void service_claims(const json::Value& service, std::vector<std::string>& out);
 
 // Reserves the last node ports of the range, and gives each namespace only a few of them. So no user can take
 // all ports. Each request has its own instance.
 class NodePortShare {
  public:
-  // The "namespace/name" of the object that has a claim; "": it is free.
+  // Returns the "namespace/name" of the object that holds a claim, or "" if the claim is free.
   using Owner = std::function<std::string(const std::string& claim)>;
   NodePortShare(const ClusterSettings& settings, std::string ns, Owner owner);
   // Returns true if the namespace may not have this free port. Otherwise the port is counted as used.
@@ -41,9 +42,9 @@ class NodePortShare {
   std::map<std::string, std::int64_t> used_;  // reserved ports that the namespace has, by protocol
 };
 
-// Fills clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy, nodePort; on update keeps what the old
-// object has where the new one leaves it out, and clears what its type does not use. Causes use
-// Kubernetes' wording ("provided IP is already allocated").
+// Sets clusterIP, clusterIPs, ipFamilies, ipFamilyPolicy and nodePort. An update keeps the old values of
+// omitted fields, and clears the fields that the new type does not use. Causes use Kubernetes' wording
+// ("provided IP is already allocated").
 void allocate_service_addresses(const Context& context, const json::Value* old, json::Value& service,
                                 const ClaimTaken& taken, Causes& out);
 

@@ -61,7 +61,7 @@ TEST_CASE("node ports stay when the ports of a Service change") {
         CHECK(all.insert(number).second);
         CHECK((had.contains(name) && had.at(name) == number) == one.same.contains(name));
       }
-      // As `kubectl edit` sends it: another type, and the node ports that were there, whatever port has them.
+      // Like `kubectl edit`, changes the type but leaves the old node ports in the spec.
       json::Value edited = after;
       edited["spec"].set("type", "ClusterIP");
       edited["spec"].erase("externalTrafficPolicy");
@@ -76,7 +76,7 @@ TEST_CASE("node ports stay when the ports of a Service change") {
       R"({"metadata":{"name":"dns"},"spec":{"type":"NodePort","ports":[{"name":"metrics","port":9153},)"
       R"({"name":"udp","port":53,"protocol":"UDP"},{"name":"tcp","port":53}]}})");
   CHECK(numbers(both).at("udp") == numbers(both).at("tcp"));
-  // A number that a port asks for is not given to the one before it.
+  // A node port that a later port requests is not allocated to an earlier port.
   Options options;
   options.settings.node_port_first = 30000;
   options.settings.node_port_last = 30001;
@@ -106,7 +106,7 @@ TEST_CASE("a Service keeps a node port that is outside of a new range") {
   }
 }
 
-// A port that was once the Service's for health checks may become a node port.
+// This matters because a Service can later turn its health check port into a node port.
 TEST_CASE("no Service gets a port outside of the range for its health checks") {
   Cluster cluster;
   const auto body = [](const std::string& port) {
@@ -124,7 +124,7 @@ TEST_CASE("no Service gets a port outside of the range for its health checks") {
 
 // On every node, kube-proxy redirects all packets for a Service's address, even if an api-server has that
 // address.
-TEST_CASE("no Service gets an address outside of the range on its way through another type") {
+TEST_CASE("a Service cannot get an address outside of the range by changing its type") {
   const json::Value old = *json::parse(
       R"({"spec":{"type":"ExternalName","externalName":"a.b","clusterIP":"192.0.2.10","ports":[{"port":1}]}})");
   const ClusterSettings settings;
@@ -152,7 +152,7 @@ TEST_CASE("no Service gets an address outside of the range on its way through an
     CHECK(causes.empty());
   }
   CHECK(same.find_path({"spec", "clusterIP"}) == nullptr);
-  CHECK(other.get_string_path({"spec", "clusterIP"}) == "192.0.2.11");  // for the validation to refuse
+  CHECK(other.get_string_path({"spec", "clusterIP"}) == "192.0.2.11");  // validation refuses it later
 }
 
 TEST_CASE("the address of the name server is kept for the namespace kube-system") {
@@ -168,7 +168,8 @@ TEST_CASE("the address of the name server is kept for the namespace kube-system"
   cluster.json("POST", kServices, 201,
                R"({"metadata":{"name":"out"},"spec":{"type":"ExternalName","externalName":"a.b"}})");
   cluster.json("PUT", kServices + "/out", 422, body("out", "10.96.0.10"));
-  // No Service gets it by chance. Of the 14 addresses, one more belongs to the API.
+  // The DNS address is never allocated automatically. The API has another of the 14 addresses, so 12 are
+  // left.
   for (int i = 0; i < 12; ++i) cluster.json("POST", system, 201, body("s" + std::to_string(i), ""));
   CHECK(cluster.send("POST", system, body("last", ""))->body().find("range is full") != std::string::npos);
   for (const std::string name : {"kube-dns", "coredns"}) {

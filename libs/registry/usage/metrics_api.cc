@@ -132,8 +132,8 @@ void continue_on_worker(const CallPtr& call, Call::Handler step) {
     respond_status(call, too_many_waiting());
 }
 
-// The request goes on when all kubelets have answered, or when its time limit is over. It keeps its place
-// while a call to a kubelet is open, also when the request has been answered or its client has gone.
+// The request continues when all kubelets have answered, or when it times out. It holds its slot while any
+// call to a kubelet is open, even after the response or a disconnect.
 struct MetricsWaiter {
   MetricsWaiter(CallPtr waiting, UserPlaces::Place taken)
       : call(std::move(waiting)), place(std::move(taken)) {}

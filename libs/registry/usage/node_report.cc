@@ -10,10 +10,10 @@
 namespace coxswain::registry {
 namespace {
 
-// A million cores, or a pebibyte. The sums that clients make of such numbers do not overflow.
+// The limit equals a million cores or a pebibyte, so clients can sum the values without overflow.
 constexpr std::int64_t kMostReported = std::int64_t{1} << 50;
 constexpr std::size_t kMostReportedContainers = 1'000;
-constexpr std::size_t kMostSummaryValues = 200'000;  // a container has eleven
+constexpr std::size_t kMostSummaryValues = 200'000;  // each container has eleven JSON values
 constexpr std::int64_t kUsualWindowMs = 10'000;      // Kubernetes' kubelet does not report its window
 constexpr std::int64_t kMostWindowMs = 3'600'000;
 

@@ -19,12 +19,12 @@ namespace coxswain::registry {
 struct ReportedUsage {
   std::int64_t nanocores = 0;
   std::int64_t memory_bytes = 0;
-  std::int64_t window_ms = 0;  // over which the use of processors was measured
+  std::int64_t window_ms = 0;  // the period over which CPU usage was measured
 };
-using ReportedPod = std::map<std::string, ReportedUsage>;  // by the names of its containers
+using ReportedPod = std::map<std::string, ReportedUsage>;  // by container name
 
 struct NodeReport {
-  std::int64_t unix_ms = 0;  // when it came, by the clock of this server
+  std::int64_t unix_ms = 0;  // the arrival time, by this server's clock
   std::optional<ReportedUsage> node;
   std::map<std::string, ReportedPod, std::less<>> pods;  // by uid
 };
@@ -33,7 +33,8 @@ struct NodeReport {
 // missing or invalid, because a partial sum would look like low usage.
 Result<NodeReport> read_node_report(std::string_view summary, std::int64_t now_unix_ms);
 
-// The members `timestamp`, `window`, and `usage` or `containers`. Null: the report does not have them.
+// These return the members `timestamp`, `window`, and `usage` or `containers`, or null if the report lacks
+// the data.
 json::Value node_metrics_in(const NodeReport& report);
 json::Value pod_metrics_in(const NodeReport& report, std::string_view uid);
 

@@ -25,7 +25,7 @@ class NodeReports {
   // How long a request should wait for kubelets. A kubelet that was slower the last time is not waited for.
   static constexpr std::int64_t kPatienceMs = 3'000;
 
-  UserPlaces places{4'096, 32};  // of the requests that wait for kubelets
+  UserPlaces places{4'096, 32};  // slots for requests that wait for kubelets
 
   // Asks the kubelets of those `nodes` whose reports are stale, and keeps copies of `waiter` until they have
   // answered or failed. Call it on a worker: the threads that it starts are stopped after the workers.
@@ -38,8 +38,8 @@ class NodeReports {
   struct Known {
     std::shared_ptr<const NodeReport> report;
     std::int64_t report_ms = 0;
-    std::int64_t next_ms = 0;  // when it may be asked again
-    bool is_asked = false;     // it is in a queue, or a thread waits for it
+    std::int64_t next_ms = 0;  // when the kubelet may be asked again
+    bool is_asked = false;     // a request to the kubelet is queued or in flight
     bool is_slow = false;
     bool has_failed = false;
     std::vector<std::shared_ptr<void>> waiters;
@@ -51,7 +51,7 @@ class NodeReports {
   // Guarded by mutex_.
   std::map<std::string, Known> known_;
   std::deque<std::string> queue_;
-  std::deque<std::string> slow_queue_;  // these nodes are asked when no other one waits
+  std::deque<std::string> slow_queue_;  // these nodes are asked only when queue_ is empty
   std::size_t threads_ = 0;
   std::int64_t swept_ms_ = 0;
 };

@@ -24,10 +24,11 @@ namespace {
 
 constexpr std::size_t kMostListed = 1000;
 constexpr std::size_t kMostListedMiB = 1;
-constexpr std::size_t kMostConfiguredMiB = 4;  // of kAdmissionGroup, whose objects only administrators write
+// The limit for the objects of kAdmissionGroup, which only administrators write.
+constexpr std::size_t kMostConfiguredMiB = 4;
 
-// Converts the result of a webhook call to the form that is remembered. A failure that is not the webhook's
-// ends the request.
+// Converts the result of a webhook call to the form in Remembered::answers. A failure that is not the
+// webhook's fault ends the request.
 json::Value answer_of(Result<json::Value> result) {
   json::Value answer = json::Value::object();
   if (result.ok()) {
@@ -142,7 +143,7 @@ class View : public Surroundings {
   }
   bool is_on_worker() const override { return attempt_.call.on_worker; }
   void continue_on_worker() override {
-    // Each plugin needs a question of its own: a plugin without one has given its final result.
+    // The key must be unique, because a plugin that adds no new question counts as finished.
     ask({"worker " + std::to_string(attempt_.questions.size()),
          [&call = attempt_.call](Question::Answer answer) {
            call.on_worker = true;
@@ -244,7 +245,8 @@ std::vector<AdmissionPlugin> admission_plugins(std::vector<AdmissionPlugin> more
 
 bool has_configured_admission(const Call& call) {
   static const std::string prefix = "/registry/" + std::string(kAdmissionGroup) + "/";
-  // The server could not start again if its own objects needed a webhook in a pod.
+  // Internal requests skip webhooks: the server could not restart if its system objects needed a webhook that
+  // runs in a pod.
   return call.core.store.count(prefix) > 0 && !call.from_inside && call.resource->group != kAdmissionGroup;
 }
 
@@ -282,7 +284,8 @@ api::ApiResult<void> mutate(Attempt& attempt) {
   AdmissionRequest& request = shown.request();
   COX_RETURN_IF_ERROR(mutate_request(attempt, request));
   if (!attempt.questions.empty() || request.changes == 0) return {};
-  // The second round: a container that a webhook has added gets its token and its limits, for example.
+  // The built-in plugins run again, so that, for example, a container added by a webhook gets its token and
+  // limits.
   COX_RETURN_IF_ERROR(shown.take_changes());
   COX_RETURN_IF_ERROR(mutate_by_own_rules(attempt));
   if (!attempt.questions.empty()) return {};

@@ -7,7 +7,7 @@
 
 namespace coxswain::registry {
 
-// The plugins that are built in and `more`, in their order.
+// Returns the built-in plugins and `more`, sorted by `order`.
 std::vector<AdmissionPlugin> admission_plugins(std::vector<AdmissionPlugin> more);
 
 // A step of the write path (path.h): plugins change the object. The first plugin that asks a question ends
@@ -21,14 +21,15 @@ api::ApiResult<void> run_validating_plugins(Attempt& attempt);
 // it only counts keys.
 bool has_configured_admission(const Call& call);
 
-// One round of AdmissionPlugin::mutate_request and validate_request. They end early like the two above.
+// These run one round of AdmissionPlugin::mutate_request or validate_request. Questions end the attempt, as
+// in mutate() and run_validating_plugins().
 api::ApiResult<void> mutate_request(Attempt& attempt, AdmissionRequest& request);
 api::ApiResult<void> validate_request(Attempt& attempt, const AdmissionRequest& request);
 
 // Surroundings::list() for a step of the write path, in the namespace of the object.
 api::ApiResult<ObjectList> list_objects(Attempt& attempt, std::string_view group, std::string_view resource);
 
-// 403, as when a plugin refuses the write.
+// Returns the 403 for a write that a plugin refuses.
 api::Status refused(const Attempt& attempt, const std::string& why);
 
 }  // namespace coxswain::registry

@@ -43,7 +43,7 @@ std::string fields_of(const json::Value& object, const std::string& manager) {
 
 }  // namespace
 
-TEST_CASE("apply: an object is created, and the same configuration writes nothing later") {
+TEST_CASE("apply: an object is created, and applying the same configuration again writes nothing") {
   TestClock clock;
   Cluster cluster({.clock = &clock});
   const std::string target = kWeb + "?fieldManager=me";
@@ -89,7 +89,7 @@ TEST_CASE("apply: status and scale have managers of their own") {
   CHECK(web.find("status")->get_int("replicas") == 4);
 }
 
-TEST_CASE("apply: requests that are refused") {
+TEST_CASE("apply: invalid requests are refused") {
   struct Row {
     std::string query, body;
     int code;
@@ -124,7 +124,7 @@ TEST_CASE("apply: requests that are refused") {
   CHECK(cluster.store->revision() == before);
 }
 
-TEST_CASE("apply: to create an object takes the right to create it") {
+TEST_CASE("apply: creating an object requires the create permission") {
   Cluster cluster;
   const std::string rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/";
   cluster.json(
@@ -166,7 +166,7 @@ TEST_CASE("managers: updates are tracked, and a client can replace or reset the 
   CHECK(managers_of(cluster.json("PATCH", map, 200, R"({"data":{"c":"1"}})", kMerge)).empty());
 }
 
-TEST_CASE("managers: an object that has no room for them loses them, unless it is applied") {
+TEST_CASE("managers: managedFields that make an object too large are dropped, except in an apply") {
   Cluster cluster;
   std::string keys = "\"a\":\"\"";
   for (int i = 0; i < 12'000; ++i)

@@ -15,10 +15,10 @@
 
 namespace coxswain::registry {
 
-// Which functions of its kind (catalogue/strategy.h) a write has to pass.
+// Selects which of the kind's Strategy functions (catalogue/strategy.h) run for a write.
 enum class Rules : std::uint8_t {
-  kObject,  // those of the object
-  kStatus,  // those of its status
+  kObject,  // the functions for the object
+  kStatus,  // the functions for the status
   kOwn,     // none: a deletion, or a subresource that checks all that it changes
 };
 
@@ -31,22 +31,22 @@ struct Attempt {
   Remembered& remembered;
   Rules rules = Rules::kObject;
   Operation operation;
-  store::EntryPtr current;          // the object as it is stored; null: it is new
-  json::Value old;                  // the same, as it is served
+  store::EntryPtr current;          // the stored object; null for a new object
+  json::Value old;                  // `current`, parsed and in its served form
   bool removes = false;             // this write removes the object
   bool is_shown = false;            // webhooks and admission policies see this write
   json::Value replaced;             // the deleted object, if a successor takes its place; else null
   json::Value converted;            // the conversion webhook's result for storage, or null
-  Causes causes;                    // what is wrong with the object so far
-  std::vector<Question> questions;  // not empty: the attempt ends here, and another one follows the answers
-  store::Txn txn;                   // what is committed together with the object
+  Causes causes;                    // the validation errors so far
+  std::vector<Question> questions;  // if there are any, the attempt ends, and is retried with the answers
+  store::Txn txn;                   // the changes that are committed together with the object
   bool changes_others = false;      // `txn` also changes shared objects, such as quotas (other_object.h)
-  std::shared_ptr<const Selectable>
-      selectable;  // of the object; null: nothing, or it is found out when needed
+  // The object's data for selectors. It is null if there is none, or if it is computed on demand.
+  std::shared_ptr<const Selectable> selectable;
   // metadata.managedFields as JSON text. It is neither in `old` nor in `operation.object` (managers.h).
   struct Managers {
     std::string_view stored;          // a part of `current`
-    std::optional<std::string> list;  // after the write; nullopt: the stored one
+    std::optional<std::string> list;  // the list after the write; nullopt keeps the stored list
     bool changed = false;             // `list` differs from `stored` in more than its times
     bool applied = false;             // the write is a server-side apply
   } managers;
@@ -56,7 +56,7 @@ struct Attempt {
   std::string key() const;
 };
 
-// Reads the object that is written: `current`, `old` and `operation.old`. 404, or the store's error.
+// Reads the stored object into `current`, `old` and `operation.old`. Fails with 404 or the store's error.
 api::ApiResult<void> read_old(Attempt& attempt);
 
 // Turns a PUT or PATCH of a missing object into a creation. Returns 403 if the user may not create it.

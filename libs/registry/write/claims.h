@@ -6,8 +6,8 @@
 
 namespace coxswain::registry {
 
-// Allocates the values that the client has left unset: 422 when what it asks for is taken, or nothing is
-// left.
+// Allocates the values that the client has left unset. Fails with 422 if a requested value is taken or no
+// value is free.
 api::ApiResult<void> allocate(Attempt& attempt);
 
 // A step of the write path (path.h): takes new claims and gives back old ones, in the transaction of the

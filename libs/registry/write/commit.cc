@@ -18,7 +18,7 @@ namespace {
 using Outcome = api::ApiResult<std::optional<Written>>;
 using store::Op;
 
-// The document as it is stored, without its managers.
+// Returns the object in its stored form, without managedFields.
 json::Value storage_form(Attempt& attempt, json::Value object) {
   if (!attempt.converted.is_null()) object = std::move(attempt.converted);
   if (json::Value* metadata = object.find("metadata")) {
@@ -59,8 +59,8 @@ void add_companions(Attempt& attempt) {
   }
 }
 
-// Returns how many bytes an object may have after a write. Writes of users leave room for what daemons add:
-// the status and the node. Writes of daemons leave room for the deletion, and those of nodes also for the
+// Returns the size limit of the object for this write. Users must leave room for the status and the node
+// name, which daemons add. Daemons must leave room for the deletion. Nodes must also leave room for the
 // controller that marks their pods as not ready.
 std::size_t largest(const Attempt& attempt) {
   constexpr std::size_t kRoomForDaemons = 64u << 10, kRoomForControllers = 8u << 10,
@@ -86,7 +86,7 @@ std::size_t freed_by_finalizers(const Attempt& attempt) {
 api::ApiResult<void> check_size(Attempt& attempt, std::size_t bytes_without_managers) {
   const std::size_t most = largest(attempt);
   const store::EntryPtr& old = attempt.current;
-  // The new size does not include the digits of the resourceVersion either.
+  // Subtracts the digits of the resourceVersion, because the new size does not include them.
   const std::size_t before =
       old == nullptr ? 0 : old->value.size() - std::to_string(old->mod_revision).size();
   const std::size_t bytes = bytes_without_managers + managed_fields_bytes(managed_fields(attempt));
@@ -138,8 +138,8 @@ Outcome plan_removal(Attempt& attempt) {
   return std::optional<Written>();
 }
 
-// Whether `stored` says the same as what is stored now, perhaps in another order. New timestamps in
-// managedFields do not count as a change.
+// Whether `stored` equals the currently stored object, ignoring the order of members and the timestamps in
+// managedFields.
 api::ApiResult<bool> changes_nothing(Attempt& attempt, const Encoded& encoded, const json::Value& stored) {
   if (attempt.managers.changed) return false;
   if (same_content(encoded, *attempt.current, managed_fields_bytes(attempt.managers.stored))) return true;
@@ -162,7 +162,7 @@ Outcome plan_update(Attempt& attempt) {
   Encoded encoded = encode(operation.object);
   COX_ASSIGN_OR_RETURN(const bool same, changes_nothing(attempt, encoded, operation.object));
   if (same) return std::optional(Written{.entry = attempt.current});
-  if (!attempt.replaced.is_null()) attempt.managers.list = "";  // they were those of another object
+  if (!attempt.replaced.is_null()) attempt.managers.list = "";  // a successor inherits no managedFields
   COX_RETURN_IF_ERROR(check_size(attempt, encoded.bytes.size()));
   if (operation.dry_run) {
     set_managed_fields(managed_fields(attempt), answer);

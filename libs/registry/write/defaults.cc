@@ -77,8 +77,8 @@ void restore_metadata(const json::Value& old, json::Value& object) {
   metadata.erase("selfLink");
 }
 
-// The status subresource: everything but status, labels, annotations and finalizers stays. For a custom
-// object, all metadata stays.
+// A status update changes only the status, labels, annotations and finalizers. For a custom object, it
+// changes only the status.
 json::Value status_update(const json::Value& old, const json::Value& object, bool is_custom) {
   json::Value result = old;
   copy_member(object, result, "status");
@@ -144,8 +144,8 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   if (kind != nullptr && kind->has_status && attempt.operation.action == Action::kCreate)
     object.erase("status");
   apply_defaults(attempt.resource(), attempt.strategy(), object);
-  // The field manager owns defaulted fields, but neither those that the server adds to a new object nor those
-  // that the request may not change.
+  // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
+  // fields that the request may not change.
   if (attempt.operation.action == Action::kCreate) {
     if (is_from_client) record_manager(attempt);
     complete_new(attempt);

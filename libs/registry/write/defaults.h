@@ -1,4 +1,4 @@
-// A step of the write path (path.h): fills in what the client has left out, and what only the server may set.
+// A step of the write path (path.h): sets defaults and the fields that only the server may set.
 #pragma once
 
 #include "libs/registry/write/attempt.h"

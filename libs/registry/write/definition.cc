@@ -11,7 +11,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Reasons that no client sees.
+// Internal Status reasons, which never reach a client.
 constexpr char kChanged[] = "DefinitionChanged";
 constexpr char kWaiting[] = "WaitingForConversion";
 

@@ -12,13 +12,13 @@ api::ApiResult<void> hold_definition(Attempt& attempt);
 // Whether an attempt has failed because the definition has changed. The request starts again then.
 bool is_definition_changed(const api::Status& status);
 
-// A stored object in the version of the request. It may have to ask the conversion webhook.
+// Converts a stored object to the version of the request. This may need the conversion webhook.
 api::ApiResult<json::Value> convert_from_storage(Attempt& attempt, json::Value stored);
 
-// Fills `attempt.converted` if only the conversion webhook can make the version that is stored.
+// Sets `attempt.converted` if converting to the storage version needs the webhook.
 api::ApiResult<void> convert_to_storage(Attempt& attempt);
 
-// Whether an attempt has ended because it has asked the webhook. Another one follows the answer.
+// Whether an attempt has ended to wait for the conversion webhook. The write is retried with the answer.
 bool is_waiting_for_conversion(const api::Status& status);
 
 }  // namespace coxswain::registry

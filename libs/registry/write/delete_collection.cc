@@ -40,7 +40,7 @@ struct Sweep : std::enable_shared_from_this<Sweep> {
   const std::vector<std::string> victims;
   std::size_t next = 0;
   ListWriter deleted;                          // the answer
-  api::ApiResult<Written> result = Written();  // of the last deletion
+  api::ApiResult<Written> result = Written();  // the result of the last deletion
   // Both the loop and the deletion's callback set this flag. The one that finds it already set continues.
   std::atomic<bool> met{false};
 

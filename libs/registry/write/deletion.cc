@@ -124,7 +124,7 @@ bool advances_deletion(const json::Value& before, const json::Value& now) {
   const auto finalizers = [](const json::Value& object) {
     return json::list_at_path(object, {"metadata", "finalizers"}).size();
   };
-  // A large object can have thousands of finalizers, and each of these writes takes its whole size on the
+  // Only the last finalizers count: an object can have thousands, and each removal writes the whole object to
   // disk.
   constexpr std::size_t kLastFinalizers = 8;
   if (!is_marked(now)) return false;

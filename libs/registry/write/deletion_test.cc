@@ -4,7 +4,7 @@
 
 using namespace coxswain;
 
-TEST_CASE("a full store takes the steps of a deletion that cannot be repeated") {
+TEST_CASE("a full store accepts only the deletion steps that cannot be repeated") {
   const auto with_grace = [](int seconds) {
     return json::parse(
                R"({"metadata":{"deletionTimestamp":"2026-01-01T00:00:00Z","deletionGracePeriodSeconds":)" +

@@ -43,7 +43,7 @@ void check_manager(std::string_view name, FieldErrors& errors) {
   }
 }
 
-// The writer of a request, with the texts that it refers to.
+// Describes the field manager of a request, and owns the strings that the description refers to.
 class RequestWriter {
  public:
   explicit RequestWriter(const Attempt& attempt)

@@ -19,7 +19,7 @@ std::string_view managed_fields(const Attempt& attempt);
 // the request is for a subresource. Returns 422 if the request's fieldManager is invalid.
 api::ApiResult<void> take_managed_fields(Attempt& attempt);
 
-// The manager of the request owns what `operation.object` changes. After an apply this does nothing.
+// Records the request's field manager as the owner of the changed fields. Does nothing after an apply.
 void record_manager(Attempt& attempt);
 
 // Merges a validated configuration with `old` into `operation.object`. Returns 409 for a conflict with other

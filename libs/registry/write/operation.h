@@ -21,8 +21,8 @@ struct Operation {
   std::string ns;                    // "": cluster scope
   std::string name;                  // "": a new object that has no name yet
   const UserInfo* user = nullptr;    // never null
-  const json::Value* old = nullptr;  // the object as it is stored now; null: it is new
-  json::Value object;                // after the write; for a deletion, the final state for watches
+  const json::Value* old = nullptr;  // the stored object; null for a new object
+  json::Value object;  // the object after the write; for a deletion, the final state for watches
   bool dry_run = false;
 
   // Whether an object of this kind is created or changed, and not only its status.

@@ -7,8 +7,8 @@
 
 namespace coxswain::registry {
 
-// `changed` is an object of this kind as list_objects() (admission.h) has returned it, with changes. It is
-// stored in the transaction of the attempt. If another client has changed it meanwhile, all steps run again.
+// Adds `changed`, a modified object from list_objects() (admission.h), to the attempt's transaction. If
+// another client has changed that object meanwhile, all steps run again.
 void change_too(Attempt& attempt, std::string_view group, std::string_view resource,
                 const json::Value& changed);
 

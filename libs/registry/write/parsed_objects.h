@@ -1,6 +1,6 @@
-// Parsed copies of the objects that admission plugins have read last. Every new pod needs its ServiceAccount
-// and its PriorityClass, for example: without these copies, users would pay for the size of objects that
-// others wrote. Any thread.
+// An LRU cache of the parsed objects that admission plugins read. For example, every new pod needs its
+// ServiceAccount and its PriorityClass. Without the cache, each write would parse objects whose size other
+// users control. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -38,7 +38,7 @@ class ParsedObjects {
   const std::size_t most_bytes_;
   std::mutex mutex_;
   // Guarded by mutex_.
-  std::list<Copy> copies_;  // the one that was used last comes first
+  std::list<Copy> copies_;  // most recently used first
   TextMap<std::list<Copy>::iterator> by_key_;
   std::size_t bytes_ = 0;
 };

@@ -20,11 +20,11 @@ TEST_CASE("an object that admission plugins read is parsed once for each of its 
   CHECK(objects.get(*entry("/a", 1)).value() == first);
   const ParsedObjects::Pointer second = objects.get(*entry("/a", 2)).value();
   CHECK(second != first);
-  CHECK(objects.get(*entry("/a", 1)).value() != first);   // a late reader...
-  CHECK(objects.get(*entry("/a", 2)).value() == second);  // ...does not replace the newer version
+  CHECK(objects.get(*entry("/a", 1)).value() != first);   // reads an old version
+  CHECK(objects.get(*entry("/a", 2)).value() == second);  // the newer version is still cached
 }
 
-TEST_CASE("parsed objects have a limit together, and those that were not used for long go first") {
+TEST_CASE("parsed objects have a total size limit, and the least recently used are evicted first") {
   ParsedObjects objects(1'000);
   const ParsedObjects::Pointer a = objects.get(*entry("/a", 1)).value(),
                                b = objects.get(*entry("/b", 1)).value();

@@ -45,8 +45,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
   Remembered remembered;
   int attempts_left = kAttempts;
   int rounds_left = kQuestionRounds;
-  store::Revision asked_about = 0;  // the stored object when the last questions were sent
-  WriteTurns::Turn turn;            // null: the write changes no shared object, or does not know it yet
+  store::Revision asked_about = 0;  // the object's revision when the last questions were sent
+  WriteTurns::Turn turn;            // null until the write is known to change a shared object
 
   void run() {
     ++remembered.attempt;
@@ -64,8 +64,8 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     commit(attempt);
   }
 
-  // Returns false if this write must wait for other writes. They change what it has read, so its steps run
-  // again after them.
+  // Returns false if this write must wait for other writes. They change the objects that it has read, so its
+  // steps run again afterwards.
   bool take_turn(const std::string& ns) {
     WriteTurns::Turn free = call->core.turns.take(ns, [self = shared_from_this()](WriteTurns::Turn next) {
       self->turn = std::move(next);
@@ -136,7 +136,7 @@ struct RunningWrite : std::enable_shared_from_this<RunningWrite> {
     run_in_turn();
   }
 
-  // The steps cost more than the store's thread should spend.
+  // The steps are too expensive to run on the store's thread.
   void run_in_turn() {
     go_on_in_turn(call, [self = shared_from_this()] { self->run(); });
   }

@@ -29,7 +29,7 @@ namespace coxswain::registry {
 
 // The outcome of a write.
 struct Written {
-  store::EntryPtr entry;  // what is stored now; null after a dry run or a removal
+  store::EntryPtr entry;  // the stored object; null after a dry run or a removal
   json::Value object;     // if `entry` is null: the dry run's result, or the removed object
   bool created = false;
   bool removed = false;

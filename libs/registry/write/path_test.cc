@@ -29,7 +29,7 @@ bool is_asked_about(const Operation& operation) {
          operation.object.find_path({"metadata", "labels", "ask"}) != nullptr;
 }
 
-// Adds the answer to the data. The question is about the object as it will be, with its uid.
+// Adds the answer to the object's data. The question includes the uid that the object will have.
 std::string add_answer(Surroundings& surroundings, Operation& operation) {
   if (!is_asked_about(operation)) return {};
   const std::string uid = operation.object.get_string_path({"metadata", "uid"});
@@ -66,10 +66,11 @@ std::string list_secrets(Surroundings& surroundings, const Operation& operation)
 
 const std::string kMaps = "/api/v1/namespaces/default/configmaps";
 
-// What validating plugins have seen of users' writes: "update pods/status default/p".
+// The writes of users that validating plugins have seen, such as "update pods/status default/p".
 std::vector<std::string> seen;
 std::string note(Surroundings&, const Operation& operation) {
-  if (operation.user->name == "system:apiserver") return {};  // the server keeps its own objects at any time
+  // The server may write its system objects at any time.
+  if (operation.user->name == "system:apiserver") return {};
   constexpr const char* kActions[] = {"create", "update", "delete"};
   std::string text = kActions[static_cast<int>(operation.action)];
   text += " " + std::string(operation.resource);
@@ -93,7 +94,7 @@ struct Asking : Cluster {
     registry->handle(exchange);
     return exchange;
   }
-  // From another thread, as the client of a webhook would.
+  // Answers from another thread, as a webhook client would.
   static void answer(std::size_t question, const char* text) {
     std::thread([&] { sent[question].answer(text); }).join();
   }
@@ -101,7 +102,7 @@ struct Asking : Cluster {
 
 }  // namespace
 
-TEST_CASE("a write waits for the answer to a plugin's question, and no thread does") {
+TEST_CASE("a write waits for the answer to a plugin's question without blocking a thread") {
   Asking cluster({{.name = "asks", .mutate = add_answer}});
   const auto exchange =
       cluster.begin("POST", kMaps, R"({"metadata":{"generateName":"a-","labels":{"ask":"yes"}}})");
@@ -113,7 +114,7 @@ TEST_CASE("a write waits for the answer to a plugin's question, and no thread do
   CHECK(exchange->status() == 201);
   const json::Value map = json::parse(exchange->body()).value();
   CHECK(map.get_string_path({"data", "answer"}) == "fine");
-  CHECK(sent.size() == 1);  // it was the same object when the steps ran again
+  CHECK(sent.size() == 1);  // the second attempt had the same object, and so the same question
 }
 
 TEST_CASE("a plugin finds the object that has a claim") {
@@ -187,7 +188,7 @@ TEST_CASE("an object that changes while a plugin waits is not overwritten") {
   CHECK(json::write(*map.find("data")) == R"({"a":"1","b":"2","answer":"fine"})");
 }
 
-TEST_CASE("plugins that refuse are asked at the same time") {
+TEST_CASE("the questions of validating plugins are sent concurrently") {
   Asking cluster({{.name = "a", .validate = refuse_as_a}, {.name = "b", .validate = refuse_as_b}});
   const std::string body = R"({"metadata":{"name":"m","labels":{"ask":"yes"}}})";
   const auto refused = cluster.begin("POST", kMaps, body);
@@ -201,7 +202,7 @@ TEST_CASE("plugins that refuse are asked at the same time") {
   cluster.json("GET", kMaps + "/m", 404);
 }
 
-TEST_CASE("a plugin that asks without end costs its request only") {
+TEST_CASE("a plugin that never stops asking fails only its own request") {
   static int questions = 0;
   questions = 0;
   const auto ask_again = [](Surroundings& surroundings, Operation& operation) -> std::string {
@@ -287,7 +288,7 @@ TEST_CASE("every verb and subresource that writes passes the plugins") {
   }
 }
 
-TEST_CASE("the last change of a marked Service gives back what it had, and not what it asks for") {
+TEST_CASE("the final update of a terminating Service releases its old ports and takes no new ones") {
   Cluster cluster;
   const std::string services = "/api/v1/namespaces/default/services";
   const auto service = [](const std::string& name, int port, const std::string& metadata = "") {

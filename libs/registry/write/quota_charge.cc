@@ -20,7 +20,7 @@ std::string list_names(const Amounts& amounts) {
   return out;
 }
 
-// "pods=1,requests.cpu=500m": the amounts of those that are `exceeded`.
+// Formats the amounts of the resources in `exceeded`, such as "pods=1,requests.cpu=500m".
 std::string list_amounts(const Amounts& amounts, const Amounts& exceeded) {
   std::string out;
   for (const auto& [name, amount] : exceeded) {

@@ -10,15 +10,14 @@
 namespace coxswain::registry {
 
 struct QuotaCharge {
-  std::string refused;  // why the write is refused; empty: it is not
-  json::Value used;     // the new status.used of the quota; null: it stays
+  std::string refused;  // why the write is refused; empty if it is allowed
+  json::Value used;     // the quota's new status.used; null if it is unchanged
 };
 
 class CountedWrite {
  public:
-  // `before`: null for a new object. `after`: null for an object that is removed. Both must outlive this
-  // object. `strict`: the write is refused when it uses too much; deletions and changes of a status never
-  // are.
+  // `before` is null for a new object, and `after` for a removed one. Both must outlive this object. With
+  // `strict`, a write that exceeds a quota is refused. Deletions and status updates are never strict.
   CountedWrite(api::QuotaKind kind, const json::Value* before, const json::Value* after, bool strict,
                std::int64_t now_unix_ms);
   QuotaCharge charge(const json::Value& quota) const;

@@ -10,7 +10,7 @@ TEST_CASE("a write is charged to a quota, or refused") {
     const char* why;
     const char* kind;
     const char* before;  // "": a new object
-    const char* after;   // "": the object goes
+    const char* after;   // "": the object is removed
     bool strict;
     const char* quota;
     const char* expected;  // the new status.used, why it is refused, or "": nothing changes

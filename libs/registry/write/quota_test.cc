@@ -16,7 +16,7 @@ const std::string kQuota = "/api/v1/namespaces/default/resourcequotas/q";
 const std::string kPods = "/api/v1/namespaces/default/pods";
 const std::string kMaps = "/api/v1/namespaces/default/configmaps";
 
-// As the controller writes it.
+// Creates a quota with the status that the controller would write.
 void make_quota(Cluster& cluster, const std::string& hard, const std::string& used) {
   cluster.json("POST", "/api/v1/namespaces/default/resourcequotas", 201,
                R"({"metadata":{"name":"q"},"spec":{"hard":)" + hard + "}}");
@@ -37,7 +37,7 @@ std::string map(const std::string& name) { return R"({"metadata":{"name":")" + n
 
 }  // namespace
 
-TEST_CASE("a quota follows the life of its objects") {
+TEST_CASE("quota usage follows the lifecycle of the counted objects") {
   Cluster cluster;
   make_quota(cluster, R"({"pods":"2","requests.cpu":"8","resourcequotas":"1"})",
              R"({"pods":"0","requests.cpu":"0","resourcequotas":"1"})");
@@ -55,7 +55,7 @@ TEST_CASE("a quota follows the life of its objects") {
 
   cluster.json("PATCH", kPods + "/a/status", 200, R"({"status":{"phase":"Succeeded"}})", kMerge);
   CHECK(used(cluster) == R"({"pods":"1","requests.cpu":"1","resourcequotas":"1"})");
-  cluster.json("DELETE", kPods + "/b", 200);  // it is only marked, and still runs
+  cluster.json("DELETE", kPods + "/b", 200);  // the pod is terminating, but still runs
   CHECK(used(cluster) == R"({"pods":"1","requests.cpu":"1","resourcequotas":"1"})");
   cluster.json("DELETE", kPods + "/b?gracePeriodSeconds=0", 200);
   cluster.json("DELETE", kPods + "/a?gracePeriodSeconds=0", 200);
@@ -64,7 +64,7 @@ TEST_CASE("a quota follows the life of its objects") {
   cluster.json("POST", kPods, 201, pod("c"));
 }
 
-TEST_CASE("writes at the same time never exceed a quota") {
+TEST_CASE("concurrent writes never exceed a quota") {
   Cluster cluster;
   make_quota(cluster, R"({"configmaps":"40"})", R"({"configmaps":"0"})");
   std::atomic<int> created{0}, refused{0};

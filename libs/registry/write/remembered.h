@@ -16,22 +16,22 @@ struct Remembered {
   // The generated values of a new object. They stay the same in all attempts, and so do the questions of
   // plugins about the object.
   std::string uid;
-  std::string name_suffix;  // of a generated name
+  std::string name_suffix;  // the suffix for generateName
 
   std::string request_id;  // see AdmissionRequest::id
 
   // Other objects that admission plugins have looked at, by key.
   struct Seen {
-    int attempt = 0;  // in which it was last read: during one attempt it does not change
-    std::shared_ptr<const json::Value> object;  // null: there is none
+    int attempt = 0;  // the last attempt that read the object; each attempt reads it only once
+    std::shared_ptr<const json::Value> object;  // null if the object does not exist
   };
   std::map<std::string, Seen> objects;
   struct List {
-    int attempt = 0;  // as above
+    int attempt = 0;  // the last attempt that read the list
     std::vector<std::shared_ptr<const json::Value>> objects;
   };
   std::map<std::string, List> lists;           // by key prefix
-  std::map<std::string, json::Value> answers;  // to questions of admission plugins, by key
+  std::map<std::string, json::Value> answers;  // the answers to the plugins' questions, by key
 };
 
 }  // namespace coxswain::registry

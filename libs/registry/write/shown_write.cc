@@ -11,7 +11,7 @@ namespace {
 
 void add_delete_options(const Call& call, json::Value& out) {
   const api::ApiResult<DeleteOptions> options = parse_delete_options(call);
-  if (!options.ok()) return;  // the deletion would not have begun
+  if (!options.ok()) return;  // invalid options were refused before the deletion began
   if (options->grace_period_seconds) out.set("gracePeriodSeconds", *options->grace_period_seconds);
   if (!options->propagation.empty()) out.set("propagationPolicy", options->propagation);
   if (!options->precondition_uid.empty()) out["preconditions"].set("uid", options->precondition_uid);

@@ -6,16 +6,16 @@
 
 namespace coxswain::registry {
 
-// Fills in all that does not depend on the objects. `attempt` must live as long as `request`.
+// Sets the fields of `request` that do not depend on the objects. `attempt` must live as long as `request`.
 void describe_call(Attempt& attempt, AdmissionRequest& request);
 
 class ShownWrite {
  public:
-  // `is_mutating`: for the plugins that change the object.
+  // `is_mutating` is true if the write is shown to mutating plugins.
   ShownWrite(Attempt& attempt, bool is_mutating);
 
   AdmissionRequest& request() { return request_; }
-  // Puts what the plugins have changed into the write, which gets its defaults again.
+  // Copies the plugins' changes into the write, and sets the defaults again.
   api::ApiResult<void> take_changes();
   // Shows the object of the write as it is now. A difference counts as a change.
   void show_again();
@@ -25,7 +25,7 @@ class ShownWrite {
 
   Attempt& attempt_;
   AdmissionRequest request_;
-  json::Value presented_, presented_old_;  // by a subresource such as scale
+  json::Value presented_, presented_old_;  // the objects as a subresource such as scale presents them
 };
 
 }  // namespace coxswain::registry

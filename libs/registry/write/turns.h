@@ -14,7 +14,7 @@ namespace coxswain::registry {
 
 class WriteTurns {
  public:
-  using Turn = std::shared_ptr<const void>;  // ends with its last copy
+  using Turn = std::shared_ptr<const void>;  // the turn ends when its last copy is destroyed
   using Go = std::function<void(Turn)>;
 
   // Returns the turn for `key` if it is free. Otherwise returns null, and `go` gets the turn later. `go` runs
@@ -31,7 +31,7 @@ class WriteTurns {
   void end(const std::string& key);
 
   std::mutex mutex_;
-  std::map<std::string, Line> lines_;  // of the turns that are taken; guarded by mutex_
+  std::map<std::string, Line> lines_;  // a queue for each turn that is taken; guarded by mutex_
 };
 
 }  // namespace coxswain::registry

@@ -8,7 +8,7 @@
 
 using namespace coxswain::registry;
 
-TEST_CASE("one turn at a time for each key, in the order in which they were asked for") {
+TEST_CASE("turns for a key are granted one at a time, in the order of the requests") {
   WriteTurns turns;
   std::vector<int> order;
   WriteTurns::Turn held;

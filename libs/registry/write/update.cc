@@ -40,7 +40,7 @@ api::ApiResult<void> decode(Attempt& attempt) {
   if (metadata.get_string("name").empty()) metadata.set("name", operation.name);
   if (creates(attempt)) {
     COX_RETURN_IF_ERROR(create_instead(attempt));
-    COX_RETURN_IF_ERROR(check_uid(attempt, operation.object));  // there is no object that could have one
+    COX_RETURN_IF_ERROR(check_uid(attempt, operation.object));  // refuses any uid, because no object exists
     if (attempt.resource().namespaced) metadata.set("namespace", operation.ns);
     return {};
   }

@@ -37,7 +37,7 @@ void check_finalizers(const json::Value& old, const json::Value& object, Causes&
   }
 }
 
-// Whether two objects have the same members, apart from one that they may have or not.
+// Whether two objects are equal, ignoring the member `name`.
 bool same_without(std::string_view name, const json::Value& a, const json::Value& b) {
   const auto counts = [name](const json::Member& member) { return member.first != name; };
   const json::Object& left = a.as_object();

@@ -17,13 +17,13 @@ namespace {
 std::string selector_text(const json::Value& object) {
   const json::Value* selector = object.find_path({"spec", "selector"});
   if (selector == nullptr) return {};
-  const bool plain = object.get_string("kind") == "ReplicationController";  // a map of labels
+  const bool plain = object.get_string("kind") == "ReplicationController";  // its selector is a plain map
   const Result<api::LabelSelector> parsed =
       api::LabelSelector::from_json(plain ? json::Value::object({{"matchLabels", *selector}}) : *selector);
   return parsed.ok() ? parsed->to_string() : std::string();
 }
 
-// Each custom kind says where its numbers are.
+// The definition of a custom kind gives the paths of its replica counts.
 void add_custom_numbers(const ScalePaths& paths, const json::Value& object, json::Value& scale) {
   const auto number = [&object](const std::string& path) {
     const json::Value* value = find_scale_value(object, path);

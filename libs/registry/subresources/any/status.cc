@@ -1,4 +1,4 @@
-// The status of an object: the object itself, with other rules for what may change.
+// The status subresource. It serves the whole object, but has its own update rules.
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/write/verbs.h"

@@ -1,5 +1,5 @@
-// certificatesigningrequests/approval: says whether a certificate may be made, as `kubectl certificate
-// approve` does. It is the status, with other rules for what may change.
+// certificatesigningrequests/approval: approves or denies a request, as `kubectl certificate approve` does.
+// It writes the status, with its own update rules.
 #include "libs/registry/kinds/certificates/signing_request_rules.h"
 #include "libs/registry/read/verbs.h"
 #include "libs/registry/subresources/subresource.h"

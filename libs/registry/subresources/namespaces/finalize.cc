@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Takes over spec.finalizers and nothing else.
+// Copies only spec.finalizers from the request.
 api::ApiResult<void> decode(Attempt& attempt) {
   json::Value& object = attempt.operation.object;
   COX_ASSIGN_OR_RETURN(object, read_body(attempt.call));

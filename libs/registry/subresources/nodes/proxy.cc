@@ -1,5 +1,5 @@
-// nodes/proxy: passes a request on to the kubelet of a node, or to another port of it. Only the kubelet,
-// which has to show the certificate of its node first, sees the client certificate of the api-server.
+// nodes/proxy: forwards a request to a node's kubelet, or to another port of the node. The api-server
+// presents its client certificate only to the kubelet, after verifying the node's certificate.
 #include "libs/registry/subresources/pod_on_node.h"
 #include "libs/registry/subresources/proxy_target.h"
 

@@ -1,4 +1,4 @@
-// What a binding may write into a pod, over a store.
+// Tests the changes that a binding may make to a pod.
 #include <catch2/catch.hpp>
 
 #include "libs/registry/test_cluster.h"
@@ -12,7 +12,7 @@ const std::string kPods = "/api/v1/namespaces/default/pods";
 
 }  // namespace
 
-TEST_CASE("a binding leaves a pod that can still be changed") {
+TEST_CASE("a pod can still be updated after its binding") {
   Cluster cluster;
   cluster.json("POST", kPods, 201,
                R"({"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}})");
@@ -29,7 +29,7 @@ TEST_CASE("a binding leaves a pod that can still be changed") {
                R"({"metadata":{"annotations":{"a":"b"}},"target":{"name":"n"}})");
 }
 
-TEST_CASE("an object as large as users may make it can still be deleted and get a status") {
+TEST_CASE("an object of the maximum size for users can still be deleted and get a status") {
   Cluster cluster;
   const auto pod = [](std::size_t bytes) {
     return R"({"metadata":{"name":"p"},"spec":{"nodeName":"n","containers":[{"name":"c","image":"i","env":[{"name":"A",)"
@@ -37,7 +37,7 @@ TEST_CASE("an object as large as users may make it can still be deleted and get 
            std::string(bytes, 'x') + R"("}]}]}})";
   };
   std::size_t fits = 1u << 20, too_large = 3u << 19;
-  while (too_large - fits > 1) {  // dry runs do not count the size
+  while (too_large - fits > 1) {  // a binary search for the largest pod that is accepted
     const std::size_t middle = (fits + too_large) / 2;
     const int status = cluster.send("POST", kPods, pod(middle))->status();
     if (status == 201) {

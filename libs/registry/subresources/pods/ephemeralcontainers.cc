@@ -1,5 +1,5 @@
-// pods/ephemeralcontainers: adds containers to a pod that runs, as `kubectl debug` does. It is the pod
-// itself, with other rules for what may change.
+// pods/ephemeralcontainers: adds containers to a running pod, as `kubectl debug` does. It serves the whole
+// pod, but has its own update rules.
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/registry/kinds/core/pod_update_rules.h"
 #include "libs/registry/read/verbs.h"

@@ -1,4 +1,4 @@
-// What kubectl debug sends, and what is refused.
+// Tests the requests that `kubectl debug` sends, and invalid requests.
 #include <catch2/catch.hpp>
 
 #include "libs/registry/catalogue/catalogue.h"
@@ -86,7 +86,7 @@ TEST_CASE("ephemeral containers are added to a pod through their subresource onl
   cluster.json("PATCH", kPods + "/none/ephemeralcontainers", 404, "{}", strategic);
 }
 
-TEST_CASE("ephemeral containers keep the other rules that the catalogue has for pods") {
+TEST_CASE("the catalogue's other rules for pods also apply to ephemeral containers") {
   Cluster cluster;
   std::vector<CatalogueEntry> entries = Catalogue::built_in()->entries();
   Strategy uncounted;

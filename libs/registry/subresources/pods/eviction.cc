@@ -27,7 +27,7 @@ api::ApiResult<DeleteOptions> options_of(const Call& call) {
   return options;
 }
 
-// Controllers do not count an evicted pod as failed, and users see who has ended it.
+// Adds the condition DisruptionTarget, so that controllers and users can tell an eviction from a failure.
 void mark_disrupted(json::Value& pod, std::int64_t now_unix_ms) {
   json::Value condition = json::Value::object({{"type", "DisruptionTarget"},
                                                {"status", "True"},

@@ -41,13 +41,13 @@ void make_budget(Cluster& cluster, const std::string& name, int allowed) {
 
 }  // namespace
 
-TEST_CASE("what a disruption budget answers to an eviction") {
+TEST_CASE("a disruption budget allows or refuses an eviction") {
   struct Row {
     const char* why;
-    const char* budget;  // without its selector
-    const char* pod;     // its status
-    int code;            // 0: the pod may go
-    const char* cause;   // or the budget's status afterwards
+    const char* budget;  // the budget without its selector
+    const char* pod;     // the pod's status
+    int code;            // the error code, or 0 if the eviction is allowed
+    const char* cause;   // the cause of the error, or the budget's status after the eviction
   };
   const char* const ready = R"({"phase":"Running","conditions":[{"type":"Ready","status":"True"}]})";
   const char* const unready = R"({"phase":"Running","conditions":[{"type":"Ready","status":"False"}]})";
@@ -98,7 +98,7 @@ TEST_CASE("what a disruption budget answers to an eviction") {
   }
 }
 
-TEST_CASE("an eviction takes its disruption from the budget") {
+TEST_CASE("an eviction is charged to the disruption budget") {
   Cluster cluster;
   for (const char* name : {"p1", "p2", "p3"}) make_running_pod(cluster, name);
   make_budget(cluster, "b", 1);
@@ -128,7 +128,7 @@ TEST_CASE("an eviction takes its disruption from the budget") {
   evict(cluster, "p2", 201);
 }
 
-TEST_CASE("evictions at the same time never exceed the budget") {
+TEST_CASE("concurrent evictions never exceed the budget") {
   Cluster cluster;
   constexpr int kAllPods = 24;
   for (int i = 0; i < kAllPods; ++i) make_running_pod(cluster, "p" + std::to_string(i));

@@ -1,5 +1,5 @@
-// pods/log: streams a container's log from its kubelet, with back-pressure. One thread per open log:
-// the client library blocks; the number is bounded.
+// pods/log: streams a container's log from its kubelet, with back-pressure. The HTTP client blocks, so each
+// open log takes a thread. The number of these threads is limited.
 #include "libs/common/base/strings.h"
 #include "libs/common/log/contain.h"
 #include "libs/http/blocking_stream.h"
@@ -102,7 +102,7 @@ void handle(const CallPtr& call) {
   api::ApiResult<std::string> container = choose_container(*call, *pod);
   if (!container.ok()) return respond_status(call, container.error());
   const std::string node_name = pod->get_string_path({"spec", "nodeName"});
-  if (node_name.empty()) {  // not scheduled yet: an empty log, as Kubernetes says
+  if (node_name.empty()) {  // an unscheduled pod has an empty log, as in Kubernetes
     http::Response response;
     response.headers.emplace_back("Content-Type", "text/plain");
     return respond_raw(call, std::move(response));

@@ -1,5 +1,5 @@
-// pods/resize: changes the CPU and the memory of a pod that runs. It is the pod itself, with other rules for
-// what may change.
+// pods/resize: changes the CPU and memory of a running pod. It serves the whole pod, but has its own update
+// rules.
 #include "libs/api/rules/mirror_pod.h"
 #include "libs/registry/kinds/core/pod_resize_rules.h"
 #include "libs/registry/read/verbs.h"

@@ -1,4 +1,4 @@
-// What a resize may change, and what it costs.
+// Tests which fields a resize may change, and how it is charged to quotas.
 #include <catch2/catch.hpp>
 
 #include <string>
@@ -51,7 +51,7 @@ TEST_CASE("resize changes the resources of a pod, and nothing else") {
   CHECK(cluster.json("PUT", kResize, 200, json::write(pod)) == pod);
 }
 
-TEST_CASE("resize refuses what cannot change while a pod runs") {
+TEST_CASE("resize refuses changes that are impossible in a running pod") {
   Cluster cluster;
   make_pod(cluster);
   struct Row {
@@ -99,7 +99,7 @@ TEST_CASE("resize stays within the node and the LimitRanges") {
              Catch::Contains("minimum cpu usage per Container is 10m"));
 }
 
-TEST_CASE("resize is charged to quotas, which get room back when the container has become smaller") {
+TEST_CASE("resize is charged to quotas, and releases quota once the container has shrunk") {
   Cluster cluster;
   const std::string quota = kDefault + "/resourcequotas/q";
   cluster.json("POST", kDefault + "/resourcequotas", 201,

@@ -19,9 +19,10 @@ void handle(const CallPtr& call) {
   review->set("kind", "SelfSubjectRulesReview");
   review->set("apiVersion", "authorization.k8s.io/v1");
   review->set("status",
+              // The list is incomplete for a node, whose built-in permissions do not come from roles.
               json::Value::object({{"resourceRules", std::move(rules)},
                                    {"nonResourceRules", std::move(path_rules)},
-                                   {"incomplete", node_of(call->user).has_value()}}));  // not from roles
+                                   {"incomplete", node_of(call->user).has_value()}}));
   respond_json(call, 201, *review);
 }
 

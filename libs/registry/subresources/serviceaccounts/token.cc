@@ -1,5 +1,5 @@
-// serviceaccounts/token: makes a token for a ServiceAccount. Kubelets ask for those of their pods, and users
-// with `kubectl create token`.
+// serviceaccounts/token: issues a token for a ServiceAccount. Kubelets request tokens for their pods, and
+// users run `kubectl create token`.
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/authorization/node_access.h"
@@ -59,7 +59,7 @@ api::ApiResult<void> check_pod_is_on_node(const Call& call, const json::Value& r
   return refuse("the node has no such pod with this service account");
 }
 
-// The pod to which the token belongs, if the client names one.
+// Binds the token to a pod, if the request names one.
 api::ApiResult<void> bind(const Call& call, const json::Value& request, TokenClaims& claims) {
   const json::Value* to = request.find_path({"spec", "boundObjectRef"});
   const std::optional<std::string_view> node = node_of(call.user);

@@ -1,5 +1,5 @@
-// authentication.k8s.io/v1 TokenReview: whose token is this? Programs that serve others in the cluster ask
-// it.
+// authentication.k8s.io/v1 TokenReview: returns the user of a token. Servers in the cluster use it to
+// authenticate their clients.
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
 #include "libs/registry/request/identity.h"
