@@ -85,7 +85,7 @@ std::optional<std::set<Route>> known_routes(const Flags& flags, const client::In
 
 client::ReflectorOptions own_pods(const Flags& flags) {
   client::ReflectorOptions out;
-  out.backoff_max_ms = 1000;  // it is only one watch, so reconnect quickly
+  out.backoff_max_ms = 1000;  // a single watch is cheap, so reconnect quickly
   out.field_selector = "spec.nodeName=" + flags.node_name;
   return out;
 }

@@ -65,7 +65,7 @@ std::optional<Rejection> wrong_system(const v1::Pod& pod, const v1::Node& node) 
   return std::nullopt;
 }
 
-// "example.com/gpu", and not a resource of Kubernetes itself.
+// Whether this is an extended resource, such as "example.com/gpu".
 bool is_extended(const std::string& resource) {
   return resource.find('/') != std::string::npos && resource.find("kubernetes.io/") == std::string::npos;
 }
@@ -87,7 +87,7 @@ std::optional<Rejection> no_room(const api::Resources& wanted, const api::Resour
       {"memory", wanted.memory_bytes, used.memory_bytes, has.memory_bytes},
       {"ephemeral-storage", wanted.ephemeral_bytes, used.ephemeral_bytes, has.ephemeral_bytes}};
   for (const auto& [name, amount] : wanted.extended) {
-    // The node may not know a resource that belongs to the whole cluster.
+    // A cluster-level extended resource need not appear in the node's status.
     if (is_extended(name) && !has.extended.contains(name)) continue;
     rows.push_back({name, amount, amount_of(used, name), amount_of(has, name)});
   }
@@ -146,7 +146,7 @@ std::optional<Rejection> too_many_ports(const PodRoom& room, const std::map<std:
                                            ": use a Service, or hostNetwork");
 }
 
-// The other kinds of volumes are folders.
+// Counts the host mounts for the pod's volumes. Volumes that are plain folders need no mount.
 std::size_t mounts_of(const v1::Pod& pod) {
   std::size_t out = 0;
   for (const v1::Volume& v : pod.spec.volumes)
@@ -232,8 +232,8 @@ std::optional<Rejection> why_rejected(const v1::Pod& pod, const v1::Node& node,
   return std::nullopt;
 }
 
-// A pod with hostNetwork does not get a port by listing it, and cannot be kept from ports that it does not
-// list. The protocol does not matter: the name server has its port for UDP, too.
+// Pods with hostNetwork are exempt, because they can bind any port, whether or not they list it. The protocol
+// is ignored, because the name server also uses its port for UDP.
 std::optional<Rejection> takes_daemon_port(const v1::Pod& pod, const std::set<std::uint16_t>& daemon_ports) {
   if (pod.spec.hostNetwork) return std::nullopt;
   for (const api::HostPort& port : api::host_ports(pod.spec)) {
@@ -255,7 +255,7 @@ std::optional<Rejection> sets_forbidden_sysctl(const v1::Pod& pod, const std::ve
       "net.ipv4.tcp_syncookies",          "net.ipv4.tcp_wmem"};
   if (!pod.spec.securityContext) return std::nullopt;
   for (const auto& sysctl : pod.spec.securityContext->sysctls) {
-    std::string name = sysctl.name;  // "net/ipv4/tcp_rmem" is the same
+    std::string name = sysctl.name;  // slashes may replace the dots: "net/ipv4/tcp_rmem"
     if (const auto first = name.find_first_of("./"); first != std::string::npos && name[first] == '/')
       for (char& c : name) c = c == '/' ? '.' : c == '.' ? '/' : c;
     const auto matches = [&](const std::string& pattern) {

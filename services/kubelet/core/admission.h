@@ -22,11 +22,11 @@ bool is_critical(const v1::Pod& pod);
 
 struct Rejection {
   std::string reason;   // "OutOfcpu"
-  std::string message;  // of the event; the pod's status adds a prefix that says the pod was rejected
+  std::string message;  // the event's message; the pod's status adds a prefix about the rejection
 };
 
 // A runtime may start processes for each host port.
-inline constexpr std::size_t kMostHostPorts = 64;  // of one pod
+inline constexpr std::size_t kMostHostPorts = 64;  // the limit per pod
 inline constexpr std::size_t kMostHostPortsOfNode = 256;
 
 // The runtime needs 3 MiB and 11 threads for each running container, which are charged to no pod. So a node
@@ -39,8 +39,8 @@ struct PodRoom {
   api::Resources requests;
   std::vector<api::HostPort> ports;
   std::size_t forwarded_ports = 0;  // host ports that the runtime must forward
-  std::size_t containers = 0;       // that run at the same time
-  std::size_t mounts = 0;           // on the host, for its volumes
+  std::size_t containers = 0;       // containers that run at the same time
+  std::size_t mounts = 0;           // host mounts for the pod's volumes
 };
 PodRoom room_of(const v1::Pod& pod);
 std::optional<Rejection> too_many_containers(const PodRoom& room, std::int64_t memory_bytes,

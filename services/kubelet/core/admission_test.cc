@@ -28,11 +28,11 @@ std::string asks(const std::string& requests) {
   return R"({"containers":[{"name":"c","resources":{"requests":{)" + requests + "}}}]}";
 }
 
-// Three pods of four, 3 of 4 CPUs, 3 of 4 GiB, port 80 of one address, and a taint.
+// The node has a taint. In use are 3 of 4 pod slots, 3 of 4 CPUs, 3 of 4 GiB, and port 80 of one address.
 struct Row {
   const char* name;
   std::string spec;
-  std::string reason;  // "": it fits
+  std::string reason;  // "": the pod fits
   std::string message;
 };
 
@@ -117,7 +117,7 @@ TEST_CASE("a pod that does not fit the node is rejected, with upstream's reason 
   }
 }
 
-TEST_CASE("host ports of the node's daemons are refused, and those of Services are warned of") {
+TEST_CASE("a host port is refused if a daemon uses it, and causes a warning if a Service uses it") {
   const auto with_port = [](const std::string& port, const std::string& rest = "") {
     return pod_with("{" + rest + R"("containers":[{"name":"c","ports":[{"containerPort":1,)" + port +
                     "}]}]}");
@@ -161,7 +161,7 @@ TEST_CASE("a pod cannot make its node read thousands of Secrets") {
   CHECK(refusal(pod).find("it has 1001 ConfigMaps and Secrets") != std::string::npos);
 }
 
-TEST_CASE("pods set only those settings of the kernel that cannot harm others") {
+TEST_CASE("pods may set only sysctls that cannot harm other pods") {
   struct Row {
     const char* sysctl;
     const char* more;
@@ -186,7 +186,7 @@ TEST_CASE("pods set only those settings of the kernel that cannot harm others") 
   }
 }
 
-TEST_CASE("a node takes so many pods, and not one more") {
+TEST_CASE("a node admits pods up to its pod limit") {
   auto others = three_pods();
   others["fourth"] = room_of(pod_with("{}"));
   const auto why = why_rejected(pod_with("{}"), node(), others);
@@ -232,7 +232,7 @@ TEST_CASE("a node under pressure takes no new pods") {
   }
 }
 
-TEST_CASE("of taints only NoExecute keeps a pod out that names its node") {
+TEST_CASE("only NoExecute taints reject a pod that is already bound to the node") {
   v1::Node tainted = node();
   CHECK_FALSE(why_rejected(pod_with("{}"), tainted, {}));
   tainted.spec.taints.push_back(parsed<v1::Taint>(R"({"key":"gone","effect":"NoExecute"})"));
@@ -244,7 +244,7 @@ TEST_CASE("of taints only NoExecute keeps a pod out that names its node") {
 }
 
 // The runtime starts processes for each host port.
-TEST_CASE("host ports have a limit for a pod and for a node, but not in the network of the node") {
+TEST_CASE("host ports are limited per pod and per node, except with hostNetwork") {
   const auto pod_with_ports = [](int first, int count) {
     v1::Pod out;
     auto& ports = out.spec.containers.emplace_back().ports;
@@ -272,7 +272,7 @@ TEST_CASE("host ports have a limit for a pod and for a node, but not in the netw
   CHECK(message(why_rejected(pod_with_ports(1000, 0), node(), others)) == "");
 }
 
-TEST_CASE("all pods of a node share a number of containers, but pods with few of them always get theirs") {
+TEST_CASE("a node limits its containers, but pods with few containers are exempt") {
   const auto pod_with_containers = [](std::size_t count) {
     v1::Pod out;
     out.spec.containers.resize(count);
@@ -296,12 +296,12 @@ TEST_CASE("all pods of a node share a number of containers, but pods with few of
   CHECK(reason(100, others, "64Gi") == "");
 
   v1::Pod starts = pod_with_containers(2);
-  starts.spec.initContainers.resize(9);  // one after the other
+  starts.spec.initContainers.resize(9);  // init containers run one at a time
   starts.spec.initContainers[0].restartPolicy = "Always";
   CHECK(room_of(starts).containers == 3);
 }
 
-TEST_CASE("all pods of a node share a number of mounts, but pods with few of them always get theirs") {
+TEST_CASE("a node limits its mounts, but pods with few mounts are exempt") {
   const auto pod_with_volumes = [](std::size_t count, const std::string& source) {
     v1::Pod out;
     out.spec.volumes.assign(count, parsed<v1::Volume>("{" + source + "}"));
@@ -336,14 +336,14 @@ TEST_CASE("all pods of a node share a number of mounts, but pods with few of the
   CHECK(reason(pod) == refused);
 }
 
-TEST_CASE("an emptyDir in memory has the size of the pod's memory limits at most") {
+TEST_CASE("an emptyDir in memory is no larger than the pod's memory limit") {
   constexpr std::int64_t kMiB = 1 << 20;
   const std::string limited = R"("resources":{"limits":{"memory":"64Mi"}})";
   const std::string one = R"({"name":"m","emptyDir":{"medium":"Memory"}})";
   struct Row {
     const char* name;
     std::string containers, init, volumes;
-    std::int64_t bytes;  // of the first volume, on a node with 1 GiB
+    std::int64_t bytes;  // the size of the first volume, on a node with 1 GiB
   };
   for (const Row& row : {
            Row{"no limit", R"({"name":"a"})", "", one, 512 * kMiB},
@@ -368,7 +368,7 @@ TEST_CASE("an emptyDir in memory has the size of the pod's memory limits at most
   }
 }
 
-TEST_CASE("an emptyDir in memory has few files, because each can take more than its size") {
+TEST_CASE("an emptyDir in memory limits its file count, because even empty files take memory") {
   constexpr std::int64_t kMiB = 1 << 20;
   struct Row {
     int volumes;
@@ -384,14 +384,14 @@ TEST_CASE("an emptyDir in memory has few files, because each can take more than 
   }
 }
 
-TEST_CASE("a container cannot take all processes of a user of the node") {
+TEST_CASE("a container cannot exhaust the process limit of a user on the node") {
   const v1::Pod pod = pod_with(R"({"containers":[{"name":"a"}]})");
   ContainerRequest request{pod, pod.spec.containers[0]};
   for (const std::int64_t processes : {15'000, 32'768, 4'194'304}) {
     request.node.processes = processes;
     const std::int64_t user_of_node = processes / 2, container = container_spec(request)->user_limit;
     CHECK(container <= user_of_node * 3 / 4);
-    CHECK(container >= processes / 4);  // what a pod may have
+    CHECK(container >= processes / 4);  // the process limit of one pod
   }
 }
 
@@ -408,7 +408,7 @@ TEST_CASE("a pod that may change packet rules is marked") {
   CHECK(marked(R"(,"securityContext":{"privileged":true})"));
 }
 
-TEST_CASE("containers make devices and records in the audit log only when their spec says so") {
+TEST_CASE("containers get MKNOD and AUDIT_WRITE only if their spec asks for them") {
   const auto dropped = [](const std::string& more) {
     const v1::Pod pod = pod_with(R"({"containers":[{"name":"a")" + more + "}]}");
     const auto spec = container_spec(ContainerRequest{pod, pod.spec.containers[0]});
@@ -493,7 +493,7 @@ TEST_CASE("runAsNonRoot: the user of the image must be a number above 0") {
     request.image_user = user;
     const auto spec = container_spec(request);
     CHECK(spec.ok() == allowed);
-    if (spec.ok()) CHECK(spec->user == user);  // whichever image has the name by now
+    if (spec.ok()) CHECK(spec->user == user);  // the checked user is pinned, because the tag may move
   }
 }
 
@@ -545,20 +545,20 @@ TEST_CASE("the containers that run at the same time share the limits of their po
   }
 }
 
-TEST_CASE("a container for which nothing is left of the limits of its pod still has limits") {
+TEST_CASE("a container still gets limits when the other containers use up the pod's limits") {
   const v1::Pod pod = pod_with(R"({"resources":{"limits":{"memory":"64Mi","cpu":"1"}},"containers":[
     {"name":"a"},{"name":"b","resources":{"requests":{"memory":"64Mi","cpu":"1"}}}]})");
   CHECK(resource_settings(pod, pod.spec.containers[0], {}).memory_bytes == 1);
   CHECK(resource_settings(pod, pod.spec.containers[0], {}).cpu_quota_us == 1'000);
 }
 
-TEST_CASE("the memory limit of a whole pod holds for its volumes and its shared memory") {
+TEST_CASE("the pod-level memory limit applies to the pod's volumes and shared memory") {
   const v1::Pod pod = pod_with(R"({"resources":{"limits":{"memory":"64Mi"}},"containers":[{"name":"a"}]})");
   CHECK(memory_volume_bytes(pod, {}, 1 << 30) == 64 << 20);
   CHECK(ipc_settings(pod, 1 << 30).at("kernel.shmall") == "16384");
 }
 
-TEST_CASE("a node without AppArmor refuses pods that want its protection") {
+TEST_CASE("a node without AppArmor refuses pods that ask for an AppArmor profile") {
   const auto refused = [](const std::string& spec) { return lacks_app_armor(pod_with(spec), false); };
   const std::string wanted = R"("securityContext":{"appArmorProfile":{"type":"RuntimeDefault"}})";
   CHECK_FALSE(refused("{}"));
@@ -571,8 +571,8 @@ TEST_CASE("a node without AppArmor refuses pods that want its protection") {
   }
 }
 
-// Init containers run one after the other, and each could leave as much as it may use itself.
-TEST_CASE("a pod cannot leave more than its memory limits in the kernel") {
+// Init containers run one at a time, and each could leave IPC memory behind, up to its own memory limit.
+TEST_CASE("a pod's System V IPC memory cannot exceed its memory limit") {
   const auto settings = [](const std::string& container, const std::string& more = "", bool allowed = true) {
     const v1::Pod pod = pod_with(R"({"containers":[)" + container + "]" + more + "}");
     return sandbox_spec(pod, 0, {.memory_bytes = 1 << 30, .ipc_settings = allowed}).sysctls;
@@ -584,5 +584,5 @@ TEST_CASE("a pod cannot leave more than its memory limits in the kernel") {
                                       {"kernel.sem", "32000 262144 500 32000"}});
   CHECK(settings(R"({"name":"a"})").at("kernel.shmall") == "131072");  // half of the node's memory
   CHECK(settings(limited, "", false).empty());
-  CHECK(settings(limited, R"(,"hostIPC":true)").empty());  // they would be those of the node
+  CHECK(settings(limited, R"(,"hostIPC":true)").empty());  // the sysctls would change the node
 }

@@ -81,7 +81,7 @@ Result<void> set_user(const ContainerRequest& in, ContainerSpec& out) {
     if (!user) COX_RETURN_IF_ERROR(check_image_user(in.image_user));
   }
   if (user) out.user = std::to_string(*user);
-  // Another pod can pull another image under the same name before this container is created.
+  // Pin the checked user, because another pod's pull may move the tag before this container is created.
   if (non_root.value_or(false) && !user && !group) out.user = in.image_user;
   if (group) {
     if (out.user.empty()) out.user = in.image_user.empty() ? "0" : split(in.image_user, ':').front();
@@ -159,11 +159,11 @@ void set_security(const ContainerRequest& in, ContainerSpec& out) {
       out.cap_drop = own->capabilities->drop;
     }
   }
-  // When it starts a command, Docker reads files of the container such as /etc/passwd, with the rights of the
-  // node. In the place of one, a program could put a device of the node, which does something when it is
-  // opened: a watchdog restarts the machine.
+  // MKNOD: before an exec, Docker reads container files such as /etc/passwd with the node's privileges. A
+  // program could replace such a file with a device that acts when it is opened: a watchdog restarts the
+  // machine.
   //
-  // The audit log is that of the node, and a program could write forged records into it.
+  // AUDIT_WRITE: a program could write forged records into the node's audit log.
   for (const char* name : {"MKNOD", "AUDIT_WRITE"})
     if (!out.privileged && !adds_capability(in.container, name)) out.cap_drop.emplace_back(name);
 }
@@ -171,7 +171,7 @@ void set_security(const ContainerRequest& in, ContainerSpec& out) {
 // The size as JSON from Go's encoder, which runtimes use: it escapes more characters than JSON asks for.
 // Runtimes keep commands and environments in this form in files below /run, which are in memory.
 std::size_t listed_bytes(std::string_view text) {
-  std::size_t out = 1;  // the space after it
+  std::size_t out = 1;  // the trailing space
   while (!text.empty()) {
     const std::size_t size = utf8_character(text);
     const char c = text.front();

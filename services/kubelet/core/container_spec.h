@@ -15,8 +15,8 @@ namespace coxswain::kubelet {
 // The size of the data that the runtime stores for a container: command, arguments, environment and all other
 // settings.
 struct ProgramSize {
-  std::size_t bytes = 0;   // of all settings
-  std::size_t listed = 0;  // of the command and arguments in the runtime's list of all containers
+  std::size_t bytes = 0;   // the size of all settings
+  std::size_t listed = 0;  // the size of the command and arguments in the runtime's container list
   void add(const ProgramSize& other) {
     bytes += other.bytes;
     listed += other.listed;
@@ -35,15 +35,15 @@ struct ContainerRequest {
   std::string target_id;        // the container whose PID namespace it joins; "": the pod's spec decides
   Environment environment;
   std::vector<Mount> mounts;
-  std::string termination_message_path;  // on the host
+  std::string termination_message_path;  // a path on the host
   std::string image_user;                // the image's USER
   std::string image_digest;              // StartNote::image_digest
   std::string seccomp_profile;           // the contents of seccomp_file()
   NodeCapacity node;
-  ProgramSize other_programs;  // of the pod's other containers
+  ProgramSize other_programs;  // the total size of the pod's other containers
 };
 
-bool may_have_packet_rules(const v1::Pod& pod);  // as service meshes do
+bool may_have_packet_rules(const v1::Pod& pod);  // service meshes add such rules
 // Names a feature that the pod needs and that is not implemented, so that it cannot start. Null: none.
 const char* missing_feature(const v1::Pod& pod);
 SandboxSpec sandbox_spec(const v1::Pod& pod, int attempt, const NodeCapacity& node);
@@ -54,7 +54,7 @@ Result<ContainerSpec> container_spec(const ContainerRequest& request);
 std::optional<std::string> seccomp_file(const v1::Pod& pod, const v1::Container& container);
 ProgramSize program_size(const ContainerSpec& spec);
 ProgramSize program_size(const SandboxSpec& spec);
-Result<void> check_size(const ProgramSize& size);  // of a whole pod
+Result<void> check_size(const ProgramSize& size);  // `size` is the total of a pod
 
 std::string pod_hostname(const v1::Pod& pod);
 bool privileged(const v1::Container& container);

@@ -7,7 +7,7 @@
 
 namespace coxswain::kubelet {
 
-constexpr std::size_t kVariableCost = 32;  // bytes, besides its text
+constexpr std::size_t kVariableCost = 32;  // the overhead per variable, in bytes
 
 void Environment::set(const std::string& name, std::string value) {
   written_bytes_ += name.size() + value.size() + kVariableCost;
@@ -105,7 +105,7 @@ class Builder {
                                                        " MiB that Linux takes");
   }
 
-  // The API's own service is offered to every pod; the others only with enableServiceLinks.
+  // Every pod gets variables for the Service `kubernetes`. Other Services need enableServiceLinks.
   Result<void> services() {
     if (!objects_.services) return {};
     const bool links = pod_.spec.enableServiceLinks.value_or(true);

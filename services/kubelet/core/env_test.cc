@@ -28,7 +28,7 @@ std::size_t bytes_of_empty_container() {
 
 }  // namespace
 
-TEST_CASE("env: a later value takes the place of an earlier one") {
+TEST_CASE("env: a later value replaces an earlier one") {
   Environment env;
   env.set("A", "1");
   env.set("B", "2");
@@ -40,7 +40,7 @@ TEST_CASE("env: a later value takes the place of an earlier one") {
   CHECK(env.bytes() == std::string("A=three ").size() + std::string("B=2 ").size());
 }
 
-TEST_CASE("env: variables that repeat each other do not fill the memory") {
+TEST_CASE("env: variables that expand each other do not fill the memory") {
   v1::Pod pod;
   v1::Container container;
   add(container, "V0", "0123456789");
@@ -62,7 +62,7 @@ TEST_CASE("env: variables that repeat each other do not fill the memory") {
   CHECK(container_spec(request).error().message.find("256 KiB") != std::string::npos);
 }
 
-TEST_CASE("env: an object that a container names many times is not copied as often") {
+TEST_CASE("env: the copying is limited when a container names one object many times") {
   v1::Pod pod;
   int reads = 0;
   auto map = std::make_shared<v1::ConfigMap>();
@@ -106,7 +106,7 @@ TEST_CASE("env: the variables of Services count towards the limit") {
   CHECK(made.error().message.find("enableServiceLinks") != std::string::npos);
 }
 
-// The runtime keeps what each container has.
+// The runtime keeps these settings in memory for each container.
 TEST_CASE("env: all containers of a pod share one limit for commands, arguments and environments") {
   v1::Pod pod;
   v1::Container container;
@@ -125,7 +125,7 @@ TEST_CASE("env: all containers of a pod share one limit for commands, arguments 
   CHECK_FALSE(container_spec(request).ok());
 }
 
-TEST_CASE("env: all else that a runtime gets for a container counts for the same limit") {
+TEST_CASE("env: all other container settings count towards the same limit") {
   const std::string text = "\"" + std::string(30'000, 'x') + "\"";
   std::string groups = "1";
   for (int i = 0; i < 1'000; ++i) groups += ",1";
@@ -160,8 +160,8 @@ TEST_CASE("env: all else that a runtime gets for a container counts for the same
       }));
 }
 
-// containerd writes it into /run, which is small: a '<' takes six bytes there.
-TEST_CASE("env: what is longer in the files of a runtime counts with that length") {
+// containerd writes the settings as JSON into /run, which is small. A '<' takes six bytes there.
+TEST_CASE("env: characters that JSON escapes count with their escaped length") {
   v1::Pod pod;
   v1::Container container;
   ContainerRequest request{pod, container};
@@ -182,12 +182,12 @@ TEST_CASE("env: commands and arguments count as a runtime lists them in JSON") {
   const auto listed = [&](const std::string& text) {
     container.args = {text};
     const auto made = container_spec(ContainerRequest{pod, container});
-    return made.ok() ? program_size(*made).listed - 7 : 0;  // without "sh -c " and the last space
+    return made.ok() ? program_size(*made).listed - 7 : 0;  // subtracts "sh -c " and the last space
   };
   CHECK(listed("a b") == 3);
   CHECK(listed("\"\\\n\t\r") == 10);
   CHECK(listed("\x01<>&") == 24);
-  CHECK(listed("\xff\xfe") == 12);  // no UTF-8, as Secrets may have it
+  CHECK(listed("\xff\xfe") == 12);  // invalid UTF-8, which Secrets may contain
   CHECK(listed("\xc3\xa4\xe2\x82\xac") == 5);
   CHECK(listed(std::string(100'000, 'x')) == 100'000);
   CHECK(listed(std::string(100'000, '\x01')) == 0);
@@ -204,7 +204,7 @@ TEST_CASE("env: the labels of the downward API are quoted") {
   CHECK(pod_field(pod, "metadata.labels", {}).value() == "a=\"x\\\"y\\\\z\"\nb=\"1\\n2\\t3\\x01\"");
 }
 
-TEST_CASE("env: the resources of any container of the pod, also of an init container") {
+TEST_CASE("env: the downward API shows the resources of any container, including init containers") {
   v1::Pod pod;
   const auto add_to = [](std::vector<v1::Container>& list, const char* name, const char* memory) {
     list.emplace_back().name = name;

@@ -48,7 +48,7 @@ void add_options(std::vector<std::string>& list, const std::vector<v1::PodDNSCon
   list.insert(list.end(), own.rbegin(), own.rend());
 }
 
-// "" when the pod has none.
+// Returns "" if the pod has no domain.
 std::string domain_of(const v1::Pod& pod, const std::string& cluster_domain) {
   if (pod.spec.subdomain.empty() || pod.spec.hostnameOverride) return {};
   return pod.spec.subdomain + "." + pod.metadata.namespace_ + ".svc." + cluster_domain;

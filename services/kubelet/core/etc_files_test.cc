@@ -52,7 +52,7 @@ TEST_CASE("resolv.conf by dnsPolicy and dnsConfig") {
   CHECK(has(cluster, "search shop.svc.cluster.local svc.cluster.local cluster.local example.org\n"));
   CHECK(has(cluster, "ndots:5"));
   CHECK_FALSE(has(cluster, "9.9.9.9"));
-  // On the node's network ClusterFirst means the node's resolvers, unless it says otherwise.
+  // With hostNetwork, ClusterFirst uses the node's resolvers. ClusterFirstWithHostNet uses the cluster's DNS.
   CHECK(has(resolv_conf(pod_from(R"({"dnsPolicy":"ClusterFirst","hostNetwork":true})"), dns), "9.9.9.9"));
   CHECK(has(resolv_conf(pod_from(R"({"dnsPolicy":"ClusterFirstWithHostNet","hostNetwork":true})"), dns),
             "10.96.0.10"));

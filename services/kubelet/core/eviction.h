@@ -12,24 +12,24 @@
 
 namespace coxswain::kubelet {
 
-inline constexpr const char* kEvicted = "Evicted";  // the reason in the status, and of the event
+inline constexpr const char* kEvicted = "Evicted";  // the reason in both the status and the event
 
 struct Use {
-  std::int64_t bytes = 0;  // on the disk
+  std::int64_t bytes = 0;  // disk usage
   std::int64_t files = 0;
   std::int64_t memory_bytes = 0;
 };
 
-struct ContainerUse : Use {  // on the disk: its own files and its logs
+struct ContainerUse : Use {  // its disk usage is its writable layer and its logs
   std::string name;
   bool running = false;
 };
 
 // The resource usage of a pod. Values that were not measured are 0.
 struct PodUse {
-  std::vector<ContainerUse> containers;  // also those that have ended
-  // The folder of the pod with its volumes, and its shared memory. This memory also counts for the containers
-  // that have written it, for as long as those run.
+  std::vector<ContainerUse> containers;  // includes exited containers
+  // The usage of the pod's folder, including its volumes, and of its shared memory. This memory is also
+  // charged to the containers that wrote it, while they run.
   Use folder;
   std::map<std::string, std::int64_t> volume_bytes;  // by name, for volumes with a sizeLimit
 };
@@ -62,8 +62,8 @@ std::string resource_name(const Shortage& shortage);  // "memory", "ephemeral-st
 
 struct Candidate {
   const v1::Pod* pod = nullptr;
-  bool over = false;          // it has finished or was evicted, and still holds resources
-  std::optional<PodUse> use;  // nullopt: it has so many files that they could not be counted in time
+  bool over = false;          // the pod has finished or was evicted, and still holds resources
+  std::optional<PodUse> use;  // nullopt: the pod has too many files to count them in time
 };
 
 struct Eviction {

@@ -24,7 +24,7 @@ v1::Pod pod_with_spec(const std::string& spec) {
 // One container, which uses and requests the same amounts of disk and memory.
 struct Tenant {
   std::string name;
-  std::int64_t used_mib = 0;  // < 0: it could not be measured
+  std::int64_t used_mib = 0;  // < 0: the usage could not be measured
   int request_mib = 0;
   int priority = 0;
   bool over = false;
@@ -126,14 +126,15 @@ TEST_CASE("which pod is evicted when the node is short of disk or memory") {
   }
 }
 
-TEST_CASE("outside of kube-system, a critical pod may keep memory, but not the disk") {
+TEST_CASE(
+    "outside of kube-system, a critical pod is evicted for disk pressure, but not for memory pressure") {
   const std::vector<Tenant> pods = {{"a", 900, 0, 2'000'001'000, false, "shop"}};
   CHECK(relieve_among({Shortage::Of::kMemory, 1024 * kMebi, 0}, pods).empty());
   CHECK(relieve_among({Shortage::Of::kBytes, 1024 * kMebi, 0}, pods).size() == 1);
   CHECK(relieve_among({Shortage::Of::kFiles, 1024, 0}, pods).size() == 1);
 }
 
-TEST_CASE("only what a pod has on the disk that is short counts") {
+TEST_CASE("only a pod's usage of the disk under pressure counts") {
   const v1::Pod pod = pod_with_spec("{}");
   const PodUse in_container{{{{900 * kMebi}, "c", false}}, {}, {}}, in_folder{{}, {900 * kMebi}, {}};
   for (const bool folders : {false, true}) {

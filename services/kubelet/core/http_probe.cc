@@ -52,8 +52,8 @@ bool has_stray_percent(std::string_view path) {
   return false;
 }
 
-// Escapes characters that are not allowed in a URL; a fragment is not sent. As upstream, a path like /100%
-// that is not escaped correctly is taken as it is, with all that follows it.
+// Escapes characters that are not allowed in a URL, and drops the fragment. As in Kubernetes, a path with an
+// invalid escape, such as /100%, is taken literally, including its query and fragment.
 std::string target_of(std::string_view path) {
   if (has_stray_percent(path.substr(0, path.find_first_of("?#")))) {
     std::string out = path[0] == '/' ? "" : "/";

@@ -24,10 +24,11 @@ struct HttpProbe {
 };
 
 Result<int> container_port(const api::IntOrString& port, const v1::Container& container);
-// `ip` is where the pod answers.
+// `ip` is the pod's address.
 Result<HttpProbe> http_probe(const v1::HTTPGetAction& action, const v1::Container& container,
                              const std::string& ip);
-// Where a redirect leads. nullopt: to another host, so the probe does not follow it (as in Kubernetes).
+// Returns the target of a redirect, or nullopt if it is on another host. As in Kubernetes, probes do not
+// follow such redirects.
 std::optional<HttpProbe> redirected(const HttpProbe& from, std::string_view location);
 
 }  // namespace coxswain::kubelet

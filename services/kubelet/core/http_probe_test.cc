@@ -32,7 +32,7 @@ TEST_CASE("http probe: paths cannot end the request line") {
   CHECK(target("/a b?x=\xc3\xa4") == "/a%20b?x=%C3%A4");
 }
 
-TEST_CASE("http probe: a path that is not escaped well is taken as it is, as upstream") {
+TEST_CASE("http probe: a path with an invalid escape is taken literally, as in Kubernetes") {
   CHECK(target("/100%") == "/100%25");
   CHECK(target("/100%/a b?c#d") == "/100%25/a%20b%3Fc%23d");
   CHECK(target("/%2") == "/%252");

@@ -10,15 +10,15 @@
 
 namespace coxswain::kubelet {
 
-// The image volumes that a container of the pod mounts, also an ephemeral one.
+// The image volumes that the named container mounts. It may be an ephemeral container.
 std::vector<const v1::Volume*> image_volumes(const v1::Pod& pod, const std::string& container);
 
 // The volume's key in maps that track images by container name, such as PodMemory::notes. No container can
 // have this name.
 std::string image_note_name(const v1::Volume& volume);
 
-// A container with that name, and with the image and the pull policy of the volume. nullopt: there is no such
-// volume.
+// Represents an image volume as a container with the volume's image and pull policy. Returns nullopt if there
+// is no such volume.
 std::optional<v1::Container> image_volume_as_container(const v1::Pod& pod, const std::string& note_name);
 
 }  // namespace coxswain::kubelet

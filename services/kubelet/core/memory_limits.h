@@ -20,9 +20,9 @@ std::int64_t memory_volume_bytes(const v1::Pod& pod, const v1::EmptyDirVolumeSou
 // which the kernel charges to no pod.
 std::int64_t memory_volume_files(const v1::Pod& pod, std::int64_t bytes);
 
-// The sysctls for System V shared memory, message queues and semaphores. They belong to the sandbox: what an
-// ended container has left there stays until the end of the pod, and no longer counts for any container's
-// limit. So they have the same limit as the pod's memory volumes.
+// The sysctls for System V shared memory, message queues and semaphores. These objects belong to the sandbox:
+// they outlive the container that created them, and then count for no container's limit. So they have the
+// same limit as the pod's memory volumes.
 std::map<std::string, std::string> ipc_settings(const v1::Pod& pod, std::int64_t node_memory_bytes);
 
 }  // namespace coxswain::kubelet

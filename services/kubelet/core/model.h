@@ -27,11 +27,11 @@ struct ObservedPod {
   std::vector<ObservedContainer> sandboxes;
   std::vector<ObservedContainer> containers;  // every attempt that still exists
 
-  const ObservedContainer* find(const std::string& id) const;  // also a sandbox
+  const ObservedContainer* find(const std::string& id) const;  // also finds sandboxes
   const ObservedContainer* latest(const std::string& name) const;
   const ObservedContainer* previous(const std::string& name) const;  // the attempt before the latest
-  const ObservedContainer* sandbox() const;                          // the newest one
-  bool any_running() const;                                          // containers, not sandboxes
+  const ObservedContainer* sandbox() const;                          // the newest sandbox
+  bool any_running() const;                                          // ignores sandboxes
 };
 
 // The probe results of one container (by container id). Absent: no verdict yet.
@@ -52,7 +52,8 @@ struct StartNote {
   std::string reason;  // "" or ErrImagePull, CreateContainerConfigError, ...
   std::string message;
   std::int64_t retry_at_ms = 0;  // the earliest time for a retry
-  std::string image_digest{};  // image present: "repository@sha256:..."; empty for one that was never pulled
+  // "repository@sha256:..." once the image is present; empty if it was never pulled.
+  std::string image_digest{};
 };
 
 // A container that is being stopped (by container id).
@@ -77,7 +78,7 @@ struct Ended {
 
 // Why the node has not given a pod the resources that it asks for now.
 struct PendingResize {
-  std::string reason;  // Deferred: it fits when other pods end; Infeasible: it never fits
+  std::string reason;  // Deferred: the resize fits once other pods end; Infeasible: it never fits
   std::string message;
   bool operator==(const PendingResize&) const = default;
 };
@@ -85,24 +86,24 @@ struct PendingResize {
 // A container that has not been resized to its allocated resources yet (by container id).
 struct OldSize {
   v1::ResourceRequirements has;
-  StartNote failure{};  // of the last attempt to resize it
+  StartNote failure{};  // the error of the last resize attempt
 };
 
 struct PodMemory {
-  bool admitted = false;       // it fits this node, or ran here before this kubelet did
+  bool admitted = false;       // the pod fits this node, or was running before this kubelet started
   std::optional<Ended> ended;  // set on rejection or eviction; never cleared
   std::map<std::string, ProbeVerdict> probes;
   std::map<std::string, StartNote> notes;
   std::map<std::string, KillState> kills;
   std::set<std::string> to_restart;             // ids of containers that were stopped in order to start again
-  std::map<std::string, PostStart> post_start;  // by container id; absent: it has none, or it is done
+  std::map<std::string, PostStart> post_start;  // by container id; absent: no hook, or it has succeeded
   std::map<std::string, OldSize> old_sizes;
   std::optional<PendingResize> pending_resize;
-  std::optional<std::int64_t> ending_since_ms;  // when the first container was asked to end with the pod
+  std::optional<std::int64_t> ending_since_ms;  // when the kubelet began to stop the pod's containers
   bool volumes_ready = false;
   bool empty_dirs_removed = false;  // set after the pod has finished
   bool remains_go = false;          // the pod has ended, and its containers are removed to make room
-  bool files_go = false;            // the disk is needed at once: the containers and the folder are removed
+  bool files_go = false;  // disk space is needed at once, so the containers and the folder are removed
   bool folder_removed = false;
   StartNote volumes;               // why the volumes are not ready
   StartNote sandbox;               // why the sandbox could not be created

@@ -99,8 +99,8 @@ class Planner {
   std::int64_t grace_ms() const {
     if (memory_.removed) return 0;
     const auto& deletion = pod_.metadata.deletionGracePeriodSeconds;
-    // This also applies to a pod that is being deleted, so its owner cannot choose how long it exceeds its
-    // limits.
+    // The short grace period of an eviction also applies to a terminating pod. Otherwise its owner could
+    // choose how long it exceeds its limits.
     if (memory_.ended && deletion != 0) return kEvictionGraceMs;
     return deletion_grace_ms(pod_);
   }
@@ -230,7 +230,7 @@ class Planner {
       if (left-- == 0) return;
       const ObservedContainer* made = observed_.latest(c.name);
       const v1::ContainerStatus* before = reported(pod_, c.name);
-      if (made && made->state == RunState::kCreated) {  // by a kubelet that died before it started it
+      if (made && made->state == RunState::kCreated) {  // an earlier kubelet died before starting it
         const bool here = made->sandbox_id == sandbox.id;
         if (!held_back(note_of(c.name)))
           add({.kind = here ? ActionKind::kStartContainer : ActionKind::kRemoveContainer,
@@ -314,8 +314,8 @@ class Planner {
     return it == memory_.post_start.end() ? std::nullopt : std::optional(it->second);
   }
 
-  // Containers start in their order, and each waits for the postStart hooks of those before it. People rely
-  // on it: a proxy's hook ends when the proxy can be used.
+  // Containers start in order, and each waits for the postStart hooks of the earlier containers. Users rely
+  // on this: the hook of a proxy returns when the proxy is ready.
   void add_start(const v1::Container& c, Action action) {
     if (starts_wait_) return;
     add(std::move(action));

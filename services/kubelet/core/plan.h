@@ -37,7 +37,7 @@ struct Action {
   std::int64_t backoff_ms = 0;
   std::int64_t grace_ms = 0;
   std::string message;
-  bool restart = false;   // kBeginKill: the container starts again, whatever its exit code will be
+  bool restart = false;   // kBeginKill: the container restarts regardless of its exit code
   bool ends_pod = false;  // kBeginKill: all containers of the pod end
 };
 
@@ -46,7 +46,7 @@ struct Plan {
   std::int64_t wake_at_ms = 0;  // the latest Now::ms for the next plan; 0: only after a change
 };
 
-inline constexpr std::int64_t kMinimumGraceMs = 2'000;  // after SIGTERM, however little grace is left
+inline constexpr std::int64_t kMinimumGraceMs = 2'000;  // the minimum time between SIGTERM and SIGKILL
 
 Plan make_plan(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory, Now now);
 

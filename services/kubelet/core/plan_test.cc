@@ -24,7 +24,8 @@ v1::Pod pod_from(const std::string& spec) {
   return pod;
 }
 
-// A runtime and worker in one: does what the plan says; containers end when the test says so.
+// Simulates both the runtime and the pod worker. It executes plans, and the test decides when containers
+// exit.
 struct World {
   v1::Pod pod;
   ObservedPod observed;
@@ -38,7 +39,7 @@ struct World {
 
   explicit World(v1::Pod p) : pod(std::move(p)) { memory.first_seen_ms = now; }
 
-  void restart_kubelet() {  // what is not in the runtime or the API is forgotten
+  void restart_kubelet() {  // only the state in the runtime and the API survives
     memory = {};
     memory.first_seen_ms = now;
   }
@@ -174,7 +175,7 @@ std::string condition(const v1::PodStatus& s, const std::string& type) {
 
 }  // namespace
 
-TEST_CASE("init containers run in order, a sidecar goes on, then the containers start") {
+TEST_CASE("init containers run in order, a sidecar keeps running, then the containers start") {
   World w(pod_from(
       R"({"initContainers":[{"name":"i1","image":"i"},{"name":"side","image":"i","restartPolicy":"Always"},
     {"name":"i2","image":"i"}],"containers":[{"name":"a","image":"i"}]})"));
@@ -218,7 +219,7 @@ TEST_CASE("ephemeral containers start at once, and only once") {
   const v1::PodStatus status = w.status();
   REQUIRE(status.ephemeralContainerStatuses.size() == 2);
   CHECK(status.ephemeralContainerStatuses[0].state.terminated->exitCode == 3);
-  CHECK(condition(status, "Ready") == "True");  // they do not count
+  CHECK(condition(status, "Ready") == "True");  // ephemeral containers do not affect readiness
 
   SECTION("the runtime has lost one that ran") {
     w.pod.status = status;
@@ -239,7 +240,7 @@ TEST_CASE("ephemeral containers start at once, and only once") {
   }
 }
 
-TEST_CASE("a pod goes on when it gets more ephemeral containers than a node takes") {
+TEST_CASE("a pod keeps running when its ephemeral containers exceed the node's limit") {
   World w(pod_from(R"({"containers":[{"name":"a","image":"i"}]})"));
   for (std::size_t i = 0; i < kMostContainers + 5; ++i) {
     v1::EphemeralContainer debugger;
@@ -256,7 +257,7 @@ TEST_CASE("a pod goes on when it gets more ephemeral containers than a node take
   CHECK(w.order == std::vector<std::string>{"d0", "a"});
 }
 
-TEST_CASE("a container with a postStart hook is up when the hook is done, and those behind it wait") {
+TEST_CASE("a container counts as started after its postStart hook, and later containers wait for it") {
   World w(pod_from(R"({"containers":[{"name":"a","image":"i"},
     {"name":"b","image":"i","lifecycle":{"postStart":{"sleep":{"seconds":5}}}},{"name":"c","image":"i"}]})"));
   w.settle();
@@ -264,7 +265,7 @@ TEST_CASE("a container with a postStart hook is up when the hook is done, and th
   CHECK(w.status().phase == "Pending");
   CHECK(w.status().containerStatuses[0].ready);
   CHECK(w.status().containerStatuses[1].state.waiting->reason == "ContainerCreating");
-  w.exit("a", 1);  // what is in front of it is started again meanwhile
+  w.exit("a", 1);  // an earlier container can restart while the hook runs
   w.settle();
   CHECK(w.order == std::vector<std::string>{"a", "b", "a"});
   const std::string b = w.observed.latest("b")->id;
@@ -283,7 +284,7 @@ TEST_CASE("a container with a postStart hook is up when the hook is done, and th
   }
 }
 
-TEST_CASE("a pod with more containers or volumes than a node can bear fails at once") {
+TEST_CASE("a pod with more containers or volumes than a node allows fails at once") {
   World w(pod_from("{}"));
   SECTION("containers") {
     for (std::size_t i = 0; i <= kMostContainers; ++i)
@@ -335,7 +336,7 @@ TEST_CASE("a container's status shows its resources and mounts") {
     CHECK(shown.find(part) != std::string::npos);
 }
 
-TEST_CASE("crashes: at once, then after 10 s doubling to 5 min, forgiven after 10 min of running") {
+TEST_CASE("crashes: the back-off is 0, then 10 s doubling to 5 min, and resets after 10 min of running") {
   World w(pod_from(R"({"containers":[{"name":"a","image":"i"}]})"));
   w.settle();
   std::vector<std::int64_t> waits;
@@ -358,7 +359,7 @@ TEST_CASE("crashes: at once, then after 10 s doubling to 5 min, forgiven after 1
   w.exit("a", 1);
   w.settle();
   CHECK(w.observed.latest("a")->attempt == 9);
-  CHECK(w.observed.containers.size() == 2);  // the one that runs and the one before it
+  CHECK(w.observed.containers.size() == 2);  // the current and the previous attempt
 }
 
 TEST_CASE("logs come from the current or the previous run of a container") {
@@ -378,12 +379,12 @@ TEST_CASE("logs come from the current or the previous run of a container") {
   CHECK(runs() == second + " " + first);
   w.exit("a", 1);
   w.settle();
-  CHECK(runs() == second + " " + second);  // it waits for the next attempt
+  CHECK(runs() == second + " " + second);  // the container waits for its next attempt
   w.pod.spec.restartPolicy = "Never";
-  CHECK(runs() == second + " " + first);  // it has ended
+  CHECK(runs() == second + " " + first);  // the container has ended
 }
 
-TEST_CASE("a pod that fails while one of its containers restarts shows how that one has ended") {
+TEST_CASE("a pod that fails during a container's restart shows how that container ended") {
   World w(pod_from(R"({"containers":[{"name":"a","image":"i"}]})"));
   w.settle();
   w.pod.spec.containers[0].image = "j";
@@ -396,7 +397,7 @@ TEST_CASE("a pod that fails while one of its containers restarts shows how that 
     CHECK(status.phase == "Failed");
     REQUIRE(status.containerStatuses[0].state.terminated);
     CHECK(status.containerStatuses[0].state.terminated->exitCode == 143);
-    w.pod.status = status;  // it is all that a new kubelet knows of the eviction
+    w.pod.status = status;  // a new kubelet learns of the eviction only from the status
     w.memory.ended.reset();
   }
 }
@@ -422,7 +423,7 @@ TEST_CASE("restart policies and phases") {
   }
 }
 
-TEST_CASE("a container that is stopped in order to restart it starts again, also when it ends with 0") {
+TEST_CASE("a container that is stopped for a restart starts again, even if it exits with code 0") {
   struct Row {
     const char *policy, *why;
     bool again;
@@ -448,12 +449,12 @@ TEST_CASE("a container that is stopped in order to restart it starts again, also
     CHECK(w.status().containerStatuses[0].state.terminated.has_value() != row.again);
     w.settle();
     CHECK(w.started == (row.again ? 2 : 1));
-    w.exit("a", 0);  // this time by itself
+    w.exit("a", 0);  // this time the kubelet has not stopped it
     CHECK(w.status().phase == "Succeeded");
   }
 }
 
-TEST_CASE("an init container that runs keeps the image that it has begun with") {
+TEST_CASE("a running init container is not restarted when its image changes") {
   World w(
       pod_from(R"({"initContainers":[{"name":"i","image":"i"}],"containers":[{"name":"a","image":"i"}]})"));
   w.settle();
@@ -469,7 +470,7 @@ TEST_CASE("a deleted pod: SIGTERM, grace, SIGKILL, then nothing is left") {
   w.pod.metadata.deletionGracePeriodSeconds = 30;
   w.settle();
   CHECK_FALSE(w.deleted);
-  CHECK(condition(w.status(), "Ready") == "True");  // it serves until it ends
+  CHECK(condition(w.status(), "Ready") == "True");  // the pod stays ready until its containers exit
   CHECK(w.plan().wake_at_ms == w.now + 30'000);
   w.exit("a", 0);
   w.settle();
@@ -570,7 +571,7 @@ TEST_CASE("a clock that is set back delays neither the end of a pod nor a restar
   CHECK(w.deleted);
 }
 
-TEST_CASE("a pod over a limit is stopped soon, however long its owner wants it to take") {
+TEST_CASE("a pod that exceeds a limit is stopped soon, regardless of its grace period") {
   for (const bool deleted : {true, false}) {
     INFO(deleted);
     World w(pod_from(R"({"terminationGracePeriodSeconds":86400,"containers":[{"name":"a","image":"i"}]})"));
@@ -579,7 +580,7 @@ TEST_CASE("a pod over a limit is stopped soon, however long its owner wants it t
       w.pod.metadata.deletionTimestamp = api::Time{w.now};
       w.pod.metadata.deletionGracePeriodSeconds = 86400;
     } else {
-      w.pod.status.phase = "Failed";  // by a client that may write the status
+      w.pod.status.phase = "Failed";  // another client has written the status
     }
     w.settle();
     w.now += 3'600'000;
@@ -596,7 +597,7 @@ TEST_CASE("an evicted pod loses its containers and its folder, also after a rest
   World w(pod_from(kTwo));
   w.settle();
   w.memory.ended = Ended{"Evicted", "The node was low on resource: memory. ", true};
-  CHECK(condition(w.status(), "DisruptionTarget").empty());  // not while its containers run
+  CHECK(condition(w.status(), "DisruptionTarget").empty());  // the containers are still running
   w.exit("a", 137);
   w.exit("b", 137);
   w.pod.status = w.status();
@@ -609,7 +610,7 @@ TEST_CASE("an evicted pod loses its containers and its folder, also after a rest
   CHECK(w.status().containerStatuses[0].state.terminated);
 }
 
-TEST_CASE("a dead sandbox takes its containers along, and all of them start again") {
+TEST_CASE("when a sandbox dies, all its containers are restarted") {
   World w(pod_from(kTwo));
   w.settle();
   w.observed.sandboxes[0].state = RunState::kExited;
@@ -638,12 +639,12 @@ TEST_CASE("a pod that ends its own sandbox again and again restarts more and mor
   CHECK(w.started <= 16);
 }
 
-TEST_CASE("restart counts and the last end of a container survive the loss of all containers") {
+TEST_CASE("restart counts and last termination states survive the loss of all containers") {
   World w(pod_from(kTwo));
   w.settle();
   w.exit("a", 3);
   w.settle();
-  const auto lose_all = [&] {  // as ./dev down does
+  const auto lose_all = [&] {  // simulates ./dev down
     w.pod.status = w.status();
     w.observed = {};
     w.restart_kubelet();
@@ -656,7 +657,7 @@ TEST_CASE("restart counts and the last end of a container survive the loss of al
     CHECK(status.containerStatuses[0].lastState.terminated->exitCode == 3);
     CHECK(status.containerStatuses[1].restartCount == 1);
     CHECK(status.containerStatuses[1].lastState.terminated->reason == "ContainerStatusUnknown");
-    w.pod.status = status;  // the API has it now
+    w.pod.status = status;  // the API has stored the status
   }
   w.settle();
   for (int look = 0; look < 2; ++look) {
@@ -688,7 +689,7 @@ TEST_CASE("a pod that is to run once does not run again when its containers are 
   CHECK(w.status().containerStatuses[0].state.terminated->exitCode == 0);
 }
 
-TEST_CASE("a kubelet that dies after any step converges without restarting what runs") {
+TEST_CASE("a kubelet that dies after any step converges without restarting running containers") {
   for (int step = 0; step < 20; ++step) {
     INFO("dies before action " << step);
     World w(pod_from(kTwo));
@@ -735,7 +736,7 @@ TEST_CASE("random histories keep the invariants") {
       w.pod.status = status;
       if (random->below(10) == 0) w.observed = {};
     }
-    // Left alone, it comes to rest with everything running.
+    // Without further disturbances, the pod converges and all its containers run.
     for (int i = 0; i < 20; ++i) {
       w.now += 400'000;
       if (const auto* init = w.observed.latest("i"); init && init->state == RunState::kRunning)
@@ -754,7 +755,7 @@ TEST_CASE("random histories keep the invariants") {
   }
 }
 
-TEST_CASE("the containers of a pod share its processes, and the node keeps a quarter") {
+TEST_CASE("a pod's containers share its process limit, and the node reserves a quarter of all processes") {
   NodeCapacity node;
   node.processes = 32'000;
   CHECK(most_processes(node) == 24'000);

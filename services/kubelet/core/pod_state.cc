@@ -120,7 +120,7 @@ const v1::ContainerStatus* reported(const v1::Pod& pod, const std::string& name)
 api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& status) {
   if (status.state.terminated) return status.state.terminated;
   if (status.lastState.terminated || !status.state.running) return status.lastState.terminated;
-  v1::ContainerStateTerminated unknown;  // in the words of upstream's kubelet
+  v1::ContainerStateTerminated unknown;  // the texts match Kubernetes' kubelet
   unknown.exitCode = 137;
   unknown.reason = "ContainerStatusUnknown";
   unknown.message =
@@ -230,7 +230,7 @@ std::string refusal(const v1::Pod& pod) {
     if (!volume.projected) continue;
     for (const auto& source : volume.projected->sources) tokens += source.serviceAccountToken ? 1 : 0;
   }
-  constexpr std::size_t kMostReferences = 1'000;  // an api-server remembers each, to let the node read it
+  constexpr std::size_t kMostReferences = 1'000;  // the api-server tracks each one to authorize the node
   const PodReferences references = references_of(pod);
   struct Count {
     const char* what;

@@ -1,6 +1,5 @@
-// The state of a pod, as it follows from what the API and the runtime say: which containers have ended for
-// good, how long one has to wait for its next attempt. Both the plan and the status use these functions.
-// Pure.
+// Derives the state of a pod from the API and the runtime: which containers have ended permanently, and how
+// long each must wait for its next attempt. Both the plan and the status use these functions. Pure.
 #pragma once
 
 #include <algorithm>
@@ -29,7 +28,7 @@ inline std::int64_t to_ms(std::int64_t seconds) {
   return std::clamp<std::int64_t>(seconds, 0, 31'536'000'000) * 1000;
 }
 
-// The grace period that the deletion of the pod names, or else that of its spec.
+// The pod's deletionGracePeriodSeconds if it is set, otherwise its terminationGracePeriodSeconds.
 inline std::int64_t deletion_grace_ms(const v1::Pod& pod) {
   return to_ms(
       pod.metadata.deletionGracePeriodSeconds.value_or(pod.spec.terminationGracePeriodSeconds.value_or(30)));
@@ -39,11 +38,12 @@ const v1::Container* find_container(const v1::Pod& pod, const std::string& name,
 const v1::EphemeralContainer* find_ephemeral(const v1::Pod& pod, const std::string& name);
 // Converts an ephemeral container to a container. Only its target is lost.
 v1::Container as_container(const v1::EphemeralContainer& container);
-// How many of the pod's ephemeral containers this kubelet starts. The pod goes on without the others.
+// How many of the pod's ephemeral containers this kubelet starts. The pod keeps running if it has more.
 std::size_t most_ephemeral(const v1::Pod& pod);
 using api::is_sidecar;
 std::string container_hash(const v1::Container& container);
-bool restarts(const v1::Pod& pod, const v1::Container& container, bool init, int exit_code);  // by its policy
+// Whether the restart policy restarts the container after this exit code.
+bool restarts(const v1::Pod& pod, const v1::Container& container, bool init, int exit_code);
 // Also true when the kubelet has stopped the container for a restart, even if it exited with code 0.
 bool starts_again(const v1::Pod& pod, const v1::Container& container, bool init,
                   const ObservedContainer& dead, const PodMemory& memory);
@@ -52,13 +52,14 @@ bool starts_again(const v1::Pod& pod, const v1::Container& container, bool init,
 const v1::ContainerStatus* reported(const v1::Pod& pod, const std::string& name);
 // How the last run of a lost container ended; nullopt: it never ran.
 api::Box<v1::ContainerStateTerminated> lost_end(const v1::ContainerStatus& status);
-// The restart count of the next container with this name. `latest`: the one that the runtime knows, or null.
+// The restart count of the next container with this name. `latest` is the newest attempt in the runtime, or
+// null.
 int next_attempt(const v1::Pod& pod, const std::string& name, const ObservedContainer* latest);
-std::int64_t owed_backoff_ms(const ObservedContainer& dead);  // before the next attempt
+std::int64_t owed_backoff_ms(const ObservedContainer& dead);  // the delay before the next attempt
 // Returns the remaining back-off of the container. A container with a new image starts without a back-off.
 std::int64_t backoff_left_ms(const v1::Container& container, const ObservedContainer& dead,
                              std::int64_t unix_ms);
-std::int64_t next_backoff_ms(const ObservedContainer* dead);  // label of the next attempt
+std::int64_t next_backoff_ms(const ObservedContainer* dead);  // the back-off to record in the next attempt
 bool initialized(const v1::Pod& pod, const ObservedPod& observed, const PodMemory& memory);
 bool is_started(const v1::Container& container, const ObservedContainer* observed, const PodMemory& memory);
 bool init_failed(const v1::Pod& pod, const ObservedPod& observed);  // failed, with no retry

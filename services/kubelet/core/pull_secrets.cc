@@ -17,7 +17,7 @@ bool is_default(std::string_view host) {
 }
 
 struct RegistryLocation {
-  std::string host;  // without the port
+  std::string host;  // excludes the port
   std::string port;
   std::string path;  // "" or "/a/b"
 };
@@ -42,7 +42,7 @@ RegistryLocation location_of_key(std::string_view key) {
     if (key.starts_with(scheme)) key.remove_prefix(scheme.size());
   }
   RegistryLocation out = split_location(key);
-  // The versions of the registry protocol that Docker writes into its keys say nothing about the path.
+  // Docker's keys may contain a version of the registry protocol, which is not part of the repository path.
   for (const std::string_view version : {"/v1", "/v2"}) {
     if (out.path == version) out.path.clear();
   }
@@ -67,7 +67,7 @@ bool host_matches(const std::string& pattern, const std::string& host) {
   const std::vector<std::string> labels = split(host, '.');
   if (patterns.size() != labels.size()) return false;
   for (std::size_t i = 0; i < labels.size(); ++i) {
-    // Two stars at the most: matching stays cheap whatever a secret says.
+    // At most two wildcards are allowed, so that no Secret can make matching expensive.
     if (std::count(patterns[i].begin(), patterns[i].end(), '*') > 2) return false;
     if (!label_matches(patterns[i], labels[i])) return false;
   }

@@ -48,7 +48,7 @@ TEST_CASE("a credential goes to its registry and to no other") {
   }
 }
 
-TEST_CASE("formats of pull secrets, the longest key first, damaged ones passed over") {
+TEST_CASE("all pull secret formats are read, the longest key wins, and damaged secrets are skipped") {
   const std::string image = "r.example.com/team/app";
   const auto found =
       credentials_for(image, {"not json", "[]", R"({"auths":7})", config("r.example.com", "wide"),
@@ -59,7 +59,7 @@ TEST_CASE("formats of pull secrets, the longest key first, damaged ones passed o
   CHECK(found[1].user == "wide");
 }
 
-TEST_CASE("a credential that no header can have is left out") {
+TEST_CASE("a credential that does not fit into a header is skipped") {
   CHECK(credentials_for("r.example.com/a", {config("r.example.com", std::string(60'000, 'u'))}).size() == 1);
   CHECK(credentials_for("r.example.com/a", {config("r.example.com", std::string(70'000, 'u'))}).empty());
 }

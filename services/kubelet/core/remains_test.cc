@@ -16,7 +16,7 @@ ObservedContainer listed(const std::string& pod, std::int64_t created_ms, std::s
 
 }  // namespace
 
-TEST_CASE("pods that are over keep their containers, the newest first, until these take too much") {
+TEST_CASE("the newest finished pods keep their containers, up to a size limit") {
   const std::vector<ObservedContainer> all{listed("old", 1, 40),    listed("old", 2, 10),
                                            listed("new", 9, 50),    listed("middle", 5, 30),
                                            listed("runs", 3, 1000), listed("gone", 4, 1000)};
@@ -24,6 +24,6 @@ TEST_CASE("pods that are over keep their containers, the newest first, until the
   CHECK(pods_to_clear(all, over, 130).empty());
   CHECK(pods_to_clear(all, over, 129) == std::set<std::string>{"old"});
   CHECK(pods_to_clear(all, over, 79) == std::set<std::string>{"old", "middle"});
-  CHECK(pods_to_clear(all, over, 49) == std::set<std::string>{"new", "old"});  // too large by itself
+  CHECK(pods_to_clear(all, over, 49) == std::set<std::string>{"new", "old"});  // "new" alone is too large
   CHECK(pods_to_clear(all, over, 0) == std::set<std::string>{"old", "middle", "new"});
 }

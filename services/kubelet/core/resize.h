@@ -23,8 +23,8 @@ v1::Pod with_reported_size(v1::Pod pod);
 // Whether an earlier kubelet may have ended in the middle of a resize.
 bool may_be_resizing(const v1::Pod& pod);
 
-// The requests of a pod change from `has` to `wanted`. `others`: those of the other pods of the node.
-// nullopt: the node has room.
+// Checks whether a pod's requests can change from `has` to `wanted`. `others` holds the requests of the
+// node's other pods. Returns nullopt if the node has room.
 std::optional<PendingResize> why_no_resize(const api::Resources& has, const api::Resources& wanted,
                                            const api::Resources& others, const api::Resources& allocatable);
 
@@ -33,7 +33,7 @@ std::optional<PendingResize> why_no_resize(const api::Resources& has, const api:
 void note_old_sizes(const v1::Pod& before, const v1::Pod& now, const ObservedPod& observed, bool all,
                     PodMemory& memory);
 
-// Whether the resizePolicy of the container asks for a restart to get from `has` to its size.
+// Whether the container's resizePolicy requires a restart to change from `has` to the resources in its spec.
 bool resize_restarts(const v1::Container& container, const v1::ResourceRequirements& has);
 
 }  // namespace coxswain::kubelet

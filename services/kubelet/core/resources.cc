@@ -105,7 +105,7 @@ int oom_score(const v1::Pod& pod, const v1::Container& c, const NodeCapacity& no
 
 std::int64_t shared_limit_milli(const v1::Pod& pod, const std::string& name) {
   constexpr std::int64_t kMost =
-      std::numeric_limits<std::int64_t>::max() / 4;  // so that sums do not overflow
+      std::numeric_limits<std::int64_t>::max() / 4;  // the margin keeps sums from overflowing
   if (!pod.spec.resources) return 0;
   return std::clamp<std::int64_t>(resource_milli(pod.spec.resources->limits, name).value_or(0), 0, kMost);
 }

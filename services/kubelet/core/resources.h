@@ -15,7 +15,7 @@ namespace coxswain::kubelet {
 struct NodeCapacity {
   std::int64_t milli_cpu = 1000;
   std::int64_t memory_bytes = 1 << 30;
-  int lowest_oom_score_adj = -1000;  // the lowest that the kernel allows; lower ones fail every start
+  int lowest_oom_score_adj = -1000;  // a lower score would make every container start fail
   std::int64_t processes = 32'768;   // threads count, too
   bool app_armor = false;            // whether the runtime can apply AppArmor profiles
   bool ipc_settings = true;  // whether a sandbox may have IPC sysctls; some nested machines forbid them
@@ -29,8 +29,8 @@ std::optional<std::int64_t> resource_milli(const std::map<std::string, std::stri
 // The limit of the pod as a whole (spec.resources); 0: it has none.
 std::int64_t shared_limit_milli(const v1::Pod& pod, const std::string& name);
 
-// The process limit for all pods together, and the one for each container of `pod`. The containers of a pod
-// share the limit of one pod.
+// The process limit of all pods together, and the process limit of each container of `pod`. A pod's limit is
+// divided among its containers.
 std::int64_t most_processes(const NodeCapacity& node);
 std::int64_t most_processes(const v1::Pod& pod, const NodeCapacity& node);
 

@@ -1,6 +1,6 @@
-// Smaller forms of a status, for a pod whose object has no room for the whole one. A status repeats texts of
-// the pod's user, such as images, paths and termination messages. The API must still get the phase and the
-// start time: without them, the scheduler does not count the pod, or counts it for ever. Pure.
+// Shortens a status that would make the Pod object too large. A status repeats user-supplied text, such as
+// images, paths and termination messages. The API must still get the phase and the start time: without them,
+// the scheduler does not count the pod, or counts it for ever. Pure.
 #pragma once
 
 #include "services/kubelet/core/model.h"

@@ -59,8 +59,8 @@ class StatusBuilder {
  private:
   const v1::PodStatus& old() const { return in_.pod.status; }
 
-  // Whether the pod was rejected before any container was made. Then its status names no containers: kubectl
-  // would show what they wait for, and not why the pod failed.
+  // Whether the pod was rejected before any container was created. Such a pod gets no container statuses,
+  // because kubectl would show their waiting reason instead of the pod's failure.
   bool rejected() const {
     const auto ended = [](const v1::ContainerStatus& s) {
       return s.state.terminated || s.lastState.terminated;
@@ -78,8 +78,8 @@ class StatusBuilder {
     std::string ip;
     const bool runs = sandbox && sandbox->state == RunState::kRunning;
     if (runs) ip = in_.pod.spec.hostNetwork ? in_.host_ip : sandbox->ip;
-    // The address of a dead sandbox goes to another pod. Proxies and Services ignore it only if this pod has
-    // ended.
+    // The address of a dead sandbox may go to another pod. Only a finished pod may keep showing it, because
+    // proxies and Services ignore finished pods.
     if (ip.empty() && (runs || out_.phase == "Failed" || out_.phase == "Succeeded")) ip = old().podIP;
     if (ip.empty()) return;
     out_.podIP = ip;
@@ -215,7 +215,7 @@ class StatusBuilder {
   bool ending() const { return in_.memory.removed || in_.pod.metadata.deletionTimestamp.has_value(); }
 
   bool is_ready(const v1::Container& c, const ObservedContainer& running) const {
-    if (!c.readinessProbe) return true;  // also while it is being stopped: it may still serve
+    if (!c.readinessProbe) return true;  // even a stopping container may still serve
     const auto it = in_.memory.probes.find(running.id);
     return it != in_.memory.probes.end() && it->second.ready;
   }
@@ -432,7 +432,7 @@ bool has_ended(const v1::PodStatus& status, const std::string& container) {
   return false;
 }
 
-// While a container waits for its next attempt, its last run is the previous one, too.
+// While a container waits for its next attempt, its last run provides both the current and the previous log.
 std::map<std::string, LoggedRuns> logged_runs(const ObservedPod& observed, const v1::PodStatus& status) {
   std::map<std::string, LoggedRuns> out;
   for (const auto& c : observed.containers) {

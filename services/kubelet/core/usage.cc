@@ -58,8 +58,8 @@ json::Value stats_of(const GroupUsage& usage, const std::string& time) {
        {"memory", json::Value::object({{"time", time}, {"workingSetBytes", usage.working_set_bytes}})}});
 }
 
-// A container with a limit runs in bursts, so a very short window would say nothing. A privileged container
-// can reset its counter.
+// A container with a CPU limit runs in bursts, so a very short window gives no useful rate. The counter can
+// also decrease, because a privileged container can reset it.
 void add_cpu_rate(json::Value& stats, const GroupUsage& before, const GroupUsage& now) {
   const std::int64_t window_ms = now.read_ms - before.read_ms;
   if (window_ms < kShortestWindowMs / 2 || now.cpu_ns < before.cpu_ns) return;

@@ -14,9 +14,9 @@ namespace coxswain::kubelet {
 
 // The usage of one control group.
 struct GroupUsage {
-  std::int64_t cpu_ns = 0;  // since the group was made
+  std::int64_t cpu_ns = 0;  // the CPU time since the group was created
   std::int64_t working_set_bytes = 0;
-  std::int64_t read_ms = 0;  // by the monotonic clock
+  std::int64_t read_ms = 0;  // monotonic time
 };
 
 struct ContainerUsage : GroupUsage {
@@ -27,11 +27,11 @@ struct ContainerUsage : GroupUsage {
 struct PodUsage {
   std::string ns;
   std::string name;
-  std::map<std::string, ContainerUsage> containers;  // those that run, by name
+  std::map<std::string, ContainerUsage> containers;  // running containers, by name
 };
 
 struct UsageSample {
-  std::int64_t now_ms = 0;  // by the monotonic clock
+  std::int64_t now_ms = 0;  // monotonic time
   std::int64_t unix_ms = 0;
   std::optional<GroupUsage> node;
   std::map<std::string, PodUsage> pods;  // by uid
@@ -42,8 +42,8 @@ inline constexpr std::int64_t kShortestWindowMs = 1'000;
 inline constexpr std::int64_t kWantedWindowMs = 10'000;
 inline constexpr std::int64_t kLongestWindowMs = 60'000;
 
-// Adds `sample` to `history`, and drops what no later window needs. The first sample that is left is where
-// the window begins.
+// Adds `sample` to `history`, and drops the samples that no later window needs. The window begins at the
+// first remaining sample.
 void remember_sample(std::deque<UsageSample>& history, const UsageSample& sample);
 
 // /metrics/resource, in the text format of Prometheus.

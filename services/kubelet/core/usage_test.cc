@@ -19,7 +19,7 @@ UsageSample sample_at(std::int64_t ms, const std::string& id, std::int64_t cpu_m
   return sample;
 }
 
-TEST_CASE("the use of processors is measured between two samples, or since the start of a container") {
+TEST_CASE("CPU usage is measured between two samples, or since the start of a container") {
   struct Row {
     const char* name;
     UsageSample before, now;

@@ -19,7 +19,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr const char* kMostConnections = "/proc/sys/net/netfilter/nf_conntrack_max";
-constexpr std::uint64_t kFewestConnections = 262'144;  // what the kernel allows with more than 4 GiB
+constexpr std::uint64_t kFewestConnections = 262'144;  // the kernel's default above 4 GiB of memory
 
 std::optional<std::uint64_t> read_number(const std::string& path) {
   std::ifstream in(path);
@@ -28,7 +28,7 @@ std::optional<std::uint64_t> read_number(const std::string& path) {
   return out;
 }
 
-// The size of the conntrack table. Only the network namespace of the machine can raise this.
+// The size of the conntrack table. It can be raised only from the machine's root network namespace.
 std::uint32_t most_connections() {
   if (conntrack_size() < kFewestConnections)
     (void)write_setting(kMostConnections, std::to_string(kFewestConnections));
@@ -38,8 +38,8 @@ std::uint32_t most_connections() {
 using namespace netfilter;
 
 constexpr std::uint32_t kToHostPort = 0x10000;  // the mark of packets from a pod to a host port of this node
-constexpr int kAfterServices = -90;  // and after the rules of Docker, which leave these packets out
-constexpr int kBeforeConntrack = -300, kAfterConntrack = -150;  // both are before all translations
+constexpr int kAfterServices = -90;  // this priority also follows Docker's rules, which skip these packets
+constexpr int kBeforeConntrack = -300, kAfterConntrack = -150;  // both priorities precede all NAT
 
 Rule hide_source() { return {Verdict{Verdict::kGoto, "hide_source"}}; }
 
@@ -76,26 +76,28 @@ void keep_out_forged_senders(const ForwardingOptions& options, Transaction& out)
   const auto add = [&out](const Rule& packets, const Expression& action) {
     out.push_back(AddRule{"forged_senders", packets + arrives_at("lo", false) + Rule{action}});
   };
-  // Only the bridge has pods behind it. Another sender with the address of a pod would use up the connections
-  // of that pod. The first address of the pods is the node's own: the node may use it to reach itself.
+  // Local pods send only through the bridge. A sender elsewhere that forges a pod's address would use up that
+  // pod's connection limit. The first address of the pod range is exempt: the node may use it to reach
+  // itself.
   add(address_in(PacketField::kSourceAddress, options.pods) + arrives_at(kBridge, false),
       Verdict{Verdict::kDrop, ""});
-  // Before conntrack, all packets count as invalid except the node's own, such as its broadcasts. The others
-  // are not dropped here: the kernel refuses them when it routes them, and those that only pass a bridge may
-  // be from a virtual machine that rightly has this address in its own network.
+  // Before conntrack, only the node's own packets, such as its broadcasts, count as valid. Other packets with
+  // a local source address are not dropped here. The kernel refuses them during routing, and a bridged packet
+  // may come from a virtual machine that legitimately has this address in its own network.
   add(packet_is_invalid() + address_is_local(PacketField::kSourceAddress) + arrives_at("loopback0", false),
       DoNotTrack{});
 }
 
-// Packets that no ordinary socket sends.
+// Drops packets that no ordinary socket can send.
 void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   out.push_back(AddChain{"prerouting", Hook{Hook::kPrerouting, Hook::kFilter, kAfterConntrack}});
   const auto drop = [&out](const Rule& packets) {
     out.push_back(AddRule{"prerouting", packets + Rule{Verdict{Verdict::kDrop, ""}}});
   };
   const Rule from_elsewhere = arrives_at(kBridge, false) + arrives_at("lo", false);
-  // Other nodes masquerade what their pods send to addresses outside of the cluster's range. So such a
-  // datagram is forged, and coxswain-dns would treat it as a pod's query. TCP is protected by its handshake.
+  // Other nodes masquerade their pods' traffic to addresses outside of the cluster's range. So a datagram
+  // from a remote pod to such an address is forged, and coxswain-dns would treat it as a pod's query. TCP is
+  // protected by its handshake.
   drop(protocol_is(IPPROTO_UDP) + address_in(PacketField::kSourceAddress, options.cluster) +
        address_in(PacketField::kDestinationAddress, options.cluster, false) + from_elsewhere +
        connection_is_new());
@@ -103,7 +105,7 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
   // limits and translations, and the answer would count as a connection of the receiver. Invalid segments of
   // TCP open nothing, and may be the end of a connection that conntrack has forgotten.
   drop(protocol_is(IPPROTO_UDP) + packet_is_invalid());
-  // With an error about a packet that was never sent, a pod could lower the node's MTU for any address.
+  // With an ICMP error about a packet that was never sent, a pod could lower the node's MTU for any address.
   drop(protocol_is(IPPROTO_ICMP) + arrives_at(kBridge) + packet_is_invalid());
   // The kernel refuses packets to loopback addresses only after Docker has translated them, for a port that
   // is published at 127.0.0.1. In WSL 2, the programs of Windows reach such ports through loopback0.
@@ -111,7 +113,7 @@ void drop_forgeries(const ForwardingOptions& options, Transaction& out) {
        arrives_at("loopback0", false));
 }
 
-// The senders are counted in groups, because forged addresses would fill a set with one element for each.
+// Senders are counted in groups. With one set element per sender, forged addresses would fill the set.
 void limit_other_machines(const ForwardingOptions& options, Transaction& out) {
   constexpr std::uint32_t kGroups = 1024;
   const std::uint32_t all = std::max(options.new_from_outside, 2u);
@@ -150,7 +152,7 @@ Transaction forwarding_rules(const ForwardingOptions& options) {
   const Rule from_pods = address_in(PacketField::kSourceAddress, options.pods);
   const Rule source{LoadField{PacketField::kSourceAddress, 0}}, drop{Verdict{Verdict::kDrop, ""}};
   std::string bridge = kBridge;
-  bridge.resize(16);  // as the kernel compares names of interfaces
+  bridge.resize(16);  // the kernel compares 16 bytes of an interface name
   Transaction out{AddTable{}, DeleteTable{}, AddTable{},
                   AddChain{"postrouting", Hook{Hook::kPostrouting, Hook::kNat, 100}}};
   out.push_back(AddChain{"hide_source", {}});
@@ -256,8 +258,8 @@ Result<void> Forwarding::slow_down(std::uint8_t protocol) {
 
 namespace {
 
-// The kernel sends the datagrams of a client to the pod that got the first one, also when that pod is gone
-// and another one has its address.
+// conntrack keeps sending a client's datagrams to the address that got the first one, even after that address
+// has gone to another pod. So the old flows must be deleted.
 void forget_old_flows(const Range& pods, const HostPorts& before, const HostPorts& now) {
   const auto is_stale = [&](Address address, const Flow& flow) {
     const HostPort port{address, IPPROTO_UDP, flow.port};

@@ -15,7 +15,7 @@ namespace coxswain::kubelet {
 
 inline constexpr const char* kBridge = "cox0";
 
-// "10.244.3.0/24" -> "10.244.3.1". nullopt: not an IPv4 range that holds a pod.
+// "10.244.3.0/24" -> "10.244.3.1". Returns nullopt unless `cidr` is an IPv4 range with room for a pod.
 std::optional<std::string> first_address(const std::string& cidr);
 
 // A port of the node that belongs to a pod, and where it leads.
@@ -34,21 +34,21 @@ using HostPorts = std::map<HostPort, PodPort>;
 
 struct ForwardingOptions {
   netfilter::Range pods, cluster;        // addresses of this node's pods, and of all pods
-  std::set<std::uint16_t> daemon_ports;  // TCP; of the cluster's own daemons
+  std::set<std::uint16_t> daemon_ports;  // the TCP ports of the cluster's daemons
   // Limits per pod: new connections per second (with a burst of ten times as many), and open connections. 0:
   // no limit, for kernels that do not support it.
   std::uint32_t new_connections = 0, open_connections = 0;
   // The host ports of this node's pods. A container runtime may forward their connections by a process of its
   // own, which takes memory and a port of the node for each client.
   HostPorts host_ports{};
-  // New flows per second of all other machines together, for a protocol that is slowed down. One sender may
-  // have half of them.
+  // The limit on new flows per second from all other machines, for a protocol that slow_down() has limited.
+  // One sender may use half of it.
   std::uint32_t new_from_outside = 0;
 };
 netfilter::Transaction forwarding_rules(const ForwardingOptions& options);  // pure
-netfilter::Transaction slow_down_rules(std::uint8_t protocol);              // pure; for the next ten minutes
+netfilter::Transaction slow_down_rules(std::uint8_t protocol);  // pure; the limit lasts ten minutes
 
-std::uint32_t conntrack_size();  // how many flows the kernel remembers at most
+std::uint32_t conntrack_size();  // the capacity of the conntrack table
 
 // Masquerades traffic from pods to the outside, but not to other pods and nodes. No pod can fill the
 // conntrack table, and local daemons need no entry in it to reach each other. Not thread-safe.

@@ -17,7 +17,7 @@ using namespace coxswain::kubelet;
 
 namespace {
 
-// How many connections of that client to that port the node remembers.
+// Counts the conntrack entries from `client` to `port`.
 int remembered(const char* client, std::uint16_t port) {
   int out = 0;
   const auto read = netfilter::forget_flows([&](const netfilter::Flow& flow) {
@@ -28,7 +28,7 @@ int remembered(const char* client, std::uint16_t port) {
   return out;
 }
 
-// How many connections the node remembers after this process has connected to itself.
+// Connects this process to itself, and counts the resulting conntrack entries.
 int remembered_for_loopback(std::uint16_t port) {
   const int server = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0),
             client = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -45,14 +45,13 @@ int remembered_for_loopback(std::uint16_t port) {
   return more;
 }
 
-// Sends `count` datagrams to a port, each from a different source port, and returns how many connections the
-// node remembers.
+// Sends `count` datagrams to a port, each from a different source port, and counts the conntrack entries.
 int remembered_for_pod(const Pod& pod, const char* address, std::uint16_t port, int count) {
   sockaddr_in where{};
   where.sin_family = AF_INET;
   where.sin_port = htons(port);
   ::inet_pton(AF_INET, "10.244.0.1", &where.sin_addr);
-  std::vector<int> sockets;  // open until the end, because the kernel gives out free ports again
+  std::vector<int> sockets;  // kept open, so that the kernel does not reuse their ports
   for (int i = 0; i < count; ++i) {
     sockets.push_back(socket_in(pod.process(), AF_INET, SOCK_DGRAM));
     ::sendto(sockets.back(), "x", 1, 0, reinterpret_cast<const sockaddr*>(&where), sizeof where);
@@ -61,7 +60,7 @@ int remembered_for_pod(const Pod& pod, const char* address, std::uint16_t port, 
   return remembered(address, port);
 }
 
-// The same with one port of the pod, and `count` ports from `first` on.
+// Like remembered_for_pod(), but sends from one source port to `count` ports, starting at `first`.
 int remembered_from_one_port(const Pod& pod, const char* address, std::uint16_t first, int count) {
   const int socket = socket_in(pod.process(), AF_INET, SOCK_DGRAM);
   sockaddr_in where{};
@@ -95,7 +94,7 @@ TEST_CASE("no pod fills the conntrack table, and local daemons need no entries i
   if (std::getenv("PRINT_RULES")) shell("nft list ruleset");
   CHECK(remembered_for_loopback(7443) == 1);
   CHECK(remembered_for_loopback(6443) == 0);
-  CHECK(reaches(::getpid(), ::getpid(), "10.244.0.1"));  // the node, by its address on the bridge
+  CHECK(reaches(::getpid(), ::getpid(), "10.244.0.1"));  // the node reaches its own bridge address
   const Pod greedy("veth1", "02:42:0a:f4:00:05", "10.244.0.5"),
       other("veth2", "02:42:0a:f4:00:06", "10.244.0.6");
   const int fast = remembered_for_pod(greedy, "10.244.0.5", 1001, 300);
@@ -113,13 +112,13 @@ TEST_CASE("no pod fills the conntrack table, and local daemons need no entries i
   const int peers = remembered_from_one_port(other, "10.244.0.6", 2001, 300);
   CHECK(peers >= 60);
   CHECK(peers < 100);
-  // Not a pod any more, but with the address of one. It sends to the hardware address of the bridge: with
-  // another one, the kernel would drop its packets before any rule.
+  // The sender leaves the bridge, but keeps its pod address. It sends to the bridge's hardware address,
+  // because the kernel would otherwise drop its packets before any rule sees them.
   REQUIRE(shell("ip link set veth3 nomaster && ip link set veth3 address 02:42:0a:f4:00:01"));
   CHECK(remembered_for_pod(neighbour, "10.244.0.7", 1004, 10) == 0);
 }
 
-TEST_CASE("the limit counts connections, not the packets of one that is never answered") {
+TEST_CASE("the limit counts an unanswered connection once, not once per packet") {
   if (!own_network()) return;
   auto table = netfilter::Table::open("coxswain-kubelet");
   REQUIRE(table.ok());
@@ -171,7 +170,7 @@ TEST_CASE("nft prints the rules while pods have connections, also after an upgra
   if (std::getenv("PRINT_RULES")) shell("nft list ruleset");
 }
 
-// A container runtime would forward them by a process of its own, with a port of the node for each.
+// A container runtime would forward these connections through a helper process, using a host port for each.
 TEST_CASE("pods reach the host ports of pods on their node, without the container runtime") {
   if (!own_network()) return;
   shell("echo 1 >/proc/sys/net/ipv4/ip_forward");
@@ -237,10 +236,10 @@ TEST_CASE("pods reach the host ports of pods on their node, without the containe
   if (std::getenv("PRINT_RULES")) shell("nft list ruleset");
   CHECK(answer(client, 5353) == 53);
   CHECK(answer(client, 5354) == 54);
-  CHECK(answer(client, 5355) == 0);  // of another address
+  CHECK(answer(client, 5355) == 0);  // this host port is bound to another address
   allow_hairpin(kBridge);
   filter_bridge(kBridge);
-  CHECK(answer(server, 5353) == 53);  // itself
+  CHECK(answer(server, 5353) == 53);  // the pod reaches its own host port
   CHECK(shell("grep -q 1 /sys/class/net/cox0/bridge/nf_call_iptables"));
   REQUIRE(shell("nft delete table ip coxswain-kubelet"));
   REQUIRE(forwarding->keep().ok());
@@ -251,12 +250,12 @@ TEST_CASE("pods reach the host ports of pods on their node, without the containe
   CHECK(answer_to(same_client) == 54);
   REQUIRE(forwarding->set_host_ports({}).ok());
   CHECK(answer(client, 5353) == 0);
-  CHECK(answer_to(same_client) == 0);  // its datagrams do not go on to the old pod
+  CHECK(answer_to(same_client) == 0);  // the existing flow no longer reaches the old pod
   ::close(same_client);
   for (const auto& [socket, own] : listening) ::close(socket);
 }
 
-TEST_CASE("a kernel without limits still gives pods their way out") {
+TEST_CASE("pods reach the outside even if the kernel does not support connection limits") {
   const auto pods = netfilter::Range::parse("10.244.0.0/24");
   const netfilter::Transaction rules = forwarding_rules({pods, pods, {6443}, 0, 0});
   bool masquerades = false;
@@ -280,7 +279,7 @@ TEST_CASE("the first address of a node's range belongs to its bridge") {
   }
 }
 
-TEST_CASE("pods keep their way out when another program removes its rules") {
+TEST_CASE("the masquerade rules are restored when another program removes them") {
   if (!own_network()) return;
   const auto masquerades = [] {
     return std::system(

@@ -12,7 +12,7 @@ Descriptor listen_at(const HostPorts::key_type& port) {
   const bool tcp = port.protocol == IPPROTO_TCP;
   Descriptor socket(::socket(AF_INET, (tcp ? SOCK_STREAM : SOCK_DGRAM) | SOCK_CLOEXEC, 0));
   const int yes = 1, smallest = 0;
-  ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &smallest, sizeof smallest);  // it is never read
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVBUF, &smallest, sizeof smallest);  // nothing reads the socket
   if (tcp) ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   sockaddr_in place{};
   place.sin_family = AF_INET;

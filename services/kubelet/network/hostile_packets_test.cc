@@ -32,10 +32,10 @@ std::string checksum(const std::string& bytes) {  // needs an even number of byt
   return netfilter::big_endian_16(static_cast<std::uint16_t>(~sum));
 }
 
-// An IPv4 packet with a datagram to kServerPort, and `padding` behind the datagram.
+// An IPv4 packet with a datagram to kServerPort, followed by `padding`.
 std::string datagram(const char* from, const char* to, const std::string& padding = "") {
   using netfilter::big_endian_16;
-  static std::uint16_t port = 40'000;  // each one is a new connection, and has its port as its payload
+  static std::uint16_t port = 40'000;  // each datagram gets a new source port, which is also its payload
   const std::string addresses = address_bytes(from) + address_bytes(to), length = big_endian_16(10);
   const std::string payload = big_endian_16(++port);
   const std::string udp = payload + big_endian_16(kServerPort) + length;
@@ -121,7 +121,7 @@ struct Network {
   }
 };
 
-TEST_CASE("datagrams that conntrack takes for invalid reach neither pods nor the node") {
+TEST_CASE("datagrams that conntrack considers invalid reach neither pods nor the node") {
   if (!own_network()) return;
   const Network net;
   for (const char* padding : {"", "xx"}) {
@@ -150,11 +150,11 @@ TEST_CASE("a port that is published at 127.0.0.1 is for the node only") {
   CHECK(reaches(::getpid(), ::getpid(), "127.0.0.3"));
 }
 
-TEST_CASE("a neighbour cannot ask the servers of the node in the name of another node's pod") {
+TEST_CASE("a neighbour cannot reach the node's servers with the forged address of a remote pod") {
   if (!own_network()) return;
   const Network net;
   net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kMachine), false);
-  // These are what other nodes really send: they keep the address of a pod within the cluster's range only.
+  // Legitimate packets: other nodes keep a pod's source address only for destinations in the cluster's range.
   net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kVictim), true);
   net.check_delivery(net.neighbour, kMachine, datagram(kRemotePod, kBridgeAddress), true);
   // A reply to the node's own datagram is legitimate, too.
@@ -166,14 +166,14 @@ TEST_CASE("a neighbour cannot ask the servers of the node in the name of another
 }
 
 // The kernel refuses such a packet only after conntrack has seen it.
-TEST_CASE("a neighbour cannot answer its own datagram in the name of the node or of a pod") {
+TEST_CASE("a neighbour cannot forge a reply from the node or a pod to its own datagram") {
   if (!own_network()) return;
   const Network net;
   for (const char* server : {kMachine, kVictim}) {
     INFO(server);
     const std::string question = datagram(kNeighbour, server);
     net.check_delivery(net.neighbour, kMachine, question, true);
-    std::string answer = question;  // the checksums do not depend on the order
+    std::string answer = question;  // swapping source and destination keeps the checksums valid
     answer.replace(12, 8, question.substr(16, 4) + question.substr(12, 4));
     answer.replace(20, 4, question.substr(22, 2) + question.substr(20, 2));
     net.check_delivery(net.neighbour, kMachine, answer, false);
@@ -202,7 +202,7 @@ TEST_CASE("an address of the node is refused as the sender, except between bridg
   for (int attempt = 0; attempt < 10 && !arrived; ++attempt)
     arrived = reaches(first.process(), second.process(), "192.0.2.60");
   CHECK(arrived);
-  // Such a flow would count as one of the node, and would not be forgotten when the table is crowded.
+  // Such a flow would count as the node's own, and would not be deleted when the table is nearly full.
   const auto remembered = netfilter::forget_flows(
       [](const netfilter::Flow& flow) { return flow.destination == parse_ipv4("192.0.2.60"); });
   REQUIRE(remembered.ok());
@@ -210,8 +210,8 @@ TEST_CASE("an address of the node is refused as the sender, except between bridg
   CHECK(shell("ip link del br9"));
 }
 
-// They come back through a network card, with the address of the node as their sender.
-TEST_CASE("the node hears its own broadcasts") {
+// Broadcasts come back through a network interface, with the node's address as their source.
+TEST_CASE("the node receives its own broadcasts") {
   if (!own_network()) return;
   const Network net;
   const int on = 1;
@@ -222,8 +222,8 @@ TEST_CASE("the node hears its own broadcasts") {
   CHECK(::poll(&heard, 1, 30'000) == 1);
 }
 
-// All that the neighbour then sends to this port of the node would count as an answer, and go to the pod.
-TEST_CASE("a pod cannot choose the port of the node that its packets leave from") {
+// Otherwise the neighbour's packets to that port of the node would count as replies, and go to the pod.
+TEST_CASE("a pod cannot choose the source port of its masqueraded packets") {
   if (!own_network()) return;
   const Network net;
   REQUIRE(shell("echo 1 >/proc/sys/net/ipv4/ip_forward"));
@@ -244,10 +244,10 @@ TEST_CASE("a pod cannot choose the port of the node that its packets leave from"
     CHECK(ntohs(seen.sin_port) >= 32768);
     kept += ntohs(seen.sin_port) == port;
   }
-  CHECK(kept < 3);  // one may be the same by chance
+  CHECK(kept < 3);  // a port may stay the same by chance
 }
 
-TEST_CASE("a pod cannot make the node send small packets to another machine") {
+TEST_CASE("a pod cannot lower the node's path MTU to another machine") {
   if (!own_network()) return;
   const Network net;
   const auto icmp = [](const char* from, const char* to, const std::string& type, const std::string& rest) {
@@ -264,7 +264,7 @@ TEST_CASE("a pod cannot make the node send small packets to another machine") {
   CHECK_FALSE(shell("ip route get 192.0.2.77 | grep -q mtu"));
 }
 
-// The bridge would show it to no rule for IPv4, and the receiver ignores the tag of VLAN 0.
+// A tagged frame would bypass the IPv4 rules on the bridge, and the receiver ignores the tag of VLAN 0.
 TEST_CASE("a pod cannot hide a packet behind a VLAN tag") {
   if (!own_network()) return;
   const Network net;

@@ -24,7 +24,7 @@ template <typename Address>
 int connect_to(const Address& address, Descriptor& socket) {
   socket = Descriptor(
       ::socket(reinterpret_cast<const sockaddr&>(address).sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const timeval limit{kConnectSeconds, 0};  // also of connect()
+  const timeval limit{kConnectSeconds, 0};  // the timeout also applies to connect()
   const int on = 1;
   if (!socket || ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) != 0) return errno;
   ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);

@@ -11,10 +11,10 @@
 
 namespace coxswain::kubelet {
 
-// Runs `task` in a thread that sees the network of `process`. kNotFound: the process is not here.
+// Runs `task` in a thread in the network namespace of `process`. kNotFound: the process is not visible.
 Result<void> run_inside(pid_t process, const std::function<Result<void>()>& task);
 
-// Connects to a program that listens at this port, also if it does so on loopback only. The socket does not
+// Connects to `port` in that namespace, even if the server listens only on loopback. The socket does not
 // block.
 Result<Descriptor> connect_inside(pid_t process, std::uint16_t port);
 

@@ -35,7 +35,7 @@ std::size_t used_entries() {
   return out;
 }
 
-// How many flows the senders have beyond `share` each.
+// Counts the flows that exceed a limit of `share` per sender.
 std::size_t beyond(const Senders& senders, std::size_t share) {
   std::size_t out = 0;
   for (const auto& [sender, flows] : senders) out += flows - std::min(flows, share);

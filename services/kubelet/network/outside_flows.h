@@ -18,8 +18,8 @@
 
 namespace coxswain::kubelet {
 
-// Numbers of flows, by their kind and by their sender. The kinds are in the order in which flows are given
-// up: first those that nothing depends on, and last those that are hard to forge.
+// Flow counts by kind and by sender. The kinds are in the order of deletion: unimportant flows come first,
+// and flows that are hard to forge come last.
 struct FlowCounts {
   enum Kind { kClosed, kBeginning, kDatagrams, kConnected, kKinds };
   std::array<std::unordered_map<std::uint64_t, std::size_t>, kKinds> of;

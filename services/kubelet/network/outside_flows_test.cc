@@ -16,10 +16,10 @@
 namespace coxswain::kubelet {
 namespace {
 
-TEST_CASE("a crowded table loses the flows that matter least, and those of the largest senders") {
+TEST_CASE("a nearly full table loses the least important flows first, starting with the largest senders") {
   struct Row {
     const char* what;
-    std::size_t used;  // of 3,200
+    std::size_t used;  // the table has room for 3,200 entries
     FlowCounts outside, forgotten;
   };
   const auto counts = [](auto... kinds) { return FlowCounts{{kinds...}}; };
@@ -46,11 +46,12 @@ TEST_CASE("a crowded table loses the flows that matter least, and those of the l
   CHECK(forgotten.of[FlowCounts::kConnected].empty());
 }
 
-TEST_CASE("a crowded table that cannot be relieved is read seldom, unless it grows") {
+TEST_CASE("a nearly full table with nothing to delete is scanned rarely, unless it grows") {
   struct Row {
     const char* what;
     std::size_t forgotten;
-    std::vector<std::size_t> used;  // of 3,200: after the look, and at the next turns; the last one stays
+    // The entries in use (of 3,200) after the scan and in each later turn; the last value repeats.
+    std::vector<std::size_t> used;
     int skipped;
   };
   const Row rows[] = {{"nothing to forget", 0, {2800}, Rest::kTurns},
@@ -153,13 +154,13 @@ TEST_CASE("a neighbour that holds connections leaves room for pods, the node and
     for (int i = 0; i < 6000 && crowded == 0; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
   CHECK(crowded == IPPROTO_TCP);
-  CHECK(flows_of(kFlooder) == 62);  // other machines keep a quarter together
+  CHECK(flows_of(kFlooder) == 62);  // other machines share a quarter of the table
   CHECK(flows_of(kClient) == 10);
   CHECK(flows_of("10.244.0.5") == 60);
   CHECK(flows_of(kOwnAddress) == 60);
 }
 
-TEST_CASE("connections that are closed make room for those that are open") {
+TEST_CASE("closed connections are deleted before open ones") {
   if (!own_network()) return;
   Node node;
   node.connect(node.neighbour.process(), kClient, kOwnAddress, 60);
@@ -173,7 +174,7 @@ TEST_CASE("connections that are closed make room for those that are open") {
   CHECK(flows_where([](const netfilter::Flow& flow) { return flow.assured && !flow.closed; }) == 70);
 }
 
-TEST_CASE("flows of IPv6 are forgotten, too: they are in the same table") {
+TEST_CASE("IPv6 flows are deleted, too, because they share the table") {
   if (!own_network()) return;
   const Node node;
   if (!shell("ip addr add fd00::1/64 dev veth3 nodad")) {
@@ -204,7 +205,7 @@ TEST_CASE("flows of IPv6 are forgotten, too: they are in the same table") {
   CHECK(made->crowded.empty());  // the kernel replaces flows without an answer by itself
 }
 
-TEST_CASE("other machines open flows at any rate, until their protocol has crowded the table") {
+TEST_CASE("other machines are not rate-limited until their protocol nearly fills the table") {
   if (!own_network()) return;
   const Node node;
   auto table = netfilter::Table::open("coxswain-kubelet");

@@ -12,7 +12,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr int kAcceptEvery = 12;  // calls of keep(): a runtime that was started again may have new rules
+constexpr int kAcceptEvery = 12;  // counted in calls of keep(); a restarted runtime may have new rules
 
 std::unique_ptr<PodPorts> open_ports(const std::string& resolv_conf) {
   // A node that is a container itself may have Docker's DNS server only.
@@ -92,7 +92,7 @@ void PodNetwork::keep_bridge() {
     if (made.ok() && !is_back)
       log_error("the container runtime lists the pod network, but its bridge is missing: restart the runtime",
                 {{"bridge", kBridge}});
-    seen_bridge_ = is_back || !made.ok();  // the runtime would do nothing the next time, either
+    seen_bridge_ = is_back || !made.ok();  // do not retry a call that succeeded without effect
   }
   seen_bridge_ = seen_bridge_ || exists;
 }
@@ -135,7 +135,7 @@ void PodNetwork::publish(const ObservedContainer& sandbox) {
   HostPorts ports = host_ports_of(sandbox);
   if (ports.empty()) return;
   Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, static_cast<pid_t>(sandbox.process), 0)));
-  if (!process) return;  // it has ended, or runs on another machine than the kubelet
+  if (!process) return;  // the sandbox has ended, or runs on another machine
   const std::lock_guard lock(mutex_);
   published_[sandbox.id] = {std::move(process), std::move(ports)};
   if (const auto updated = update_host_ports(); !updated.ok()) warn(updated.error());

@@ -43,7 +43,7 @@ class Bridge {
 
 struct PodNetworkOptions {
   std::string cluster_cidr;              // addresses of all pods: no masquerade towards them
-  std::set<std::uint16_t> daemon_ports;  // TCP; of the cluster's own daemons
+  std::set<std::uint16_t> daemon_ports;  // the TCP ports of the cluster's daemons
   std::string resolv_conf;               // the text of the node's file
   // The routes to the pods of other nodes; nullopt: not known yet.
   std::function<std::optional<std::set<Route>>()> routes = {};
@@ -67,7 +67,7 @@ class PodNetwork {
 
  private:
   struct Published {
-    Descriptor process;  // of the sandbox
+    Descriptor process;  // the sandbox's process
     HostPorts ports;
   };
   void keep_bridge();

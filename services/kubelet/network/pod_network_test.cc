@@ -10,7 +10,7 @@ using namespace coxswain::kubelet;
 
 namespace {
 
-// A runtime that has the network of the pods, and does not look for its bridge.
+// A runtime that reports success without checking whether the bridge exists.
 class CarelessRuntime : public Bridge {
  public:
   Result<void> make(const BridgeSpec&) override {
@@ -21,7 +21,7 @@ class CarelessRuntime : public Bridge {
   int asked = 0;
 };
 
-// Whether connect() succeeds with a line in the log.
+// Whether connect() succeeds and logs a warning.
 bool warns_about(PodNetwork& network, pid_t process) {
   ObservedContainer sandbox;
   sandbox.process = process;
@@ -38,7 +38,7 @@ bool warns_about(PodNetwork& network, pid_t process) {
 
 }  // namespace
 
-TEST_CASE("the runtime is asked once for a bridge that it does not make again") {
+TEST_CASE("a runtime that does not recreate a missing bridge is asked only once") {
   if (!own_network()) return;
   CarelessRuntime runtime;
   PodNetwork network(runtime, {"10.244.0.0/16", {6443}, ""});
@@ -53,7 +53,7 @@ TEST_CASE("the runtime is asked once for a bridge that it does not make again") 
   }
 }
 
-TEST_CASE("a sandbox that has just ended is no reason to warn that pods are not protected") {
+TEST_CASE("a sandbox that has just ended causes no warning about unprotected pods") {
   if (!own_network()) return;
   CarelessRuntime runtime;
   PodNetwork network(runtime, {"10.244.0.0/16", {6443}, ""});
@@ -62,5 +62,5 @@ TEST_CASE("a sandbox that has just ended is no reason to warn that pods are not 
   const Pod running("veth9", "02:42:0a:f4:00:09", "10.244.0.9");
   CHECK_FALSE(warns_about(network, running.process()));
   CHECK_FALSE(warns_about(network, ended));
-  CHECK(warns_about(network, ::getpid()));  // it runs, and is not at the bridge
+  CHECK(warns_about(network, ::getpid()));  // this process runs, but is not connected to the bridge
 }

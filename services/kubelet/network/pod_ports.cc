@@ -31,7 +31,7 @@ std::string row(std::uint32_t interface, const Neighbour& pod) {
   return host_order_32(interface) + pod.hardware_address + std::string(2, '\0') + key_of(pod.address);
 }
 
-// A frame with a VLAN tag is neither IPv4 nor ARP. The bridge would show it to no rule for IPv4.
+// A frame with a VLAN tag matches neither IPv4 nor ARP. It would bypass the IPv4 rules on the bridge.
 Rule ether_type_is(std::uint16_t type) {
   return {LoadEtherType{0}, Compare{Compare::kEqual, 0, big_endian_16(type)}};
 }
@@ -83,7 +83,7 @@ Transaction pod_port_rules(const PodAddresses& pods) {
                               belongs_to_pod(PacketField::kArpSender, PacketField::kArpSenderAddress) +
                               accept},
       AddRule{"from_pod", drop},
-      // The bridge gives frames of this group to the port itself, and they do not pass the hook above.
+      // The bridge delivers frames for kReservedGroup to the port itself, so they bypass the hook above.
       AddRule{"input", from_pod +
                            Rule{LoadField{PacketField::kReceiverGroup, 0},
                                 Compare{Compare::kEqual, 0, kReservedGroup}} +
@@ -103,18 +103,18 @@ Transaction remove_pod_port(std::uint32_t interface, const Neighbour& pod) {
   return {DeleteElement{"pod_ports", host_order_32(interface)}, DeleteElement{"pods", row(interface, pod)}};
 }
 
-// Without the first rule, any program can send as if every address were in its own network. The kernel then
-// resolves each address, and keeps it in a neighbour table that the whole machine shares. Addresses from
-// 224.0.0.0 on are multicast and broadcast.
+// Without the first rule, a program could treat every address as on-link. The kernel would resolve each one
+// and keep it in the neighbour table, which the whole machine shares. Addresses from 224.0.0.0 on are
+// multicast and broadcast.
 //
-// At 127.0.0.11, dockerd itself listens in the network of each pod. Its memory and descriptors are those of
-// the node, and it limits no connections.
+// dockerd runs a DNS server at 127.0.0.11 in each pod's network namespace. This server uses the node's memory
+// and descriptors, and has no connection limit.
 //
-// Because of Docker's rules for that server, the kernel remembers all connections inside of the pod, also
-// those to itself. All pods and the node share the table for them.
+// Docker's rules for that server turn on conntrack for all connections in the pod, even on loopback. All pods
+// and the node share the conntrack table.
 Transaction rules_inside(const Range& pods, bool uses_docker_dns, bool own_rules) {
   std::string card = "eth0";
-  card.resize(16);  // as the kernel compares names of interfaces
+  card.resize(16);  // the kernel compares 16 bytes of an interface name
   const Rule to_docker = address_in(PacketField::kDestinationAddress, Range::parse("127.0.0.11/32"));
   Transaction out{
       AddTable{},
@@ -154,7 +154,7 @@ void PodPorts::adopt() {
     if (key.size() != sizeof interface + 8 + sizeof address) return;
     std::memcpy(&interface, key.data(), sizeof interface);
     std::memcpy(&address, key.data() + 12, sizeof address);
-    pods_[interface] = {ntohl(address), std::string(key.substr(4, 6))};  // keep() forgets those that are gone
+    pods_[interface] = {ntohl(address), std::string(key.substr(4, 6))};  // keep() drops deleted ports
   });
   if (!read.ok() && read.error().code != ErrorCode::kNotFound)
     log_warning("cannot read the addresses of running pods", {{"error", read.error().message}});
@@ -206,8 +206,8 @@ Result<void> PodPorts::pin(std::uint32_t bridge, std::uint32_t port, const Neigh
   return links_.pin(bridge, pod);
 }
 
-// The bridge handles frames of the group in kReservedGroup itself. Some of them pass no hook at all, unless
-// it forwards them like others.
+// The bridge handles frames for kReservedGroup itself. Some of them bypass all hooks, unless the bridge is
+// set to forward them like other frames.
 void PodPorts::prepare_bridge(std::uint32_t bridge) {
   if (bridge == 0 || bridge == prepared_) return;
   constexpr const char* kAllThatCanBeForwarded = "0xfff8";
@@ -241,7 +241,7 @@ Result<void> PodPorts::keep() {
   return {};
 }
 
-// Connections of a pod that is gone could stay for days, and count for the next pod with its address.
+// The conntrack entries of a deleted pod could stay for days, and count for the next pod with its address.
 void PodPorts::forget(const std::vector<Address>& gone) {
   std::set<Address> free(gone.begin(), gone.end());
   for (const auto& [port, pod] : pods_) free.erase(pod.address);

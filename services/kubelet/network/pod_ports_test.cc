@@ -1,4 +1,4 @@
-// With the real kernel, in a network namespace of this process. Two pods and the bridge are in it.
+// These tests use the real kernel, with two pods and the bridge in a private network namespace.
 #include "services/kubelet/network/pod_ports.h"
 
 #include <catch2/catch.hpp>
@@ -150,7 +150,7 @@ TEST_CASE("a pod sends with its own addresses only") {
     CHECK(shell("nft list table bridge coxswain-kubelet | grep -q 10.244.0.5"));
   }
   SECTION("a process without a port is refused") {
-    for (const pid_t elsewhere : {::getpid(), 4'194'303}) {  // no process has the second number
+    for (const pid_t elsewhere : {::getpid(), 4'194'303}) {  // the second PID does not exist
       const auto bound = (*opened)->bind(elsewhere, "02:42:0a:f4:00:09", "10.244.0.9/24");
       REQUIRE_FALSE(bound.ok());
       CHECK(bound.error().code == ErrorCode::kNotFound);

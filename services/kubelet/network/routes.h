@@ -25,8 +25,8 @@ std::set<Route> own_routes(const std::string& table);
 
 class Routes {
  public:
-  // Adds what is missing in the kernel's table, and removes what is not wanted any more. Call it every few
-  // seconds. Routes of other programs stay, and the kernel prefers them.
+  // Adds missing routes to the kernel's table, and removes obsolete ones. Call it every few seconds. Routes
+  // of other programs stay, and the kernel prefers them.
   void keep(const std::set<Route>& wanted);
 
  private:

@@ -13,7 +13,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kLookEveryMs = 5'000;
-constexpr std::int64_t kPauseMs = 500;  // between two volumes: thousands of nodes ask the same API
+constexpr std::int64_t kPauseMs = 500;  // the pause between volumes limits the load on the api-server
 constexpr int kLooksForEachList = 12;
 
 client::ResourceInfo volumes() { return client::resource_of<v1::PersistentVolume>(); }

@@ -12,7 +12,7 @@
 
 namespace coxswain::kubelet {
 
-// Asks the API where the files of a claim are on this node. The error is what a FailedMount event says.
+// Asks the API where the files of a claim are on this node. The error is the message of a FailedMount event.
 Result<ClaimedVolume> find_claimed_volume(client::ApiClient& client, const std::string& node,
                                           const std::string& ns, const std::string& claim);
 

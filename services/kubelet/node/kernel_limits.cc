@@ -16,10 +16,10 @@ struct Limit {
 };
 
 constexpr Limit kLimits[] = {
-    {"fs/epoll/max_user_watches", 1'000'000'000},  // one for each connection
+    {"fs/epoll/max_user_watches", 1'000'000'000},  // each connection needs a watch
     {"fs/inotify/max_user_instances", 1'000'000},
     {"fs/inotify/max_user_watches", 1'000'000'000},
-    {"fs/aio-max-nr", 1'000'000'000},            // of all databases on the machine together
+    {"fs/aio-max-nr", 1'000'000'000},            // all databases on the machine share this limit
     {"fs/pipe-user-pages-soft", 1'000'000'000},  // above this limit, new pipes are small
     {"fs/file-max", 1'000'000'000},
     // Connections that a program has closed while the other side has not read everything. Above this number,

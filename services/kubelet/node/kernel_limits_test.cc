@@ -28,7 +28,7 @@ TEST_CASE("limits that pods share with the node are raised and never lowered") {
   std::ofstream(dir + "/fs/aio-max-nr") << "65536\n";
   std::ofstream(dir + "/fs/pipe-user-pages-soft") << "16384\n";
   std::ofstream(dir + "/fs/file-max") << "9223372036854775807\n";
-  CHECK(raise_kernel_limits(dir) == "fs/inotify/max_user_watches");  // this kernel does not have it
+  CHECK(raise_kernel_limits(dir) == "fs/inotify/max_user_watches");  // this limit's file is missing
   CHECK(read("fs/epoll/max_user_watches") == 1'000'000'000);
   CHECK(read("fs/inotify/max_user_instances") == 2'000'000);
   CHECK(read("fs/aio-max-nr") == 1'000'000'000);

@@ -1,4 +1,4 @@
-// Facts about this machine, read from /proc and friends.
+// Facts about this machine, read from /proc and other kernel interfaces.
 #pragma once
 
 #include <cstdint>
@@ -15,12 +15,12 @@ struct DiskSpace {
   std::uint64_t device = 0;                // tells file systems apart
 };
 
-inline constexpr std::int64_t kLowMemoryBytes = 100LL << 20;  // kept free of pods
+inline constexpr std::int64_t kLowMemoryBytes = 100LL << 20;  // memory that is reserved for the node
 
 struct Machine {
   NodeCapacity capacity;
-  DiskSpace disk;        // with the kubelet's root folder
-  DiskSpace image_disk;  // with the images and containers
+  DiskSpace disk;        // the disk with the kubelet's root folder
+  DiskSpace image_disk;  // the disk with the images and containers
   std::int64_t memory_available_bytes = 0;
   std::string machine_id, boot_id, system_uuid, kernel, os_image, architecture;
 };

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kImagesReported = 50;
 constexpr std::int64_t kMostImagesRestMs = 600'000;
-constexpr std::int64_t kFastMs = 1'000;       // until the node is ready
+constexpr std::int64_t kFastMs = 1'000;       // the interval until the node is ready
 constexpr std::int64_t kKeepRulesMs = 5'000;  // how soon externally removed packet rules are restored
 constexpr const char* kLeaseNamespace = "kube-node-lease";
 
@@ -131,8 +131,8 @@ bool NodeAgent::rest(std::int64_t ms, std::stop_token stop) {
   return true;
 }
 
-// When a user deletes the Node, its pods keep their addresses. With another range, other nodes could not
-// reach them any more.
+// When a user deletes the Node, its pods keep their addresses. So the new Node keeps the podCIDR; otherwise
+// other nodes could no longer reach these pods.
 v1::Node NodeAgent::make_node(const NodeAgentOptions& options, const std::string& pod_cidr) {
   v1::Node out;
   out.metadata.name = options.node_name;

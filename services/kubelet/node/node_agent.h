@@ -39,8 +39,8 @@ class NodeAgent {
   ~NodeAgent() { stop(); }
   void start();
   void stop();
-  // Reads the machine, and needs neither the API nor the runtime. The conditions of the node will show what
-  // it finds, also when an eviction ends the shortage before the next report. Thread-safe.
+  // Measures the machine without using the API or the runtime. Each shortage appears in the node's
+  // conditions, even if an eviction ends it before the next report. Thread-safe.
   std::vector<Shortage> shortages();
 
   // Pure: the Node to register. `pod_cidr`: the range of the pods that run here; empty: not known yet.
@@ -72,8 +72,9 @@ class NodeAgent {
   const std::function<bool()> runtime_ok_;
   const OnNetwork on_network_;
   std::mutex mutex_;
-  LastingPressure pressure_;                 // guarded by mutex_
-  std::optional<std::string> image_folder_;  // the node thread writes it with mutex_, and reads it without
+  LastingPressure pressure_;  // guarded by mutex_
+  // Only the node thread writes this, under mutex_, so that thread may read it without the lock.
+  std::optional<std::string> image_folder_;
   // Node thread only.
   std::vector<ImageInfo> images_;
   std::int64_t images_rest_until_ms_ = 0;

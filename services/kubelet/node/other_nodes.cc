@@ -23,7 +23,7 @@ bool is_machine(netfilter::Address address, const Range& cluster) {
 }
 
 struct Claim {
-  bool is_unusual = false;  // the controller-manager gives out ranges of one size, and writes them in one way
+  bool is_unusual = false;  // the size or notation differs from the controller-manager's ranges
   const NodePlace* node = nullptr;
   Route route;
   auto rank() const { return std::tie(is_unusual, node->created, node->metadata.name); }

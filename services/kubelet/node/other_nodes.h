@@ -17,8 +17,8 @@ struct NodePlace : client::NodeKind {
   struct Metadata {
     std::string namespace_, name, resourceVersion;
   } metadata;
-  std::string pod_cidr, address;  // of its pods, and its own; empty: it has none yet
-  std::string created;            // as RFC 3339 in UTC, which sorts by time
+  std::string pod_cidr, address;  // each is empty until the Node has it
+  std::string created;            // an RFC 3339 time in UTC, which sorts chronologically
 };
 void from_json(const json::Value& value, NodePlace& node);
 

@@ -46,7 +46,7 @@ TEST_CASE("a node has routes to the pods of other nodes, and to nothing else") {
     CHECK(routes(node("b", "10.244.1.0/24", address)).empty());
   }
   CHECK(routes_from("own", "10.244.0.0/16", {node("b", "10.244.1.0/24", "192.0.2.11")})
-            .empty());  // no own range yet
+            .empty());  // this node has no podCIDR yet
 
   const auto b = node("b", "10.244.1.0/24", "192.0.2.11"), thief = node("c", "10.244.1.0/25", "192.0.2.12");
   CHECK(routes_from("own", "10.244.0.0/16", {own, b, thief}) ==
@@ -54,16 +54,16 @@ TEST_CASE("a node has routes to the pods of other nodes, and to nothing else") {
   CHECK(routes_from("own", "10.244.0.0/16", {own, b, thief}).size() == 1);
 }
 
-TEST_CASE("a node does not get the packets of another one by claiming its range") {
+TEST_CASE("a node cannot attract another node's packets by claiming its range") {
   const auto own = node("own", "10.244.0.0/24", "192.0.2.10"),
              good = node("good", "10.244.130.0/24", "192.0.2.12");
   struct Row {
     const char* pods;
-    const char* year;  // of its registration
+    const char* year;  // the year in which the Node was created
   };
   for (const Row& row :
        {Row{"10.244.128.0/17", "2021"}, Row{"10.244.130.0/24", "2021"}, Row{"10.244.130.0/25", "2021"},
-        // The controller-manager gives out a range unless a Node has the same text.
+        // The controller-manager compares ranges as text, so it may assign a range that overlaps these.
         Row{"10.244.128.0/17", "2019"}, Row{"10.244.130.0/25", "2019"}, Row{"10.244.130.1/24", "2019"}}) {
     CAPTURE(row.pods, row.year);
     CHECK(routes_from("own", "10.244.0.0/16", {node("bad", row.pods, "192.0.2.11", row.year), good, own}) ==
@@ -71,7 +71,7 @@ TEST_CASE("a node does not get the packets of another one by claiming its range"
   }
 }
 
-TEST_CASE("routes follow the nodes, and those of others stay") {
+TEST_CASE("routes follow changes of the nodes, and routes of other programs stay") {
   if (!own_network()) return;
   REQUIRE(
       shell("ip link add uplink type veth peer name far && ip link set far up && ip addr add 192.0.2.10/24 "

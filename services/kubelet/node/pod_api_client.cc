@@ -69,7 +69,7 @@ api::ApiResult<void> PodApiClient::write_status(const v1::Pod& pod, const v1::Po
   json::Value owned = json::Value::object();
   for (const char* name : kOwned) {
     const json::Value* value = full.find(name);
-    owned.set(name, value ? *value : json::Value());  // null removes
+    owned.set(name, value ? *value : json::Value());  // null removes the field
   }
   const json::Value body = json::Value::object(
       {{"metadata", json::Value::object({{"uid", pod.metadata.uid}})}, {"status", std::move(owned)}});

@@ -40,7 +40,7 @@ TEST_CASE("a node is short of disk below the limits of --eviction-hard") {
   }
 }
 
-TEST_CASE("a shortage says what is short, and which files of pods are on that disk") {
+TEST_CASE("a shortage names its resource, and which pod files are on the affected disk") {
   const EvictionHard usual = parse_eviction_hard(kDefaultEvictionHard).value();
   Machine machine;
   machine.disk = {1000, 99, 1000, 50, 1};

@@ -12,11 +12,11 @@
 
 namespace coxswain::kubelet {
 
-// Pure. `groups`: what /proc/PID/cgroup says about a container. "": it is in no control group for pods, like
-// containers of earlier releases.
+// Pure. Returns the control group of all pods, given the text of a container's /proc/PID/cgroup. Returns ""
+// if the container is outside of that group, like containers of earlier releases.
 std::string pods_group(const std::string& groups);
 
-// Sets the limit if it is not set. `process`: of a container of any pod.
+// Sets the limit if it is not set. `process` may belong to any container of any pod.
 Result<void> limit_processes(pid_t process, std::int64_t most);
 
 // Pure. Returns the cgroup v2 file that makes the OOM killer end all processes of a container together, or ""

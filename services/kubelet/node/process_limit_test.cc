@@ -15,8 +15,8 @@ TEST_CASE("the control group of all pods is found in each version of control gro
            {"9:pids:/coxswain/0123\n2:cpu:/coxswain/0123\n0::/coxswain/0123\n",
             "/sys/fs/cgroup/pids/coxswain"},
            {"9:pids:/coxswain/0123\n0::/system.slice/docker.service\n", "/sys/fs/cgroup/pids/coxswain"},
-           {"9:pids:/\n0::/coxswain/0123\n", ""},  // it is ending
-           {"0::/docker/0123\n", ""},              // of an earlier release
+           {"9:pids:/\n0::/coxswain/0123\n", ""},  // the process is exiting
+           {"0::/docker/0123\n", ""},              // a container from an earlier release
            {"0::/coxswains/0123\n", ""},
            {"0::/../coxswain/0123\n", ""},
            {"", ""}}) {
@@ -25,7 +25,7 @@ TEST_CASE("the control group of all pods is found in each version of control gro
   }
 }
 
-TEST_CASE("the processes of a container end together, but not those of a pod or of all pods") {
+TEST_CASE("the group OOM kill applies to one container, never to a pod or to all pods") {
   for (const auto& [groups, file] : std::initializer_list<std::pair<const char*, const char*>>{
            {"0::/coxswain/0123\n", "/sys/fs/cgroup/coxswain/0123/memory.oom.group"},
            {"0::/coxswain/0123/inner/most\n", "/sys/fs/cgroup/coxswain/0123/memory.oom.group"},

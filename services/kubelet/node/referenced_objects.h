@@ -64,7 +64,7 @@ class ReferencedObjects {
       if (!item) item = std::make_shared<Item>(Item{ns, name});
       item->users.insert(&user);
       ++item->additions;
-      item->fresh = false;  // a new pod gets what the API has now
+      item->fresh = false;  // a new pod must get the current version
       user.items.push_back(item);
     }
   }
@@ -154,7 +154,7 @@ class ReferencedObjects {
     std::int64_t read_ms = 0;
     std::string version{};  // the last resourceVersion seen, or ""
     Pointer object{};       // null: there is none
-    std::size_t bytes = 0;  // of the copy
+    std::size_t bytes = 0;  // the size of the copy
   };
   using ItemPtr = std::shared_ptr<Item>;
   struct User {
@@ -194,7 +194,7 @@ class ReferencedObjects {
       const std::lock_guard lock(mutex_);
       if (!object && !client::is_not_found(answer.error())) {
         if (client::is_connection_error(answer.error())) silent_until_ms_ = now + kSilenceMs;
-        // A refusal says nothing about a pod that was added during the request.
+        // A refusal does not apply to a pod that was added during the request.
         if (answer.error().code == 403 && refusal_counts && additions == item->additions)
           for (User* user : item->users) user->refused_until_ms = now + kRefusedMs;
         return false;
@@ -237,8 +237,8 @@ class ReferencedObjects {
   // mutex_ guards the members below, and all fields of the items except their names.
   std::map<std::string, ItemPtr> items_;               // by namespace and name
   std::map<std::string, User> pods_;                   // by uid
-  std::set<std::pair<std::size_t, ItemPtr>> by_size_;  // those that have a copy
-  std::size_t bytes_ = 0;                              // of all copies
+  std::set<std::pair<std::size_t, ItemPtr>> by_size_;  // the items that have a copy
+  std::size_t bytes_ = 0;                              // the size of all copies
   std::int64_t silent_until_ms_ = 0;
   std::jthread thread_;  // not guarded
 };

@@ -51,10 +51,10 @@ struct Fixture {
 
 }  // namespace
 
-TEST_CASE("referenced objects: a container gets what the API has, and the last copy when the API is down") {
+TEST_CASE("referenced objects: a container gets the current version, or the last copy when the API is down") {
   Fixture f;
   f.api.versions = {{"one", 1}};
-  CHECK(f.version("one") == "none");  // of no pod
+  CHECK(f.version("one") == "none");  // no pod names the object
   f.objects.add("a", {"one", "later"}, "pod");
   CHECK(f.version("one") == "1");
   CHECK(f.version("later") == "none");
@@ -73,7 +73,7 @@ TEST_CASE("referenced objects: a container gets what the API has, and the last c
   f.clock.advance_ms(f.objects.kFreshMs);
   CHECK(f.version("one") == "2");
   CHECK(f.version("later") == "1");
-  CHECK(f.api.asked["later"] == 2);  // the API has just been found silent
+  CHECK(f.api.asked["later"] == 2);  // the previous request failed, so the API is not asked again
 
   f.objects.remove("pod");
   CHECK(f.version("later") == "none");
@@ -82,7 +82,7 @@ TEST_CASE("referenced objects: a container gets what the API has, and the last c
   CHECK(f.version("one") == "none");
 }
 
-TEST_CASE("referenced objects: a pod that names thousands delays the copies of no other pod") {
+TEST_CASE("referenced objects: a pod that names thousands of objects does not delay other pods' updates") {
   Fixture f;
   std::vector<std::string> many;
   for (int i = 0; i < 25'000; ++i) many.push_back("absent" + std::to_string(i));
@@ -95,12 +95,12 @@ TEST_CASE("referenced objects: a pod that names thousands delays the copies of n
   f.clock.advance_ms(f.objects.kRefreshMs);
   f.objects.refresh();
   CHECK(f.changes == 1);
-  CHECK(f.transport->requests().size() == 3);  // one for each pod
+  CHECK(f.transport->requests().size() == 3);  // one request per pod
   f.objects.refresh();
-  CHECK(f.transport->requests().size() == 4);  // that of the other pod is fresh
+  CHECK(f.transport->requests().size() == 4);  // the other pod's copy is still fresh
 }
 
-TEST_CASE("referenced objects: the copies fit into the memory of a node, however much pods name") {
+TEST_CASE("referenced objects: the total size of the copies is limited") {
   Fixture f;
   f.api.versions = {{"small", 1}};
   std::vector<std::string> large;
@@ -139,8 +139,8 @@ TEST_CASE("referenced objects: a refusal does not mean that the object is missin
   CHECK(f.api.asked["one"] == 2);
 }
 
-// The API would refuse them, and the pod would get none of its other objects then.
-TEST_CASE("referenced objects: names that no object can have are not read") {
+// The API would refuse such requests, and a refusal pauses the reads of the pod's other objects.
+TEST_CASE("referenced objects: objects with invalid names are not requested") {
   v1::Pod pod;
   for (const char* name : {"", "a/b", "..", "UPPER", "good"}) {
     pod.spec.imagePullSecrets.emplace_back().name = name;

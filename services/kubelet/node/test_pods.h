@@ -1,5 +1,5 @@
-// Pods without programs, for tests: network namespaces at a bridge. Nothing of it touches the machine's own
-// network.
+// Simulated pods for tests: network namespaces connected to a bridge. The machine's own network is not
+// changed.
 #pragma once
 
 #include <arpa/inet.h>
@@ -42,7 +42,7 @@ inline int socket_in(pid_t process, int family, int type, int protocol = 0) {
   return out;
 }
 
-// Whether a datagram from the network of one process arrives in that of another one.
+// Whether a datagram from the network namespace of `from` arrives in the namespace of `to`.
 inline bool reaches(pid_t from, pid_t to, const char* address) {
   const int client = socket_in(from, AF_INET, SOCK_DGRAM), server = socket_in(to, AF_INET, SOCK_DGRAM);
   sockaddr_in where{};
@@ -60,7 +60,7 @@ inline bool reaches(pid_t from, pid_t to, const char* address) {
   return arrived;
 }
 
-// A process with a network of its own, as the sandbox of a pod has one.
+// A process with its own network namespace, like the sandbox of a pod.
 class Pod {
  public:
   Pod(const std::string& name, const std::string& mac, const std::string& address) : name_(name) {
@@ -90,7 +90,7 @@ class Pod {
     ::waitpid(process_, nullptr, 0);
   }
   pid_t process() const { return process_; }
-  // Sends a frame from the pod, whatever is in it.
+  // Sends an arbitrary frame from the pod.
   void send(const std::string& hex) const {
     const int out = socket_in(process_, AF_PACKET, SOCK_RAW);
     sockaddr_ll to{};

@@ -34,7 +34,7 @@ Result<std::string> TokenSource::get(const v1::Pod& pod, const v1::ServiceAccoun
       {"", "v1", "ServiceAccount", "serviceaccounts", true}, pod.metadata.namespace_,
       json::Value::object({{"spec", std::move(spec)}}), pod.spec.serviceAccountName, "token");
   if (!made.ok()) {
-    if (!old.empty()) return old;  // it is still valid for some time
+    if (!old.empty()) return old;  // the old token is still valid for some time
     return make_error(ErrorCode::kUnavailable, "failed to fetch token: " + made.error().message);
   }
   Token token{made->get_string_path({"status", "token"}), now + seconds * kUsedShare};

@@ -26,7 +26,8 @@ class TokenSource {
   };
   client::ApiClient& client_;
   std::mutex mutex_;
-  std::map<std::string, std::map<std::string, Token>> tokens_;  // by pod uid, then by what is asked; guarded
+  // The tokens by pod uid, then by request; guarded by mutex_.
+  std::map<std::string, std::map<std::string, Token>> tokens_;
 };
 
 }  // namespace coxswain::kubelet

@@ -26,9 +26,9 @@ constexpr std::int64_t kShortRetryMs = 1'000;
 constexpr std::int64_t kMostRemovalPauseMs = 60'000;
 constexpr std::int64_t kMostVolumesRestMs = 60'000;
 constexpr std::int64_t kMostRetryMs = 300'000;
-constexpr std::size_t kHooksAtOnce = 8;             // of one pod
+constexpr std::size_t kHooksAtOnce = 8;             // the limit per pod
 constexpr std::int64_t kHookTimeoutMs = 3'600'000;  // upstream has no limit
-constexpr std::size_t kMessageBytes = 4096;         // of a termination message
+constexpr std::size_t kMessageBytes = 4096;         // the size limit of a termination message
 constexpr std::size_t kLogMessageBytes = 2048;
 constexpr std::int64_t kMessageTimeoutMs = 10'000;  // the pod waits meanwhile
 constexpr std::size_t kMostSeccompBytes = 256 << 10;
@@ -58,8 +58,8 @@ Result<std::string> target_of(const v1::Pod& pod, const ObservedPod& observed, c
                                               ephemeral->targetContainerName + ": it is not running");
 }
 
-// The pause before a failed action is retried. It grows with the time of the attempt, because a pod may name
-// thousands of objects. A change of one of them causes a retry at once.
+// The pause before a failed action is retried. It grows with the duration of the attempt, because a pod may
+// name thousands of objects. A change of such an object causes a retry at once.
 std::int64_t pause_ms(std::int64_t took_ms) { return std::max(kRetryMs, rest_ms(took_ms, kMostRetryMs)); }
 
 }  // namespace
@@ -512,7 +512,7 @@ bool PodActions::remove_container(PodEntry& entry, const Action& action) {
   return true;
 }
 
-// A removal can be expensive for the runtime, also one that fails.
+// Backs off, because even a failed removal can be expensive for the runtime.
 void PodActions::removal_failed(PodEntry& entry, const std::string& id, const Error& error) {
   health_.failed(error);
   PodEntry::Removal& removal = entry.removals[id];
@@ -534,7 +534,8 @@ bool PodActions::delete_object(PodEntry& entry) {
   if (!entry.observed.containers.empty() || !entry.observed.sandboxes.empty())
     return true;  // a removal failed
   if (entry.memory.removed) return false;
-  room_.release(entry.pod->metadata.uid);  // before the scheduler hears of it, and sends another pod
+  // Release the resources before the scheduler sees the deletion and sends another pod.
+  room_.release(entry.pod->metadata.uid);
   auto deleted = pod_api_.delete_pod(*entry.pod);
   if (deleted.ok()) {
     entry.memory.object_deleted = true;
@@ -592,7 +593,7 @@ void PodActions::container_ended(PodEntry& entry, ObservedContainer& c) {
   prober_.remove(c.id);
   entry.memory.kills.erase(c.id);
   entry.memory.post_start.erase(c.id);
-  entry.memory.old_sizes.erase(c.id);  // the next one is made with the new size
+  entry.memory.old_sizes.erase(c.id);  // the next container is created with the new size
   if (!c.termination_message_path.empty()) {
     // A character that the limit cuts in two is dropped.
     const auto text = read_file_at_once(c.termination_message_path, kMessageBytes + 4);

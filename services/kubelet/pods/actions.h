@@ -84,7 +84,7 @@ class PodActions {
   NodeRoom& room_;
   StatusWriter& statuses_;
   Prober& prober_;
-  const std::unique_ptr<PodImages> images_;  // a pointer, so that few files need its header
+  const std::unique_ptr<PodImages> images_;  // a pointer avoids including images.h here
   Lanes hooks_;                              // by pod uid
   std::mutex mutex_;
   bool network_ready_ = false;                                   // guarded by mutex_

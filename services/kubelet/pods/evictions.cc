@@ -119,7 +119,7 @@ void Evictions::measure(const Subject& subject, int shortage, const std::stop_to
   const auto own = measurements_.find(uid);
   if (own == measurements_.end()) return;
   own->second = {std::nullopt, false, 0, processor_ms, std::move(use), shortage, subject.over};
-  // Pods with many files share one CPU budget for measurements, and do not delay those of smaller pods.
+  // Pods with many files share one CPU budget for measurements, so they do not delay smaller pods.
   std::int64_t shared_ms = 0;
   for (const auto& [other, last] : measurements_)
     shared_ms += last.over ? 0 : std::min(last.processor_ms, processor_ms);

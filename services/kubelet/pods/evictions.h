@@ -41,7 +41,7 @@ class Evictions {
   struct Subject {
     std::shared_ptr<const v1::Pod> pod;
     std::shared_ptr<const Footprint> footprint;
-    bool over = false;  // also when its worker does not know of the eviction yet
+    bool over = false;  // set even before the pod's worker learns of the eviction
   };
   using Subjects = std::map<std::string, Subject>;  // by pod uid
   struct Measurement {
@@ -51,11 +51,11 @@ class Evictions {
     std::int64_t processor_ms = 0;  // the CPU time of the last measurement
     PodUse use;
     int shortage = 0;   // the value of disk_shortage_ when the last measurement began
-    bool over = false;  // the pod was over by then
+    bool over = false;  // the pod had finished when that measurement began
   };
 
-  // The wait for the measurements of the pods that existed when a decision about a disk became due. Later
-  // pods do not lengthen it.
+  // Under disk pressure, an eviction decision waits until the existing pods are measured. Pods that arrive
+  // later do not extend the wait.
   struct Wait {
     std::set<std::string> pods;
     std::int64_t until_ms = 0;
@@ -75,8 +75,8 @@ class Evictions {
   const PodManagerOptions& options_;
   const Evict evict_;
   // Only look() uses these.
-  int disk_shortages_ = 0;         // how many have begun
-  int disk_shortage_ = 0;          // the number of the present one; 0: there is none
+  int disk_shortages_ = 0;         // the number of disk shortages so far
+  int disk_shortage_ = 0;          // the serial number of the current shortage; 0: none
   bool said_spared_ = false;       // the warning was logged during this shortage
   std::set<std::string> victims_;  // the pods evicted for a shortage, until they are cleared
   std::int64_t victims_until_ms_ = 0;

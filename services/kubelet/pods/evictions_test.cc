@@ -1,4 +1,4 @@
-// Evictions beside pods that try to delay them. What is chosen is tested in core/eviction_test.cc.
+// Tests that pods cannot delay evictions. core/eviction_test.cc tests the choice of victims.
 #include "services/kubelet/pods/evictions.h"
 
 #include <algorithm>
@@ -48,8 +48,8 @@ struct HoldingRuntime : FakeRuntime {
   std::atomic<bool> open = false;
 };
 
-// Evictions without workers. The test calls look(), and decides how long the count of each slow pod takes:
-// such a pod exceeds its limit, and the report of that blocks its lane.
+// Evictions without workers. The test calls look(), and controls how long each slow pod's measurement takes.
+// A slow pod exceeds its limit, and the callback for its eviction blocks its lane.
 struct ShortNode {
   ShortNode() {
     options.clock = &node.clock;
@@ -90,7 +90,7 @@ struct ShortNode {
   Node node;
   PodEntries entries;
   PodManagerOptions options;
-  std::string victims;  // of the shortage; only look() writes it
+  std::string victims;  // the pods evicted for the shortage; only look() writes it
   std::mutex mutex;
   std::condition_variable changed;
   std::set<std::string> slow;  // guarded by mutex
@@ -99,7 +99,7 @@ struct ShortNode {
 
 }  // namespace
 
-TEST_CASE("evictions: a pod is measured and ended while its worker is held up") {
+TEST_CASE("evictions: a pod is measured and stopped while its worker is blocked") {
   const bool by_limit = GENERATE(false, true);
   CAPTURE(by_limit);
   Node node;
@@ -125,7 +125,7 @@ TEST_CASE("evictions: a pod is measured and ended while its worker is held up") 
   CHECK(node.eventually([&] { return node.cluster.status("uid-1").reason == "Evicted"; }, 500));
 }
 
-TEST_CASE("evictions: pods that keep coming do not delay a decision") {
+TEST_CASE("evictions: a stream of new pods does not delay a decision") {
   ShortNode s;
   s.add("filler", false);
   s.add("0", true);
@@ -140,7 +140,7 @@ TEST_CASE("evictions: pods that keep coming do not delay a decision") {
   CHECK(s.victims == "filler");
 }
 
-TEST_CASE("evictions: a decision waits 30 s for the pods that were there, and blames no later one") {
+TEST_CASE("evictions: a decision waits 30 s for existing pods, and spares unmeasured later pods") {
   ShortNode s;
   s.add("slow", true);
   s.evictions.look();

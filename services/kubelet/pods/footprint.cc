@@ -111,8 +111,8 @@ bool has_unread_descriptors(const std::string& info) {
   return text.find("\nscm_fds: ") != std::string::npos && text.find("\nscm_fds: 0") == std::string::npos;
 }
 
-// A descriptor that was sent into a socket keeps its file until it is received. Ordinary programs receive it
-// at once, so a socket counts only if it still holds a descriptor a second later.
+// A descriptor in transit in a socket keeps its file open. Ordinary programs receive descriptors at once, so
+// a socket counts only if it still holds one a second later.
 bool keeps_files_in_sockets(const std::vector<std::string>& processes, const std::stop_token& stop) {
   constexpr std::size_t kMostSockets = 1000;  // a pod with more such sockets counts without the wait
   std::vector<std::string> sockets;
@@ -176,7 +176,7 @@ void DeletedFiles::add_process(const std::string& process, dev_t device, Use& in
   const auto count = [&](const std::string& path) {
     add_if_deleted(path, device, seen, in_folder, in_container);
   };
-  bool has_seen_mappings = false;  // the first thread has none when it has ended
+  bool has_seen_mappings = false;  // an exited main thread shows no mappings
   for_each_thread(process, stop, [&](const std::string& thread, bool has_own_descriptors) {
     if (has_own_descriptors) for_each_entry(thread + "/fd", stop, count);
     if (!has_seen_mappings) has_seen_mappings = for_each_entry(thread + "/map_files", stop, count);

@@ -36,18 +36,18 @@ struct Footprint {
 };
 Footprint footprint_of(const ObservedPod& observed, const PodMemory& memory, bool finished);
 
-// The running time grows with the number of the pod's files. Without `all`, it counts only what the limits of
-// the pod need.
+// The running time grows with the number of the pod's files. Without `all`, it counts only the files to which
+// a limit applies.
 PodUse measure_disk(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes, bool all,
                     const std::stop_token& stop);
 
-// Adds the files that are deleted but take room, because the pod has them open, mapped or mounted. `use` is
-// what measure_disk() has found with `all`. The running time grows with the number of descriptors and
+// Adds deleted files that still take disk space, because the pod has them open, mapped or mounted. `use` is
+// the result of measure_disk() with `all`. The running time grows with the number of descriptors and
 // mappings.
 void add_deleted_files(PodUse& use, const Footprint& footprint, const std::string& uid,
                        const VolumeManager& volumes, const std::stop_token& stop);
 
-// Reads a few small files for each container, and asks the kernel what the sandbox holds.
+// Reads a few small files for each container, and asks the kernel for the sandbox's IPC memory.
 PodUse measure_memory(const v1::Pod& pod, const Footprint& footprint, const VolumeManager& volumes);
 
 // The deleted files that processes have open or mapped. Each counts once.
@@ -64,7 +64,7 @@ struct DeletedFiles {
 // `groups` is the text of /proc/PID/cgroup, and `mount` is the folder where control groups are mounted.
 // Returns 0 if the process does not run in a container of a pod.
 std::int64_t working_set_bytes(const std::string& groups, const std::string& mount = kGroupsMount);
-// The same for the control group in `folder`, of either version. nullopt: it does not count memory.
+// The working set of the control group in `folder` (v1 or v2). nullopt: the group has no memory accounting.
 std::optional<std::int64_t> working_set_in(const std::string& folder);
 
 // Returns the text of /proc/PID/cgroup for the container's first process, or "" if that process has ended.

@@ -82,7 +82,7 @@ TEST_CASE("a deleted file counts for as long as it is mapped into memory") {
   CHECK(own_deleted_files() == others);
 }
 
-TEST_CASE("a deleted file counts when a thread with descriptors of its own has it open") {
+TEST_CASE("a deleted file counts when a thread with its own descriptor table has it open") {
   const std::int64_t others = own_deleted_files();
   std::int64_t counted = 0;
   std::thread([&] {

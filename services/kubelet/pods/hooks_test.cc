@@ -29,7 +29,7 @@ std::string post_start(const std::string& kind, const std::string& hook) {
 
 }  // namespace
 
-TEST_CASE("SIGTERM, the grace period, SIGKILL") {
+TEST_CASE("a container gets SIGTERM, and SIGKILL after the grace period") {
   Node node;
   node.run(pod_from(R"({"containers":[)" + container("c", kStubborn) + "]}"));
   REQUIRE(node.eventually([&] { return node.ready(); }));
@@ -67,7 +67,7 @@ TEST_CASE("preStop comes before SIGTERM, and a grace period of 0 skips both") {
   }
 }
 
-TEST_CASE("no container gets SIGTERM before its preStop hook has run, of whatever kind") {
+TEST_CASE("every kind of preStop hook runs before SIGTERM") {
   using Clock = std::chrono::steady_clock;
   for (const std::string kind : {"exec", "httpGet", "tcpSocket", "sleep"}) {
     INFO(kind);
@@ -88,7 +88,7 @@ TEST_CASE("no container gets SIGTERM before its preStop hook has run, of whateve
         {"tcpSocket", [&] { return listener.was_called(); }},
         {"sleep", [&] { return Clock::now() - began >= std::chrono::seconds(1); }},
     };
-    std::vector<bool> ran_before;  // for each signal
+    std::vector<bool> ran_before;  // one entry per signal
     node.runtime.before_signal = [&] { ran_before.push_back(has_run.at(kind)()); };
     listener.answer();
     node.remove_pod(30);
@@ -120,8 +120,8 @@ TEST_CASE("the time that a preStop hook takes is part of the grace period") {
   CHECK(node.runtime.calls("signal") == std::vector<std::string>{"c SIGTERM", "c SIGKILL"});
 }
 
-TEST_CASE("a preStop hook that eats the grace period: SIGTERM at its end still gets 2 s") {
-  for (const std::int64_t late_ms : {0, 5'000}) {  // a look at the pod may come late
+TEST_CASE("a container gets 2 s after SIGTERM, even if its preStop hook uses up the grace period") {
+  for (const std::int64_t late_ms : {0, 5'000}) {  // the pod's worker may run late
     INFO(late_ms);
     Node node;
     HookListener listener(true);
@@ -161,7 +161,7 @@ TEST_CASE("after SIGTERM at least 2 s pass, unless the grace period is 0") {
   }
 }
 
-TEST_CASE("a container is not ready before its postStart hook is done, of whatever kind") {
+TEST_CASE("every kind of postStart hook must finish before the container is ready") {
   for (const std::string kind : {"httpGet", "tcpSocket", "sleep"}) {
     INFO(kind);
     Node node;
@@ -190,7 +190,7 @@ TEST_CASE("a postStart hook that gets no answer stops the container, which is ne
     INFO(kind);
     Node node;
     const ReservedPort closed;
-    // It takes its whole grace period to end, and nothing shows it as ready meanwhile.
+    // The container takes its whole grace period to exit, and is never reported as ready meanwhile.
     node.run(pod_from(
         R"({"terminationGracePeriodSeconds":30,"containers":[)" +
         container("c", kStubborn + post_start(kind, R"({"port":)" + std::to_string(closed.number()) + "}")) +
@@ -213,7 +213,7 @@ TEST_CASE("postStart hooks that hang hold up no other pod") {
   HookListener listener(true);
   const std::string hook = post_start("httpGet", R"({"port":)" + listener.port() + "}");
   std::vector<std::shared_ptr<v1::Pod>> hostile;
-  for (int i = 0; i < 6; ++i) {  // three times the workers
+  for (int i = 0; i < 6; ++i) {  // three times as many pods as workers
     auto pod = pod_from(R"({"containers":[)" + container("c", kServe + hook) + "]}");
     pod->metadata.uid = "hostile-" + std::to_string(i);
     pod->metadata.name = pod->metadata.uid;

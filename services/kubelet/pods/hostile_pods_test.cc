@@ -1,4 +1,4 @@
-// Pods that are made to harm their node, or to get what belongs to others.
+// Pods that try to harm their node, or to take the resources of other pods.
 #include <unistd.h>
 
 #include <algorithm>
@@ -17,8 +17,8 @@ using namespace coxswain::kubelet;
 
 namespace {
 
-// Holds up the worker of the pod in each start of a container, after `good` starts. Declare it after the
-// node, which waits for its workers when it ends.
+// Blocks the pod's worker in every container start after the first `good` starts. Declare it after the node,
+// whose destructor waits for the workers.
 struct HangingStarts {
   explicit HangingStarts(Node& node, int good = 0) {
     node.runtime.before_start = [shared = state, good](const std::string& container) {
@@ -58,7 +58,7 @@ std::shared_ptr<v1::Pod> pod_with_containers(int count, const std::string& rest)
   return pod_from(R"({"containers":[)" + list + "]}");
 }
 
-// Takes a status only if it has `room` bytes at most.
+// Accepts only statuses of at most `room` bytes.
 struct FullApi : FakePodApi {
   api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus& status) override {
     const std::size_t bytes = json::write(to_json(status)).size();
@@ -66,7 +66,7 @@ struct FullApi : FakePodApi {
     if (bytes > room) return api::request_too_large("the object is too large");
     return FakePodApi::write_status(pod, status);
   }
-  std::size_t room = 60 << 10;  // what an api-server keeps free for daemons
+  std::size_t room = 60 << 10;  // the space that an api-server reserves for daemons' updates
   std::size_t largest = 0;
 };
 
@@ -104,7 +104,7 @@ TEST_CASE("hostile pods: a mirror pod that an earlier build has started is remov
   CHECK(node.running("c") == 0);
 }
 
-TEST_CASE("hostile pods: only the latest version of a pod waits for a worker that is held up") {
+TEST_CASE("hostile pods: only the latest version of a pod is queued for a blocked worker") {
   Node node;
   HangingStarts starts(node);
   node.run(pod_from(simple()));
@@ -128,7 +128,7 @@ TEST_CASE("hostile pods: the deletion of a pod does not wait for the starts of a
   CHECK(starts.state->begun == 1);
 }
 
-TEST_CASE("hostile pods: a pod that is gone ends, also while its worker is held up") {
+TEST_CASE("hostile pods: a deleted pod is stopped even while its worker is blocked") {
   Node node;
   HangingStarts starts(node, 1);
   node.run(pod_with_containers(2, kStubborn));
@@ -153,7 +153,7 @@ TEST_CASE("hostile pods: a start that hangs is ended when its pod is gone") {
   }));
 }
 
-TEST_CASE("hostile pods: a deleted pod that a finalizer keeps ends, also while its worker is held up") {
+TEST_CASE("hostile pods: a deleted pod with a finalizer is stopped even while its worker is blocked") {
   Node node;
   HangingStarts starts(node, 1);
   node.run(pod_with_containers(2, kStubborn));
@@ -184,7 +184,7 @@ TEST_CASE("hostile pods: a start that an earlier kubelet began has a time limit"
   CHECK(node.running("c0") == 1);
 }
 
-TEST_CASE("hostile pods: a subPath that is moved below long names during a start ends its pod") {
+TEST_CASE("hostile pods: a pod is evicted if it moves a subPath to a very long path during a start") {
   if (::geteuid() != 0) {
     WARN("skipped: only root may mount");
     return;
@@ -199,7 +199,7 @@ TEST_CASE("hostile pods: a subPath that is moved below long names during a start
   node.settle();
   CHECK(is_mount_point(point));
   const std::filesystem::path volume = node.volumes->volume_dir("uid-1", "v");
-  for (int level = 0; level < 5; ++level) {  // the kernel writes a space with four characters
+  for (int level = 0; level < 5; ++level) {  // mountinfo escapes each space as four characters
     std::filesystem::create_directory(volume / "next");
     std::filesystem::rename(volume / "top", volume / "next" / std::string(250, ' '));
     std::filesystem::rename(volume / "next", volume / "top");
@@ -209,7 +209,7 @@ TEST_CASE("hostile pods: a subPath that is moved below long names during a start
   CHECK(node.eventually([&] { return node.cluster.status("uid-1").reason == "Evicted"; }));
 }
 
-TEST_CASE("hostile pods: the files of a pod that waits are not read for each change") {
+TEST_CASE("hostile pods: the files of a waiting pod are not read again after every change") {
   Node node;
   if (GENERATE(true, false)) node.cluster.put_config_map("m", {{"key", "value"}});
   node.cluster.config_map_takes = std::chrono::milliseconds(40);
@@ -282,7 +282,7 @@ TEST_CASE("hostile pods: a pod without a sandbox does not show the address that 
   CHECK(node.cluster.status("uid-1").podIP.empty());
 }
 
-TEST_CASE("hostile pods: the workers that were added for pods that hang end again") {
+TEST_CASE("hostile pods: extra workers that were started for hanging pods exit afterwards") {
   const auto threads = [] {
     return std::distance(std::filesystem::directory_iterator("/proc/self/task"), {});
   };
@@ -290,7 +290,7 @@ TEST_CASE("hostile pods: the workers that were added for pods that hang end agai
   HangingStarts starts(node);
   node.boot();
   const auto before = threads();
-  for (const char* uid : {"a", "b", "c"}) {  // one more than there are workers
+  for (const char* uid : {"a", "b", "c"}) {  // one pod more than there are workers
     auto pod = pod_from(simple());
     pod->metadata.name = pod->metadata.uid = uid;
     node.manager->set_pod(pod);
@@ -313,7 +313,7 @@ TEST_CASE("hostile pods: the writer of statuses keeps no old version of a pod") 
 }
 
 TEST_CASE("hostile pods: a stream of new pods does not delay the status of another one") {
-  // With each status of the stream, two more pods come. After the fifth, the pod "victim" changes.
+  // Each status write adds two more pods. After the fifth write, the pod "victim" changes.
   struct Stream : FakePodApi {
     void set(const std::string& ns, const std::string& uid, const std::string& phase) {
       auto pod = std::make_shared<v1::Pod>();
@@ -345,7 +345,7 @@ TEST_CASE("hostile pods: a stream of new pods does not delay the status of anoth
   cluster.set(cluster.victim_namespace, "victim", "Running");
   REQUIRE(writer.flush("victim", 60'000));
   cluster.set("stream", "first", "Failed");
-  writer.stop();  // it sends all that is queued
+  writer.stop();  // sends all queued statuses first
   CHECK(cluster.before_victim >= 5);
   CHECK(cluster.before_victim <= (cluster.victim_namespace == "other" ? 5 : 10));
 }
@@ -366,7 +366,7 @@ TEST_CASE("hostile pods: probes do not keep the version of the pod with which th
   CHECK(node.eventually([&] { return versions.in_memory() <= 2; }));
 }
 
-TEST_CASE("hostile pods: a status for which the object has no room is shortened") {
+TEST_CASE("hostile pods: a status is shortened if it would make the Pod object too large") {
   struct Row {
     const char* what;
     std::size_t containers, image_bytes, message_bytes, mounts, room;

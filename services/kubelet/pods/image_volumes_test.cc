@@ -6,7 +6,7 @@
 using namespace coxswain;
 using namespace coxswain::kubelet;
 
-TEST_CASE("image volumes: only the containers that mount one wait for its image, which is pulled once") {
+TEST_CASE("image volumes: the image is pulled once, and only containers that mount it wait") {
   Node node;
   const std::string mounts = kServe + std::string(R"(,"volumeMounts":[{"name":"v","mountPath":"/v"}])");
   node.run(pod_from(
@@ -16,7 +16,7 @@ TEST_CASE("image volumes: only the containers that mount one wait for its image,
   CHECK(node.running("b") == 0);
   node.runtime.add_image("files:1", true);
   REQUIRE(node.eventually([&] { return node.ready(); }, 500));
-  CHECK(node.runtime.calls("pull").size() == 2);  // the first one has failed
+  CHECK(node.runtime.calls("pull").size() == 2);  // the first pull has failed
   CHECK(node.runtime.calls("mount_image").front() == "sha256:files:1");
   const std::vector<Mount> made = node.runtime.spec_of(node.runtime.id_of("b")).mounts;
   const auto mount = std::find_if(made.begin(), made.end(), [](const Mount& m) { return m.target == "/v"; });

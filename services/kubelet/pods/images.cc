@@ -14,9 +14,9 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kRetryMs = 10'000;
-constexpr std::int64_t kFailedPullRestMs = 2'000;  // until the back-off shows in the status
-constexpr std::size_t kPullsAtOnce = 4;            // of one pod
-constexpr std::size_t kMaxCredentials = 8;         // tried for one pull
+constexpr std::int64_t kFailedPullRestMs = 2'000;  // the delay before the status shows the back-off
+constexpr std::size_t kPullsAtOnce = 4;            // the limit per pod
+constexpr std::size_t kMaxCredentials = 8;         // the limit per pull
 constexpr std::size_t kMostPullSecretBytes = 2 << 20;
 
 // The key does not include the image, because a pod can name any number of them, one after the other.
@@ -24,7 +24,7 @@ std::string pull_key(const v1::Pod& pod, const std::string& container) {
   return pod.metadata.uid + " " + container;
 }
 
-// The container was changed while its image was pulled.
+// Whether the container's image was changed during the pull.
 bool wants_other_image(const PodEntry& entry, const std::string& container, const std::string& image) {
   const v1::Container* now = entry.pod ? find_container(*entry.pod, container) : nullptr;
   return now && now->image != image;
@@ -57,7 +57,7 @@ bool is_found_by_prefix(const std::string& name, const ImageInfo& image) {
                       [&](const std::string& own) { return api::same_image_name(own, name); });
 }
 
-// The runtime has answered with an error before the transfer began.
+// Whether the runtime returned the error before the transfer began.
 bool is_refusal(const Error& error) {
   return error.code == ErrorCode::kNotFound || error.code == ErrorCode::kInvalidArgument ||
          error.code == ErrorCode::kInternal;
@@ -181,7 +181,7 @@ void PodImages::pull(const std::string& uid, const std::string& name, const std:
   const std::string message = "failed to pull image \"" + image + "\": " + why;
   {
     const std::lock_guard lock(mutex_);
-    if (stop.stop_requested()) return;  // forget() has removed what belongs to the pod, or will do so
+    if (stop.stop_requested()) return;  // forget() cleans up the pod's state
     PullBackoff& b = pulls_[key];
     if (std::exchange(b.image, image) != image) b.delay_ms = 0;
     b.delay_ms = b.delay_ms == 0 ? kBackoffFirstMs : std::min(b.delay_ms * 2, kBackoffMaxMs);

@@ -24,7 +24,7 @@ struct Pulls {
 
 }  // namespace
 
-TEST_CASE("images: a corrected image or definition does not wait for the back-off of the wrong one") {
+TEST_CASE("images: a corrected image or definition is not delayed by the earlier back-off") {
   Node node;
   auto wrong = pod_from(simple());
   wrong->spec.containers[0].image = "absent:1";
@@ -46,7 +46,7 @@ TEST_CASE("images: a corrected image or definition does not wait for the back-of
   CHECK(node.eventually([&] { return node.ready() && node.status().restartCount == 2; }));
 }
 
-TEST_CASE("images: a changed pod pulls what it names now, and nothing else") {
+TEST_CASE("images: a changed pod pulls only its current images") {
   Pulls pulls;
   Node node;
   pulls.hang(node.runtime);
@@ -58,7 +58,7 @@ TEST_CASE("images: a changed pod pulls what it names now, and nothing else") {
   }
 }
 
-TEST_CASE("images: the pulls of a pod end when its time is over") {
+TEST_CASE("images: a pod's pulls are cancelled when its deadline passes") {
   Pulls pulls;
   Node node;
   pulls.hang(node.runtime);
@@ -72,7 +72,7 @@ TEST_CASE("images: the pulls of a pod end when its time is over") {
   CHECK(node.eventually([&] { return node.cluster.status("uid-1").phase == "Failed"; }));
 }
 
-TEST_CASE("images: a pull ends with its pod, and nothing of it is remembered") {
+TEST_CASE("images: a pull is cancelled with its pod, and leaves no state behind") {
   Pulls pulls;
   Node node;
   PodEntries entries;

@@ -19,7 +19,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-constexpr std::int64_t kKernelRecordBytes = 64;  // of a semaphore, and of a message besides its text
+constexpr std::int64_t kKernelRecordBytes = 64;  // the overhead per semaphore or message
 
 // The System V IPC memory in this thread's namespace. The kernel returns these sums in members that are named
 // after limits.

@@ -16,7 +16,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-// Leaves 4 MiB in a segment, 2 MiB in /dev/shm and a message of 1000 bytes in namespaces of its own.
+// Creates new namespaces, and leaves a 4 MiB segment, 2 MiB in /dev/shm and a 1000-byte message in them.
 bool leave_shared_memory() {
   if (::unshare(CLONE_NEWIPC | CLONE_NEWNS) != 0 || ::mount("", "/", "", MS_REC | MS_PRIVATE, "") != 0 ||
       ::mount("shm", "/dev/shm", "tmpfs", 0, "") != 0)

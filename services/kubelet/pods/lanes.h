@@ -31,14 +31,14 @@ class Lanes {
   void run(const std::string& lane, Task task);
   // Drops the lane's queued tasks. A running task is asked to stop, and keeps its slot until it has returned.
   void end(const std::string& lane);
-  bool busy(const std::string& lane);  // whether a task runs there, also one that was asked to stop
+  bool busy(const std::string& lane);  // whether a task is running, even if it was asked to stop
   void stop();                         // ends all lanes and waits for their tasks; nothing runs afterwards
 
  private:
   struct Lane {
     std::size_t running = 0;  // includes tasks that are about to start
     std::deque<Task> waiting;
-    std::stop_source stop;  // of the tasks that came after the last end()
+    std::stop_source stop;  // stops the tasks that were added since the last end()
   };
   struct Ready {
     std::string name;

@@ -53,7 +53,7 @@ TEST_CASE("lanes: tasks that hang hold up their own lane only") {
   CHECK(eventually([&] { return late == 1000; }));
 }
 
-TEST_CASE("lanes: a lane that ends, and the end of all") {
+TEST_CASE("lanes: end() cancels the tasks of one lane, and stop() cancels all tasks") {
   Gate gate;
   std::atomic<int> ran{0};
   Lanes lanes(1);
@@ -65,7 +65,7 @@ TEST_CASE("lanes: a lane that ends, and the end of all") {
       });
   REQUIRE(eventually([&] { return gate.inside == 2; }));
   lanes.end("a");
-  CHECK(eventually([&] { return ran == 1; }));  // it was told to stop, the two behind it never begin
+  CHECK(eventually([&] { return ran == 1; }));  // the running task stops; the two queued tasks never start
   lanes.run("a", [&](const std::stop_token&) { ran += 10; });
   CHECK(eventually([&] { return ran == 11; }));
   lanes.stop();
@@ -88,7 +88,7 @@ TEST_CASE("lanes: a task that was asked to stop keeps its place until it has ret
   }
   lanes.run("a", [&](const std::stop_token& stop) { later.wait(stop); });
   gate.let_go();
-  CHECK(eventually([&] { return later.inside == 1; }));  // the end of the earlier ones does not concern it
+  CHECK(eventually([&] { return later.inside == 1; }));  // end() does not affect later tasks
   lanes.stop();
   CHECK(ran == 2);
 }

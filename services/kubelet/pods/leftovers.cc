@@ -36,7 +36,7 @@ void Leftovers::clear_remains(const std::vector<ObservedContainer>& all) {
     entries_.post(uid, "remains", [](PodEntry& e) { e.memory.remains_go = true; });
 }
 
-// Folders that might belong to a user are not deleted. Those of pods that still run are taken over when their
+// Folders that might belong to a user are not deleted. The folders of running pods are adopted when their
 // volumes are prepared.
 void Leftovers::report_others() const {
   std::vector<std::string> others = volumes_.others_on_disk();
@@ -75,8 +75,8 @@ void Leftovers::end_held_pods(const std::vector<ObservedContainer>& all) {
   }
 }
 
-// Runtime::start() has a time limit, but that ends with the kubelet that called it. Docker goes on with the
-// start, and answers no request about the container meanwhile.
+// The time limit of Runtime::start() is lost when the calling kubelet exits. Docker continues the start, and
+// answers no request about the container meanwhile.
 void Leftovers::end_earlier_starts(const std::vector<ObservedContainer>& all, bool first) {
   std::map<std::string, std::vector<ObservedContainer>> late;  // by pod
   {
@@ -132,7 +132,7 @@ void Leftovers::remove_orphans(const std::vector<ObservedContainer>& all) {
   }
 }
 
-// Other pods may need what the orphans still hold, such as a host port.
+// Other pods may need resources that the orphans still hold, such as a host port.
 void Leftovers::wait_for_orphans() {
   const auto cleared = [this] {
     const std::lock_guard lock(mutex_);

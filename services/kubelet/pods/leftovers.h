@@ -1,6 +1,5 @@
-// Removes containers and folders that no pod needs any more: those of pods that were deleted while this
-// kubelet did not watch the API, and old containers of finished pods. It also ends deleted and evicted pods
-// whose workers are held up.
+// Removes the containers and folders of pods that were deleted while this kubelet was not watching the API,
+// and old containers of finished pods. It also kills deleted and evicted pods whose workers are blocked.
 #pragma once
 
 #include <functional>

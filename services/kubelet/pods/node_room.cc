@@ -13,7 +13,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::int64_t kNodeRetryMs = 1'000;
-constexpr std::size_t kMostGonePods = 8;  // of one namespace
+constexpr std::size_t kMostGonePods = 8;  // the limit per namespace
 
 }  // namespace
 
@@ -75,9 +75,9 @@ bool NodeRoom::admit(PodEntry& entry) {
   return true;
 }
 
-// A deleted pod counts for no quota, but takes memory and threads here until the runtime has removed it, and
-// a pod can delay its removal. Its room is not held back, because the scheduler has given it away already,
-// and pods of other namespaces would be refused.
+// A deleted pod counts for no quota, but uses memory and threads until the runtime removes it, which the pod
+// can delay. So new pods of its namespace may have to wait. Its resources do not stay reserved: the scheduler
+// has already reassigned them, and pods of other namespaces would be rejected.
 bool NodeRoom::waits_for_gone_pods(const v1::Pod& pod) {
   if (entries_.gone_pods(pod.metadata.namespace_) < kMostGonePods) return false;
   {
@@ -118,7 +118,7 @@ void NodeRoom::resize(PodEntry& entry) {
 std::optional<PendingResize> NodeRoom::change(const v1::Pod& pod, const api::Resources& allocatable) {
   const std::lock_guard lock(mutex_);
   const auto own = room_.find(pod.metadata.uid);
-  if (own == room_.end()) return std::nullopt;  // its containers have just ended
+  if (own == room_.end()) return std::nullopt;  // the pod's containers have just ended
   api::Resources others;
   for (const auto& [uid, room] : room_)
     if (uid != own->first) others.add(room.requests);

@@ -48,7 +48,8 @@ class NodeRoom {
   std::mutex mutex_;
   std::map<std::string, PodRoom> room_;  // by pod uid; guarded by mutex_
   std::set<std::string> deferred_;       // uids of pods whose resize waits for room; guarded by mutex_
-  std::set<std::string> waiting_;  // uids of pods that were told to wait for gone ones; guarded by mutex_
+  // The uids of pods that wait for the removal of deleted pods; guarded by mutex_.
+  std::set<std::string> waiting_;
   std::optional<api::Resources> allocatable_;  // guarded by mutex_
 };
 

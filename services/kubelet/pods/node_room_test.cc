@@ -36,7 +36,7 @@ struct SmallNode {
   void allow(const std::string& pods) {
     cluster.change_node([&](v1::Node& node) { node.status.allocatable["pods"] = pods; });
   }
-  // A kubelet that starts knows what the API has.
+  // Starts a kubelet with the pods that are in the API.
   void boot() {
     manager.reset();
     PodManagerOptions options;
@@ -95,7 +95,7 @@ struct SmallNode {
     UNSCOPED_INFO(cluster.all_events());
     return false;
   }
-  // "Running", or why it failed.
+  // `state` is "Running", or the reason for the pod's failure.
   bool becomes(const std::string& uid, const std::string& state) {
     return eventually([&] {
       const v1::PodStatus status = cluster.status(uid);
@@ -103,7 +103,7 @@ struct SmallNode {
     });
   }
 
-  std::function<bool()> is_short;  // of disk
+  std::function<bool()> is_short;  // whether the node is short of disk
   std::atomic<int> looks = 0;
   std::filesystem::path root;
   FakeRuntime runtime{system_clock()};
@@ -125,7 +125,7 @@ TEST_CASE("a pod for which the node has no room is never started, and fails") {
   const v1::PodStatus status = node.cluster.status("second");
   CHECK(status.message ==
         "Pod was rejected: Node didn't have enough resource: pods, requested: 1, used: 1, capacity: 1");
-  CHECK(status.containerStatuses.empty());  // kubectl would show their reason instead
+  CHECK(status.containerStatuses.empty());  // kubectl would show a container's reason instead
   CHECK(node.cluster.all_events().find("second OutOfpods: Node didn't have enough") != std::string::npos);
   CHECK(node.runtime.list()->size() == 2);  // the first pod's sandbox and container
 
@@ -136,7 +136,7 @@ TEST_CASE("a pod for which the node has no room is never started, and fails") {
   CHECK(node.becomes("second", "OutOfpods"));
 }
 
-TEST_CASE("a pod cannot take the port of a daemon, and hears when a Service has its port") {
+TEST_CASE("a pod cannot take the port of a daemon, and is warned when a Service has its port") {
   SmallNode node("9");
   auto service = std::make_shared<v1::Service>();
   service->spec.ports.emplace_back().nodePort = 30080;
@@ -187,7 +187,7 @@ TEST_CASE("a critical pod cannot outgrow its sizeLimit") {
 TEST_CASE("a pod that is being deleted cannot outgrow its sizeLimit either") {
   SmallNode node("9");
   node.make("greedy", 1, R"([{"name":"cache","emptyDir":{"sizeLimit":"1Mi"}}])");
-  node.pods[0]->spec.containers[0].command = {"sleep", "1000"};  // it does not obey SIGTERM
+  node.pods[0]->spec.containers[0].command = {"sleep", "1000"};  // this command ignores SIGTERM
   node.boot();
   REQUIRE(node.becomes("greedy", "Running"));
   node.remove("greedy", 86'400);
@@ -232,7 +232,7 @@ TEST_CASE("a node that is short of disk evicts one pod at a time, and spares sma
   CHECK(node.becomes("small", "Running"));
 }
 
-TEST_CASE("after a restart what runs stays, and the oldest of the others come first") {
+TEST_CASE("after a restart, running pods stay, and other pods are admitted oldest first") {
   SmallNode node("2");
   node.make("runs", 9);
   node.boot();

@@ -25,9 +25,9 @@ struct PodManagerOptions {
   NodeCapacity node;
   std::map<std::string, std::string> allocatable;              // may be newer than the Node object
   std::set<std::uint16_t> reserved_ports = api::kDaemonPorts;  // host ports that no pod gets
-  std::vector<std::string> allowed_sysctls;                    // beside the safe ones
+  std::vector<std::string> allowed_sysctls;                    // sysctls allowed in addition to the safe ones
   DnsSettings dns;
-  std::string seccomp_dir = "/var/lib/kubelet/seccomp";  // as other kubelets have it; see seccomp_file()
+  std::string seccomp_dir = "/var/lib/kubelet/seccomp";  // Kubernetes' default; see seccomp_file()
   int workers = 12;                                      // extra workers start while some are blocked
   std::int64_t relist_ms = 10'000;
   std::int64_t eviction_ms = 10'000;  // the time between two checks for pods to evict
@@ -38,7 +38,7 @@ struct PodManagerOptions {
   std::function<Result<void>(const ObservedContainer& sandbox)> prepare;
   // Called with each sandbox and container that runs, at least once soon after its start.
   std::function<void(const ObservedContainer&)> limit;
-  const Clock* clock = &system_clock();  // of back-offs, deadlines and grace periods
+  const Clock* clock = &system_clock();  // the clock for back-offs, deadlines and grace periods
 };
 
 }  // namespace coxswain::kubelet

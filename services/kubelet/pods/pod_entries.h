@@ -1,7 +1,6 @@
-// The pods of this node, and what the kubelet remembers about each. One worker at a time has a pod and
-// changes its entry. Every other thread posts its change to the inbox of the pod, and the worker reads the
-// inbox at the start of its next turn. A pod can hold up its worker for minutes, so the inbox keeps only the
-// latest change of each topic.
+// The pods of this node, and the kubelet's state for each. One worker at a time owns a pod and changes its
+// entry. Other threads post their changes to the pod's inbox, which the worker reads at the start of its next
+// turn. A pod can block its worker for minutes, so the inbox keeps only the latest change of each topic.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +26,7 @@ struct Footprint;
 
 struct PodEntry {
   using Change = std::function<void(PodEntry&)>;
-  using Inbox = std::vector<std::pair<std::string, Change>>;  // with their topics
+  using Inbox = std::vector<std::pair<std::string, Change>>;  // pairs of topic and change
   struct Removal {
     std::int64_t pause_ms = 0;
     std::int64_t retry_at_ms = 0;
@@ -47,27 +46,30 @@ struct PodEntry {
   // By container name; nullopt: before the first status. Guarded by inbox_mutex.
   std::optional<std::map<std::string, LoggedRuns>> logged;
   std::shared_ptr<const Footprint> footprint;  // null: before the first status; guarded by inbox_mutex
-  // When it was evicted, by PodManagerOptions::clock. Its worker may not know yet. Guarded by inbox_mutex.
+  // When the pod was evicted, by PodManagerOptions::clock. Its worker may not know yet. Guarded by
+  // inbox_mutex.
   std::optional<std::int64_t> evicted_ms;
-  std::optional<std::int64_t> grace_ends_ms;  // of its deletion, by the same clock; guarded by inbox_mutex
+  // When the deletion's grace period ends, by the same clock; guarded by inbox_mutex.
+  std::optional<std::int64_t> grace_ends_ms;
   // Only the worker that has the pod uses the fields below.
-  std::shared_ptr<const v1::Pod> pod;      // with the size that the node has given to it (core/resize.h)
+  std::shared_ptr<const v1::Pod> pod;      // the pod with its allocated resources (core/resize.h)
   std::shared_ptr<const v1::Pod> resized;  // the pod in the API, if its size differs; else null
   bool sizes_unknown = false;              // an earlier kubelet may have resized its containers
   ObservedPod observed;
   PodMemory memory;
-  std::map<std::string, ProgramSize> programs;  // by container name ("": the sandbox): of its latest attempt
+  // The size of each container's latest attempt, by container name; "" is the sandbox.
+  std::map<std::string, ProgramSize> programs;
   // The id of the image that the pod may use, for each note in the state ImageStep::kPresent. The tag may
   // point to another image by the time the container starts.
   std::map<std::string, std::string> image_ids;
   std::map<std::string, Removal> removals;  // failed removals, by container id
   bool forgetting = false;                  // containers are being removed: no more statuses
-  bool keeps_status = false;                // the same, but only until the API has the final status
+  bool keeps_status = false;                // like `forgetting`, until the API has the final status
   bool watching = false;
-  std::int64_t volumes_rest_until_ms = 0;  // of the system's clock
-  bool volumes_are_usable = false;         // they were prepared for the present sandbox
-  int volume_failures = 0;                 // in a row
-  bool volumes_are_old = false;            // the volumes must be prepared again at that time
+  std::int64_t volumes_rest_until_ms = 0;  // no volume refresh before this time of system_clock()
+  bool volumes_are_usable = false;         // the volumes were prepared for the current sandbox
+  int volume_failures = 0;                 // consecutive failures
+  bool volumes_are_old = false;            // a refresh is due at volumes_rest_until_ms
   std::int64_t tokens_until_ms = 0;  // when to look at the tokens in the volumes again; 0: there are none
 };
 
@@ -77,7 +79,7 @@ class PodEntries {
   using EntryPtr = std::shared_ptr<PodEntry>;
 
   // --- What the API has ---------------------------------------------------------------------------------
-  void set_pod(std::shared_ptr<const v1::Pod> pod);  // makes an entry for a new one
+  void set_pod(std::shared_ptr<const v1::Pod> pod);  // creates an entry for a new pod
   void pod_gone(const std::string& uid);             // its entry stays until erase()
   std::vector<std::shared_ptr<const v1::Pod>> pods() const;
   std::shared_ptr<const v1::Pod> pod(const std::string& uid) const;  // null: the API has none
@@ -86,7 +88,7 @@ class PodEntries {
   EntryPtr find(const std::string& uid) const;  // null: there is none
   std::map<std::string, EntryPtr> all() const;  // by pod uid
   void erase(const std::string& uid);
-  std::size_t gone_pods(const std::string& ns) const;  // how many have an entry, but are not in the API
+  std::size_t gone_pods(const std::string& ns) const;  // counts entries whose pod has left the API
   // Both do nothing for a pod without an entry. A change replaces a pending change with the same topic.
   void post(const std::string& uid, const std::string& topic, PodEntry::Change change);
   void mark_dirty(const std::string& uid, const std::string& container_id);
@@ -98,8 +100,8 @@ class PodEntries {
   WorkQueue queue_;
   mutable std::mutex mutex_;
   std::map<std::string, EntryPtr> entries_;                       // by pod uid; guarded by mutex_
-  std::map<std::string, std::shared_ptr<const v1::Pod>> wanted_;  // what the API has; guarded by mutex_
-  std::map<std::string, std::string> gone_;  // their namespaces by pod uid; guarded by mutex_
+  std::map<std::string, std::shared_ptr<const v1::Pod>> wanted_;  // the API's pods; guarded by mutex_
+  std::map<std::string, std::string> gone_;  // the namespaces of deleted pods, by uid; guarded by mutex_
 };
 
 }  // namespace coxswain::kubelet

@@ -23,14 +23,14 @@ namespace {
 
 constexpr int kMaxTurns = 64;  // plan-and-act rounds per turn; needing more is a bug
 constexpr std::int64_t kWatchRetryMs = 1000;
-constexpr int kProbesAtOnce = 8;  // of one pod
+constexpr int kProbesAtOnce = 8;  // the limit per pod
 constexpr std::int64_t kBusyMs = 500;
 constexpr std::int64_t kUnreadMs = 250;  // the retry delay for a container that could not be read
 constexpr std::int64_t kMostListRestMs = 300'000;
 // How long a mirror pod stays visible as failed. Its controller sees the failure, and backs off before
 // creating the next pod.
 constexpr std::int64_t kMirrorMs = 2'000;
-constexpr std::int64_t kWorkerEnded = -1;  // as Worker::since_ms
+constexpr std::int64_t kWorkerEnded = -1;  // a special value of Worker::since_ms
 constexpr std::int64_t kStuckMs = 1000;    // a worker that spends longer on one pod counts as stuck
 
 // Returns the container that has the logs according to the pod's status, or "". It is used when this kubelet
@@ -61,7 +61,7 @@ Result<std::string> reported_run(Runtime& runtime, const v1::Pod& pod, const std
 // so it deletes every mirror pod, as Kubernetes does with those whose static pod is gone.
 bool is_mirror(const v1::Pod& pod) { return pod.metadata.annotations.contains(api::kMirrorAnnotation); }
 
-// Copies only what the deletion needs, because the informer keeps the whole pod.
+// Copies only the fields that the deletion needs, because the informer keeps the whole pod.
 std::shared_ptr<const v1::Pod> as_deleted(const v1::Pod& whole, std::int64_t unix_ms) {
   v1::Pod pod;
   pod.metadata = whole.metadata;
@@ -294,7 +294,7 @@ void PodManager::work(Worker& worker, std::stop_token stop) {
     worker.since_ms = 0;
     entries_.queue().done(*uid);
   }
-  entries_.queue().wake();  // this worker may have been woken for a pod, which another one must take now
+  entries_.queue().wake();  // passes on a wake-up that this worker may have consumed
   worker.since_ms = kWorkerEnded;
 }
 
@@ -308,7 +308,7 @@ void PodManager::sync(const std::string& uid) {
       return entries_.queue().add_after(uid, kUnreadMs);
     if (!room_.admit(*entry)) return;
     room_.resize(*entry);
-    if (!entry->watching && entry->memory.admitted) {  // a pod that is refused costs nothing more
+    if (!entry->watching && entry->memory.admitted) {  // a rejected pod's objects are not watched
       entry->watching = true;
       pod_api_.watch_references(*entry->pod);
     }

@@ -1,6 +1,6 @@
-// Makes the runtime run what the API wants on this node. One pod is worked on by one thread at a time;
-// everything that happens meanwhile (API changes, runtime events, probes, hooks, pulls) is posted to
-// the pod and read at the start of its next turn.
+// Runs the pods that the API assigns to this node. One thread at a time works on a pod. Everything that
+// happens meanwhile (API changes, runtime events, probes, hooks, pulls) is posted to the pod and read at the
+// start of its next turn.
 #pragma once
 
 #include <atomic>
@@ -85,7 +85,7 @@ class PodManager {
   PodActions actions_;
   Leftovers leftovers_;
   std::vector<std::jthread> threads_;
-  std::list<Worker> workers_;  // only the thread that replaces stuck ones adds to it, once started
+  std::list<Worker> workers_;  // after start(), only replace_stuck_workers() adds workers
 };
 
 }  // namespace coxswain::kubelet

@@ -1,4 +1,4 @@
-// Pod workers over the recording fake: order, back-off, deletion, adoption, and a runtime that fails at every
+// Tests pod workers with the fake runtime: order, back-off, deletion, adoption, and a failure of each runtime
 // call.
 #include "services/kubelet/pods/pod_manager.h"
 
@@ -21,7 +21,7 @@
 using namespace coxswain;
 using namespace coxswain::kubelet;
 
-TEST_CASE("sandbox, init containers in order, sidecar, containers; the sidecar stops last") {
+TEST_CASE("the sandbox, init containers, sidecar and containers start in order, and the sidecar stops last") {
   Node node;
   node.run(pod_from(full()));
   REQUIRE(node.eventually([&] { return node.ready(); }));
@@ -32,7 +32,7 @@ TEST_CASE("sandbox, init containers in order, sidecar, containers; the sidecar s
   CHECK(node.runtime.list()->empty());
 }
 
-TEST_CASE("crashes are answered at once, then after 10 s doubling to 5 min, and forgiven after 10 min") {
+TEST_CASE("a crashed container restarts at once, then with a back-off that resets after 10 min") {
   Node node;
   node.run(pod_from(simple()));
   REQUIRE(node.eventually([&] { return node.ready(); }));
@@ -94,12 +94,12 @@ TEST_CASE("a container with a new image runs again, whatever the restart policy,
     REQUIRE(node.eventually([&] { return node.ready(); }));
     auto changed = std::make_shared<v1::Pod>(*pod);
     changed->spec.containers[0].image = "app:2";
-    node.run(changed);  // it ends with 0 at SIGTERM
+    node.run(changed);  // the container exits with code 0 on SIGTERM
     CHECK(node.eventually([&] { return node.ready() && node.status().restartCount == 1; }));
   }
 }
 
-TEST_CASE("pods that hold up their workers do not take them from others") {
+TEST_CASE("pods that block their workers do not starve other pods") {
   std::mutex mutex;
   std::condition_variable changed;
   bool open = false;
@@ -175,7 +175,7 @@ TEST_CASE("a log request for a container that cannot start returns the reason") 
         "container \"c\" in pod \"web\" is waiting to start: trying and failing to pull image");
 }
 
-TEST_CASE("a new kubelet that has not looked at a pod yet finds the logs of its containers, and no others") {
+TEST_CASE("a new kubelet finds only a pod's own logs before it has synced that pod") {
   Node node;
   node.run(pod_from(simple()));
   REQUIRE(node.eventually([&] { return node.ready(); }));
@@ -195,7 +195,7 @@ TEST_CASE("a new kubelet that has not looked at a pod yet finds the logs of its 
   }
 }
 
-TEST_CASE("a pod that is over loses its containers when they take too much, and keeps its status") {
+TEST_CASE("a finished pod loses its containers above the size limit, and keeps its status") {
   Node node;
   node.most_remains_bytes = 0;
   auto pod = pod_from(
@@ -203,7 +203,7 @@ TEST_CASE("a pod that is over loses its containers when they take too much, and 
   node.run(pod);
   REQUIRE(node.eventually([&] { return node.cluster.status("uid-1").phase == "Failed"; }));
   node.settle();
-  CHECK(node.runtime.list()->size() == 2);  // the API has not told yet that it knows the status
+  CHECK(node.runtime.list()->size() == 2);  // the final status has not come back from the API yet
   auto known = std::make_shared<v1::Pod>(*pod);
   known->status = node.cluster.status("uid-1");
   node.run(known);
@@ -222,7 +222,7 @@ TEST_CASE("a pod that is over loses its containers when they take too much, and 
   CHECK(node.runtime.calls("create").size() == made);
 }
 
-TEST_CASE("a container removed behind our back, an OOM kill, a sandbox that dies") {
+TEST_CASE("a pod recovers from an externally removed container, an OOM kill and a dead sandbox") {
   Node node;
   node.run(pod_from(simple()));
   REQUIRE(node.eventually([&] { return node.ready(); }));
@@ -268,7 +268,7 @@ TEST_CASE("images: absent, never, invalid, and one that appears in the registry"
   }
 }
 
-TEST_CASE("a Secret that a pod names many times is read once for a pull, and all of them have a limit") {
+TEST_CASE("a repeated pull secret is read once per pull, and pull secrets have a total limit") {
   Node node;
   auto pod = pod_from(simple());
   pod->spec.containers[0].image = "absent:1";
@@ -308,7 +308,7 @@ TEST_CASE("no program of a pod starts before its sandbox is prepared") {
   CHECK_FALSE(early);
 }
 
-// To read and compare the files of large ConfigMaps takes time, and a patch has 40 bytes.
+// A patch of 40 bytes is cheap, but reading and comparing the files of large ConfigMaps is expensive.
 TEST_CASE("small changes do not make the kubelet read all files of a pod again and again") {
   using std::chrono::milliseconds;
   struct Row {
@@ -359,7 +359,7 @@ TEST_CASE("small changes do not make the kubelet read all files of a pod again a
   }
 }
 
-// The list has the labels of all images, which are not the kubelet's to choose.
+// The list includes the labels of all images, so the kubelet cannot control its size.
 TEST_CASE("a runtime that takes long to list its containers is asked less often") {
   Node node;
   node.runtime.list_takes = std::chrono::milliseconds(20);
@@ -371,7 +371,7 @@ TEST_CASE("a runtime that takes long to list its containers is asked less often"
   };
   const auto before = lists();
   const auto began = std::chrono::steady_clock::now();
-  std::this_thread::sleep_for(std::chrono::milliseconds(700));  // one is due every 50 ms
+  std::this_thread::sleep_for(std::chrono::milliseconds(700));  // a relist is due every 50 ms
   const auto more = lists() - before;
   const auto seconds = (std::chrono::steady_clock::now() - began) / std::chrono::seconds(1);
   CHECK(more <= 2 + seconds);
@@ -398,7 +398,7 @@ TEST_CASE("all running containers get their limits, also after a restart of the 
   CHECK(node.eventually(all));
 }
 
-TEST_CASE("a last message that is no UTF-8 keeps no pod from ending") {
+TEST_CASE("a termination message with invalid UTF-8 does not keep a pod from finishing") {
   const std::string umlauts = [] {
     std::string out = "x";
     for (int i = 0; i < 4000; ++i) out += "ü";
@@ -430,7 +430,7 @@ TEST_CASE("activeDeadlineSeconds fails the pod") {
   CHECK(node.eventually([&] { return node.running("c") == 0; }));
 }
 
-TEST_CASE("a kubelet that restarts adopts what runs, whatever it did last") {
+TEST_CASE("a restarted kubelet adopts running containers, wherever it was interrupted") {
   for (std::size_t calls = 1; calls < 24; ++calls) {
     INFO(calls);
     Node node;
@@ -451,7 +451,7 @@ TEST_CASE("a kubelet that restarts adopts what runs, whatever it did last") {
   }
 }
 
-// Docker removes no container whose image has a FIFO in the place of /etc/passwd.
+// Docker cannot remove a container whose image has a FIFO at /etc/passwd.
 TEST_CASE("a container that cannot be removed holds up neither the start of a kubelet nor other pods") {
   Node node;
   std::mutex mutex;
@@ -471,7 +471,7 @@ TEST_CASE("a container that cannot be removed holds up neither the start of a ku
   node.run(pod_from(simple()));  // returns when the kubelet has started
   CHECK(node.eventually([&] { return node.running("c") == 1; }));
   CHECK(node.eventually([&] { return node.runtime.calls("remove") == std::vector<std::string>{"other"}; }));
-  node.settle();  // the next looks do not begin a second removal
+  node.settle();  // later relists do not start a second removal
   {
     const std::lock_guard lock(mutex);
     end = true;
@@ -480,7 +480,7 @@ TEST_CASE("a container that cannot be removed holds up neither the start of a ku
   CHECK(node.eventually([&] { return node.runtime.calls("remove").size() == 2; }));
 }
 
-TEST_CASE("every call to the runtime may fail once: the pod starts and goes all the same") {
+TEST_CASE("a pod starts and is removed even if any one runtime call fails") {
   for (std::size_t n = 1; n < 30; ++n) {
     INFO("call " << n);
     Node node;
@@ -507,7 +507,7 @@ TEST_CASE("a container that the runtime does not remove is tried again after a g
   node.run(pod_from(simple()));
   REQUIRE(node.eventually([&] { return node.ready(); }));
   std::mutex mutex;
-  std::vector<std::int64_t> tries;  // when
+  std::vector<std::int64_t> tries;  // the times of the attempts
   node.runtime.before_remove = [&](const std::string& name) {
     if (name != "c") return;
     const std::lock_guard lock(mutex);
@@ -526,11 +526,11 @@ TEST_CASE("a container that the runtime does not remove is tried again after a g
     INFO(i);
     CHECK(tries[i + 1] - tries[i] >= pauses_s[i] * 1000);
   }
-  CHECK(tries[pauses_s.size()] - tries[pauses_s.size() - 1] < 120'000);  // it does not grow for ever
+  CHECK(tries[pauses_s.size()] - tries[pauses_s.size() - 1] < 120'000);  // the pause has a maximum
   CHECK_FALSE(node.cluster.is_deleted("uid-1"));
 }
 
-TEST_CASE("while the runtime is down nothing is restarted; afterwards dead containers are") {
+TEST_CASE("dead containers are restarted only after the runtime is back") {
   Node node;
   node.run(pod_from(simple()));
   REQUIRE(node.eventually([&] { return node.ready(); }));
@@ -542,7 +542,7 @@ TEST_CASE("while the runtime is down nothing is restarted; afterwards dead conta
   node.settle();
   CHECK(node.status().containerID == id);
   node.runtime.set_reachable(false);
-  node.runtime.end_container(node.runtime.id_of("c"), 137);  // the runtime was restarted, and took it along
+  node.runtime.end_container(node.runtime.id_of("c"), 137);  // the runtime's restart has killed the container
   REQUIRE(node.eventually([&] { return !node.manager->runtime_ok(); }));
   node.runtime.set_reachable(true);
   CHECK(node.eventually([&] { return node.status().restartCount == 1 && node.ready(); }));

@@ -17,8 +17,8 @@ namespace {
 const std::string kPrivateImage = "r.io/private:1", kPublicImage = "r.io/public:1";
 const std::string kPassword = "correct-horse";
 
-// Like Docker, it finds an image by each of its names and by the beginning of its id. Its registry has
-// kPublicImage for all, and kPrivateImage for those with the password.
+// Like Docker, this runtime finds an image by any of its names or by a prefix of its id. In its registry,
+// kPublicImage is public, and kPrivateImage needs the password.
 class RuntimeWithRegistry : public FakeRuntime {
  public:
   using FakeRuntime::FakeRuntime;
@@ -83,7 +83,7 @@ struct NodeWithRegistry : Node {
     restart();
   }
   ~NodeWithRegistry() { manager.reset(); }
-  // Only while no kubelet runs.
+  // Call it only while no kubelet runs.
   void set_secret(const std::string& name, const std::string& password) {
     v1::Secret& secret = cluster.secrets[name];
     secret.metadata.uid = "uid-of-" + name;
@@ -107,7 +107,7 @@ struct NodeWithRegistry : Node {
     if (!secret.empty()) made->spec.imagePullSecrets.emplace_back().name = secret;
     return made;
   }
-  // "Running", or why its container waits.
+  // Returns "Running", or the waiting reason of the pod's container.
   std::string outcome(const std::shared_ptr<v1::Pod>& wanted) {
     manager->set_pod(wanted);
     std::string out;
@@ -174,7 +174,7 @@ TEST_CASE("private images: the Secret of a pull may get a new password") {
   CHECK(node.outcome(kPrivateImage, "right", "Never") == "Running");
 }
 
-TEST_CASE("private images: a pull without credentials opens an image to all pods") {
+TEST_CASE("private images: all pods may use an image that was pulled without credentials") {
   NodeWithRegistry node;
   CHECK(node.outcome(kPublicImage, "wrong") == "Running");
   CHECK(node.outcome(kPublicImage) == "Running");
@@ -183,7 +183,7 @@ TEST_CASE("private images: a pull without credentials opens an image to all pods
   CHECK(node.outcome(kPublicImage, "", "Never") == "Running");
 }
 
-TEST_CASE("private images: all pods may use what the owner of the node has put there") {
+TEST_CASE("private images: all pods may use preloaded images") {
   NodeWithRegistry node;
   CHECK(node.outcome(kPrivateImage) == "ErrImagePull");
   node.docker.put("sha256:01", {"built:1"});
@@ -194,7 +194,7 @@ TEST_CASE("private images: all pods may use what the owner of the node has put t
     CHECK(node.outcome(name, "", "Never") == "Running");
 }
 
-TEST_CASE("private images: an image is closed while it is pulled, and when its pull was interrupted") {
+TEST_CASE("private images: access is denied during a pull and after an interrupted pull") {
   NodeWithRegistry node;
   node.docker.put("sha256:01", {"r.io/private:0", "r.io/private@sha256:" + std::string(64, '0')});
   node.docker.hangs = true;
@@ -209,7 +209,7 @@ TEST_CASE("private images: an image is closed while it is pulled, and when its p
   const auto begun = node.records();
   REQUIRE(begun.size() == 1);
   node.restart();
-  CHECK(node.records() == begun);  // the disk has what it would have after a kill
+  CHECK(node.records() == begun);  // the records look as if the kubelet had been killed
   check();
   REQUIRE(node.eventually([&] { return !std::filesystem::exists(begun[0]); }, 1'000));
   node.restart();
@@ -218,7 +218,7 @@ TEST_CASE("private images: an image is closed while it is pulled, and when its p
   CHECK(node.outcome(kPrivateImage, "right") == "Running");
 }
 
-TEST_CASE("private images: a record has no credentials, and a damaged one opens nothing") {
+TEST_CASE("private images: a record contains no credentials, and a damaged record grants no access") {
   NodeWithRegistry node;
   REQUIRE(node.outcome(kPrivateImage, "right") == "Running");
   const auto records = node.records();
@@ -257,7 +257,7 @@ TEST_CASE("private images: the image of a container that had to wait is checked 
   if (rebuilt) CHECK(node.docker.spec_of(id).image == "sha256:02");
 }
 
-TEST_CASE("private images: an interrupted pull does not close the images that were there before") {
+TEST_CASE("private images: an interrupted pull does not restrict images that were already present") {
   NodeWithRegistry node;
   const std::string pinned = "r.io/private@sha256:" + std::string(64, '0');
   node.docker.put("sha256:01", {pinned});
@@ -272,7 +272,7 @@ TEST_CASE("private images: an interrupted pull does not close the images that we
   CHECK(node.outcome(pinned, "", "Never") == "Running");
 }
 
-TEST_CASE("private images: the beginning of an id names no image") {
+TEST_CASE("private images: a pod cannot name an image by a prefix of its id") {
   NodeWithRegistry node;
   node.docker.put("sha256:abcd", {"built:1"});
   node.docker.put("sha256:cafe01", {"cafe"});
@@ -280,7 +280,7 @@ TEST_CASE("private images: the beginning of an id names no image") {
   for (const char* name : {"sha256:abcd", "cafe"}) CHECK(node.outcome(name, "", "Never") == "Running");
 }
 
-TEST_CASE("private images: no event tells a closed image from an absent one") {
+TEST_CASE("private images: events do not reveal whether a restricted image is present") {
   NodeWithRegistry node;
   node.manager.reset();
   node.cluster.secrets["large"].data[".dockercfg"] = std::string(3 << 20, ' ');
@@ -292,7 +292,7 @@ TEST_CASE("private images: no event tells a closed image from an absent one") {
   CHECK(node.cluster.all_events().find("FailedToRetrieveImagePullSecret") == std::string::npos);
 }
 
-TEST_CASE("private images: a name stays closed when its image gets an open name in another repository") {
+TEST_CASE("private images: a name stays restricted when its image gets a public name in another repository") {
   NodeWithRegistry node;
   REQUIRE(node.outcome(kPrivateImage, "right") == "Running");
   node.docker.put("sha256:bb", {"other:1"});

@@ -16,18 +16,18 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::size_t kMostCommandBytes = 32 << 10;  // runtimes keep commands for minutes after their end
-constexpr std::size_t kArgumentBytes = 48;           // what a runtime needs for an empty argument
+constexpr std::size_t kArgumentBytes = 48;           // the runtime's overhead per argument
 
-constexpr std::size_t kMostBodyBytes = 10 * 1024;  // of an answer; more is not read
+constexpr std::size_t kMostBodyBytes = 10 * 1024;  // the rest of a response body is not read
 constexpr int kMostRedirects = 10;
-constexpr std::uint64_t kServing = 1;  // of grpc.health.v1.HealthCheckResponse.ServingStatus
+constexpr std::uint64_t kServing = 1;  // a value of grpc.health.v1.HealthCheckResponse.ServingStatus
 
 // The User-Agent, in the format of Kubernetes' kubelet.
 std::string agent_of(const char* name) { return std::string(name) + "/" + std::string(kKubernetesRelease); }
 
 ProbeOutcome tcp_connect(const v1::TCPSocketAction& action, const v1::Container& container,
                          const std::string& ip, std::int64_t timeout_ms, const std::stop_token& stop) {
-  v1::HTTPGetAction place;  // host and port have the same rules
+  v1::HTTPGetAction place;  // host and port are validated as for an HTTP probe
   place.host = action.host;
   place.port = action.port;
   const auto probe = http_probe(place, container, ip);

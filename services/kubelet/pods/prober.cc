@@ -140,7 +140,7 @@ void Prober::run(const std::string& key, Target& target) {
   }
   const ProbeOutcome outcome =
       run_probe_action(runtime_, target.id, target.spec, track.probe, target.ip, target.stop.get_token());
-  if (target.stop.stop_requested()) return;  // it ended meanwhile
+  if (target.stop.stop_requested()) return;  // probing has been stopped meanwhile
   const std::lock_guard lock(target.mutex);
   if (!target.wants(track.kind)) return;
   const bool changed = track.counter.observe(outcome.success);

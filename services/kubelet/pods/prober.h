@@ -22,8 +22,8 @@ struct ProbeOutcome {
   std::string message;
 };
 
-// Runs the probe action once. `ip` is where the pod answers. When `stop` is requested it returns soon, and
-// the outcome means nothing.
+// Runs the probe action once. `ip` is the pod's address. After a stop request, the call returns soon and its
+// outcome is meaningless.
 ProbeOutcome run_probe_action(Runtime& runtime, const std::string& container_id,
                               const v1::Container& container, const v1::Probe& probe, const std::string& ip,
                               std::stop_token stop = {});

@@ -73,7 +73,7 @@ TEST_CASE("prober: gRPC health checks as upstream does them") {
 }
 
 TEST_CASE("prober: pods whose probes get no answer do not delay the probes of others") {
-  HookListener silent(true), open(false);  // takes requests and never answers; takes connections
+  HookListener silent(true), open(false);  // `silent` never answers; `open` accepts TCP connections
   SharedManualClock clock;
   FakeRuntime runtime(clock);
   std::atomic<int> ready{0};
@@ -101,12 +101,11 @@ TEST_CASE("prober: pods whose probes get no answer do not delay the probes of ot
   for (int i = 0; i < 12'000 && ready == 0; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(5));
   CHECK(ready > 0);
   const auto began = std::chrono::steady_clock::now();
-  prober.stop();  // does not wait for the others' answers
+  prober.stop();  // does not wait for the hanging probes
   CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(30));
 }
 
-TEST_CASE(
-    "prober: a container that is being stopped is asked whether it is ready, and not whether it lives") {
+TEST_CASE("prober: a stopping container gets readiness probes, but no liveness probes") {
   auto server = std::make_unique<HookListener>(false);
   SharedManualClock clock;
   FakeRuntime runtime(clock);
@@ -134,7 +133,7 @@ TEST_CASE(
   prober.keep_readiness("id");
   server.reset();
   CHECK(becomes(false));
-  std::this_thread::sleep_for(std::chrono::milliseconds(1'200));  // a period and more
+  std::this_thread::sleep_for(std::chrono::milliseconds(1'200));  // longer than one probe period
   CHECK_FALSE(restarts);
 }
 
@@ -152,7 +151,7 @@ TEST_CASE("prober: the host of a TCP probe is an address or a name") {
   CHECK(ask("localhost").success);
   CHECK(ask("", "127.0.0.1").success);
   CHECK(ask("").message == "dial tcp 127.0.0.2:" + server.port() + ": Connection refused");
-  CHECK(ask("::1").message.starts_with("dial tcp ::1:" + server.port() + ": "));  // it is an address
+  CHECK(ask("::1").message.starts_with("dial tcp ::1:" + server.port() + ": "));  // "::1" is a valid host
   CHECK(ask("127.0.0.1/x@y").message == "the host is neither an address nor a name");
   CHECK_FALSE(ask("no.such.name.invalid").success);
 }
@@ -175,7 +174,7 @@ TEST_CASE("prober: an endless chunk extension counts as the body of the answer")
 }
 
 // A runtime may keep the commands that it has run for minutes.
-TEST_CASE("prober: a command has a limit") {
+TEST_CASE("prober: the size of a command is limited") {
   FakeRuntime runtime(system_clock());
   v1::Probe probe;
   const auto message = [&](std::size_t bytes) {

@@ -56,8 +56,8 @@ Result<void> make_closed_folder(const std::string& path) {
 
 }  // namespace
 
-// A pull gives its image a name with a digest, and then the tag. An image that was built on the machine has
-// no such name, and one with other tags of the repository was there before.
+// A pull names its image first by digest, and then by tag. So it cannot have fetched an image without a
+// digest name, which was built locally. An image with other tags of the repository was present before.
 bool PullRecords::Pull::may_have_brought(const ImageInfo& image) const {
   if (has_line(ids_before, image.id)) return false;
   bool has_digest = false, has_tag = false, has_other_tag = false;
@@ -100,7 +100,7 @@ bool PullRecords::allows(const std::string& reference, const ImageInfo& image,
   std::set<std::string> being_pulled;
   {
     const std::lock_guard lock(mutex_);
-    if (image.names.empty() && !pulls_.empty()) return false;  // it may be about to get its names
+    if (image.names.empty() && !pulls_.empty()) return false;  // a pull may be about to name the image
     for (const auto& [ticket, pull] : pulls_)
       if (pull.may_have_brought(image)) being_pulled.insert(pull.repository);
   }

@@ -1,11 +1,12 @@
 // Records which pods may use the images that this kubelet has pulled. Without these records, a pod could run
-// the private image of another namespace as soon as that is on its node. An image, or a name of an image,
-// that no pull of the kubelet has brought comes from the owner of the machine, and all pods may use it. This
-// is Kubernetes' policy NeverVerifyPreloadedImages.
+// another namespace's private image once it is on the node. Images and image names that the kubelet has not
+// pulled count as preloaded, and all pods may use them. This is Kubernetes' policy
+// NeverVerifyPreloadedImages.
 //
-// Files: pull-<number> is there from before a pull until its outcome is recorded, so a kill in between leaves
-// no image open. <hash of an image id>/<hash of a repository> is the record. It has the line "everybody", or
-// one line for each proof that opens the image; an empty or damaged record opens nothing.
+// The file pull-<number> exists from before a pull until its outcome is recorded, so a crash in between
+// leaves no image unprotected. The record is the file <hash of an image id>/<hash of a repository>. It has
+// the line "everybody", or one line for each proof that grants access. An empty or damaged record grants no
+// access.
 #pragma once
 
 #include <cstdint>
@@ -54,7 +55,7 @@ class PullRecords {
  private:
   struct Pull {
     std::string repository;
-    std::string tagged_name;  // "": it pulls by digest
+    std::string tagged_name;  // "" for a pull by digest
     std::vector<std::string> ids_before;
     std::optional<std::int64_t> interrupted_ms{};
     bool may_have_brought(const ImageInfo& image) const;

@@ -37,7 +37,7 @@ ContainerSpec in_runtime(Node& node) { return node.runtime.spec_of(node.runtime.
 
 }  // namespace
 
-TEST_CASE("resize: a container goes on, or starts again when its policy says so") {
+TEST_CASE("resize: a container keeps running, unless its resizePolicy requires a restart") {
   Node node;
   node.run(sized("1", "64Mi"));
   REQUIRE(has(node, "cpu", "1"));
@@ -53,7 +53,7 @@ TEST_CASE("resize: a container goes on, or starts again when its policy says so"
   CHECK(node.runtime.calls("resize").size() == 1);
 }
 
-TEST_CASE("resize: it waits for room, also when the kubelet restarts meanwhile") {
+TEST_CASE("resize: a deferred resize waits for room, even across a kubelet restart") {
   Node node;
   node.cluster.change_node([](v1::Node& n) { n.status.allocatable["cpu"] = "4"; });
   node.run(sized("1", "64Mi"));
@@ -65,11 +65,12 @@ TEST_CASE("resize: it waits for room, also when the kubelet restarts meanwhile")
   REQUIRE(node.eventually([&] { return reason_of(node, "PodResizePending") == "Infeasible"; }));
 
   node.manager.reset();
-  node.boot();  // it does not know the other pod, which is removed
+  node.boot();  // the new kubelet does not know the other pod, and removes it
   REQUIRE(node.eventually([&] { return node.running("c") == 1; }));
   other->metadata.uid = other->metadata.name = "third";
   node.manager->set_pod(other);
-  REQUIRE(node.eventually([&] { return node.cluster.was_ready("third"); }));  // so the first one holds 1 only
+  // The third pod fits, which shows that the first pod holds only 1 CPU.
+  REQUIRE(node.eventually([&] { return node.cluster.was_ready("third"); }));
 
   node.run(sized("3", "64Mi"));
   REQUIRE(node.eventually([&] { return reason_of(node, "PodResizePending") == "Deferred"; }));
@@ -80,7 +81,7 @@ TEST_CASE("resize: it waits for room, also when the kubelet restarts meanwhile")
   CHECK(node.status().restartCount == 0);
 }
 
-TEST_CASE("resize: what the runtime refuses is shown, and tried again") {
+TEST_CASE("resize: a runtime error is shown in the status, and the resize is retried") {
   Node node;
   node.run(sized("1", "64Mi"));
   REQUIRE(has(node, "cpu", "1"));
@@ -98,7 +99,7 @@ TEST_CASE("resize: what the runtime refuses is shown, and tried again") {
   CHECK(in_runtime(node).cpu_quota_us == 200'000);
 }
 
-TEST_CASE("resize: what one container gets of the limits of the pod, the others lose") {
+TEST_CASE("resize: when one container gets more of the pod's limits, the others get less") {
   const auto sharing = [](const std::string& request) {
     return pod_from(R"({"resources":{"limits":{"cpu":"1"}},"containers":[)" + container("c", kServe) + "," +
                     container("d", kServe + (R"(,"resources":{"requests":{"cpu":")" + request + "\"}}")) +

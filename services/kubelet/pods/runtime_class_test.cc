@@ -1,4 +1,4 @@
-// Which program runs the containers of a pod.
+// Tests the choice of the runtime handler for a pod's containers.
 #include "services/kubelet/pods/test_node.h"
 
 using namespace coxswain;
@@ -17,7 +17,7 @@ TEST_CASE("the containers of a pod have the handler of its RuntimeClass") {
     REQUIRE(node.eventually([&] { return node.ready(); }));
     CHECK(handler("c") == "sandboxed");
     CHECK(handler("sandbox") == "sandboxed");
-    // A class of the same name that is made later is for new pods.
+    // Recreating the RuntimeClass affects only new pods.
     node.cluster.runtime_handlers = {{"safe", "runc"}};
     node.runtime.end_container(node.runtime.id_of("c"), 1);
     REQUIRE(node.eventually([&] { return node.status().restartCount == 1 && node.ready(); }, 100));

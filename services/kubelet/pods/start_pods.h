@@ -10,8 +10,8 @@
 
 namespace coxswain::kubelet {
 
-// Waits until the runtime answers and `synced` says that `pods` has all pods of the API. Then it adopts what
-// runs already, and starts the workers. Returns false on a stop request.
+// Waits until the runtime answers and `synced` says that `pods` has all pods of the API. Then it adopts the
+// running containers, and starts the workers. Returns false on a stop request.
 bool start_pods(Runtime& runtime, PodManager& pods, const std::function<bool()>& synced,
                 std::stop_token stop);
 

@@ -16,14 +16,15 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr int kMostFailures = 5;                      // further failures do not lengthen the delay
-constexpr std::size_t kMostStatusBytes = 1536 << 10;  // no object may have more
+constexpr std::size_t kMostStatusBytes = 1536 << 10;  // the size limit of an API object
 
 // Whether the API has rejected the status permanently, so that a retry would not help.
 bool is_refused(const api::Status& answer) {
   return answer.code == 400 || answer.code == 413 || answer.code == 422;
 }
 
-// Writes the longest form of the status for which the object has room. `bytes`: the size of the whole one.
+// Writes the longest form of the status that fits into the Pod object. `bytes` is the size of the full
+// status.
 api::ApiResult<void> write_what_fits(PodApi& pod_api, const v1::Pod& pod, const v1::PodStatus& status,
                                      std::size_t bytes) {
   const auto is_too_large = [](const api::ApiResult<void>& r) { return !r.ok() && r.error().code == 413; };
@@ -57,7 +58,7 @@ void StatusWriter::set(std::shared_ptr<const v1::Pod> pod, v1::PodStatus status)
   const auto [place, is_new] = items_.try_emplace(pod->metadata.uid);
   Item& item = place->second;
   if (is_new) item.turn = turns_;
-  item.pod = std::move(pod);  // also with the same status, so that the old version is freed
+  item.pod = std::move(pod);  // frees the old version, even if the status is unchanged
   if (item.text == text) return;
   item.status = std::move(status);
   item.text = std::move(text);

@@ -19,12 +19,12 @@ class StatusWriter {
   explicit StatusWriter(PodApi& pod_api) : pod_api_(pod_api) {}
   ~StatusWriter() { stop(); }
   void start();
-  void stop();  // first sends what is queued, until a request fails
+  void stop();  // first sends the queued statuses, until a request fails
   void set(std::shared_ptr<const v1::Pod> pod, v1::PodStatus status);
   // Waits until the pod's latest status has been answered; false after `timeout_ms`.
   bool flush(const std::string& uid, std::int64_t timeout_ms);
   void forget(const std::string& uid);
-  v1::PodStatus latest(const std::string& uid) const;  // empty when there was none yet
+  v1::PodStatus latest(const std::string& uid) const;  // empty if the pod has no status yet
 
  private:
   struct Item {
@@ -33,7 +33,7 @@ class StatusWriter {
     std::string text;  // `status` as JSON
     std::string sent;  // the last status that the API has accepted
     int failures = 0;
-    std::uint64_t turn = 0;  // in its namespace, the one with the lowest number is next
+    std::uint64_t turn = 0;  // within a namespace, the pod with the lowest number is written next
   };
   std::string next() const;  // the uid of the pod to write now; "": none
   void loop(std::stop_token stop);
@@ -43,7 +43,7 @@ class StatusWriter {
   std::condition_variable_any changed_;
   std::map<std::string, Item> items_;  // by uid; guarded by mutex_
   std::uint64_t turns_ = 0;            // guarded by mutex_
-  std::string last_namespace_;         // of the pod that was written last; guarded by mutex_
+  std::string last_namespace_;         // the namespace of the last write; guarded by mutex_
   std::jthread thread_;
 };
 

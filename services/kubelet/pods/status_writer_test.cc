@@ -23,7 +23,7 @@ v1::PodStatus status_with(const std::string& message) {
   return out;
 }
 
-// While it takes a status of the pod "0", that pod already has the next one.
+// An API in which the pod "0" gets a new status during each write of its status.
 class RestlessPod : public FakePodApi {
  public:
   api::ApiResult<void> write_status(const v1::Pod& pod, const v1::PodStatus&) override {
@@ -39,8 +39,8 @@ class RestlessPod : public FakePodApi {
     return {};
   }
   StatusWriter* writer = nullptr;
-  std::string failing;  // the pod whose next status is not taken
-  std::string order;    // in which pods were written; only the writer's thread changes it
+  std::string failing;  // the pod whose next status write fails
+  std::string order;    // the order of the writes; only the writer's thread changes it
 };
 
 }  // namespace
@@ -56,7 +56,7 @@ TEST_CASE("status writer: a pod whose status always changes does not delay the s
   CHECK(cluster.order.substr(0, 4) == "0120");
 }
 
-TEST_CASE("status writer: a pod whose status could not be written has a turn again") {
+TEST_CASE("status writer: a failed status write is retried") {
   RestlessPod cluster;
   cluster.failing = "1";
   StatusWriter writer(cluster);

@@ -1,5 +1,5 @@
-// A node over the recording fake, with one pod and a clock that the test moves. For tests of pod workers.
-// Setting the pod again makes its worker look at it again.
+// A node for tests of pod workers, with the fake runtime, one pod and a manual clock. Setting the pod again
+// wakes its worker.
 #pragma once
 
 #include <catch2/catch.hpp>
@@ -134,7 +134,7 @@ struct Node {
     UNSCOPED_INFO(cluster.all_events() << json::write(to_json(cluster.status("uid-1"))));
     return false;
   }
-  // Long enough that the workers would have acted (a relist passes).
+  // Waits long enough for a relist, so that the workers have time to act.
   void settle() { std::this_thread::sleep_for(std::chrono::milliseconds(150)); }
   bool ready() {
     for (const auto& c : cluster.status("uid-1").conditions) {
@@ -153,7 +153,7 @@ struct Node {
   std::size_t running(const std::string& name) {
     std::size_t n = 0;
     auto all = runtime.list();
-    if (!all.ok()) all = runtime.list();  // a failure that the test asked for may hit us
+    if (!all.ok()) all = runtime.list();  // an injected failure may hit this call
     if (!all.ok()) return 99;
     for (const auto& c : *all) n += c.name == name && !c.sandbox && c.state == RunState::kRunning;
     return n;

@@ -13,7 +13,7 @@ std::string usage_text(const std::optional<GroupUsage>& usage) {
   return usage ? std::to_string(usage->cpu_ns) + " " + std::to_string(usage->working_set_bytes) : "none";
 }
 
-TEST_CASE("the use of a container and of the node is read from control groups of both versions") {
+TEST_CASE("container and node usage is read from cgroup v1 and v2") {
   const std::string mount =
       std::filesystem::temp_directory_path() / ("coxswain-usage-" + std::to_string(::getpid()));
   for (const auto& [file, text] : std::map<std::string, std::string>{
@@ -37,7 +37,7 @@ TEST_CASE("the use of a container and of the node is read from control groups of
   for (const Row& row : std::vector<Row>{
            {"/1", "4:memory:/coxswain/f00d\n2:cpu,cpuacct:/coxswain/f00d\n0::/other\n", "42 700"},
            {"/1", "4:memory:/docker/node/coxswain/f00d\n2:cpuacct:/docker/node/coxswain/f00d\n", "42 700"},
-           {"/1", "4:memory:/\n2:cpuacct:/\n", "none"},  // another process has the number now
+           {"/1", "4:memory:/\n2:cpuacct:/\n", "none"},  // the PID has been reused
            {"/2", "0::/a.slice/pod.slice/cri-containerd-f00d.scope\n", "5000 4600"},
            {"/2", "0::/a.slice/pod.slice/cri-containerd-f00d.scope/init.scope\n", "5000 4600"},
            {"/2", "0::/gone/f00d\n", "none"},

@@ -25,9 +25,9 @@ using api::core::v1::Pod;
 constexpr std::int64_t kCoalesceMs = 20;     // a burst of changes becomes one transaction
 constexpr std::int64_t kKeepMs = 5'000;      // how soon externally removed rules are restored
 constexpr std::int64_t kCatchUpMs = 500;     // how long a new sandbox waits for the informers
-constexpr std::int64_t kMostRestMs = 2'000;  // between two plans of an expensive namespace
-constexpr std::size_t kMostComplaints = 10;  // for each namespace
-// The other keys are the names of namespaces.
+constexpr std::int64_t kMostRestMs = 2'000;  // the longest pause between two plans of a namespace
+constexpr std::size_t kMostComplaints = 10;  // the limit per namespace
+// Special keys of the work queue. All other keys are names of namespaces.
 constexpr const char *kPeersKey = "*peers", *kKeepKey = "*keep";
 
 // After a failure of the api-server, these watches reconnect as quickly as the watch of the pods.
@@ -124,7 +124,7 @@ class NodeEnforcer final : public Enforcer {
       sandboxes_[address].admitted = true;
       if (may_have_programs || rules_.empty()) return {};
     }
-    // The connections of the earlier pod with this address would pass as accepted ones.
+    // Otherwise the connections of the previous pod with this address would still count as established.
     const auto forgotten = netfilter::forget_flows(
         [address](const netfilter::Flow& flow) { return flow.source == address || flow.answers == address; });
     if (!forgotten.ok())
@@ -152,9 +152,8 @@ class NodeEnforcer final : public Enforcer {
     if (any_policy()) controller_.enqueue_after(kPeersKey, kCoalesceMs);
   }
 
-  // Watches of different kinds are not ordered with each other, so the kubelet can hear of a pod before it
-  // hears of a policy that was made first. When the api-server does not answer, the known policies are the
-  // best there is.
+  // Watches of different kinds are not ordered, so the kubelet can see a pod before a policy that was created
+  // earlier. If the api-server does not answer, the known policies are used.
   Result<void> catch_up(const std::string& ns) {
     std::map<std::string, std::uint64_t> versions;
     const auto number = [](const std::string& version) { return parse_uint64(version).value_or(0); };
@@ -386,11 +385,11 @@ class NodeEnforcer final : public Enforcer {
   netfilter::Table table_;
   Ruleset rules_;
   Cluster cluster_;
-  netfilter::Range range_;  // of this node's pods
+  netfilter::Range range_;  // this node's pod CIDR
   std::map<Address, Sandbox> sandboxes_;
   std::map<std::string, NamespaceState> states_;
   bool begun_ = false;    // the running sandboxes are known, and rules_ is what the kernel should have
-  bool cleared_ = false;  // without policies: the table of an earlier kubelet was removed
+  bool cleared_ = false;  // no policies exist, and an earlier kubelet's table has been removed
   bool kernel_differs_ = false;
 
   client::Informer<StoredPolicy> policies_;

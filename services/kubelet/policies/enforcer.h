@@ -14,7 +14,7 @@ namespace coxswain::kubelet::policies {
 struct EnforcerOptions {
   std::string node_name;
   std::vector<std::string> cluster_dns;
-  std::uint16_t dns_port = 0;  // of coxswain-dns on this node
+  std::uint16_t dns_port = 0;  // the port of coxswain-dns on this node
 };
 
 // The rules of an earlier kubelet stay until this one knows all policies, peers and running sandboxes.

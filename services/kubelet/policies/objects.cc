@@ -49,7 +49,7 @@ Spans merged(Spans spans) {
   return out;
 }
 
-// Pods have no IPv6 addresses, so such a range has nothing to allow.
+// IPv6 ranges are ignored, because pods have no IPv6 addresses.
 std::optional<Span> span_of_cidr(const json::Value* text) {
   const auto cidr = text != nullptr && text->is_string() ? api::parse_cidr(text->as_string()) : std::nullopt;
   if (!cidr || cidr->is_ipv6) return std::nullopt;

@@ -50,7 +50,7 @@ struct PodPeer {
 struct Allowance {
   bool any_peer = false, any_port = false;
   std::vector<PodPeer> pods;
-  std::string pods_text;  // the same text means the same pods
+  std::string pods_text;  // a key for `pods`: equal keys select the same pods
   Spans addresses, ports;
   std::vector<std::string> port_names;  // like "http/TCP"
 };
@@ -65,7 +65,7 @@ struct PolicyKind {
 
 struct Policy : PolicyKind {
   Metadata metadata;
-  std::string created;  // as RFC 3339 in UTC, which sorts by time
+  std::string created;  // an RFC 3339 time in UTC, which sorts chronologically
   api::LabelSelector selected;
   std::array<bool, 2> isolates{};  // by Direction
   std::array<std::vector<Allowance>, 2> allows;
@@ -78,7 +78,7 @@ struct StoredPolicy : PolicyKind {
   Metadata metadata;
   std::string created;
   std::array<bool, 2> isolates{};
-  std::string spec;  // as JSON
+  std::string spec;  // JSON text
 };
 void from_json(const json::Value& value, StoredPolicy& policy);
 Policy read_policy(const StoredPolicy& stored);

@@ -136,8 +136,7 @@ class Planner {
            (name.size() > kLongest ? "/" + std::to_string(chains_.size()) : "");
   }
 
-  // Each way to match a peer jumps to the rules of the ports, and the kernel follows each jump when it
-  // validates the table.
+  // Each peer match jumps to the port rules, and the kernel follows every jump when it validates the table.
   void add_allowance(Direction direction, const Allowance& allowance, std::vector<Rule>& rules) {
     if (direction == kEgress) add_name_server(allowance, rules);
     std::vector<Rule> peers = block_matches(direction, allowance.addresses);
@@ -288,10 +287,10 @@ class Planner {
   const PlanInput& input_;
   const Cluster& cluster_;
   Plan out_;
-  std::vector<std::pair<std::string, std::vector<Rule>>> chains_;  // of policies and of ports
-  std::array<std::map<std::size_t, Isolation>, 2> pods_;           // by Direction, and by the place in input_
+  std::vector<std::pair<std::string, std::vector<Rule>>> chains_;  // policy chains and port chains
+  std::array<std::map<std::size_t, Isolation>, 2> pods_;           // by Direction, then by index in input_
   std::map<std::string, std::uint32_t> shared_;
-  std::uint32_t lists_ = 0;  // each one takes a step or a pod, so 16 bits are enough
+  std::uint32_t lists_ = 0;  // steps and pods bound the number of lists, so it fits into 16 bits
   std::size_t work_ = 0, steps_ = 0, jumps_ = 0;
 };
 
@@ -303,7 +302,7 @@ const char* name_of(Set set) {
   return kNames[static_cast<int>(set)];
 }
 
-// nft cannot read a name that begins with a digit, as that of a namespace may.
+// nft cannot parse a name that begins with a digit, and the name of a namespace may begin with one.
 std::string chain_of_pods(const std::string& ns, std::uint32_t list) {
   return "ns/" + ns + "/pods/" + std::to_string(list & 0xffff);
 }

@@ -25,23 +25,23 @@ namespace coxswain::kubelet::policies {
 inline constexpr std::size_t kMostSteps = 4096;      // rules that a packet can pass
 inline constexpr std::size_t kMostEntries = 65'536;  // elements of sets, and jumps to policies
 inline constexpr std::size_t kMostWork = 2'000'000;  // comparisons of labels and the like, for one plan
-inline constexpr std::size_t kMostBytes = 4 << 20;   // of the JSON of its policies
+inline constexpr std::size_t kMostBytes = 4 << 20;   // the JSON size of the namespace's policies
 
 using EndpointPointer = std::shared_ptr<const Endpoint>;
 using PolicyPointer = std::shared_ptr<const Policy>;
 
-// coxswain-dns is a program of the node. Policies see it as the pod that other clusters have for it: in
-// kube-system, with the label k8s-app=kube-dns, and the ports `dns` and `dns-tcp` with the number 53.
+// coxswain-dns runs directly on the node. Policies treat it like the DNS pod of other clusters: it is in
+// kube-system, has the label k8s-app=kube-dns, and has the ports `dns` and `dns-tcp` with the number 53.
 inline constexpr const char* kNameServerNamespace = "kube-system";
 struct NameServer {
-  std::vector<Address> addresses;  // an ipBlock that contains one also matches the name server
-  std::uint16_t port = 0;          // at which it really listens
+  std::vector<Address> addresses;  // an ipBlock with one of these addresses matches the name server
+  std::uint16_t port = 0;          // the port at which the name server really listens
 };
 
 struct Cluster {
   struct Namespace {
     std::shared_ptr<const NamespaceLabels> object;  // null: not known yet, so no selector matches it
-    std::vector<EndpointPointer> pods;              // of all nodes
+    std::vector<EndpointPointer> pods;              // the namespace's pods on all nodes
   };
   std::map<std::string, Namespace> namespaces;
   NameServer name_server;
@@ -52,15 +52,15 @@ const char* name_of(Set set);
 
 struct Element {
   Set set;
-  Address address = 0;     // not in kPorts
-  std::uint32_t list = 0;  // in kIngress and kEgress: the number of the chain that it leads to
-  Port port = 0;           // in kPorts and kNamedPorts
+  Address address = 0;     // unused in kPorts
+  std::uint32_t list = 0;  // in kIngress and kEgress, the number of the target chain
+  Port port = 0;           // used only in kPorts and kNamedPorts
   auto operator<=>(const Element&) const = default;
 };
 
 struct Plan {
   std::map<std::string, std::vector<netfilter::Rule>> chains;
-  std::vector<Element> elements;  // sorted; none: no pod is isolated
+  std::vector<Element> elements;  // sorted; empty if no pod is isolated
   // These policies exceed the limits above, so they isolate their pods and allow nothing. Older policies come
   // first.
   std::vector<PolicyPointer> too_large;
@@ -75,7 +75,7 @@ struct PlanInput {
   std::string ns;
   std::uint16_t number = 0;  // unique among the namespaces on this node
   std::vector<PolicyPointer> policies;
-  std::vector<EndpointPointer> pods;  // of this namespace on this node
+  std::vector<EndpointPointer> pods;  // the namespace's pods on this node
 };
 Plan make_plan(PlanInput input, const Cluster& cluster);
 

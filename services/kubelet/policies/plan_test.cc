@@ -47,7 +47,7 @@ std::string many(int count, const Make& make) {
   return join(out, ",");
 }
 
-TEST_CASE("a policy allows what it names, and nothing else") {
+TEST_CASE("a policy allows only the traffic that it names") {
   struct Try {
     const char *from, *to;
     Port port;
@@ -109,7 +109,7 @@ TEST_CASE("a policy allows what it names, and nothing else") {
   }
 }
 
-TEST_CASE("the rules do what a naive reading of random policies says") {
+TEST_CASE("the rules agree with a naive evaluation of random policies") {
   std::size_t allowed = 0, denied = 0;
   for (std::uint64_t seed = 0; seed < 150; ++seed) {
     const auto random = seeded_random(seed);

@@ -45,23 +45,24 @@ void add_shared_sets(Transaction& out) {
   add(Set::kPorts, {Part::kNumber, Part::kProtocol, Part::kPort});
 }
 
-// These rules know the receiver by its address. But the bridge gives a broadcast or a multicast to all pods,
-// and a packet for an address elsewhere to the pod that its sender names as the router.
+// The policy rules identify the receiver by the destination address. But the bridge delivers broadcasts and
+// multicasts to all pods, and a packet for an outside address to any pod that the sender uses as its router.
 void drop_without_receiver(const Range& pods, const std::string& chain, Transaction& out) {
   std::string bridge = kBridge;
-  bridge.resize(16);  // as the kernel compares names of interfaces
+  bridge.resize(16);  // the kernel compares 16 bytes of an interface name
   const Rule drop{LoadOutputInterface{0}, Compare{Compare::kEqual, 0, bridge}, Verdict{Verdict::kDrop, ""}};
   out.push_back(AddRule{chain, address_in(PacketField::kDestinationAddress, pods, false) + drop});
   for (const Range& all : {Range{pods.network, 32}, Range{pods.network + pods.size() - 1, 32}})
     out.push_back(AddRule{chain, address_in(PacketField::kDestinationAddress, all) + drop});
 }
 
-// The hooks come after the destination of a Service was translated, and before the source is masqueraded. A
-// packet must pass each of them. What the node itself sends, such as a probe, passes none.
+// The hooks run after the DNAT for Services, and before masquerading. A packet must pass each of them. The
+// node's own packets, such as probes, bypass them.
 void add_policy_hooks(const Range& pods, Transaction& out) {
-  constexpr int kAfterRejects = 10;  // kube-proxy refuses connections to Services without endpoints at 0
-  // Only translated packets match. Otherwise a pod could send this packet to the hardware address of any
-  // other pod.
+  // kube-proxy rejects connections to Services without endpoints at priority 0.
+  constexpr int kAfterRejects = 10;
+  // Matches a pod that reaches itself through a Service. Without the check for DNAT, a pod could send such a
+  // packet to the hardware address of any other pod.
   const Rule to_itself = destination_is_translated() + Rule{LoadField{PacketField::kSourceAddress, 0},
                                                             LoadField{PacketField::kDestinationAddress, 1},
                                                             InSet{name_of(Set::kItself), 0}};

@@ -19,11 +19,11 @@ class Ruleset {
  public:
   explicit Ruleset(netfilter::Range pods = {}) : pods_(pods) {}  // the addresses of this node's pods
 
-  std::uint16_t number_for(const std::string& ns) const;  // for its next plan
+  std::uint16_t number_for(const std::string& ns) const;  // the number for the namespace's next plan
   netfilter::Transaction set(const std::string& ns, std::uint16_t number, Plan plan);
   // Removes the entries that an address has from its previous pod, in all namespaces.
   netfilter::Transaction withdraw(Address address);
-  netfilter::Transaction whole() const;  // replaces what the kernel has
+  netfilter::Transaction whole() const;  // replaces the kernel's whole table
 
   bool empty() const { return namespaces_.empty(); }
   bool has(const std::string& ns) const { return namespaces_.contains(ns); }

@@ -44,7 +44,7 @@ class ModelKernel {
  private:
   struct KernelSet {
     std::size_t key_bytes = 0;
-    std::map<std::string, std::string> elements{};  // with the chain that each leads to
+    std::map<std::string, std::string> elements{};  // maps each element to its target chain
     bool operator==(const KernelSet&) const = default;
   };
 
@@ -119,7 +119,7 @@ class ModelKernel {
       } else if (const auto* mark = std::get_if<LoadMark>(&expression)) {
         load(mark->to, "mark");
       } else if (const auto* connection = std::get_if<LoadConnection>(&expression)) {
-        load(connection->to, host_order_32(~0u));  // it is new, and translated
+        load(connection->to, host_order_32(~0u));  // the connection counts as new and translated
       } else if (const auto* type = std::get_if<LoadAddressType>(&expression)) {
         load(type->to, host_order_32(packet.to_node ? RTN_LOCAL : RTN_UNICAST));
       } else if (const auto* interface = std::get_if<LoadOutputInterface>(&expression)) {

@@ -1,5 +1,5 @@
-// For tests: changes a cluster at random, and compares what the rules of a node do after each change with
-// what the documentation of Kubernetes says, word for word and without regard to cost.
+// For tests: changes a cluster at random. After each change, it compares the verdicts of a node's rules with
+// a literal, unoptimized implementation of Kubernetes' documentation.
 #pragma once
 
 #include <netinet/in.h>

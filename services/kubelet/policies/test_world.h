@@ -19,7 +19,7 @@ struct World {
   std::vector<Endpoint> pods;
   std::vector<json::Value> policies;
 
-  // `ports` as in an IPAddress, from which the pod is read.
+  // `ports` has the format used in IPAddress objects, from which policies read pods.
   void add_pod(const std::string& ns, const std::string& address, const std::string& labels,
                const std::string& ports = "") {
     namespaces.try_emplace(ns, api::Labels{{"name", ns}});
@@ -30,7 +30,7 @@ struct World {
               pods.emplace_back());
   }
 
-  // Their names sort in the order of these calls.
+  // The names of the policies sort in the order of these calls.
   void add_policy(const std::string& ns, const std::string& spec) {
     const std::string name = "p" + std::to_string(1000 + policies.size());
     policies.push_back(json::parse(R"({"metadata":{"namespace":")" + ns + R"(","name":")" + name +

@@ -24,7 +24,7 @@ struct Probe {
   int protocol;
   std::uint16_t port;
   bool allowed;
-  std::uint16_t listens_at = 0;  // behind a Service
+  std::uint16_t listens_at = 0;  // the target port, if the probe goes through a Service
   const char* source = "0.0.0.0";
 };
 
@@ -94,13 +94,13 @@ struct TwoNodes : World {
       REQUIRE(shell(inside(*pod, "ip route add default via 10.244.0.1")));
     for (const Pod* pod : {&far_web, &far_stranger})
       REQUIRE(shell(inside(*pod, "ip route add default via 10.244.1.1")));
-    // For the rules, a pod with a second address is like one that is a router or a transparent proxy.
+    // A second address makes the pod look like a router or a transparent proxy to the rules.
     REQUIRE(shell(inside(db, "ip addr add 198.51.100.1/32 dev lo; ip link set lo up")));
     REQUIRE(shell(inside(stranger, "ip route add 198.51.100.1 via 10.244.0.2")));
     REQUIRE(Forwarding::set_up("10.244.0.0/24", "10.244.0.0/16", {}).ok());
     filter_bridge(kBridge);
     allow_hairpin(kBridge);
-    // What kube-proxy does for two Services.
+    // Simulates kube-proxy's rules for two Services.
     REQUIRE(
         shell("nft 'add table ip services; add chain ip services early { type nat hook prerouting priority "
               "-110; }; "
@@ -186,7 +186,7 @@ struct TwoNodes : World {
   }
 };
 
-TEST_CASE("policies hold between the pods of one node and of two") {
+TEST_CASE("policies apply between pods on the same node and on different nodes") {
   if (!own_network()) return;
   TwoNodes net;
   net.check_probes(false);
@@ -214,7 +214,7 @@ TEST_CASE("policies hold between the pods of one node and of two") {
   CHECK_FALSE(shell("nft list tables | grep -q coxswain-policies"));
 }
 
-TEST_CASE("no packet passes while a new kubelet replaces the rules, and none with the address of a peer") {
+TEST_CASE("packets stay blocked while a new kubelet replaces the rules, and so do forged packets") {
   if (!own_network()) return;
   TwoNodes net;
   net.isolate();
@@ -232,7 +232,7 @@ TEST_CASE("no packet passes while a new kubelet replaces the rules, and none wit
     CHECK(::poll(&arrival, 1, 100) == 0);
   }
   probe.source = "10.244.0.3";
-  CHECK(arrives(probe, true));  // it is the port of the bridge that stops it
+  CHECK(arrives(probe, true));  // only PodPorts, opened below, stops a forged source address
   auto ports = PodPorts::open(kBridge);
   REQUIRE(ports.ok());
   REQUIRE((*ports)->bind(probe.from, "02:42:0a:f4:00:04", "10.244.0.4/24").ok());

@@ -23,15 +23,15 @@ struct ContainerRecord {
   std::string pod_uid;
   std::string pod_name;
   std::string pod_namespace;
-  std::string name;                      // of the container in the pod; "" for a sandbox
-  int attempt = 0;                       // the restart count it was made with
+  std::string name;                      // the container's name in the pod; "" for a sandbox
+  int attempt = 0;                       // the restart count at creation
   std::int64_t backoff_ms = 0;           // how long the next attempt waits if this one ends soon
-  std::string sandbox_id;                // whose namespaces it joined
+  std::string sandbox_id;                // the sandbox whose namespaces the container has joined
   bool own_rules = false;                // sandboxes: the pod may have packet rules of its own
   std::string spec_hash;                 // container_hash() at creation
   std::string image_digest;              // where the image came from; empty: made on this machine
-  std::string termination_message_path;  // on the host; "" when none
-  std::string runtime_handler;           // what runs the containers of the pod; "": the runtime's default
+  std::string termination_message_path;  // a path on the host, or ""
+  std::string runtime_handler;           // the handler of the pod's RuntimeClass; "": the runtime's default
 };
 
 struct PortBinding {
@@ -56,15 +56,16 @@ struct ObservedContainer : ContainerRecord {
   std::string error;    // why the runtime could not start it
   std::string message;  // termination message; the kubelet reads it
   std::string image;
-  std::string image_id;            // as the pod's status shows it
-  std::string ip;                  // sandboxes
+  std::string image_id;            // the imageID for the pod's status
+  std::string ip;                  // set only for sandboxes
   int ip_prefix = 0;               // sandboxes: the prefix length of `ip`
   std::string hardware_address;    // sandboxes; "02:42:0a:f4:00:05"
   std::vector<PortBinding> ports;  // sandboxes; only inspect() sets it
   std::int64_t process = 0;        // the PID of the first process, as the node sees it; 0: not running
-  // The folders of the node with its logs and with the files that it writes; only inspect() sets them.
+  // The host folders with the container's logs and written files. Only inspect() sets them.
   std::vector<std::string> folders;
-  std::size_t listed_bytes = 0;  // in the runtime's list, or as created if that is more; only list() sets it
+  // The size of the list entry or of the create request, whichever is larger; only list() sets it.
+  std::size_t listed_bytes = 0;
 };
 
 // "docker://ID", as the pod's status shows it.
@@ -78,11 +79,11 @@ struct Namespaces {
   bool node_network = false;
   bool node_ipc = false;
   Processes processes = Processes::kContainer;
-  std::string target_id{};  // kTarget: the container whose processes it sees, too
+  std::string target_id{};  // kTarget: the container whose PID namespace is joined
 };
 
 struct SandboxSpec : ContainerRecord {
-  std::string hostname;  // "": the node's
+  std::string hostname;  // "": the node's host name
   Namespaces namespaces;
   std::vector<PortBinding> ports;
   std::map<std::string, std::string> sysctls;
@@ -90,7 +91,7 @@ struct SandboxSpec : ContainerRecord {
 };
 
 struct Mount {
-  std::string source;  // on the host
+  std::string source;  // a path on the host
   std::string target;
   bool read_only = false;
   std::string propagation;  // "" private, "rslave", "rshared"
@@ -107,13 +108,13 @@ struct ContainerSize {
 
 struct ContainerSpec : ContainerRecord, ContainerSize {
   std::string image;
-  std::vector<std::string> command;  // entry point; empty: the image's
-  std::vector<std::string> args;     // empty and no command: the image's
+  std::vector<std::string> command;  // the entry point; empty: the image's ENTRYPOINT
+  std::vector<std::string> args;     // if both are empty, the image's CMD is used
   std::vector<std::string> env;      // "A=b"
   std::string working_dir;
   std::vector<Mount> mounts;
   Namespaces namespaces;
-  std::string user;  // "1000:1000"; "": the image's
+  std::string user;  // "1000:1000"; "": the image's USER
   std::vector<std::string> groups;
   std::int64_t pids_limit = 0;
   std::int64_t user_limit = 0;  // see most_of_user(); 0: none
@@ -129,7 +130,7 @@ struct ContainerSpec : ContainerRecord, ContainerSize {
   bool tty = false;
   bool stdin_open = false;
   bool stdin_once = false;
-  std::string stop_signal;  // "": the image's, or SIGTERM
+  std::string stop_signal;  // "": the image's STOPSIGNAL, or SIGTERM
 };
 
 }  // namespace coxswain::kubelet

@@ -183,7 +183,7 @@ Result<std::string> FakeRuntime::run_sandbox(const SandboxSpec& spec) {
     made.spec.namespaces = spec.namespaces;
     id = add(std::move(made));
   }
-  COX_RETURN_IF_ERROR(start(id));  // it may fail in between
+  COX_RETURN_IF_ERROR(start(id));  // the start can fail after the creation has succeeded
   return id;
 }
 

@@ -50,13 +50,13 @@ class FakeRuntime : public Runtime {
   Result<void> kill(const std::string& id) override;
   Result<void> remove(const std::string& id) override;
   Result<void> resize(const std::string& id, const ContainerSize& size) override;
-  Result<void> limit_own_files(const ObservedContainer&) override { return {}; }  // its files take no memory
+  Result<void> limit_own_files(const ObservedContainer&) override { return {}; }  // fake files take no memory
   Result<void> limit_shared_files(const ObservedContainer&) override { return {}; }
   Result<ExecResult> exec(const std::string& id, const std::vector<std::string>& command,
                           std::int64_t timeout_ms, std::stop_token stop = {}) override;
   Result<int> exec(const std::string& id, const std::vector<std::string>& command,
-                   ProcessStreams& client) override;                            // also {"cat"}
-  Result<void> attach(const std::string& id, ProcessStreams& client) override;  // as if it were {"cat"}
+                   ProcessStreams& client) override;                            // also supports {"cat"}
+  Result<void> attach(const std::string& id, ProcessStreams& client) override;  // behaves like {"cat"}
   Result<void> logs(const std::string& id, const LogOptions& options,
                     const std::function<bool(std::string_view)>& sink, std::stop_token stop) override;
   Result<std::optional<ImageInfo>> find_image(const std::string& reference) override;
@@ -68,14 +68,14 @@ class FakeRuntime : public Runtime {
 
   // --- What tests do behind the kubelet's back ------------------------------------------------------
   void add_image(const std::string& reference, bool in_registry = false);
-  void end_container(const std::string& id, int exit_code, bool oom = false);  // with its event
+  void end_container(const std::string& id, int exit_code, bool oom = false);  // also sends the event
   void fail_call(std::size_t n);            // the n-th call from now, counted from 0, fails once
   void fail_next(const std::string& verb);  // the next call of this kind fails
   void set_reachable(bool reachable);       // false: every call is kUnavailable
   std::vector<std::string> calls() const;   // "create NAME", "start NAME", "signal NAME SIGTERM", ...
   std::vector<std::string> calls(std::string_view verb) const;  // the names that `verb` was called with
   std::string id_of(const std::string& container_name) const;   // the newest; "sandbox" names a sandbox
-  ContainerSpec spec_of(const std::string& id) const;           // of a sandbox: only its namespaces
+  ContainerSpec spec_of(const std::string& id) const;           // a sandbox's spec has only its namespaces
 
  private:
   struct Container {
@@ -87,7 +87,7 @@ class FakeRuntime : public Runtime {
   // Records the call, and returns the error that the call must fail with, if any. Needs mutex_.
   std::optional<Error> enter(const std::string& verb, const std::string& what);
   std::string name_of(const std::string& id) const;
-  std::string add(Container made);  // its id, or that of the one with the same identity
+  std::string add(Container made);  // returns the new id, or the id of an existing duplicate
   Result<void> signal(const std::string& id, const std::string& sig);
   void run(Container& c);
   void end(Container& c, int exit_code);

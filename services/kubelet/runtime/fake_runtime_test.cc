@@ -11,7 +11,7 @@ TEST_CASE("the fake runtime keeps the contract") {
   check_runtime_contract(runtime, "test:1");
 }
 
-TEST_CASE("the fake runtime fails when told to, once, and records what was asked") {
+TEST_CASE("the fake runtime fails once on demand, and records its calls") {
   SharedManualClock clock;
   FakeRuntime runtime(clock);
   runtime.fail_call(1);

@@ -12,7 +12,7 @@ struct TerminalSize {
   int height = 0;
 };
 
-// The client's side. The thread that runs the program uses it, and no other one.
+// The client's side of the streams. Only the thread that runs the program may use it.
 class ProcessStreams {
  public:
   struct Wanted {
@@ -22,7 +22,7 @@ class ProcessStreams {
   struct Input {
     std::string bytes;
     bool ended = false;                // the client sends no more, so the program reads end-of-file
-    std::optional<TerminalSize> size;  // when it has changed
+    std::optional<TerminalSize> size;  // set if the terminal was resized
   };
   enum class Output { kStdout, kStderr };
 

@@ -43,7 +43,7 @@ struct LogOptions {
   bool timestamps = false;
   std::int64_t tail = -1;         // lines; < 0: all
   std::int64_t since_unix_s = 0;  // 0: all
-  std::int64_t timeout_ms = 0;    // for the whole log; 0: none, because a person may read it
+  std::int64_t timeout_ms = 0;    // the timeout for the whole log; 0: none, for interactive readers
 };
 
 struct ImageInfo {
@@ -64,8 +64,7 @@ class Runtime {
  public:
   virtual ~Runtime() = default;
   virtual Result<RuntimeInfo> info() = 0;
-  // The names of the programs that can run containers, such as "runc": what ContainerRecord::runtime_handler
-  // may be. May take 20 s.
+  // The valid values of ContainerRecord::runtime_handler, such as "runc". The call may take 20 s.
   virtual Result<std::vector<std::string>> handlers() = 0;
 
   // --- Sandboxes and containers -------------------------------------------------------------------------
@@ -104,8 +103,8 @@ class Runtime {
   // Programs can fill in-memory file systems with empty files, which the kernel charges to no pod. Both
   // methods limit the number of files. kResourceExhausted: the limit is already exceeded, and the container
   // must be killed.
-  virtual Result<void> limit_own_files(const ObservedContainer& running) = 0;  // of one container or sandbox
-  virtual Result<void> limit_shared_files(const ObservedContainer& sandbox) = 0;  // of the whole pod
+  virtual Result<void> limit_own_files(const ObservedContainer& running) = 0;     // also accepts a sandbox
+  virtual Result<void> limit_shared_files(const ObservedContainer& sandbox) = 0;  // limits the pod's /dev/shm
 
   // --- Streams ------------------------------------------------------------------------------------------
   // Runs a command in a container. On a timeout (kDeadlineExceeded) or a stop request (kCancelled), the
@@ -124,18 +123,20 @@ class Runtime {
                             const std::function<bool(std::string_view)>& sink, std::stop_token stop) = 0;
 
   // --- Images -------------------------------------------------------------------------------------------
-  virtual Result<std::optional<ImageInfo>> find_image(const std::string& reference) = 0;  // or id
+  // `reference` may also be an image id.
+  virtual Result<std::optional<ImageInfo>> find_image(const std::string& reference) = 0;
   // The error's message is the registry's, in one line. Without credentials it asks anonymously.
   virtual Result<void> pull(const std::string& reference, const std::optional<Credentials>& credentials,
                             std::stop_token stop = {}) = 0;
   virtual Result<std::vector<ImageInfo>> images() = 0;
-  // Mounts the files of an image that is present on the empty `folder`, read-only. The caller unmounts it.
+  // Mounts the files of a local image read-only at the empty `folder`. The caller unmounts it.
   virtual Result<void> mount_image(const std::string& reference, const std::string& folder) = 0;
   // A folder on the disk where images are; "" when the runtime does not know yet.
   virtual Result<std::string> image_folder() = 0;
 };
 
-inline Result<void> remove(Runtime& runtime, const ObservedContainer& container) {  // or sandbox
+// Removes a container or a sandbox.
+inline Result<void> remove(Runtime& runtime, const ObservedContainer& container) {
   return container.sandbox ? runtime.remove_sandbox(container.id) : runtime.remove(container.id);
 }
 

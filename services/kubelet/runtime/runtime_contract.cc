@@ -190,7 +190,7 @@ class RuntimeContract {
     const auto seen = ended(three);
     CHECK(seen.exit_code == 3);
     CHECK(seen.finished_ms >= seen.started_ms);
-    CHECK(runtime_.kill(three).ok());  // nothing to end any more
+    CHECK(runtime_.kill(three).ok());  // the container has already exited
     CHECK(runtime_.stop(three).ok());
     for (const char* own : {"", "SIGUSR1"}) {
       INFO("stop signal " << own);
@@ -201,7 +201,7 @@ class RuntimeContract {
       wanted.stop_signal = own;
       const std::string polite = run(wanted);
       for (int i = 0; i < 5000 && read_logs(polite, {}).empty(); ++i) {
-        std::this_thread::sleep_for(std::chrono::milliseconds(10));  // until the trap is set
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));  // waits until the trap is set
       }
       CHECK(runtime_.stop(polite).ok());
       CHECK(ended(polite).exit_code == 0);
@@ -221,8 +221,8 @@ class RuntimeContract {
     CHECK(started.error().message.find("executable file not found") != std::string::npos);
     const auto seen = runtime_.inspect(*id);
     REQUIRE(seen.ok());
-    CHECK(seen->state == RunState::kExited);  // not "created": that one would be started again and again
-    CHECK((seen->exit_code == 127 || seen->exit_code == 128));  // of Docker, and of containerd
+    CHECK(seen->state == RunState::kExited);  // a "created" container would be started again and again
+    CHECK((seen->exit_code == 127 || seen->exit_code == 128));  // Docker: 127; containerd: 128
     CHECK_FALSE(seen->error.empty());
     CHECK(runtime_.remove(*id).ok());
   }
@@ -359,7 +359,7 @@ class RuntimeContract {
 
   Runtime& runtime_;
   const std::string image_;
-  std::string sandbox_id_;  // of the containers
+  std::string sandbox_id_;  // the sandbox of the test's containers
 };
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::size_t kMostSentBytes = 256 * 1024;  // client bytes queued for the program
-constexpr std::size_t kMostSizeBytes = 1024;        // of a terminal resize message
+constexpr std::size_t kMostSizeBytes = 1024;        // the size limit of a terminal resize message
 constexpr std::int64_t kOpenMs = 30'000;            // the time for the client to open its streams
 
 }  // namespace
@@ -91,7 +91,7 @@ bool CommandSession::open() {
   return false;
 }
 
-// {"Width":80,"Height":24}
+// Parses a message like {"Width":80,"Height":24}.
 void CommandSession::take_size(std::string_view bytes) {
   size_text_ += bytes.substr(0, kMostSizeBytes);
   const std::size_t end = size_text_.rfind('}');

@@ -44,7 +44,7 @@ class CommandSession final : public ProcessStreams, public std::enable_shared_fr
   const Wanted wanted_;
   AcceptedWire accepted_;
   const std::shared_ptr<ByteQueue> sent_;  // the raw bytes that the client has sent
-  Input input_;                            // what the program has not got yet
+  Input input_;                            // input that the program has not received yet
   std::string size_text_;                  // an incomplete message with the terminal's size
 };
 

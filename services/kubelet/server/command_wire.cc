@@ -141,8 +141,8 @@ class WebSocketWire final : public CommandWire {
 
   const WebSocketProtocol& protocol_;
   websocket::FrameReader frames_;
-  std::uint8_t number_ = 0;  // of the channel of this message
-  std::string undecoded_;    // less than four characters
+  std::uint8_t number_ = 0;  // the channel number of the current message
+  std::string undecoded_;    // an incomplete base64 group
 };
 
 Result<AcceptedWire> accept_web_socket(const http::Request& request) {

@@ -35,7 +35,7 @@ class CommandWire {
 };
 
 struct AcceptedWire {
-  http::Headers headers;  // of the 101 response
+  http::Headers headers;  // the headers of the 101 response
   std::unique_ptr<CommandWire> wire;
 };
 

@@ -17,7 +17,7 @@ std::string from_hex(std::string_view hex) {
   return out;
 }
 
-// As clients pack them: streams 1, 3, 5 and 7 for errors, input, output and the size of the terminal.
+// A client's frames that open streams 1, 3, 5 and 7 for errors, input, output and the terminal size.
 const std::string kOpenStreams = from_hex(
     "80030001000000280000000100000000000078bbe3c6a7c202a62346703a2b294a4dcc851625aca9a08006000000ffff"
     "800300010000001700000003000000000000c22e555c02cc2e00000000ffff"
@@ -83,7 +83,7 @@ TEST_CASE("the streams of a command over WebSocket") {
     CHECK(accepted->wire->is_complete());
     CHECK(accepted->wire->wants_status == row.wants_status);
     CHECK(accepted->wire->pack(Channel::kStdout, "hi").substr(0, 7) == row.output);
-    CHECK_FALSE(heard.feed(*accepted->wire, message("", 8)).ok());  // it closes the connection
+    CHECK_FALSE(heard.feed(*accepted->wire, message("", 8)).ok());  // a close frame
   }
   const auto unknown = accept_command(request_of("websocket", "Sec-WebSocket-Protocol", "chat"), {});
   CHECK(unknown.error().code == ErrorCode::kPermissionDenied);
@@ -103,14 +103,14 @@ TEST_CASE("the streams of a command over SPDY") {
               .ok());
   CHECK(heard.text == "0:ls\n 0:| ");
   CHECK(accepted->wire->pack(Channel::kStdout, "hi") == http::spdy::data_frame(5, "hi"));
-  CHECK(accepted->wire->pack(Channel::kStderr, "hi").empty());  // the terminal has both
+  CHECK(accepted->wire->pack(Channel::kStderr, "hi").empty());  // a terminal merges stderr into stdout
 
   CHECK(accept_command(request_of("SPDY/3.1", "X-Stream-Protocol-Version", "v9"), {}).error().code ==
         ErrorCode::kPermissionDenied);
   CHECK(accept_command(http::Request(), {}).error().code == ErrorCode::kInvalidArgument);
 }
 
-TEST_CASE("a client learns what became of its command") {
+TEST_CASE("a client receives the result of its command") {
   CHECK(command_status(0) == R"({"metadata":{},"status":"Success"})");
   CHECK(command_status(3) ==
         R"({"metadata":{},"status":"Failure","message":"command terminated with non-zero exit code: 3",)"

@@ -13,7 +13,7 @@ bool LogTurns::enter(const std::string& pod, std::stop_token stop) {
   } else {
     waiting_.erase(pod, me);
   }
-  changed_.notify_all();  // the next one may have its turn at once
+  changed_.notify_all();  // the next request may be able to start at once
   return mine;
 }
 

@@ -32,7 +32,7 @@ TEST_CASE("pods take turns for their old logs") {
   };
   for (int i = 0; i < 10; ++i) ask("greedy");
   ask("gone");
-  std::jthread gone = std::move(threads.back());  // its client does not wait any longer
+  std::jthread gone = std::move(threads.back());  // this request's client gives up
   threads.pop_back();
   gone = {};
   ask("modest");

@@ -24,8 +24,8 @@ constexpr std::string_view kProtocol = "portforward.k8s.io";
 constexpr std::string_view kTunnelledSpdy = "SPDY/3.1+portforward.k8s.io";
 constexpr std::array<std::string_view, 3> kOverWebSocket = {kTunnelledSpdy, "v4.channel.k8s.io", ""};
 constexpr std::size_t kMostSentBytes = 256 * 1024;     // client bytes that wait for this thread
-constexpr std::size_t kMostUnsentBytes = 1024 * 1024;  // to all programs in the pod
-constexpr std::size_t kMostConnections = 256;          // of one client
+constexpr std::size_t kMostUnsentBytes = 1024 * 1024;  // the total of bytes queued for the pod
+constexpr std::size_t kMostConnections = 256;          // the limit per client
 // When the node has kMostNodeConnections, each client can still have kLeastConnections.
 constexpr std::size_t kMostNodeConnections = 1024, kLeastConnections = 8;
 constexpr std::size_t kMostIdBytes = 64;
@@ -188,7 +188,7 @@ void PortForward::read(const Connect& connect) {
   const std::string bytes = sent_->take().bytes;
   std::string answer, control;
   const auto on_event = [&](const spdy::Event& event) {
-    send(std::exchange(answer, {}));  // clients ignore what comes before the confirmation of a stream
+    send(std::exchange(answer, {}));  // clients ignore data that precedes a stream's confirmation
     take(event, connect);
   };
   bool is_well = true;
@@ -271,7 +271,7 @@ void PortForward::run(const Connect& connect, std::atomic<std::size_t>& of_node)
       unsent_bytes += connection.unsent.size();
     }
     std::erase_if(connections_, [](const Connection& connection) { return connection.over; });
-    if (!channel_ports_.empty() && connections_.empty()) {  // such a client cannot open more
+    if (!channel_ports_.empty() && connections_.empty()) {  // a client without SPDY cannot reconnect
       client_->push(websocket::close_frame(1000));
       break;
     }

@@ -27,7 +27,7 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
   // Answers 101, and passes bytes until the client leaves. It runs in a thread of its own. `of_node` counts
   // the connections of all sessions.
   void run(const Connect& connect, std::atomic<std::size_t>& of_node);
-  void leave();  // any thread
+  void leave();  // any thread may call it
 
  private:
   struct CountDown {
@@ -39,8 +39,8 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
     std::uint16_t port = 0;
     http::spdy::StreamId data = 0, error = 0;  // 0: not open yet
     Descriptor socket;
-    std::string unsent;         // to the pod
-    bool client_ended = false;  // it sends no more
+    std::string unsent;         // bytes queued for the pod
+    bool client_ended = false;  // the client sends no more data
     bool over = false;
     std::unique_ptr<std::atomic<std::size_t>, CountDown> counted;
   };
@@ -62,7 +62,7 @@ class PortForward : public std::enable_shared_from_this<PortForward> {
 
   const std::shared_ptr<http::Exchange> exchange_;
   const std::shared_ptr<http::BlockingStream> client_;
-  const http::Headers headers_;  // of the 101 response
+  const http::Headers headers_;  // the headers of the 101 response
   const bool over_web_socket_;   // all bytes are in messages of a WebSocket
   const std::shared_ptr<ByteQueue> sent_;
   http::websocket::FrameReader frames_;

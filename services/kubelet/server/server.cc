@@ -37,7 +37,7 @@ constexpr std::int64_t kMostSearchMs = 5'000;
 constexpr std::int64_t kStuckSearchMs = 120'000;  // how long a search without `follow` keeps its slot
 constexpr std::int64_t kFirstErrorMs = 500;       // how long a followed log waits for an early error
 constexpr std::size_t kMaxBodyBytes = 4096;       // no request here needs a body
-constexpr std::size_t kMaxQueuedBytes = 1 << 20;  // per stream, towards a slow reader
+constexpr std::size_t kMaxQueuedBytes = 1 << 20;  // the limit per stream for a slow reader
 
 void answer(http::Exchange& exchange, int status, std::string text,
             std::string type = "text/plain; charset=utf-8") {
@@ -147,7 +147,7 @@ class ServerImpl : public KubeletServer {
     return make_error(ErrorCode::kInternal, "container not found (\"" + container + "\"): it is not running");
   }
 
-  // `session` speaks to the client in a thread of its own, until one of the two ends.
+  // Runs `session` in its own thread, until it ends or the client disconnects.
   template <typename Session, typename Body>
   void run_session(const std::shared_ptr<http::Exchange>& exchange,
                    const Result<std::shared_ptr<Session>>& session, Body body) {
@@ -201,7 +201,7 @@ class ServerImpl : public KubeletServer {
     return make_error(ErrorCode::kNotFound, "pod \"" + name + "\" is not on this node");
   }
 
-  // Waits until the reader has taken most of what is queued; false when it is gone.
+  // Waits until the reader has taken most of the queued bytes. Returns false if the reader is gone.
   bool has_room(http::Exchange& exchange) {
     for (int pause_ms = 5; exchange.queued_bytes() > kMaxQueuedBytes;
          pause_ms = std::min(pause_ms * 2, 200)) {
@@ -247,7 +247,7 @@ class ServerImpl : public KubeletServer {
     std::stop_source ended;
     exchange->on_closed([ended]() mutable { ended.request_stop(); });
     const std::stop_callback chained(stop_.get_token(), [&] { ended.request_stop(); });
-    const auto once = std::make_shared<std::once_flag>();  // for the head of the answer
+    const auto once = std::make_shared<std::once_flag>();  // the response headers are sent only once
     const auto begin = [exchange, once] {
       std::call_once(*once, [&] { exchange->begin(200, {{"Content-Type", "text/plain; charset=utf-8"}}); });
     };

@@ -31,7 +31,7 @@ namespace {
 // A kubelet's server, and clients with certificates of the same cluster.
 struct Served {
   explicit Served(FakeRuntime& runtime) : pods(runtime, cluster, volumes, {}) {
-    std::signal(SIGPIPE, SIG_IGN);  // as in every daemon: clients go away
+    std::signal(SIGPIPE, SIG_IGN);  // clients may disconnect during a write
     auto pod = std::make_shared<v1::Pod>();
     pod->metadata.name = "db";
     pod->metadata.namespace_ = "default";
@@ -115,7 +115,7 @@ struct SlowLogs : FakeRuntime {
   Result<void> logs(const std::string&, const LogOptions& options,
                     const std::function<bool(std::string_view)>& sink, std::stop_token stop) override {
     most = std::max<int>(most, ++reading);
-    // The first one waits for the second. A third one has some time to come.
+    // The first search waits for the second, and then leaves time for a third search to start.
     for (int i = 0; i < 12'000 && most < 2 && !stop.stop_requested(); ++i) sleep_for_ms(5, stop);
     sleep_for_ms(50, stop);
     --reading;
@@ -128,7 +128,7 @@ struct SlowLogs : FakeRuntime {
 
 }  // namespace
 
-TEST_CASE("server: the api-server may ask, other certificates of the cluster may not") {
+TEST_CASE("server: only the api-server's certificate is authorized") {
   SharedManualClock clock;
   FakeRuntime runtime(clock);
   const Served served(runtime);
@@ -177,8 +177,8 @@ TEST_CASE("server: a log that cannot be read to its end does not look complete")
   CHECK_FALSE(client->send(get("/containerLogs/default/db/c")).ok());
 }
 
-// The runtime reads all that is older than the time that a client names.
-TEST_CASE("server: few requests at a time look for the first line since some time") {
+// The runtime must read all lines before the requested start time.
+TEST_CASE("server: only a few log requests with a start time are searched at once") {
   SharedManualClock clock;
   SlowLogs runtime(clock);
   const Served served(runtime);
@@ -187,7 +187,7 @@ TEST_CASE("server: few requests at a time look for the first line since some tim
   const auto client = served.client(kApiServer, "system:masters");
   const std::string path = "/containerLogs/default/db/c?sinceSeconds=1";
   std::vector<std::jthread> clients;
-  for (int i = 0; i < 4; ++i)  // they go on all the time
+  for (int i = 0; i < 4; ++i)  // these requests stay open during the whole test
     clients.emplace_back([&](const std::stop_token& stop) {
       (void)client->stream(
           get(path + "&follow=true"), {}, [](std::string_view) { return true; }, stop);
@@ -240,7 +240,7 @@ TEST_CASE("server: a client uses the streams of a command") {
   REQUIRE(failing.tunnel != nullptr);
   CHECK(read_all(*failing.tunnel).find(R"({"reason":"ExitCode","message":"5"})") != std::string::npos);
 
-  CHECK(open("/exec/default/db/c?command=cat").response.status == 400);  // it asks for no stream
+  CHECK(open("/exec/default/db/c?command=cat").response.status == 400);  // no stream is requested
   CHECK(open("/exec/default/other/c?command=cat&output=1").response.status == 404);
   CHECK(open("/portForward/default/db").response.status == 403);  // another protocol
 }

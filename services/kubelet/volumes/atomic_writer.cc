@@ -113,7 +113,7 @@ Result<bool> write_atomically(const std::string& folder, const VolumeFiles& file
   }
   VolumeFiles wanted = files;
   if (group >= 0) {
-    for (auto& [path, file] : wanted) file.mode |= 0440;  // the group may read what it owns
+    for (auto& [path, file] : wanted) file.mode |= 0440;  // the fsGroup may read its files
   }
   std::error_code ec;
   fs::create_directories(folder, ec);

@@ -74,7 +74,7 @@ TEST_CASE("a file becomes a folder and back") {
   CHECK(folder.read("x") == "file");
 }
 
-TEST_CASE("a writer that died half way is finished by the next") {
+TEST_CASE("the next writer completes the work of a writer that has crashed") {
   const Folder folder;
   const VolumeFiles files = {{"a", {"1", 0644}}, {"b", {"2", 0644}}};
   CHECK(folder.write(files));
@@ -99,7 +99,7 @@ TEST_CASE("paths that leave the volume are refused and nothing is written") {
   }
 }
 
-TEST_CASE("an fsGroup may read what it owns") {
+TEST_CASE("an fsGroup may read its files") {
   const Folder folder;
   const auto group = static_cast<std::int64_t>(::getgid());
   CHECK(folder.write({{"key", {"s", 0400}}}, group));

@@ -8,7 +8,8 @@
 
 namespace coxswain::kubelet {
 
-inline constexpr const char* kRootLock = "kubelet.lock";   // in the root folder; has the node's name in it
+// A file in the root folder that contains the node's name.
+inline constexpr const char* kRootLock = "kubelet.lock";
 inline constexpr const char* kImagePulls = "image-pulls";  // in the root folder; see pods/pull_records.h
 inline constexpr const char* kRuntimeFiles = "cri";  // in the root folder; see runtime/cri/cri_runtime.h
 

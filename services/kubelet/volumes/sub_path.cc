@@ -98,8 +98,7 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
   const std::string source = "/proc/self/fd/" + std::to_string(found.get());
   if (::mount(source.c_str(), point.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
     return io_error("cannot bind subPath " + relative);
-  // The copy still shares its mounts with the original: what is unmounted here would be unmounted on the
-  // host.
+  // The bind mount still propagates to the original, so an unmount here would also unmount on the host.
   const unsigned long type = propagation == "rslave" ? MS_SLAVE : MS_PRIVATE;
   if (propagation != "rshared" && ::mount(nullptr, point.c_str(), nullptr, MS_REC | type, nullptr) != 0) {
     const Error error = io_error("cannot isolate subPath " + relative + " from the host's mounts");

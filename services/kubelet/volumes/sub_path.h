@@ -9,17 +9,17 @@
 
 namespace coxswain::kubelet {
 
-// Mounts `relative` of the folder `volume` at `point`, in place of what was there. A missing part is made as
-// a folder. It mounts exactly the file that it has checked: no link leads out of the volume, now or later.
-// `propagation` is Mount's: it decides whether later mounts on one side appear on the other side.
-// `may_create` is asked before a missing part is made, and its error is returned.
+// Mounts the path `relative` of the folder `volume` at `point`, replacing any earlier mount. It mounts
+// exactly the file that it has checked, so no link leads out of the volume, now or later. `propagation` is
+// Mount::propagation. A missing path is created as a folder, unless `may_create` fails; then that error is
+// returned.
 Result<void> mount_sub_path(const std::string& volume, const std::string& relative, const std::string& point,
                             const std::string& propagation,
                             const std::function<Result<void>()>& may_create = {});
 
 // Unmounts `point` and removes it, so that no container can start with an empty folder in its place. If a
-// regular file was mounted there, it returns a descriptor (O_PATH) of that file. The end of the pod removes
-// what this could not.
+// regular file was mounted there, it returns a descriptor (O_PATH) of that file. After a failure, the pod's
+// teardown removes the leftovers.
 Descriptor release_sub_path(const std::string& point);
 
 }  // namespace coxswain::kubelet

@@ -11,14 +11,14 @@ namespace coxswain::kubelet {
 inline constexpr std::size_t kMostFileBytes = 16 << 20;
 inline constexpr std::size_t kPageBytes = 4096;
 
-// The error is what a FailedMount event says. `left` is the remaining budget in bytes, and is reduced by the
-// size of the files.
+// The error is the message of a FailedMount event. `left` is the remaining budget in bytes, and is reduced by
+// the size of the files.
 Result<VolumeFiles> volume_files(const v1::Pod& pod, const v1::Volume& volume, const PodFacts& facts,
                                  const ObjectSource& objects, std::size_t& left);
-bool has_files(const v1::Volume& volume);      // is of one of those kinds
-bool keeps_secrets(const v1::Volume& volume);  // belongs on tmpfs
+bool has_files(const v1::Volume& volume);      // whether volume_files() handles this kind of volume
+bool keeps_secrets(const v1::Volume& volume);  // whether the volume must be on tmpfs
 
-bool show_metadata(const v1::Pod& pod);  // its volumes have files with its labels or annotations
+bool show_metadata(const v1::Pod& pod);  // whether a volume exposes the pod's labels or annotations
 
 // The shortest lifetime of the tokens in the pod's volumes, or 0 if there are none.
 std::int64_t token_seconds(const v1::Pod& pod);

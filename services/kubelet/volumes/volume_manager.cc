@@ -81,8 +81,8 @@ Result<void> mount_tmpfs(const std::string& path, mode_t mode, std::int64_t grou
   return {};
 }
 
-// The memory of a volume, with the deleted files that are still open. It counts for the kubelet, which has
-// written them, and not for the pod.
+// The memory usage of a volume, including deleted files that are still open. It is charged to the kubelet,
+// which wrote the files, and not to the pod.
 std::size_t tmpfs_bytes(const std::string& path) {
   constexpr std::size_t kInodeBytes = 1024;
   struct statvfs seen {};
@@ -153,9 +153,9 @@ std::int64_t fs_group(const v1::Pod& pod) {
   return pod.spec.securityContext ? pod.spec.securityContext->fsGroup.value_or(-1) : -1;
 }
 
-// Writes in place. Running containers would keep the old file if it were replaced, and evictions would not
-// see what they write into it. A file that a program of the pod runs, or has a lease of, stays as it is: to
-// wait for that program would hold up the kubelet.
+// Writes in place. If the file were replaced, running containers would keep the old one, and could fill it
+// unnoticed by evictions. A file that the pod executes or holds a lease on is left unchanged, because waiting
+// would block the kubelet.
 Result<void> rewrite_mounted_file(const std::string& path, const std::string& text) {
   const auto now = read_file_at_once(path, text.size() + 1);
   if (now.ok() && *now == text) return {};
@@ -222,7 +222,7 @@ Result<void> VolumeManager::prepare(const v1::Pod& pod, const PodFacts& facts, c
   return {};
 }
 
-// Pods with few files never wait, so that those with many cannot keep them from starting.
+// Pods with few files never wait, so pods with many files cannot block their start.
 Result<void> VolumeManager::claim_file_bytes(const std::string& uid, std::size_t bytes) {
   const std::lock_guard lock(mutex_);
   std::size_t sum = bytes;
@@ -395,7 +395,8 @@ std::vector<std::string> VolumeManager::remove_long_sub_paths() {
         if (parts.size() != 4 || parts[1] != "subpaths") return;
         may_have_sub_paths_ = true;
         if (source_bytes <= kMostSubPathBytes) return;
-        // The other mounts of the container may be as long, so they are removed before their lines are read.
+        // The container's other mounts may have equally long paths, so they are removed before their lines
+        // are read.
         const std::string folder = pod_dir(parts[0]) + "/subpaths/" + parts[2];
         for (const std::string& name : names_in(folder)) release_sub_path(folder + "/" + name);
         uids.push_back(parts[0]);
@@ -473,8 +474,8 @@ Result<void> VolumeManager::write_etc_files(const std::string& uid, const std::s
   COX_RETURN_IF_ERROR(make_pod_dirs(uid, ""));
   COX_RETURN_IF_ERROR(rewrite_mounted_file(pod_dir(uid) + "/etc-hosts", hosts));
   COX_RETURN_IF_ERROR(rewrite_mounted_file(pod_dir(uid) + "/hostname", hostname));
-  // As in Kubernetes, a container can set the name servers for its pod. They stay until the kubelet has
-  // different ones than it wrote last time, or a power loss has emptied the file.
+  // As in Kubernetes, a container can edit its pod's resolv.conf. The edit stays until the kubelet's own
+  // version changes, or a power loss empties the file.
   const std::string path = pod_dir(uid) + "/resolv.conf", given = path + ".given";
   std::error_code error;
   if (fs::file_size(path, error) > 0 && !error && read_file(given).value_or("") == resolv) return {};

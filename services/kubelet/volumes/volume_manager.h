@@ -29,11 +29,11 @@ class VolumeManager {
   explicit VolumeManager(std::string root_dir, std::size_t most_file_bytes = 1 << 30)
       : root_dir_(std::move(root_dir)), most_file_bytes_(most_file_bytes) {}
 
-  // Other users of this machine may not look into the folder of all pods, where Secrets are, nor into that of
-  // the local volumes. Call it at every start; prepare() does it, too.
+  // Denies other users of this machine access to the folder of all pods, which contains Secrets, and to the
+  // local volumes. Call it at every start; prepare() does it, too.
   Result<void> close_to_others();
 
-  // Idempotent; also refreshes contents. The error is what a FailedMount event says.
+  // Idempotent; also refreshes contents. The error is the message of a FailedMount event.
   Result<void> prepare(const v1::Pod& pod, const PodFacts& facts, const ObjectSource& objects);
   Result<std::vector<Mount>> mounts(const v1::Pod& pod, const v1::Container& container,
                                     const Environment& environment);
@@ -41,17 +41,18 @@ class VolumeManager {
   // has its own copies, or when it will never start. A pod can move a subPath below thousands of folders, and
   // runc starts no container while the node has a mount with such a path.
   void release_sub_paths(const std::string& uid, const std::string& container);
-  // Removes such mounts from the node at once, because a pod can make its own start hang. Returns the uids of
-  // their pods. Any thread may call it, and it costs nothing while no subPath is mounted.
+  // Removes subPath mounts with overlong paths without waiting for the container's start, which a pod can
+  // make hang. Returns the uids of their pods. Any thread may call it, and it costs nothing while no subPath
+  // is mounted.
   std::vector<std::string> remove_long_sub_paths();
-  // The regular files among the released subPaths. They take room while they are mounted, also when they are
-  // deleted.
+  // The regular files among the released subPaths. Even if deleted, they take disk space while they are
+  // mounted.
   std::vector<std::shared_ptr<const Descriptor>> sub_path_files(const std::string& uid) const;
   // Removes the volumes of a finished pod, except host paths. Its other files stay until tear_down().
   Result<void> remove_volumes(const v1::Pod& pod);
   // Succeeds when there is nothing to remove. Mounts are unmounted, and their contents are never deleted.
   Result<void> tear_down(const std::string& pod_uid);
-  std::vector<std::string> pods_on_disk() const;  // uids of those that this kubelet made
+  std::vector<std::string> pods_on_disk() const;  // the uids of the pod folders that this kubelet created
   // The other entries in the folder of all pods. They belong to a user, to another program, or to an earlier
   // release that kept no records.
   std::vector<std::string> others_on_disk() const;

@@ -166,13 +166,13 @@ TEST_CASE("volumes: the mode and group of an emptyDir are set once, and then bel
   CHECK(made.st_gid == group);
   if (is_root) REQUIRE(::chown(dir.c_str(), 999, 999) == 0);
   REQUIRE(::chmod(dir.c_str(), 0700) == 0);
-  REQUIRE(volumes.prepare(pod, {}, {}).ok());  // as after a change of any ConfigMap
+  REQUIRE(volumes.prepare(pod, {}, {}).ok());  // any ConfigMap change causes such a refresh
   REQUIRE(::stat(dir.c_str(), &made) == 0);
   CHECK((made.st_mode & 07777) == 0700);
   CHECK(made.st_gid == (is_root ? 999 : group));
 }
 
-// A disk is mounted below the folder that the pod sees a part of.
+// A disk is mounted below a host folder, of which the pod mounts a subPath.
 TEST_CASE("volumes: the disks of the host stay mounted when a container starts again and when its pod ends") {
   NEEDS_MOUNTS();
   const std::string propagation = GENERATE("", "None", "HostToContainer", "Bidirectional");
@@ -276,12 +276,12 @@ TEST_CASE("volumes: a pod with many files waits until the node has memory for th
   VolumeManager volumes(disk.root(), 5 << 20);
   const v1::Pod first = pod_with_files("uid-1", 15, 200'000), second = pod_with_files("uid-2", 15, 200'000);
   REQUIRE(volumes.prepare(first, {}, {}).ok());
-  REQUIRE(volumes.prepare(first, {}, {}).ok());  // it counts once
+  REQUIRE(volumes.prepare(first, {}, {}).ok());  // the same pod is counted only once
   const auto made = volumes.prepare(second, {}, {});
   REQUIRE_FALSE(made.ok());
   CHECK(made.error().message.find("more than 5 MiB of this node's memory") != std::string::npos);
   CHECK_FALSE(fs::exists(volumes.volume_dir("uid-2", "data")));
-  CHECK(volumes.prepare(pod_with_files("uid-3", 1, 200'000), {}, {}).ok());  // few files never wait
+  CHECK(volumes.prepare(pod_with_files("uid-3", 1, 200'000), {}, {}).ok());  // a small pod never waits
   SECTION("the other pod is over") {
     REQUIRE(volumes.mounts(first, container("data", "f0"), {}).ok());
     REQUIRE(volumes.remove_volumes(first).ok());
@@ -291,7 +291,7 @@ TEST_CASE("volumes: a pod with many files waits until the node has memory for th
   CHECK(volumes.prepare(second, {}, {}).ok());
 }
 
-TEST_CASE("volumes: a pod that keeps its old files open gets no more new ones") {
+TEST_CASE("volumes: a pod that keeps its old files open stops getting updates") {
   NEEDS_MOUNTS();
   const Disk disk;
   VolumeManager volumes(disk.root());
@@ -327,8 +327,8 @@ TEST_CASE("volumes: a volume that the pod fills cannot replace the devices of th
   for (const char* path : {"/dev/shm", "/devices", "/dev/nulls"}) CHECK(accepts(empty, path));
 }
 
-// The kubelet deletes what pods_on_disk() says and the API does not know.
-TEST_CASE("volumes: a folder that this kubelet did not make is not taken for that of a deleted pod") {
+// The kubelet deletes the folders in pods_on_disk() whose pods are not in the API.
+TEST_CASE("volumes: a folder that this kubelet did not create is not treated as an orphan") {
   const Disk disk;
   const std::string pods = disk.root() + "/pods", others = pods + "/4f0c/volumes/db";
   fs::create_directories(others);
@@ -393,7 +393,7 @@ TEST_CASE("volumes: a root folder belongs to one node and one kubelet") {
   CHECK(take_root(disk.root(), "n1").ok());
 }
 
-TEST_CASE("volumes: other users of the machine do not get to the Secrets, from the next start on") {
+TEST_CASE("volumes: from the next start on, other users of the machine cannot read Secrets") {
   NEEDS_MOUNTS();
   const Disk disk;
   VolumeManager volumes(disk.root());
@@ -411,9 +411,9 @@ TEST_CASE("volumes: other users of the machine do not get to the Secrets, from t
   for (int start = 0; start < 2; ++start) {
     REQUIRE(volumes.prepare(pod_with(secret), {}, objects).ok());
     CHECK(mode_of(pods) == 0750);
-    CHECK(is_mount_point(volume));  // in memory, never on a disk
+    CHECK(is_mount_point(volume));  // Secrets are on tmpfs, never on a disk
     CHECK(mode_of(volume) == 0755);
-    ::chmod(pods.c_str(), 0755);  // as an older release left them
+    ::chmod(pods.c_str(), 0755);  // the mode that an older release used
     ::chmod(volume.c_str(), 01777);
   }
   REQUIRE(volumes.close_to_others().ok());
@@ -421,9 +421,8 @@ TEST_CASE("volumes: other users of the machine do not get to the Secrets, from t
   CHECK(volumes.tear_down("uid-1").ok());
 }
 
-// A change by name would follow a link that a container of the pod puts there at that moment, to any file of
-// the host.
-TEST_CASE("volumes: a new subPath folder is made as it should be and not changed afterwards") {
+// A later change by path could follow a link that a container has just put there, to any file of the host.
+TEST_CASE("volumes: a new subPath folder is created with its final mode") {
   NEEDS_MOUNTS();
   const Disk disk;
   VolumeManager volumes(disk.root());
@@ -474,8 +473,7 @@ TEST_CASE("volumes: subPath folders are open to every user, links may not lead o
   CHECK(mode_of(volume + "/a") == 0777);
   CHECK(mode_of(volume + "/a/b") == 0777);
   std::ofstream(volume + "/a/file") << "x";
-  for (const char* part :
-       {"a/file", "a", "a/file"}) {  // the same place in the pod, once a file, once a folder
+  for (const char* part : {"a/file", "a", "a/file"}) {  // one mount point alternates between file and folder
     CAPTURE(part);
     const auto mounts = volumes.mounts(pod, container("data", part), {});
     REQUIRE(mounts.ok());
@@ -498,7 +496,7 @@ TEST_CASE("volumes: subPath folders are open to every user, links may not lead o
   CHECK(fs::exists(disk.host() + "/precious"));
 }
 
-TEST_CASE("volumes: a kind that does not exist here is refused, and never an empty folder in its place") {
+TEST_CASE("volumes: an unsupported kind is refused, and not replaced by an empty folder") {
   const Disk disk;
   VolumeManager volumes(disk.root());
   v1::Volume claim, network, plain;
@@ -544,7 +542,7 @@ TEST_CASE("volumes: the files of a claim outlive its pods") {
   CHECK_FALSE(volumes.prepare(pod_with(claim), {}, objects).ok());
 }
 
-TEST_CASE("volumes: a mount that cannot be read-only with all that is mounted below it is refused") {
+TEST_CASE("volumes: a mount that cannot be made recursively read-only is refused") {
   const Disk disk;
   VolumeManager volumes(disk.root());
   v1::Container app = container("data", "");
@@ -556,7 +554,7 @@ TEST_CASE("volumes: a mount that cannot be read-only with all that is mounted be
   }
 }
 
-TEST_CASE("volumes: a name that leads elsewhere is refused") {
+TEST_CASE("volumes: a name that would escape its folder is refused") {
   const Disk disk;
   VolumeManager volumes(disk.root());
   for (const std::string name : {"", ".", "..", "../host data", "a/b"}) {

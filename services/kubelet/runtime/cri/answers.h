@@ -18,7 +18,7 @@ struct Described : ObservedContainer {
   std::string owner;
   bool lost = false;       // the runtime does not know whether it runs
   int sandbox_number = 0;  // see Placement
-  std::string hostname;    // sandboxes
+  std::string hostname;    // set only for sandboxes
   std::string stop_signal;
   bool terminal = false;
   std::int64_t pids_limit = 0, user_limit = 0;
@@ -26,8 +26,8 @@ struct Described : ObservedContainer {
 
 std::vector<Described> read_sandbox_list(const Reader& answer);
 std::vector<Described> read_container_list(const Reader& answer);
-// Only the answer to a verbose request has the process, and the folders of the volumes that an image
-// declares. That of containerd also has the hardware address that a sandbox was given.
+// Only a verbose answer includes the process and the folders of the volumes that an image declares.
+// containerd also includes the hardware address of a sandbox.
 Described read_sandbox_status(const Reader& answer);
 Described read_container_status(const Reader& answer);
 
@@ -35,8 +35,8 @@ struct DescribedImage : ImageInfo {
   // From a verbose answer:
   std::size_t volumes = 0;
   std::string top_layer;  // containerd's name for all layers together
-  // containerd copies the labels of an image to its containers, and obeys those with its own prefixes. With
-  // them, an image can run a program on the node. This is one such label, or "".
+  // containerd copies an image's labels to its containers, and acts on labels with its own prefixes. Such a
+  // label lets an image run a program on the node. This field holds one such label, or "".
   std::string runtime_label;
   bool unreadable = false;  // the runtime has sent no valid description, so the fields above are not known
 };
@@ -46,7 +46,7 @@ std::optional<DescribedImage> read_image_status(const Reader& answer);
 // The settings in a runtime's verbose status. Most of them come from containerd only.
 struct Settings {
   std::string network_problem;           // "": sandboxes can get addresses
-  std::map<std::string, bool> handlers;  // whether systemd manages the control groups of their containers
+  std::map<std::string, bool> handlers;  // for each handler, whether it uses the systemd cgroup driver
   std::string default_handler;
   std::string sandbox_image;
   std::string snapshotter;

@@ -93,10 +93,10 @@ TEST_CASE("containerd keeps the contract") {
   check_runtime_contract(*node.runtime, kBusybox);
   CHECK(std::filesystem::is_empty(node.home + "/kubelet/logs"));
   const std::string none = "test -z \"$(ctr -a " + node.socket + " -n k8s.io containers list -q)\"";
-  CHECK(run_program({"sh", "-c", none.c_str()}) == 0);  // also no sandbox that was only hidden
+  CHECK(run_program({"sh", "-c", none.c_str()}) == 0);  // hidden sandboxes are gone, too
 }
 
-TEST_CASE("no container is made of an image whose users would harm containerd") {
+TEST_CASE("an image is refused if its /etc/passwd or /etc/group would harm containerd") {
   CriNode node;
   ContainerSpec spec = node.container("hostile");
   spec.image = "coxswain.invalid/hostile:1";
@@ -106,7 +106,7 @@ TEST_CASE("no container is made of an image whose users would harm containerd") 
   CHECK_THAT(made.error().message, Contains("must be an ordinary file"));
 }
 
-TEST_CASE("an image cannot avoid that check by not being unpacked") {
+TEST_CASE("an image cannot avoid the check of its user files by not being unpacked") {
   CriNode node;
   ContainerSpec spec = node.container("packed");
   spec.image = "coxswain.invalid/packed:1";
@@ -117,7 +117,7 @@ TEST_CASE("an image cannot avoid that check by not being unpacked") {
   CHECK_THAT(made.error().message, Contains("no unpacked layers"));
 }
 
-TEST_CASE("no container is made of an image whose labels give orders to containerd") {
+TEST_CASE("no container is created from an image with containerd's control labels") {
   CriNode node;
   ContainerSpec spec = node.container("labelled");
   spec.image = "coxswain.invalid/labelled:1";
@@ -157,7 +157,7 @@ TEST_CASE("the kernel has the security settings of a container") {
 
   spec = node.container("named-group");
   spec.user = "7:staff";
-  CHECK(node.shell(node.run(spec), "id -u; id -G") == "7\n50\n");  // without the groups of root
+  CHECK(node.shell(node.run(spec), "id -u; id -G") == "7\n50\n");  // root's groups are not added
 
   spec = node.container("profile");
   spec.seccomp =

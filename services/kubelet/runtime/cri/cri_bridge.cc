@@ -35,7 +35,7 @@ class Card {
     name.copy(request.ifr_name, IFNAMSIZ - 1);
   }
   bool call(unsigned long what) { return ::ioctl(socket_.get(), what, &request) == 0; }
-  Ipv4Address get(unsigned long what) {  // 0: it has none
+  Ipv4Address get(unsigned long what) {  // returns 0 if the interface has no such address
     sockaddr_in address{};
     if (call(what)) std::memcpy(&address, &request.ifr_addr, sizeof address);
     return ntohl(address.sin_addr.s_addr);
@@ -89,8 +89,8 @@ Result<void> make_bridge_device(const BridgeSpec& spec) {
   return {};
 }
 
-// The kubelet's own packet rules masquerade. The addresses that are in use are kept in /run, because no pod
-// outlives a restart of the machine.
+// The CNI plugin need not masquerade, because the kubelet's rules do. Allocated addresses are recorded in
+// /run, because no pod outlives a reboot.
 std::string cni_configuration(const BridgeSpec& spec) {
   using json::Value;
   const Value addresses = Value::object({{"type", "host-local"},
@@ -134,8 +134,8 @@ class CriBridge : public Bridge {
 
   bool holds_host_ports() const override { return false; }
 
-  // A Docker on the same machine drops all forwarded packets that no rule accepts. These rules come after its
-  // own, so pods reach the published ports of its containers, and nothing else in its networks.
+  // Docker on the same machine drops all forwarded packets that no rule accepts. These rules follow Docker's
+  // rules, so pods reach only the published ports of Docker's containers.
   void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
     using Arguments = std::vector<const char*>;
     const auto forward = [](const char* action, Arguments rule) {

@@ -14,10 +14,10 @@ namespace coxswain::kubelet::cri {
 
 struct CallLimits {
   std::int64_t timeout_ms = 120'000;
-  std::size_t most_bytes = 16 << 20;  // of the answer; containerd sends no more
+  std::size_t most_bytes = 16 << 20;  // the size limit of the answer, which matches containerd's
   std::stop_token stop{};
 };
-inline constexpr std::int64_t kQuestionMs = 10'000;  // for calls that change nothing
+inline constexpr std::int64_t kQuestionMs = 10'000;  // the timeout of read-only calls
 
 // Errors: kUnavailable when the runtime cannot be reached, kNotFound, kInvalidArgument, kUnimplemented,
 // kResourceExhausted, kDeadlineExceeded, kCancelled, and kIo for all others.

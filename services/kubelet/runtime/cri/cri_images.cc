@@ -21,9 +21,9 @@ constexpr int kImportLooks = 100, kImportPauseMs = 50;
 
 Writer about_image(const std::string& reference) { return Writer().child(1, Writer().text(1, reference)); }
 
-// containerd moves a tag to the pulled image before its CRI service has accepted that image. If this fails,
-// the service still counts the tag as a name of the earlier image, and gives the new files to all containers
-// of that one. So a registry could replace the programs of other pods. Source: containerd's
+// containerd moves a tag to the pulled image before its CRI service accepts that image. If the service
+// refuses it, the tag still counts as a name of the old image, whose new containers then get the new files.
+// So a registry could replace the programs of other pods. Source: containerd's
 // api/services/images/v1/images.proto.
 class WatchedTag {
  public:
@@ -66,8 +66,7 @@ Result<void> check_description(const DescribedImage& image) {
                         ", which containerd treats as an instruction: use an image without it");
 }
 
-// The runtime keeps the labels and settings of all images in its memory, and those of an image again for each
-// of its containers.
+// The runtime keeps each image's labels and settings in memory, with another copy for each container.
 Result<std::optional<DescribedImage>> Images::find(const std::string& reference) const {
   const auto answer = client_.images("ImageStatus", about_image(reference).number(2, true),
                                      {kQuestionMs, kMostDescriptionBytes});
@@ -116,8 +115,8 @@ Result<std::vector<ImageInfo>> Images::list() const {
   return out;
 }
 
-// A view of the image's snapshot shows where the layers are. It is not needed afterwards, and containerd
-// deletes one that is left. Source: containerd's api/services/snapshots/v1/snapshots.proto.
+// A view of the image's snapshot shows where the layers are. The view is not needed afterwards, and
+// containerd deletes leftover views. Source: containerd's api/services/snapshots/v1/snapshots.proto.
 Result<void> Images::mount(const std::string& reference, const std::string& folder) const {
   COX_ASSIGN_OR_RETURN(const auto image, find(reference));
   if (!image) return make_error(ErrorCode::kNotFound, "the image " + reference + " is not on this node");
@@ -145,9 +144,9 @@ Result<void> Images::mount(const std::string& reference, const std::string& fold
 // See WatchedTag: a container can be made in the moment before the tag is deleted.
 Result<void> Images::check_files_of(const std::string& id, const std::string& reference) const {
   COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
-  if (settings.snapshotter.empty()) return {};  // it is not containerd
+  if (settings.snapshotter.empty()) return {};  // the runtime is not containerd
   const auto answer = client_.snapshots("Stat", Writer().text(1, settings.snapshotter).text(2, id));
-  if (failed_with(answer, ErrorCode::kNotFound)) return {};  // its handler has another snapshotter
+  if (failed_with(answer, ErrorCode::kNotFound)) return {};  // the handler uses another snapshotter
   if (!answer.ok()) return answer.error();
   COX_ASSIGN_OR_RETURN(const auto image, find(reference));
   if (image && image->top_layer == Reader(*answer).child(1).text(2)) return {};
@@ -171,7 +170,7 @@ Result<void> Images::provide_sandbox_image(const Settings& settings) {
   const int exit_code = run_program({"ctr", "--address", client_.socket().c_str(), "--namespace",
                                      kContainerdNamespace, "--timeout", "60s", "images", "import",
                                      "--snapshotter", settings.snapshotter.c_str(), tar.c_str()});
-  for (int look = 0; exit_code == 0 && look < kImportLooks; ++look) {  // its CRI service hears of it later
+  for (int look = 0; exit_code == 0 && look < kImportLooks; ++look) {  // the CRI service sees imports late
     COX_ASSIGN_OR_RETURN(const auto imported, find(kOwnSandboxImage));
     if (imported) {
       ::unlink(tar.c_str());

@@ -36,7 +36,8 @@ constexpr std::int64_t kKillMs = 15'000;
 constexpr std::int64_t kEndlessGraceS = 365 * 24 * 3600;  // the kubelet says when the grace period is over
 constexpr std::int64_t kRotateMs = 1'000;
 constexpr std::size_t kKeptOutputBytes = 10 * 1024;
-constexpr std::size_t kMostOutputBytes = 4 << 20;  // of a probe or hook; the runtime sends it all at once
+// The output limit of a probe or hook; the runtime sends all output at once.
+constexpr std::size_t kMostOutputBytes = 4 << 20;
 
 Writer about(const std::string& id) { return Writer().text(1, id); }
 
@@ -199,12 +200,12 @@ class CriRuntime : public Runtime {
     if (seen.process == 0) return {};
     const auto process = static_cast<pid_t>(seen.process);
     const auto limited = ensure_limits(process, id, seen.pids_limit, seen.user_limit);
-    if (limited.ok() || !in_container(process, id)) return {};  // it may have ended meanwhile
+    if (limited.ok() || !in_container(process, id)) return {};  // the container may have exited meanwhile
     (void)kill(id);
     return limited;
   }
 
-  // containerd 1.6 knows only the signal of the image.
+  // containerd 1.6 supports only the image's stop signal.
   Result<void> stop(const std::string& id) override {
     const auto seen = look_at(id);
     if (failed_with(seen, ErrorCode::kNotFound)) return {};
@@ -228,14 +229,15 @@ class CriRuntime : public Runtime {
     if (failed_with(seen, ErrorCode::kNotFound)) return {};
     if (!seen.ok()) return seen.error();
     if (seen->state == RunState::kRunning) COX_RETURN_IF_ERROR(kill(id));
-    if (seen->state == RunState::kCreated) end_container(id);  // the runtime keeps one whose start hangs
+    // The runtime does not remove a container whose start hangs.
+    if (seen->state == RunState::kCreated) end_container(id);
     COX_RETURN_IF_ERROR(ok_when_absent(client_.runtime("RemoveContainer", about(id))));
     running_.removed(*seen);
     remove_prepared_limit(id);
-    (void)remove_tree(logs_of(*seen));  // list() tries it again
+    (void)remove_tree(logs_of(*seen));  // list() retries after a failure
     if (!is_retired(seen->sandbox_id) || remove_sandbox(seen->sandbox_id).ok()) return {};
     const std::lock_guard lock(mutex_);
-    retired_.erase(seen->sandbox_id);  // so the kubelet sees it, and removes it again
+    retired_.erase(seen->sandbox_id);  // unhides the sandbox, so that the kubelet retries its removal
     return {};
   }
 
@@ -382,7 +384,7 @@ class CriRuntime : public Runtime {
   // Returns the status, including the process, and tracks that process from now on.
   Result<Described> look_at(const std::string& id) {
     COX_ASSIGN_OR_RETURN(Described seen, status(id, /*verbose=*/true));
-    if (seen.lost) {  // it must not run beside its successor
+    if (seen.lost) {  // a lost container must not run alongside its replacement
       COX_RETURN_IF_ERROR(kill(id));
       COX_ASSIGN_OR_RETURN(seen, status(id, /*verbose=*/true));
     }
@@ -423,7 +425,7 @@ class CriRuntime : public Runtime {
     return checked.error();
   }
 
-  // Refuses what the runtime would ignore, and sets the limits that come from the sandbox.
+  // Refuses settings that the runtime would ignore, and sets the limits that come from the sandbox.
   Result<Placement> prepare_container(const ContainerSpec& spec) {
     COX_ASSIGN_OR_RETURN(const Settings settings, client_.settings());
     COX_ASSIGN_OR_RETURN(Placement out, place(spec, settings));
@@ -486,7 +488,7 @@ class CriRuntime : public Runtime {
     while (sleep_for_ms(kRotateMs, stop)) {
       for (const auto& [id, folder] : running_.log_folders()) {
         if (!rotate_log(folder)) continue;
-        ::mkdir(folder.c_str(), 0700);  // somebody may have deleted it
+        ::mkdir(folder.c_str(), 0700);  // the folder may have been deleted
         // If this call fails, the next round finds the file still missing and tries again.
         (void)client_.runtime("ReopenContainerLog", about(id), {.timeout_ms = kQuestionMs, .stop = stop});
       }

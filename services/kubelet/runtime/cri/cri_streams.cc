@@ -76,7 +76,7 @@ class CommandRelay {
       if (unsent_.empty()) queue(client_.take());
       if (!unsent_.empty()) {
         const Result<std::size_t> written = runtime_.write(unsent_);
-        unsent_.erase(0, written.ok() ? *written : unsent_.size());  // after an error, the end comes soon
+        unsent_.erase(0, written.ok() ? *written : unsent_.size());  // after an error, the stream ends soon
       }
       if (outcome == http::Tunnel::Outcome::kSome) continue;
       const bool is_stuck = !unsent_.empty();

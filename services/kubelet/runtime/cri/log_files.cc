@@ -48,7 +48,7 @@ struct OpenLog {
   std::int64_t number = 0;  // for the current file, the number that it gets at its rotation
   Descriptor file;
   std::int64_t offset = 0;  // the next read position
-  std::int64_t size = 0;    // when it was last looked at
+  std::int64_t size = 0;    // the file size at the last check
 
   void measure() {
     struct stat now {};
@@ -83,7 +83,7 @@ Result<std::deque<OpenLog>> open_logs(const std::string& folder, std::int64_t af
   }
 }
 
-// Reads backwards, so the cost does not depend on what is skipped.
+// Reads backwards, so the cost does not depend on the size of the skipped part.
 void skip_to_tail(std::deque<OpenLog>& logs, std::int64_t records) {
   std::int64_t ends = 0;  // newlines seen; the tail begins after number `records` + 1
   for (auto log = logs.rbegin(); log != logs.rend(); ++log) {

@@ -24,7 +24,7 @@ class LogRecords {
   explicit LogRecords(const LogOptions& options)
       : timestamps_(options.timestamps), since_unix_s_(options.since_unix_s) {}
   std::string feed(std::string_view bytes);
-  // The next bytes are those of another file.
+  // Call it before passing the bytes of the next file.
   void end_file() {
     record_.clear();
     too_long_ = false;
@@ -37,7 +37,7 @@ class LogRecords {
   std::int64_t since_unix_s_;  // reset to 0 at the first record that is new enough
   std::string record_;         // the incomplete record
   bool too_long_ = false;
-  bool in_line_[2] = {false, false};  // the last record of stdout, and of stderr, had a P
+  bool in_line_[2] = {false, false};  // whether the last record of stdout or stderr was partial (P)
 };
 
 // As Runtime::logs(). `runs` returns whether the container may still write.

@@ -40,7 +40,7 @@ TEST_CASE("records become the text that the program has written") {
   CHECK(LogRecords({}).feed("t stdout F " + std::string(2 << 20, 'x') + "\nt stdout F next\n") == "next\n");
 }
 
-TEST_CASE("a log keeps five files, and is read as one") {
+TEST_CASE("a log keeps five files, which are read as one stream") {
   const LogFolder folder;
   CHECK(folder.read({}).empty());
   for (int i = 1; i <= 7; ++i) {
@@ -57,7 +57,7 @@ TEST_CASE("a log keeps five files, and is read as one") {
   const std::string large(100'000, 'x');
   folder.write(large);
   CHECK(rotate_log(folder.path, 60));
-  CHECK(folder.read({}) == "a7\nb7\n" + large + "\n");  // it has taken the room of the older files
+  CHECK(folder.read({}) == "a7\nb7\n" + large + "\n");  // the large file has displaced the older files
   CHECK(folder.read({.tail = 2}) == "b7\n" + large + "\n");
 }
 

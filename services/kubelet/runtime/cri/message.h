@@ -13,11 +13,11 @@ using TextMap = std::map<std::string, std::string>;
 
 class Writer {
  public:
-  Writer& text(std::uint32_t field, std::string_view text);  // an empty one is left out
+  Writer& text(std::uint32_t field, std::string_view text);  // omits an empty text
   Writer& texts(std::uint32_t field, const std::vector<std::string>& texts);
   Writer& number(std::uint32_t field, std::int64_t number);  // 0 is left out
   Writer& numbers(std::uint32_t field, const std::vector<std::int64_t>& numbers);
-  Writer& child(std::uint32_t field, const Writer& message);  // an empty one is written, too
+  Writer& child(std::uint32_t field, const Writer& message);  // writes even an empty message
   Writer& map(std::uint32_t field, const TextMap& entries);
   const std::string& bytes() const { return bytes_; }
 
@@ -34,7 +34,7 @@ class Reader {
   std::string text(std::uint32_t field) const { return std::string(child(field).bytes_); }
   std::int64_t number(std::uint32_t field) const;
   Reader child(std::uint32_t field) const;
-  std::vector<Reader> all(std::uint32_t field) const;  // of a repeated field
+  std::vector<Reader> all(std::uint32_t field) const;  // the items of a repeated field
   TextMap map(std::uint32_t field) const;
   std::string_view bytes() const { return bytes_; }
 

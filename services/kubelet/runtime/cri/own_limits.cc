@@ -24,7 +24,7 @@ std::string proc_file(pid_t process, const char* name) {
   return read_file("/proc/" + std::to_string(process) + "/" + name).value_or("");
 }
 
-// The word at `index` behind `title`, in a file of /proc.
+// Parses the word at `index` after `title` in a /proc file.
 std::optional<std::int64_t> number_behind(const std::string& text, std::string_view title, int index) {
   const std::size_t at = text.find(title);
   if (at == std::string::npos) return std::nullopt;

@@ -18,8 +18,8 @@ enum ProfileType { kRuntimeDefault = 0, kUnconfined = 1, kLocalhost = 2 };
 constexpr std::int64_t kLeastMemoryLimit = 6 << 20;  // runc needs this much to start a program
 constexpr std::int64_t kSandboxUser = 65535;
 
-// The capabilities, in numeric order. Runtimes ignore other names, and a container would keep what its owner
-// has tried to drop.
+// The capabilities, in numeric order. Runtimes ignore unknown names, so a container would keep a capability
+// whose name is misspelled in `drop`.
 constexpr std::string_view kCapabilityNames =
     "ALL CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE "
     "NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT "
@@ -113,7 +113,7 @@ Result<std::vector<std::string>> capability_names(const std::vector<std::string>
   return out;
 }
 
-// Without a user in the message, containerd 1.6 adds the groups of root to those of the image's user.
+// Without a user in the message, containerd 1.6 also gives root's groups to the image's user.
 void write_user(const std::string& user_and_group, Writer& out) {
   const std::vector<std::string> parts = split(user_and_group, ':');
   if (parts.empty() || parts[0].empty()) return;

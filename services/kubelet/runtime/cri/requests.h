@@ -20,11 +20,11 @@ inline constexpr const char* kNotePrefix = "io.coxswain.";
 // The values that the messages need in addition to the spec.
 struct Placement {
   std::string owner;
-  std::string log_folder;       // of all containers
+  std::string log_folder;       // the folder with the logs of all containers
   bool systemd = false;         // whether systemd manages the control groups
   bool unified_groups = false;  // the node uses cgroup v2
   int sandbox_number = 0;       // the runtime refuses two sandboxes of a pod with the same number
-  std::string hostname;         // containers: of their sandbox
+  std::string hostname;         // containers: the host name of their sandbox
   std::string image_user;       // containers: the USER of their image
   std::string seccomp_file;     // containers: the file with ContainerSpec::seccomp, if that is a profile
 };

@@ -60,12 +60,12 @@ TEST_CASE("settings that this machine may lack reach the runtime") {
   CHECK(security.child(4).text(3) == "spc_t");
   CHECK(security.child(4).text(4) == "s0:c1");
   CHECK(Reader(config).child(1).map(9) == TextMap{{"pids.max", "77"}});
-  CHECK_FALSE(Reader(linux_config_of(spec)).child(1).has(9));  // runc refuses it with cgroup v1
+  CHECK_FALSE(Reader(linux_config_of(spec)).child(1).has(9));  // runc refuses this field with cgroup v1
   CHECK(Reader(run_sandbox_request({}, {.systemd = true})->bytes()).child(1).child(8).text(1) ==
         "coxswain.slice");
 }
 
-TEST_CASE("the user of a container is that of its pod, or else that of its image") {
+TEST_CASE("a container runs as the pod's user, or else as the image's user") {
   struct Case {
     const char *user, *image_user, *wanted;
   };
@@ -95,7 +95,7 @@ TEST_CASE("signals are found by their names, and no name leads out of the folder
   CHECK(log_folder_name({.pod_uid = "../..", .name = "a/b"}).find('/') == std::string::npos);
 }
 
-TEST_CASE("the control group of a container is found in both versions") {
+TEST_CASE("the control group of a container is found in cgroup v1 and v2") {
   const std::string first = "3:cpu,cpuacct:/coxswain/abc/own\n2:pids:/coxswain/abc\n0::/\n";
   CHECK(group_folder(first, "abc", "cpu") == "/sys/fs/cgroup/cpu/coxswain/abc");
   CHECK(group_folder(first, "abc", "memory").empty());
@@ -111,7 +111,7 @@ TEST_CASE("the status of a command has its exit code or an error") {
   CHECK(read_command_status(R"({"message":"Internal error occurred: no"})")->error().message == "no");
 }
 
-TEST_CASE("an image is refused when its labels give orders to containerd, or cannot be read") {
+TEST_CASE("an image is refused if it has containerd's control labels, or unreadable labels") {
   const auto passes = [](const std::string& info) {
     const Writer answer = Writer().child(1, Writer().text(1, "sha256:1")).map(2, {{"info", info}});
     return check_description(read_image_status(Reader(answer.bytes())).value()).ok();

@@ -82,7 +82,7 @@ std::map<std::string, std::string> Running::log_folders() {
 // Returns the containers about which the runtime has to be asked now.
 std::vector<std::string> Running::wait_for_ends() {
   std::vector<pollfd> waits{{wake_.get(), POLLIN, 0}};
-  std::vector<std::shared_ptr<const Descriptor>> held;  // they stay open during the wait
+  std::vector<std::shared_ptr<const Descriptor>> held;  // keeps the descriptors open during the wait
   std::int64_t wait_ms = -1;
   std::unique_lock lock(mutex_);
   for (const auto& [id, one] : followed_) {

@@ -40,8 +40,8 @@ class Running {
  private:
   struct Followed {
     std::string pod_uid, log_folder;
-    std::shared_ptr<const Descriptor> process;  // null: it has ended
-    std::int64_t ask_at_ms = 0, pause_ms = 0;   // for polling until the runtime knows of the exit
+    std::shared_ptr<const Descriptor> process;  // null: the process has exited
+    std::int64_t ask_at_ms = 0, pause_ms = 0;   // the polling schedule until the runtime reports the exit
   };
   void tell(RuntimeEvent event);
   void wake() const;

@@ -58,7 +58,7 @@ bool ContainerListReader::take(char c) {
     in_string_ = true;
     if (at_key_) {
       key_at_ = text_.size();
-      wanted_ = true;  // until the key is known
+      wanted_ = true;  // the text is kept until the key is known
       if (key_at_ > 1) text_ += ',';
     }
   } else if (c == '{' || c == '[') {

@@ -33,7 +33,7 @@ class ContainerListReader {
   int depth_ = 0;  // 1: in the list, 2: in a container
   bool complete_ = false;
   bool in_string_ = false, escaped_ = false;
-  bool at_key_ = false;  // of a container
+  bool at_key_ = false;  // the reader is at a key of a container's object
   bool wanted_ = false;  // the member is kept
 };
 

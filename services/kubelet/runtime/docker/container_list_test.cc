@@ -29,7 +29,7 @@ Seen read(const std::string& text, std::size_t step) {
 
 }  // namespace
 
-TEST_CASE("the list of containers is read in pieces, without what the kubelet does not use") {
+TEST_CASE("the list of containers is read in pieces, and unused fields are dropped") {
   const std::string first =
       R"({"Id":"a","Names":["/k8s_c"],"Command":"sh -c 'echo \"}],\\\" ' {[","Created":7,)"
       R"("Ports":[{"PrivatePort":1}],"Labels":{"x":"a,\"b\"}","Id":"{"},"State":"running","Mounts":[]})";

@@ -12,7 +12,7 @@
 namespace coxswain::kubelet {
 namespace {
 
-// DOCKER-USER belongs to iptables, whichever back end it uses here: only its own tool may edit it.
+// Only the iptables program may edit the chain DOCKER-USER, whichever back end it uses on this machine.
 int iptables(std::vector<const char*> arguments) {
   arguments.insert(arguments.begin(), {"iptables", "-w", "5"});
   return run_program(std::move(arguments));
@@ -59,12 +59,12 @@ class DockerBridge : public Bridge {
     return {};
   }
 
-  // Docker's FORWARD policy is drop: without this, NodePorts and other nodes' pods cannot reach ours. What
-  // comes from pods is left to Docker, which lets them out, but not into the networks of other containers.
-  // Only answers may go there, and what was sent to a port that a container publishes on this machine: Docker
-  // accepts that in its chain DOCKER, but first drops all that comes from another one of its networks.
+  // Docker's FORWARD policy is DROP, so NodePorts and remote pods need these rules to reach local pods.
+  // Traffic from pods is left to Docker, which lets it out, but not into other Docker networks. Only replies
+  // and traffic to published ports may go there. Docker accepts the latter in its chain DOCKER, but would
+  // drop it earlier because it comes from another Docker network.
   //
-  // A client of a node port may get a pod of another node. Its packets then never touch the bridge.
+  // A node port may lead to a pod on another node. Such packets never pass the bridge.
   void accept_traffic(const std::string& name, const std::string& cluster_cidr) override {
     const char* bridge = name.c_str();
     in_docker_user(

@@ -10,7 +10,7 @@
 
 namespace coxswain::kubelet {
 
-// `owner` as for make_docker_runtime(). `network`: what Docker calls it. Does not connect yet.
+// See make_docker_runtime() for `owner`. `network` is the name of the Docker network. Does not connect yet.
 Result<std::unique_ptr<Bridge>> make_docker_bridge(const std::string& socket_path, const std::string& owner,
                                                    const std::string& network = kPodNetwork);
 

@@ -30,7 +30,7 @@ bool connects(pid_t from, pid_t to, const char* address, const char* sent_to = n
 
 }  // namespace
 
-// Docker drops packets from one of its networks to another one, behind the chain DOCKER-USER.
+// After the chain DOCKER-USER, Docker drops packets between its networks.
 TEST_CASE("pods reach only published ports of containers in other Docker networks, and answer them") {
   if (!own_network()) return;
   const Pod pod("veth1", "02:42:0a:f4:03:05", "10.244.3.5"),
@@ -46,7 +46,7 @@ TEST_CASE("pods reach only published ports of containers in other Docker network
             "iptables -t nat -A PREROUTING -d 10.244.3.1 -p tcp --dport 7002 -j DNAT --to 172.18.0.2 && "
             "iptables -N DOCKER-USER && iptables -A FORWARD -j DOCKER-USER && "
             "iptables -A FORWARD -i cox0 -o veth2 -j DROP && iptables -A FORWARD -i veth2 -o cox0 -j DROP && "
-            "iptables -I DOCKER-USER -i cox0 -j ACCEPT"));  // by an earlier release
+            "iptables -I DOCKER-USER -i cox0 -j ACCEPT"));  // a rule from an earlier release
   const auto forwarding = Forwarding::set_up("10.244.3.0/24", "10.244.0.0/16", {6443});
   if (!forwarding.ok()) FAIL(forwarding.error().message);
   const auto bridge = make_docker_bridge("/no/socket", "test");

@@ -34,7 +34,7 @@ class DockerClient {
   // Like call(), but discards the response body.
   Result<void> order(const std::string& method, const std::string& path,
                      std::int64_t timeout_ms = kCallTimeoutMs) const;
-  // `request.target` without the version.
+  // `request.target` omits the API version.
   Result<void> stream(http::ClientRequest request, const std::function<bool(std::string_view)>& sink,
                       std::stop_token stop = {}) const;
   // Opens a bidirectional stream. `request.target` omits the API version.

@@ -22,7 +22,7 @@ TEST_CASE("an Engine is asked with the oldest version of its API that is new eno
   });
   const auto client = DockerClient::make(engine.path());
   REQUIRE(client.ok());
-  // The last one: another Engine has taken its place.
+  // The last pair simulates a downgrade of the Engine.
   for (const auto& [next, asked] : {std::pair{12, 41}, {44, 44}, {50, 50}, {12, 41}}) {
     oldest = next;
     const auto called = client->call("GET", "/info");
@@ -74,7 +74,7 @@ TEST_CASE("a request with a very long path or header is not sent to the Engine")
   }
 }
 
-TEST_CASE("a container counts with all that the Engine was given, also if its list does not show it") {
+TEST_CASE("a container's size includes the settings that the Engine's list does not show") {
   std::string labels;
   const FakeEngine engine([&](const std::string& line, const std::string& body) -> FakeEngine::Answer {
     if (line.find("/images/") != std::string::npos) return {200, "{}"};

@@ -11,7 +11,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::size_t kDockerIdBytes = 64;
-constexpr std::size_t kMostReportBytes = 64 << 10;  // of a line
+constexpr std::size_t kMostReportBytes = 64 << 10;  // the size limit per line
 constexpr std::size_t kMostMessageBytes = 2'000;
 constexpr std::int64_t kLeastMemoryBytes = 6 << 20;  // Docker refuses a lower limit
 // A container that shares its pod's PID namespace may be able to run code in the sandbox. pause needs next to
@@ -123,7 +123,7 @@ json::Value no_health_check() { return json::Value::object({{"Test", json::Value
 
 // These limits apply per uid, not per container: other processes with the same uid count, too.
 json::Value user_limits(std::int64_t most) {
-  constexpr long long kQueueBytes = 400 << 10;  // of POSIX messages; the node has twice as much by default
+  constexpr long long kQueueBytes = 400 << 10;  // POSIX message queues get half of the node's default
   json::Value out = json::Value::array();
   for (const auto& [name, limit] :
        {std::pair{"nproc", static_cast<long long>(most)}, {"sigpending", most}, {"msgqueue", kQueueBytes}})
@@ -310,8 +310,7 @@ std::vector<WrittenFolder> written_folders(const json::Value& body) {
   const json::Value* mounts = body.find("Mounts");
   if (!mounts || !mounts->is_array()) return out;
   for (const json::Value& mount : mounts->as_array()) {
-    const std::string name =
-        mount.get_string("Name");  // volumes that a user has made have names of their own
+    const std::string name = mount.get_string("Name");  // user-created volumes have non-generated names
     const bool made_by_docker =
         name.size() == kDockerIdBytes && name.find_first_not_of("0123456789abcdef") == std::string::npos;
     if (mount.get_string("Type") == "volume" && mount.get_string("Driver") == "local" && made_by_docker)

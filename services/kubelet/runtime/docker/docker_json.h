@@ -33,7 +33,7 @@ ObservedContainer from_docker_summary(const json::Value& body);  // an item of /
 // A folder of the node with files that a container has written, or that its image has put into a volume.
 struct WrittenFolder {
   std::string path;
-  std::string volume;  // its name; "": the container's own file system
+  std::string volume;  // the volume's name; "": the container's own file system
 };
 // Reads the folders from the answer to an inspection. Returns only those that Docker removes with the
 // container.
@@ -53,7 +53,7 @@ std::vector<std::string> image_layers(const json::Value& body);
 class PullReport {
  public:
   void feed(std::string_view bytes);
-  Result<void> result();  // when the answer has ended
+  Result<void> result();  // call it after the response has ended
 
  private:
   void end_line();
@@ -65,9 +65,9 @@ std::string docker_message(std::string_view body);  // {"message": ...}, on one 
 // Demultiplexes /containers/{id}/logs and exec streams. Each frame has an 8-byte header and a payload.
 class StreamDemux {
  public:
-  // `raw`: the container has a tty, no frames, so its log is passed on as it is. `stamped`: each frame begins
-  // with a time and a space. Docker cuts long lines into several frames, and only the time of the first one
-  // is kept.
+  // `raw`: the container has a tty, so its log has no frames and is passed on unchanged. `stamped`: each
+  // frame begins with a timestamp and a space. Docker splits long lines into several frames, and only the
+  // first timestamp is kept.
   explicit StreamDemux(bool raw, bool stamped = false) : raw_(raw), stamped_(stamped) {}
   // Calls `sink` with payload bytes as they come; returns false when `sink` does.
   template <typename Sink>
@@ -100,7 +100,7 @@ class StreamDemux {
     }
     return true;
   }
-  bool is_stderr() const { return stream_ == 1; }  // what the sink gets
+  bool is_stderr() const { return stream_ == 1; }  // whether the sink's current bytes are from stderr
 
  private:
   const bool raw_, stamped_;

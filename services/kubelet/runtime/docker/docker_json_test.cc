@@ -31,7 +31,7 @@ std::string part(const json::Value& body, const char* name) {
 
 }  // namespace
 
-// A kubelet finds the containers of earlier releases by them.
+// A kubelet finds the containers of earlier releases by their names and labels.
 TEST_CASE("names and labels of containers never change") {
   CHECK(docker_name(container()) == "k8s_app_web_ns_u-1_2");
   const json::Value body = docker_create_body(container());
@@ -154,7 +154,7 @@ TEST_CASE("host ports listen at IPv4 addresses only, and a sandbox remembers the
   CHECK(ports == "0.0.0.0:5353>53/udp 192.0.2.1:8080>80/tcp ");
 }
 
-TEST_CASE("the image of a container is shown by where it came from") {
+TEST_CASE("a container's image id shows where the image was pulled from") {
   for (const auto& [digest, shown] : {std::pair{"r.io/a@sha256:12", "docker-pullable://r.io/a@sha256:12"},
                                       std::pair{"", "docker://sha256:34"}}) {
     json::Value labels = json::Value::object({{"io.coxswain.image-digest", digest}});
@@ -179,7 +179,7 @@ TEST_CASE("the header with credentials is padded base64url of every length") {
   }
 }
 
-TEST_CASE("what a container has written is found, and nothing that Docker would keep") {
+TEST_CASE("a container's written folders are found, except folders that Docker would keep") {
   const std::string id(64, 'a');
   const auto volume = [&](const std::string& name, const std::string& type, const std::string& driver) {
     return R"({"Type":")" + type + R"(","Name":")" + name + R"(","Driver":")" + driver +
@@ -192,8 +192,8 @@ TEST_CASE("what a container has written is found, and nothing that Docker would 
       {"/d/overlay2/x/diff", "", "/d/overlay2/x/diff"},
       {"/d/overlay2/x/diff", volume(id, "volume", "local"),
        "/d/overlay2/x/diff /d/volumes/" + id + "/_data=" + id},
-      {"", volume("data", "volume", "local"), ""},      // a user gave it a name
-      {"", volume(id, "volume", "nfs"), ""},            // on another machine
+      {"", volume("data", "volume", "local"), ""},      // a named volume
+      {"", volume(id, "volume", "nfs"), ""},            // a remote volume
       {"", R"({"Type":"bind","Source":"/home"})", ""},  // a folder of the node
       {"", volume(id.substr(1) + "/", "volume", "local"), ""},
       {"/", "", ""},
@@ -223,7 +223,7 @@ TEST_CASE("the table of mounts tells where the files of a running container are"
   CHECK(upper_folder(table, "ab").empty());
 }
 
-TEST_CASE("a long line has one time, although Docker writes one for each of its parts") {
+TEST_CASE("a long line keeps one timestamp, although Docker stamps each of its parts") {
   const auto frame = [](char stream, const std::string& text) {
     return std::string{stream, 0, 0, 0, 0, 0, 0, static_cast<char>(text.size())} + text;
   };
@@ -247,14 +247,14 @@ TEST_CASE("a long line has one time, although Docker writes one for each of its 
 }
 
 // A registry chooses the text of its errors.
-TEST_CASE("a pull has failed when Docker reports an error, however long") {
+TEST_CASE("a pull fails when Docker reports an error of any length") {
   const std::string progress = R"({"status":"Pulling from a/b","id":"1"})"
                                "\r\n";
   const auto error = [](const std::string& text) {
     return R"({"errorDetail":{"message":")" + text + R"("},"error":")" + text + "\"}";
   };
   struct Row {
-    std::string report, starts;  // the error; "": there is none
+    std::string report, starts;  // `starts` is the prefix of the expected error, or ""
   };
   for (const Row& row :
        {Row{"", ""}, Row{progress + progress, ""}, Row{progress + error("denied"), "denied"},

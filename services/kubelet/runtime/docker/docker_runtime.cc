@@ -36,13 +36,13 @@ namespace {
 constexpr std::int64_t kPullTimeoutMs = 900'000;
 constexpr std::size_t kExecOutputBytes = 10 * 1024;
 constexpr int kEndExecAttempts = 5;
-constexpr std::int64_t kEndExecTimeoutMs = 2'000;  // for each request to the Engine
+constexpr std::int64_t kEndExecTimeoutMs = 2'000;  // the timeout per request to the Engine
 constexpr std::int64_t kEndExecPauseMs = 50;
 constexpr int kExitCodeTries = 40;
 constexpr int kBeginPauseMs = 20;
 constexpr std::int64_t kSignalTimeoutMs = 15'000;  // after a kill, the Engine waits 10 s for the exit
-constexpr std::size_t kMostLoadBytes = 64 << 10;   // of the answer to a load
-constexpr std::size_t kMostImageBytes = 1 << 20;   // of what the Engine says about an image
+constexpr std::size_t kMostLoadBytes = 64 << 10;   // the response size limit for an image load
+constexpr std::size_t kMostImageBytes = 1 << 20;   // the response size limit for an image inspection
 constexpr std::size_t kMostImageVolumes = 100;     // the Engine makes a folder and a mount for each
 constexpr std::size_t kMostEventBytes = 2 << 20;   // an event includes the image's labels
 
@@ -162,7 +162,7 @@ class DockerRuntime : public Runtime {
     constexpr int kAttempts = 4, kPauseMs = 500;
     for (int attempt = 1;; ++attempt) {
       auto started = client_.order("POST", "/containers/" + id + "/start");
-      if (is_late(started)) end_container(id);  // else the Engine would go on waiting for it
+      if (is_late(started)) end_container(id);  // otherwise the Engine would keep waiting for the start
       if (started.ok() || attempt == kAttempts ||
           started.error().message.find("token too long") == std::string::npos)
         return started;
@@ -176,7 +176,7 @@ class DockerRuntime : public Runtime {
     const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
     if (!body.ok() && body.error().code == ErrorCode::kNotFound) return {};
     if (!body.ok()) return body.error();
-    const std::string own = body->get_string_path({"Config", "StopSignal"});  // also the image's
+    const std::string own = body->get_string_path({"Config", "StopSignal"});  // may come from the image
     return signal(id, own.empty() ? "SIGTERM" : own);
   }
 
@@ -185,7 +185,7 @@ class DockerRuntime : public Runtime {
   Result<void> remove(const std::string& id) override {
     clear_written(id);
     auto removed = client_.order("DELETE", "/containers/" + id + "?force=1&v=1");
-    if (is_late(removed)) end_container(id);  // for the next try
+    if (is_late(removed)) end_container(id);  // the kill lets the next attempt succeed
     if (removed.ok()) forget_command(id);
     // 409: a removal is in progress already.
     if (!removed.ok() &&
@@ -353,7 +353,7 @@ class DockerRuntime : public Runtime {
     COX_ASSIGN_OR_RETURN(const std::vector<ImageInfo> all, images());
     if (all.empty()) return std::string();
     COX_ASSIGN_OR_RETURN(const json::Value image, inspect_image(all.front().id));
-    // ".../overlay2/ID/diff"; the folder of all images is still there when this one is gone.
+    // The path is ".../overlay2/ID/diff". The folder of all images is used, because it outlives this image.
     const std::string diff = image.get_string_path({"GraphDriver", "Data", "UpperDir"});
     return std::filesystem::path(diff).parent_path().parent_path().string();
   }
@@ -386,8 +386,8 @@ class DockerRuntime : public Runtime {
     return path;
   }
 
-  // The Engine repeats the labels of an image in each list, and in each event of a container. With megabytes
-  // of them, it would be busy with nothing else.
+  // The Engine repeats an image's labels in every list and container event. Megabytes of labels would
+  // overload it.
   Result<json::Value> inspect_image(const std::string& reference) const {
     auto body = client_.call("GET", image_path(reference) + "/json", nullptr, DockerClient::kCallTimeoutMs,
                              kMostImageBytes);
@@ -416,7 +416,7 @@ class DockerRuntime : public Runtime {
           {{"image", reference}, {"error", gone.error().message}});
   }
 
-  // The id of the new container, or of the one that has the name already.
+  // Returns the id of the new container, or of the existing container with this name.
   Result<std::string> create_named(const std::string& name, json::Value body) {
     body["Labels"].set(std::string(kLabelPrefix) + "owner", owner_);
     note_created_bytes(body);
@@ -449,9 +449,9 @@ class DockerRuntime : public Runtime {
     return made;
   }
 
-  // Deletes what the container has written before the Engine does. The Engine keeps a descriptor open for
-  // each level of nested folders: a program that has made very many of them would take all its descriptors,
-  // and the container could never be removed. What is not deleted here is left to the Engine.
+  // Deletes the container's written files before the Engine does. The Engine keeps a descriptor open for each
+  // level of nested folders, so a very deep tree would exhaust its descriptors, and the container could never
+  // be removed. The Engine deletes any files that remain.
   void clear_written(const std::string& id) {
     const auto body = client_.call("GET", "/containers/" + id + "/json", nullptr, kSignalTimeoutMs);
     if (!body.ok()) return;
@@ -504,8 +504,8 @@ class DockerRuntime : public Runtime {
     return found == mounts.end() ? std::string() : *found;
   }
 
-  // The Engine looks up users in the files of the container, but only where the container or its image names
-  // one.
+  // The Engine reads a container's /etc/passwd and /etc/group only if the container or its image names a
+  // user.
   static bool names_user(const json::Value& inspected) {
     return !inspected.get_string_path({"Config", "User"}).empty();
   }
@@ -554,7 +554,7 @@ class DockerRuntime : public Runtime {
     return made.get_string("Id");
   }
 
-  // `path`: of a container, or of a command in it.
+  // `path` is the API path of a container or of an exec instance.
   std::function<bool(TerminalSize)> resizer(std::string path) const {
     return [this, path = std::move(path)](TerminalSize size) {
       return client_
@@ -689,7 +689,7 @@ class DockerRuntime : public Runtime {
     std::string problem;
     {
       const std::lock_guard lock(mutex_);
-      not_begun_[container] = exec_id;  // until the Engine reports that it has begun
+      not_begun_[container] = exec_id;  // the entry stays until the Engine reports the start
     }
     for (int attempt = 0; attempt < kEndExecAttempts; ++attempt) {
       if (attempt > 0) sleep_for_ms(kEndExecPauseMs, {});
@@ -701,7 +701,7 @@ class DockerRuntime : public Runtime {
       }
       const json::Value* exit_code = state->find("ExitCode");
       if (!state->get_bool("Running") && exit_code && !exit_code->is_null()) return;
-      const auto pid = static_cast<pid_t>(state->get_int("Pid"));  // 0: it is about to start
+      const auto pid = static_cast<pid_t>(state->get_int("Pid"));  // 0: the command is about to start
       problem = "the container runtime does not name its process";
       if (pid <= 0) continue;
       if (end_process(pid, [&](pid_t process) { return in_container(process, container); })) return;

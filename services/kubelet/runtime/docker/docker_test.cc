@@ -256,14 +256,14 @@ TEST_CASE("a user's container does not belong to a pod, whatever its labels say"
   REQUIRE(of_pod.ok());
   const auto all = node.runtime->list();
   REQUIRE(all.ok());
-  CHECK(all->size() == 2);  // and the sandbox
+  CHECK(all->size() == 2);  // the pod's container and its sandbox
   CHECK(node.runtime->inspect(*of_pod).ok());
   const std::string id = own->get_string("Id");
   CHECK(node.runtime->inspect(id).error().code == ErrorCode::kNotFound);
   CHECK(node.runtime->remove(id).ok());
 }
 
-TEST_CASE("sandboxes have the kubelet's own image, whatever its name means", "[docker]") {
+TEST_CASE("sandboxes use the kubelet's own image, even if its tag has moved", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
   REQUIRE(import_image(socket));
@@ -284,7 +284,7 @@ TEST_CASE("sandboxes have the kubelet's own image, whatever its name means", "[d
   REQUIRE(client->order("POST", "/images/" + std::string(kImage) + "/tag?repo=coxswain/pause&tag=1").ok());
   CHECK(pause_image() == first);
   start_over();
-  REQUIRE(client->order("DELETE", "/images/" + first + "?force=1").ok());  // pruned
+  REQUIRE(client->order("DELETE", "/images/" + first + "?force=1").ok());  // simulates a prune
   CHECK(pause_image() == first);
   for (const char* name : {"coxswain/pause:1", "docker.io/coxswain/pause:1"}) {
     const auto pulled = node.runtime->pull(name, std::nullopt);
@@ -293,7 +293,7 @@ TEST_CASE("sandboxes have the kubelet's own image, whatever its name means", "[d
   }
 }
 
-// Docker's own "stop" does so, too.
+// `docker stop` behaves in the same way.
 TEST_CASE("a program is asked to end with the signal that its image names", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
@@ -327,7 +327,7 @@ TEST_CASE("a program is asked to end with the signal that its image names", "[do
   CHECK(node.runtime->inspect(*id)->exit_code == 7);
 }
 
-TEST_CASE("the network of a user is not replaced by the one of pods", "[docker]") {
+TEST_CASE("the pod network does not replace a user's network", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
   const auto bridge = make_docker_bridge(socket, "test@", "mine");
@@ -344,7 +344,7 @@ TEST_CASE("the network of a user is not replaced by the one of pods", "[docker]"
   CHECK(ask(api + "mine") == 0);
   REQUIRE(ask("-X DELETE " + api + "mine") == 0);
 
-  // Its own network gets the new addresses of the node.
+  // The kubelet's own network is replaced when the node gets a new range.
   for (const char* subnet : {"10.251.8.0/24", "10.251.9.0/24"})
     CHECK((*bridge)->make({"cox1", subnet, std::string(subnet).substr(0, 9) + "1"}).ok());
   CHECK(ask("-X DELETE " + api + "mine") == 0);
@@ -367,7 +367,7 @@ TEST_CASE("the network of pods comes back when it was pruned", "[docker]") {
   CHECK(client->order("DELETE", "/networks/coxswain").ok());
 }
 
-// Docker lists whole commands, and images have some, too.
+// Docker's list includes whole command lines, which can also come from images.
 TEST_CASE("containers are listed, however long their commands are", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
@@ -454,7 +454,7 @@ TEST_CASE("a command that runs out of time, or whose caller has given up, ends w
 }
 
 // The Engine, or its helper in the container, reads this file when it begins a command.
-TEST_CASE("a container that holds up the Engine is ended all the same", "[docker]") {
+TEST_CASE("a container is stopped even if it blocks the Engine", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
   REQUIRE(import_image(socket));
@@ -497,7 +497,7 @@ TEST_CASE("a container is removed, however deep its folders are", "[docker]") {
   if (!socket) return;
   REQUIRE(import_image(socket));
   pid_t dockerd = 0;
-  std::ifstream("/run/dockerd.pid") >> dockerd;  // of with-dockerd
+  std::ifstream("/run/dockerd.pid") >> dockerd;  // the dockerd that with-dockerd has started
   REQUIRE(dockerd > 0);
   Node node(socket);
   ContainerSpec spec = container(node, {"sleep", "1000"});
@@ -531,8 +531,8 @@ TEST_CASE("a container is removed, however deep its folders are", "[docker]") {
   CHECK(client->call("GET", "/volumes")->find("Volumes")->as_array().empty());
 }
 
-// The Engine reads them into its memory, when the container has a user.
-TEST_CASE("a command starts at once, however large the files are that name users", "[docker]") {
+// The Engine reads these files into memory if the container names a user.
+TEST_CASE("a command starts at once, however large /etc/passwd and /etc/group are", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
   REQUIRE(import_image(socket));
@@ -550,7 +550,7 @@ TEST_CASE("a command starts at once, however large the files are that name users
   if (!ran.ok()) FAIL(ran.error().message);
   CHECK(ran->output == "hello\n");
 
-  // What the container does later is hidden from the Engine, too, also between commands.
+  // The container's later changes are hidden from the Engine, too, even between commands.
   REQUIRE(node.runtime->exec(*id, {"mkfifo", "/etc/fifo"}, 3'000).value().exit_code == 0);
   const auto inspected = DockerClient::make(socket)->call("GET", "/containers/" + *id + "/json");
   const std::string mount = inspected.value().get_string_path({"GraphDriver", "Data", "MergedDir"});
@@ -560,7 +560,7 @@ TEST_CASE("a command starts at once, however large the files are that name users
   CHECK_FALSE(std::filesystem::exists(mount));
 }
 
-TEST_CASE("no container is made of an image whose users would harm the Engine", "[docker]") {
+TEST_CASE("an image is refused if its /etc/passwd or /etc/group would harm the Engine", "[docker]") {
   const char* socket = socket_path();
   if (!socket) return;
   Node node(socket);

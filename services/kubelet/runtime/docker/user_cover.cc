@@ -98,7 +98,8 @@ Result<void> cover_users(const std::string& mount) {
   }
   if (!cover->ok()) return cover->error();
   if (!mount_on(**cover, root)) return failed("cannot cover " + mount);
-  // When the container ends, the Engine removes one mount, perhaps while it still begins a command.
+  // The cover is mounted twice, because the Engine removes one mount when the container exits, and may still
+  // be starting a command then.
   const Descriptor second(
       ::open_tree((*cover)->get(), "", AT_EMPTY_PATH | OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
   if (!second || !mount_on(second, **cover)) return failed("cannot cover " + mount + " a second time");

@@ -19,8 +19,7 @@ using namespace coxswain::kubelet;
 
 namespace {
 
-// One file system at two places: where the Engine has mounted it, and where the programs of the container
-// have it.
+// One file system with two mounts: one for the Engine, and one for the container's programs.
 struct TwoMounts {
   TwoMounts() {
     std::string made = (std::filesystem::temp_directory_path() / "coxswain cover XXXXXX").string();

@@ -1,5 +1,5 @@
-// Finds the control group of a container in the path of a group that one of its processes is in. The two
-// differ when the container has made groups below its own. Pure.
+// Derives a container's control group from the control group of one of its processes. The two differ if the
+// container has created subgroups. Pure.
 #pragma once
 
 #include <string>

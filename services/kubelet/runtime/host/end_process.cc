@@ -18,7 +18,7 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::size_t kMostProcesses = 256;  // each needs a descriptor for a moment
-constexpr std::size_t kIdBytes = 64;         // of a container
+constexpr std::size_t kIdBytes = 64;         // the length of a container id
 
 std::string read_proc(pid_t pid, const std::string& file) {
   return read_file("/proc/" + std::to_string(pid) + "/" + file).value_or("");

@@ -28,7 +28,7 @@ struct Family {
     ::close(ends[1]);
     life = ends[0];
     char byte;
-    REQUIRE(::read(life, &byte, 1) == 1);  // the script says that all are there
+    REQUIRE(::read(life, &byte, 1) == 1);  // the script reports that all processes have started
   }
   ~Family() {
     ::kill(-pid, SIGKILL);  // the whole group
@@ -54,7 +54,7 @@ TEST_CASE("a process ends with its children and their children") {
   CHECK(family.has_ended(10'000));
 }
 
-TEST_CASE("a process that is not ours goes on: it has the number of one that has ended") {
+TEST_CASE("an unrelated process with a reused PID is not killed") {
   const Family family("sleep 100 & echo; wait");
   CHECK_FALSE(end_process(family.pid, [](pid_t) { return false; }));
   CHECK_FALSE(family.has_ended(50));

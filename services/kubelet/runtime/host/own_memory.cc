@@ -28,13 +28,13 @@ namespace coxswain::kubelet {
 namespace {
 
 constexpr std::size_t kDeviceField = 2, kRootField = 3,
-                      kPointField = 4;  // of a line of mountinfo; see proc(5)
+                      kPointField = 4;  // field indices in mountinfo; see proc(5)
 
 constexpr std::size_t kMostMountinfoBytes = 16 << 20;
 
 struct MountLine {
   std::string device, root, point, type;
-  std::vector<std::string> options;  // of the file system
+  std::vector<std::string> options;  // the file system's options
 };
 
 MountLine parse_line(const std::string& line) {
@@ -56,7 +56,7 @@ bool needs_limit(const MountLine& mount) {
   return true;
 }
 
-// CAP_SYS_ADMIN, as privileged containers have it.
+// Whether the process has CAP_SYS_ADMIN, as privileged containers do.
 bool may_mount(const std::string& proc) {
   const std::string status = read_file(proc + "/status").value_or("");
   const std::size_t at = status.find("\nCapBnd:");

@@ -56,7 +56,7 @@ struct Container {
   pid_t process = 0;
 };
 
-// Each of these mounts takes 1 MB in mountinfo, where a space has four characters.
+// Each of these mounts takes 1 MB in mountinfo, which escapes a space as four characters.
 void mount_deep_inside() {
   const std::string name(255, ' ');
   for (int level = 0; level < 1000; ++level)
@@ -77,7 +77,7 @@ void end_first_thread() {
 
 }  // namespace
 
-TEST_CASE("a container can have few files in the memory that only it has") {
+TEST_CASE("the file count of a container's own in-memory file systems is limited") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -105,7 +105,7 @@ TEST_CASE("a container can have few files in the memory that only it has") {
     CHECK((now.f_files == kMostOwnFiles) == row.limited);
     CHECK(now.f_blocks * now.f_frsize == 64 << 20);
   }
-  CHECK(limit_own_files(1 << 30).ok());  // it has ended
+  CHECK(limit_own_files(1 << 30).ok());  // the process does not exist
   std::filesystem::remove(folder);
 }
 
@@ -144,8 +144,8 @@ TEST_CASE("only file systems in memory that the node has not mounted are limited
       {"9 8 0:50 / /dev rw - tmpfs tmpfs rw,nr_inodes=0", "/dev 0:50"},  // no limit
       {"9 8 0:50 / /proc/acpi ro - tmpfs tmpfs ro", ""},
       {"9 8 0:30 / /dev rw - tmpfs tmpfs rw", ""},   // a folder of the host
-      {"9 8 0:50 /a /dev rw - tmpfs tmpfs rw", ""},  // a part of something else
-      {"9 8 0:6 / /dev rw - devtmpfs udev rw", ""},  // that of the host
+      {"9 8 0:50 /a /dev rw - tmpfs tmpfs rw", ""},  // a bind mount of a subfolder
+      {"9 8 0:6 / /dev rw - devtmpfs udev rw", ""},  // the host's /dev
       {"9 8 0:51 / /dev/pts rw - devpts devpts rw", ""},
       {"9 8 0:50 / /dev rw tmpfs", ""},
       {"", ""},

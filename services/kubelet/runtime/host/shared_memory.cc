@@ -12,8 +12,7 @@
 
 namespace coxswain::kubelet {
 
-// Uses the runtime's own mount, because a program of the pod could change what a path inside of the sandbox
-// means.
+// Uses the runtime's own mount, because a program of the pod could redirect a path inside the sandbox.
 Result<void> limit_shared_files(const std::string& end) {
   COX_ASSIGN_OR_RETURN(const std::vector<std::string> mounts, mounts_below("/"));
   const auto found = std::find_if(mounts.begin(), mounts.end(),

@@ -13,7 +13,7 @@
 using namespace coxswain;
 using namespace coxswain::kubelet;
 
-TEST_CASE("a pod can have few files in its shared memory, and as many bytes as before") {
+TEST_CASE("the file count of a pod's /dev/shm is limited, and its size is unchanged") {
   if (!own_mounts()) {
     WARN("SKIPPED: this process may not mount anything");
     return;
@@ -33,7 +33,7 @@ TEST_CASE("a pod can have few files in its shared memory, and as many bytes as b
     CHECK(now.f_blocks * now.f_frsize == 64 << 20);
     CHECK((now.f_flag & (ST_NOSUID | ST_NODEV | ST_NOEXEC)) == (ST_NOSUID | ST_NODEV | ST_NOEXEC));
   }
-  CHECK(limit_shared_files(std::string(64, 'b')).ok());  // it has that of the node
+  CHECK(limit_shared_files(std::string(64, 'b')).ok());  // this sandbox uses the node's /dev/shm
   ::umount2(shared.c_str(), MNT_DETACH);
   std::filesystem::remove_all(docker);
 }

@@ -19,7 +19,7 @@ namespace {
 constexpr int kMostPathSteps = 256;
 constexpr std::size_t kMostRememberedImages = 1000;
 
-// Runtimes put files of their own at these paths, so the image does not show where a link through them ends.
+// Runtimes mount their own files at these paths, so a link through them cannot be resolved from the image.
 bool is_replaced_by_runtime(const std::string& path) {
   for (const char* own : {"/dev", "/proc", "/sys", "/.dockerenv", "/etc/mtab", "/etc/hosts", "/etc/hostname",
                           "/etc/resolv.conf"})
@@ -33,7 +33,7 @@ bool is_replaced_by_runtime(const std::string& path) {
 // So a path may have only one of these links, and then no "..".
 bool is_harmless_user_file(const std::string& root, const std::string& name) {
   std::vector<std::string> left = {name, "etc"};  // a stack: the next part is at the back
-  std::string path;                               // has no links
+  std::string path;                               // the resolved part, without links
   bool went_up = false;
   int links_to_folders = 0;
   for (int steps = 0; !left.empty(); ++steps) {

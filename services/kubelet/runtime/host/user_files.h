@@ -13,10 +13,10 @@
 
 namespace coxswain::kubelet {
 
-// The runtime gives a container all groups that name its user, and needs memory of the node for each.
+// The runtime adds a container to every group that lists its user, and each group takes memory on the node.
 inline constexpr std::int64_t kMostUserFileBytes = 256 << 10;
 
-// `root` has the files of an image, and does not change. Opens none of them. kInvalidArgument: reading
+// Checks the image files in `root`, which must not change, without opening them. kInvalidArgument: reading
 // /etc/passwd or /etc/group would do harm.
 Result<void> check_user_files(const std::string& root);
 

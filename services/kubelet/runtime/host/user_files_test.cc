@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-TEST_CASE("/etc/passwd and /etc/group of an image are judged by where their links end") {
+TEST_CASE("the check of an image's /etc/passwd and /etc/group follows links") {
   struct Row {
     const char* script;  // makes $F in the folder etc
     bool harmless;
