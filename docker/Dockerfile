@@ -31,7 +31,7 @@ RUN cd /usr/local/bin && /usr/local/lib/coxswain/check-programs *
 USER coxswain
 WORKDIR /var/lib/coxswain
 
-# It has a Docker of its own for the pods, and what it needs to make the image of the examples.
+# The node image has its own Docker for the pods, and the tools to build the image of the examples.
 FROM control-plane AS node
 USER root
 COPY docker/install-packages tools/dev/packages-node.txt /tmp/setup/

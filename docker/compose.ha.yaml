@@ -14,13 +14,13 @@
 
 x-service: &service
   image: ${COXSWAIN_IMAGE:-coxswain/coxswain:0.1.0}
-  pull_policy: never  # the service `credentials` builds it
+  pull_policy: never  # the service `credentials` builds the image
   restart: unless-stopped
   stop_grace_period: 20s
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # Containers look up only each other's names. Without this, the name of a stopped one would be asked from other name servers.
+  # Containers look up only each other's names. Without this, lookups of a stopped container would go to external name servers.
   dns: 127.0.0.1
   depends_on:
     credentials: {condition: service_completed_successfully}

@@ -14,8 +14,8 @@
 
 x-machine: &machine
   image: ${COXSWAIN_NODE_IMAGE:-coxswain/node:0.1.0}
-  pull_policy: never  # the service `control-plane` builds it
-  privileged: true  # it runs a Docker of its own
+  pull_policy: never  # the service `control-plane` builds the image
+  privileged: true  # the container runs its own Docker
   init: true
   restart: unless-stopped
   stop_grace_period: 30s
@@ -50,7 +50,7 @@ services:
       - "127.0.0.1:${COXSWAIN_HTTPS_PORT:-443}:443"
     volumes: ["control-plane:/var/lib/coxswain", "control-plane-node:/var/lib/coxswain-node", "join:/join"]
 
-  # For one more node, copy such a block, and add its volume below.
+  # To add a node, copy one of these blocks, and add its volume below.
   node-1:
     <<: *node
     hostname: node-1

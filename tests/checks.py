@@ -1,4 +1,4 @@
-"""What the tests in Python share: checks, waiting until something is true, and running the tests of a file."""
+"""Helpers for Python tests: checks, waiting until something is true, and running the tests of a file."""
 import http.client
 import re
 import socket
@@ -17,7 +17,7 @@ def check(condition, message):
 
 
 def wait_until(what, seconds, predicate, interval=0.1):
-    """Until predicate() is true; its last value is returned. Errors inside count as 'not yet'."""
+    """Waits until predicate() is true, and returns its value. Errors in the predicate count as 'not yet'."""
     deadline = time.monotonic() + seconds
     last = None
     while time.monotonic() < deadline:
@@ -36,8 +36,8 @@ reserved = []  # the sockets of free_port()
 
 
 def free_port():
-    """A port of this machine for a server that the test starts later, also again and again. A socket that never listens keeps
-    it until the test ends: the kernel gives it to no other socket, but a server that asks for it by number gets it."""
+    """Reserves a port for a server that the test starts or restarts later. A bound socket that never listens holds the port until
+    the test ends. The kernel does not assign it to other sockets, but a server can bind it explicitly."""
     holder = socket.socket()
     holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     holder.bind(("127.0.0.1", 0))
@@ -46,9 +46,9 @@ def free_port():
 
 
 def run_tests(tests, run, names=(), independent=False):
-    """Calls run(test) for each function test_... in `tests`, which is globals() of a file, and prints how long it took.
-    `names` are regular expressions: only tests whose name contains one of them run. Returns the exit code. The first
-    failure ends the run, because later tests may need what the failed one leaves behind; not when they are independent."""
+    """Calls run(test) for each function test_... in `tests`, which is globals() of a file, and prints how long it took. `names`
+    are regular expressions: only tests whose name contains one of them run. Returns the exit code. Unless `independent` is set,
+    the first failure ends the run, because later tests may depend on the failed test."""
     code = 0
     for name, test in list(tests.items()):
         if not name.startswith("test_") or not re.search("|".join(names), name):

@@ -1,14 +1,14 @@
-"""What must hold in every cluster with several nodes. `kubectl` is a function that takes arguments and returns the output."""
+"""Checks for any cluster with several nodes. `kubectl` is a function that takes arguments and returns the output."""
 import json
 
 from checks import check, wait_until
 
-IMAGE = "coxswain/guestbook:3"  # every node of ./dev and of compose.yaml has it
+IMAGE = "coxswain/guestbook:3"  # every node of ./dev and of compose.yaml has this image
 PROGRAM = "mkdir -p /tmp/www; hostname >/tmp/www/index.html; trap exit TERM; httpd -f -p 8080 -h /tmp/www & wait"
 
 
 def start_pods(kubectl, folder):
-    """One on each node, also on a tainted one, and a Service for each."""
+    """Starts a pod on each node, including tainted nodes, and a Service for each pod."""
     labels = {"app": "peer"}
     container = {"name": "web", "image": IMAGE, "imagePullPolicy": "Never", "command": ["sh", "-c", PROGRAM]}
     objects = []
@@ -38,14 +38,14 @@ def check_pods_reach_each_other(kubectl, how_many):
         for client in set(names) - {server}:
             wait_until(f"{client} reaches the address of {server}", 90, lambda: answers(client, server, False), 1)
             wait_until(f"{client} reaches the Service {server}", 90, lambda: answers(client, server, True), 1)
-        # As it reaches webhooks.
+        # The api-server reaches webhooks in the same way.
         wait_until(f"the api-server reaches {server}", 60,
                    lambda: kubectl("get", "--raw", f"/api/v1/namespaces/default/pods/{server}:8080/proxy/").strip() == server, 1)
         kubectl("exec", server, "--", "sh", "-c", "nc -w 10 kubernetes.default 443 </dev/null")
 
 
 def check_policies(kubectl, folder, server, peer, stranger):
-    """These are pods of start_pods(), on three nodes."""
+    """`server`, `peer` and `stranger` are pods from start_pods(), on three different nodes."""
     def reaches(client):
         return server in kubectl("exec", client, "--", "sh", "-c", f"timeout 2 wget -qO- http://{server}/ || true")
 
@@ -63,7 +63,7 @@ def check_policies(kubectl, folder, server, peer, stranger):
 
 
 def check_ways_from_outside(kubectl, server, how_many):
-    """A load balancer answers at each node, and an Ingress at the first one, for the pod `server`."""
+    """Checks that the pod `server` is reachable through a load balancer at each node, and through an Ingress at the first node."""
     def addresses(name):
         return kubectl("get", name, "-o", "jsonpath={.status.loadBalancer.ingress[*].ip}").split()
 

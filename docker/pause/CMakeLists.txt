@@ -1,4 +1,4 @@
-# The pause binary, and the same bytes as a C++ source for the kubelet: it loads the image itself.
+# Builds the pause binary, and embeds it in a C++ source file, because the kubelet loads the pause image itself.
 set(pause_binary ${CMAKE_CURRENT_BINARY_DIR}/pause)
 set(pause_source ${PROJECT_BINARY_DIR}/generated/docker/pause/pause_binary.cc)
 add_custom_command(

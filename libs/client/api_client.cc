@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kMetadataOnly =
     "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 constexpr unsigned kMaxLoops = 4;                             // threads for all watches of a client
-constexpr int kNewConnections = 4, kKeptConnections = 1'000;  // of each of these threads
+constexpr int kNewConnections = 4, kKeptConnections = 1'000;  // limits per thread
 constexpr std::string_view kNoAnswer = "ConnectionError";  // Status::reason when there was no answer at all
 
 Status from_transport(const Error& error) {
@@ -304,7 +304,7 @@ http::CallLoop& ApiClient::shared_loop() {
     loops_.push_back(std::make_unique<http::CallLoop>());
     // Otherwise the request for a Lease would wait behind the handshakes of a hundred informers that start.
     loops_.back()->limit_new_connections(kNewConnections);
-    loops_.back()->keep_connections(kKeptConnections);  // for the calls that wait for their turn
+    loops_.back()->keep_connections(kKeptConnections);  // queued calls reuse these connections
     return *loops_.back();
   }
   return *loops_[next_loop_++ % loops_.size()];

@@ -33,11 +33,11 @@ namespace coxswain::client {
 using api::ApiResult;
 using api::Status;
 
-// No answer from the server: refused, reset, timed out. The outcome of a write is then unknown.
+// Whether the request got no answer (refused, reset or timed out). The outcome of a write is then unknown.
 bool is_connection_error(const Status& status);
 bool is_not_found(const Status& status);  // 404 with reason NotFound
 bool is_conflict(const Status& status);   // 409 Conflict (stale resourceVersion)
-// A patch named the uid of an object that has been replaced by another one with the same name.
+// Whether a patch failed because the object was replaced by one with the same name and another uid.
 bool is_of_another_object(const Status& status);
 bool is_already_exists(const Status& status);  // 409 AlreadyExists
 bool is_expired(const Status& status);         // 410: relist
@@ -52,7 +52,7 @@ struct ListOptions {
   std::string label_selector;
   std::string field_selector;
   std::int64_t limit = 500;      // per page
-  std::string resource_version;  // "" is the latest; "0" any
+  std::string resource_version;  // "" means the latest version, and "0" any version
   std::string continue_token;    // only for list_page
   bool metadata_only = false;    // ask for PartialObjectMetadata
 };
@@ -75,10 +75,9 @@ class ApiClient {
  public:
   struct Options {
     std::int64_t timeout_ms = 30'000;
-    double qps = 0;  // mean rate of requests, watches excepted; 0: no limit
+    double qps = 0;  // average requests per second, not counting watches; 0: no limit
     int burst = 50;
-    // For from_kubeconfig: several servers of the cluster instead of the file's one (failover.h). Each
-    // "https://HOST:PORT".
+    // For from_kubeconfig: URLs ("https://HOST:PORT") that replace the server in the kubeconfig (failover.h).
     std::vector<std::string> servers;
   };
 
@@ -113,7 +112,7 @@ class ApiClient {
   ApiResult<T> create(const T& object) {
     return typed<T>(create_json(resource_of<T>(), object.metadata.namespace_, encode(object)));
   }
-  // PUT; a set metadata.resourceVersion is the precondition.
+  // Sends a PUT. If metadata.resourceVersion is set, it is a precondition.
   template <typename T>
   ApiResult<T> update(const T& object, std::string_view subresource = {}) {
     return typed<T>(update_json(resource_of<T>(), object.metadata.namespace_, object.metadata.name,
@@ -146,22 +145,22 @@ class ApiClient {
   ApiResult<std::string> for_each(const ResourceInfo& resource, std::string_view ns, ListOptions options,
                                   const std::function<void(json::Value)>& take);
 
-  // Any path; the body is JSON unless `content_type` says otherwise. 2xx answers are parsed (null when
-  // empty); others become a Status.
+  // Sends a request to any path. The body is JSON unless `content_type` says otherwise. 2xx answers are
+  // parsed (null when empty); others become a Status.
   ApiResult<json::Value> raw(std::string_view method, std::string target, std::string body = {},
                              std::string_view content_type = "application/json",
                              std::string_view accept = {});
 
-  // A watch: lines of the stream, one JSON document each, until the server ends it (ok), `on_line`
-  // returns false (ok), `stop` (ok) or an error.
+  // Runs a watch, and passes each line (one JSON document) to `on_line`. Returns ok when the server ends the
+  // stream, `on_line` returns false or `stop` is requested.
   ApiResult<void> stream_lines(std::string target, std::string_view accept, std::int64_t timeout_ms,
                                const std::function<bool(std::string_view)>& on_line, std::stop_token stop);
 
   // --- Without waiting -------------------------------------------------------------------------
   // All watches of this client share a few threads; each call of this function returns the next one.
   http::CallLoop& shared_loop();
-  // list_page() and stream_lines() for the thread of `loop`, which runs the callbacks, too. `done` is called
-  // once, as the last callback. These calls do not count for Options::qps.
+  // Asynchronous forms of list_page() and stream_lines(). Call them on the thread of `loop`, which also runs
+  // the callbacks. `done` is called once, as the last callback. These calls do not count for Options::qps.
   void begin_list_page(http::CallLoop& loop, const ResourceInfo& resource, std::string_view ns,
                        const ListOptions& options, std::function<void(ApiResult<ListPage>)> done,
                        std::stop_token stop);
@@ -187,7 +186,7 @@ class ApiClient {
   std::size_t next_loop_ = 0;                           // guarded by mutex_
 };
 
-// "?a=b&c=d" with encoding; skips empty values. "" when there are none.
+// Returns a URL-encoded query such as "?a=b&c=d", or "" if it is empty. Skips empty values.
 std::string make_query(const std::vector<std::pair<std::string_view, std::string>>& parameters);
 
 }  // namespace coxswain::client

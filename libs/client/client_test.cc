@@ -58,7 +58,7 @@ TEST_CASE("errors are told apart") {
   CHECK_FALSE(is_connection_error(answer.error()));
 }
 
-TEST_CASE("list pages through; create writes apiVersion and kind") {
+TEST_CASE("list reads all pages, and create sets apiVersion and kind") {
   auto transport = std::make_shared<FakeTransport>([](const http::ClientRequest& r) {
     if (r.method == "POST") return answer_of(201, r.body);
     if (r.target.find("continue=t1") != std::string::npos) {
@@ -108,7 +108,7 @@ struct LeaseServer {
   }
 };
 
-TEST_CASE("election: one leader, takeover only after the lease ran out on the taker's clock") {
+TEST_CASE("election: a candidate takes over only after the lease has expired on its own clock") {
   LeaseServer server;
   ApiClient client(std::make_shared<FakeTransport>([&](const auto& r) { return server(r); }), {});
   ManualClock clock_a, clock_b(5'000);  // wall clocks far apart do not matter
@@ -119,7 +119,7 @@ TEST_CASE("election: one leader, takeover only after the lease ran out on the ta
   clock_b.advance_ms(9'000);
   clock_a.advance_ms(9'000);
   clock_a.advance_ms(1);
-  REQUIRE(a.try_acquire_or_renew());  // renewed: b's count starts again
+  REQUIRE(a.try_acquire_or_renew());  // the renewal restarts the wait of b
   REQUIRE_FALSE(b.try_acquire_or_renew());
   clock_b.advance_ms(9'999);
   REQUIRE_FALSE(b.try_acquire_or_renew());
@@ -128,7 +128,7 @@ TEST_CASE("election: one leader, takeover only after the lease ran out on the ta
   REQUIRE(server.lease.find("spec")->get_int("leaseTransitions") == 1);
   REQUIRE_FALSE(a.try_acquire_or_renew());
   b.release();
-  REQUIRE(a.try_acquire_or_renew());  // at once after a release
+  REQUIRE(a.try_acquire_or_renew());  // a released lease can be taken at once
 }
 
 TEST_CASE("election: run releases on stop and reports loss") {
@@ -153,7 +153,7 @@ TEST_CASE("election: run releases on stop and reports loss") {
   }));
 }
 
-// A candidate with its own wire to the server, which can be cut, and its own thread.
+// A candidate with its own thread and its own connection to the server, which a test can cut.
 struct Candidate {
   Candidate(LeaseServer& server, std::string name, std::atomic<int>& leaders)
       : client(std::make_shared<FakeTransport>([&, this](const auto& r) -> Result<http::ClientResponse> {
@@ -188,7 +188,7 @@ struct Candidate {
   std::jthread thread;
 };
 
-TEST_CASE("election: two candidates run, one leads; when it falls silent the other follows, for good") {
+TEST_CASE("election: one of two candidates leads, and the other takes over when the leader is cut off") {
   LeaseServer server;
   std::atomic<int> leaders{0};
   const auto eventually = [](const auto& done) {
@@ -227,12 +227,12 @@ TEST_CASE("election: two candidates run, one leads; when it falls silent the oth
   CHECK(spec().get_int("leaseTransitions") == 1);
   b.thread.request_stop();
   REQUIRE(eventually([&] { return again.leads && b.ended; }));
-  CHECK(b.kept);  // it went in an orderly way
+  CHECK(b.kept);  // b released the lease instead of losing it
   CHECK(spec().get_int("leaseTransitions") == 2);
 }
 
 // The expected numbers follow from the three rules in event_correlator.h, not from runs.
-TEST_CASE("events: repeats are bumped, the tenth kind is combined, floods are dropped but counted") {
+TEST_CASE("events: repeats raise the count, similar events are combined, floods are dropped but counted") {
   using Action = EventCorrelator::Decision::Action;
   const std::int64_t start = 1'700'000'000'000;
   EventCorrelator correlator;
@@ -251,7 +251,7 @@ TEST_CASE("events: repeats are bumped, the tenth kind is combined, floods are dr
       CHECK(again.first_unix_ms == start);
     }
     for (int i = 26; i <= 30; ++i) CHECK(correlator.decide(event, ++now).action == Action::kDrop);
-    // 1 token after 300 s (a little of it had come during the burst already), and only one.
+    // After 300 s the bucket has exactly one new token.
     const auto later = correlator.decide(event, now += 300'000);
     CHECK(later.action == Action::kBump);
     CHECK(later.count == 31);
@@ -318,7 +318,7 @@ TEST_CASE("events: an event that expired on the server is created again with its
       sleep_for_ms(10, {});
     }
   }
-  REQUIRE(created.size() == 2);  // the first one in spite of a connection that was refused
+  REQUIRE(created.size() == 2);  // the first creation succeeded despite a refused connection
   CHECK(patches == 1);
   CHECK(created[0].get_int("count") == 1);
   CHECK(created[1].get_int("count") == 2);
@@ -326,9 +326,9 @@ TEST_CASE("events: an event that expired on the server is created again with its
   CHECK(created[1].get_string_path({"source", "component"}) == "tester");
 }
 
-TEST_CASE("events: a namespace with very many of them does not hold up others") {
+TEST_CASE("events: a namespace with many events does not delay other namespaces") {
   std::mutex mutex;
-  std::vector<std::string> created;  // the pods
+  std::vector<std::string> created;  // the pods that got an event
   std::binary_semaphore recorded{0};
   ApiClient client(std::make_shared<FakeTransport>([&](const http::ClientRequest& r) {
                      std::unique_lock lock(mutex);
@@ -385,7 +385,7 @@ TEST_CASE("election: times from the command line") {
   // A candidate sees the last renewal one retry period late, waits for the lease to expire, and makes two
   // calls.
   CHECK(3 * defaults->retry_period_ms + defaults->lease_duration_ms <= 15'000);
-  CHECK(leader_election_options("l", {true, "15s", "10s", "2s"}).ok());  // upstream's
+  CHECK(leader_election_options("l", {true, "15s", "10s", "2s"}).ok());  // upstream's defaults
   struct Row {
     LeaderElectionFlags flags;
     const char* flag;

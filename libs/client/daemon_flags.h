@@ -11,7 +11,7 @@ namespace coxswain::client {
 
 struct DaemonFlags {
   std::string kubeconfig;
-  std::vector<std::string> api_servers;  // instead of the kubeconfig's one
+  std::vector<std::string> api_servers;  // overrides the server in the kubeconfig
 };
 
 // Adds these flags. The defaults of --healthz-bind-address and --log-level are those in `options`.

@@ -34,7 +34,7 @@ TEST_CASE("objects are deleted in the best version that their kind has") {
   CHECK(kinds->at(2).info().path("a") == "/apis/x.io/v1/bees");
 }
 
-TEST_CASE("half a list of kinds is an error for those that delete objects") {
+TEST_CASE("discovery of deletable kinds fails if the list of kinds is incomplete") {
   const auto kinds = ask(
       R"({"items":[{"metadata":{"name":"metrics.k8s.io"},"versions":[{"version":"v1beta1","freshness":"Stale"}]}]})");
   REQUIRE_FALSE(kinds.ok());

@@ -8,8 +8,8 @@ namespace {
 
 constexpr std::size_t kMaxRemembered = 4096;
 constexpr double kBurst = 25;
-constexpr double kRefillMs = 300'000;     // one token
-constexpr std::size_t kCombineFrom = 10;  // different messages
+constexpr double kRefillMs = 300'000;     // the time to refill one token
+constexpr std::size_t kCombineFrom = 10;  // the number of distinct messages
 constexpr std::int64_t kCombineWindowMs = 600'000;
 
 std::string object_id(const ObjectRef& o) {

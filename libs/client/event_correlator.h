@@ -22,11 +22,11 @@ class EventCorrelator {
  public:
   struct Decision {
     enum class Action { kCreate, kBump, kDrop } action = Action::kCreate;
-    std::string name;  // of the Event to create or to bump
+    std::string name;  // the name of the Event to create or update
     std::string ns;
     std::int64_t count = 1;
     std::int64_t first_unix_ms = 0;
-    std::string message;  // with the "(combined from similar events)" prefix when so
+    std::string message;  // may have the prefix "(combined from similar events)"
   };
   // `source` names the reporting component. If the Event to update has expired, the caller must create it
   // again with the same name and count.

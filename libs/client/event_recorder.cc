@@ -98,7 +98,7 @@ void EventRecorder::Impl::loop(std::stop_token stop) {
   std::unique_lock lock(mutex_);
   while (ready_.wait(lock, stop, [this] { return !queue_.empty(); })) {
     const Item item = queue_.pop();
-    publishing_ = true;  // the destructor waits for what is under way
+    publishing_ = true;  // the destructor waits for the request in flight
     lock.unlock();
     publish(item, stop);
     lock.lock();

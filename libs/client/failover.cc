@@ -122,7 +122,7 @@ class StreamAttempt {
 // An asynchronous call that tries one server after another.
 struct BegunCall {
   http::ClientRequest request;
-  http::Client::OnData on_data;  // empty: no stream
+  http::Client::OnData on_data;  // empty unless the call is a stream
   http::AsyncClient::OnDone on_done;
   std::stop_token stop;
   std::size_t left = 0;  // servers that may still be tried
@@ -144,7 +144,7 @@ class FailoverClient final : public http::AsyncClient {
     const std::int64_t deadline_ms = system_clock().now_ms() + request.timeout_ms;
     http::ClientRequest attempt = request;
     for (std::size_t left = servers_.size();; --left) {
-      // A request that may be repeated at another server keeps half of its time for that.
+      // A request that can be retried at another server reserves half of its time-out for the retry.
       if (reads(request) && left > 1) attempt.timeout_ms = (attempt.timeout_ms + 1) / 2;
       const std::size_t server = active_.current();
       auto outcome = servers_[server].transport->send(attempt, stop);
@@ -190,7 +190,7 @@ class FailoverClient final : public http::AsyncClient {
   void try_next(http::CallLoop& loop, const std::shared_ptr<BegunCall>& call) {
     call->attempt = std::make_unique<StreamAttempt>(active_, call->stop);
     http::ClientRequest request = call->request;
-    // A request that may be repeated at another server keeps half of its time for that.
+    // A request that can be retried at another server reserves half of its time-out for the retry.
     if (!call->on_data && reads(request) && call->left > 1) request.timeout_ms = (request.timeout_ms + 1) / 2;
     OnData on_data;
     if (call->on_data) {
@@ -245,7 +245,7 @@ class FailoverClient final : public http::AsyncClient {
 
   void probe_servers(std::stop_token stop) {
     const std::size_t current = active_.current();
-    std::optional<std::size_t> better;  // one that is known to be ready
+    std::optional<std::size_t> better;  // a server that is known to be ready
     if (ready(current, stop)) {
       better = current;
     } else {
@@ -254,7 +254,7 @@ class FailoverClient final : public http::AsyncClient {
         if (ready(other, stop)) better = other;
       }
     }
-    if (!better || stop.stop_requested()) return;  // nowhere to go
+    if (!better || stop.stop_requested()) return;  // no other server is ready
     if (*better != current) {
       active_.leave(current, "the api-server is not ready", better);
       active_.end_streams(current);
@@ -297,7 +297,7 @@ Judgement judge(const http::ClientRequest& request, const Result<http::ClientRes
     case 503:
       return {Server::kNotReady,
               reads(request) || !http::find_header(outcome->headers, "Retry-After").empty()};
-    case 502:  // from a proxy in between
+    case 502:  // a proxy sent this status
     case 504:
       // For a read, this server is behind, and another one may answer. For a write, the outcome is unknown on
       // all servers.

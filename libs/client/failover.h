@@ -25,7 +25,7 @@ struct ApiServer {
 };
 
 struct FailoverOptions {
-  std::int64_t probe_period_ms = 3'000;  // 0: no thread
+  std::int64_t probe_period_ms = 3'000;  // 0 disables probing
   std::int64_t probe_timeout_ms = 2'000;
 };
 

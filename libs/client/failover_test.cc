@@ -56,7 +56,7 @@ class Fake : public WaitingClient {
     on_headers(200, {});
     on_data(name_ + "\n");
     ++streams;
-    // A stream that hangs is as quiet as one on which nothing happens.
+    // To the client, a hanging stream looks like an idle stream.
     while (!stop.stop_requested() && mode != Mode::kBreaks && !ends) sleep_for_ms(1, {});
     --streams;
     if (stop.stop_requested()) return error(ErrorCode::kCancelled);
@@ -82,7 +82,7 @@ class Fake : public WaitingClient {
         return error(ErrorCode::kDeadlineExceeded);
       case Mode::kNotReady:
         return not_ready();
-      case Mode::kBusy:  // ready by its own account
+      case Mode::kBusy:  // passes /readyz, but refuses other requests
         return request.target == "/readyz" ? ok() : not_ready();
     }
     return error(ErrorCode::kInternal);
@@ -126,7 +126,7 @@ bool eventually(const F& done) {
   return done();
 }
 
-// A watch. Its client waits on a thread of the test, or makes the call on a loop.
+// How a watch runs: blocking on a thread of the test, or asynchronously on a loop.
 enum class Way { kWaits, kLoop };
 struct Watching {
   Answer outcome = ok();
@@ -171,7 +171,7 @@ struct Watching {
 
 }  // namespace
 
-TEST_CASE("what an attempt says of the server, and whether the request may be tried elsewhere") {
+TEST_CASE("the result of an attempt decides the server's state and whether the request is retried") {
   struct Row {
     const char* method;
     Answer outcome;
@@ -193,7 +193,7 @@ TEST_CASE("what an attempt says of the server, and whether the request may be tr
       {"DELETE", status(503, later), {Server::kNotReady, true}},
       {"GET", status(503), {Server::kNotReady, true}},
       {"POST", status(503), {Server::kNotReady, false}},
-      // A revision that it does not have yet; a write that may have been done.
+      // 504 means that a read's revision is not reached yet, or that a write's outcome is unknown.
       {"GET", status(504, later), {Server::kNotReady, true}},
       {"POST", status(504), {Server::kGood, false}},
       {"PATCH", status(504, later), {Server::kGood, false}},
@@ -220,13 +220,13 @@ TEST_CASE("what an attempt says of the server, and whether the request may be tr
   }
 }
 
-TEST_CASE("it keeps to the server that works, and does not go back by itself") {
+TEST_CASE("the client stays with a working server, and does not switch back by itself") {
   Fleet fleet(3);
   CHECK(fleet.ask("GET") == "a");
   CHECK(fleet.ask("POST") == "a");
   for (const Mode mode : {Mode::kRefuses, Mode::kNotReady}) {
     fleet[0].mode = mode;
-    CHECK(fleet.ask("POST") == "b");  // sent again: nothing had happened
+    CHECK(fleet.ask("POST") == "b");  // the write had no effect, so it is retried
     fleet[0].mode = Mode::kWell;
     CHECK(fleet.ask("GET") == "b");
     fleet[1].mode = mode;
@@ -238,7 +238,7 @@ TEST_CASE("it keeps to the server that works, and does not go back by itself") {
   }
 }
 
-TEST_CASE("a write that may have been done is not done again, but the next one goes elsewhere") {
+TEST_CASE("a write with an unknown outcome is not retried, but the next write goes to another server") {
   for (const Mode mode : {Mode::kBreaks, Mode::kHangs}) {
     Fleet fleet(2);
     fleet[0].mode = mode;
@@ -251,7 +251,7 @@ TEST_CASE("a write that may have been done is not done again, but the next one g
   }
 }
 
-TEST_CASE("a read that gets no answer is asked elsewhere within its own time") {
+TEST_CASE("an unanswered read is retried at another server within its time-out") {
   Fleet fleet(3);
   fleet[0].mode = Mode::kHangs;
   fleet[1].mode = Mode::kHangs;
@@ -262,7 +262,7 @@ TEST_CASE("a read that gets no answer is asked elsewhere within its own time") {
   CHECK(fleet[2].last_timeout_ms > 0);
 }
 
-TEST_CASE("when none works each is asked once, and the last one's answer is the answer") {
+TEST_CASE("when no server works, each is tried once, and the last result is returned") {
   Fleet fleet(3);
   for (auto& server : fleet.servers) server->mode = Mode::kRefuses;
   CHECK(fleet.ask("GET") == "error " + std::string(to_string(ErrorCode::kUnavailable)));
@@ -278,7 +278,7 @@ TEST_CASE("when none works each is asked once, and the last one's answer is the 
   CHECK(fleet.ask("GET").size() == 1);
 }
 
-TEST_CASE("many threads that meet one dead server move on by one server") {
+TEST_CASE("the client switches only once when many threads find the same server dead") {
   Fleet fleet(3);
   fleet[0].mode = Mode::kRefuses;
   std::atomic<int> others{0};
@@ -319,7 +319,7 @@ TEST_CASE("a watch that breaks, or whose server is found dead, ends with an erro
     REQUIRE(eventually([&] { return watching.text() == "a\n"; }));
     fleet[0].mode = Mode::kBreaks;
     check_end(watching);
-    CHECK(watching.text() == "a\n");  // never two servers in one stream
+    CHECK(watching.text() == "a\n");  // a stream never mixes data of two servers
   }
   Watching watching(*fleet.client, way);
   REQUIRE(eventually([&] { return watching.text() == "b\n"; }));
@@ -352,16 +352,16 @@ TEST_CASE("a client that only watches also leaves a server that hangs or is not 
     fleet[0].mode = mode;
     REQUIRE(eventually([&] { return watching.over.load(); }));
     CHECK_FALSE(watching.outcome.ok());
-    CHECK(fleet.ask("GET") == "c");  // the next one that is ready, not just the next one
+    CHECK(fleet.ask("GET") == "c");  // a server that is not ready is skipped
   }
 }
 
-TEST_CASE("watches stay where they are while no server is ready, and where the server is ready again") {
+TEST_CASE("a watch stays at its server while no server is ready, and when its server recovers") {
   const Way way = GENERATE(Way::kWaits, Way::kLoop);
   Fleet fleet(2, {.probe_period_ms = 10, .probe_timeout_ms = 2'000});
   Watching watching(*fleet.client, way);
   REQUIRE(eventually([&] { return fleet[0].streams == 1; }));
-  for (auto& server : fleet.servers) server->mode = Mode::kNotReady;  // an election
+  for (auto& server : fleet.servers) server->mode = Mode::kNotReady;  // simulates an election
   CHECK(fleet.ask("GET") == "status 503");
   const int probes = fleet[0].probes;
   REQUIRE(eventually([&] { return fleet[0].probes > probes + 3; }));
@@ -370,18 +370,18 @@ TEST_CASE("watches stay where they are while no server is ready, and where the s
   sleep_for_ms(60, {});
   CHECK_FALSE(watching.over);
 
-  // A refusal moves requests; the watch is left alone for as long as its server is ready...
+  // After a refusal, requests go to another server. The watch stays while its server is ready.
   fleet[0].mode = Mode::kBusy;
   CHECK(fleet.ask("GET") == "b");
   sleep_for_ms(60, {});
   CHECK_FALSE(watching.over);
-  // ...and no longer.
+  // The watch ends when its server is no longer ready.
   fleet[0].mode = Mode::kNotReady;
   REQUIRE(eventually([&] { return watching.over.load(); }));
 }
 
-TEST_CASE("a leader keeps its lease over the death of its api-server") {
-  // Both servers show one store.
+TEST_CASE("a leader keeps its lease when its api-server dies") {
+  // Both servers share one store.
   std::mutex mutex;
   json::Value lease;
   int version = 0;
@@ -425,7 +425,7 @@ TEST_CASE("a leader keeps its lease over the death of its api-server") {
   LeaderElector elector(client, options);
   CHECK(elector.run(stop.get_token(), [&](std::stop_token leading) {
     REQUIRE(eventually([&] { return renewed() > 1; }));
-    a->hangs = true;  // it takes connections, and answers nothing
+    a->hangs = true;  // the server accepts connections, but never answers
     const int before = renewed();
     REQUIRE(eventually([&] { return renewed() > before + 3 || leading.stop_requested(); }));
     CHECK_FALSE(leading.stop_requested());

@@ -45,7 +45,7 @@ class WaitingClient : public http::AsyncClient {
 class FakeTransport : public WaitingClient {
  public:
   using Handler = std::function<Result<http::ClientResponse>(const http::ClientRequest&)>;
-  // A watch: calls on_data and answers when the stream ends.
+  // Handles a watch: calls on_data, and returns when the stream ends.
   using StreamHandler =
       std::function<Result<http::ClientResponse>(const http::ClientRequest&, const OnData&, std::stop_token)>;
 

@@ -7,7 +7,7 @@ namespace coxswain::client {
 
 struct ObjectVersion {
   std::string_view ns, name, uid;
-  std::string_view resource_version = {};  // if given, it is a conflict when the object has changed since
+  std::string_view resource_version = {};  // if set, a changed object causes a conflict
 };
 
 // Returns the object. If it was replaced by another object with the same name, the result is NotFound.

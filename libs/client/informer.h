@@ -8,10 +8,9 @@
 //
 //   std::vector<std::string> node_of(const Pod& pod) { return {pod.spec.nodeName}; }
 //
-// Objects are immutable and shared: a reader keeps what it got, for as long as it likes. Handlers run
-// in order, after the copy changed, on a thread that informers share: they must only enqueue. T is a
-// generated struct or a slim one with the same constants, `metadata.{namespace_,name,resourceVersion}` and
-// from_json.
+// Objects are immutable and shared: a reader may keep them indefinitely. Handlers run in order, after the
+// cache has changed, on a thread that informers share: they must only enqueue. T is a generated struct or a
+// slim one with the same constants, `metadata.{namespace_,name,resourceVersion}` and from_json.
 //
 // The templates only convert types. The code that works on untyped objects is compiled once (informer.cc,
 // object_cache.cc).
@@ -37,16 +36,16 @@ enum class ChangeType { kAdded, kUpdated, kDeleted };
 template <typename T>
 struct Change {
   ChangeType type;
-  std::shared_ptr<const T> old_object;  // kUpdated: the state before; else null
+  std::shared_ptr<const T> old_object;  // the previous state for kUpdated, otherwise null
   std::shared_ptr<const T> object;      // kDeleted: the last state known
 };
 
-// Thread-safe reads of the copy.
+// Thread-safe read access to an informer's cache.
 template <typename T>
 class Lister {
  public:
   using Pointer = std::shared_ptr<const T>;
-  // The values under which an object is found. It depends on nothing but the object.
+  // Returns the index values of an object. The result must depend only on the object.
   using IndexFunction = std::vector<std::string> (*)(const T&);
 
   explicit Lister(const ObjectCache& objects) : objects_(objects) {}
@@ -88,7 +87,7 @@ class Lister {
 class InformerCore : private ReflectorSink {
  public:
   virtual ~InformerCore();
-  void start();                                                            // once
+  void start();                                                            // call only once
   void stop();                                                             // waits for the handlers
   bool synced() const { return synced_.load(std::memory_order_acquire); }  // the first list was delivered
 
@@ -123,7 +122,7 @@ class InformerCore : private ReflectorSink {
   bool replacing_ = false;             // used only in the reflector's calls
   TextSet seen_;                       // used only in the reflector's calls
   std::atomic<bool> synced_{false};
-  Reflector reflector_;  // last: it calls this object until it is destroyed
+  Reflector reflector_;  // declared last, because it calls this object until it is destroyed
 };
 
 template <typename T>
@@ -173,7 +172,7 @@ class InformerSet {
     return static_cast<Informer<T>&>(find_or_make(typeid(T), options, make));
   }
   void start();
-  bool wait_for_sync(std::stop_token stop) const;  // false when stopped first
+  bool wait_for_sync(std::stop_token stop) const;  // returns false if `stop` comes first
   void stop();
 
  private:

@@ -29,9 +29,10 @@ std::string list_json(int version, const std::vector<std::string>& items) {
 std::vector<std::string> node_of(const Pod& pod) { return {pod.spec.nodeName}; }
 std::vector<std::string> name_of(const Pod& pod) { return {pod.metadata.name}; }
 
-TEST_CASE("informer follows a server that pages, breaks, expires and comes back") {
+TEST_CASE("informer handles paging, broken watches, expired versions and server restarts") {
   std::atomic<int> lists{0}, watches{0};
-  std::vector<std::string> seen_versions;  // of watch requests; written by the informer thread only
+  // The resourceVersions of the watch requests. Only the informer thread writes them.
+  std::vector<std::string> seen_versions;
   auto transport = std::make_shared<FakeTransport>(
       [&](const http::ClientRequest&) -> Result<http::ClientResponse> {
         switch (lists++) {
@@ -51,7 +52,7 @@ TEST_CASE("informer follows a server that pages, breaks, expires and comes back"
           case 0: {
             const std::string text =
                 event("ADDED", pod_json("c", 11)) + event("MODIFIED", pod_json("a", 12, "n2"));
-            for (char c : text) data({&c, 1});  // any split of the stream
+            for (char c : text) data({&c, 1});  // delivers the stream byte by byte
             return make_error(ErrorCode::kUnavailable, "connection reset");
           }
           case 1:
@@ -73,7 +74,8 @@ TEST_CASE("informer follows a server that pages, breaks, expires and comes back"
   std::mutex mutex;
   std::vector<std::string> changes;
   Informer<Pod> informer(client, {.backoff_min_ms = 2, .backoff_max_ms = 4});
-  REQUIRE(informer.lister().by_index(node_of, "n2").empty());  // the index follows all that comes later
+  // This creates the index, which must then track all later changes.
+  REQUIRE(informer.lister().by_index(node_of, "n2").empty());
   informer.add_handler([&](const Change<Pod>& c) {
     std::lock_guard lock(mutex);
     changes.push_back(std::string(1, "+~-"[static_cast<int>(c.type)]) + c.object->metadata.name +
@@ -94,7 +96,8 @@ TEST_CASE("informer follows a server that pages, breaks, expires and comes back"
   REQUIRE(informer.lister().by_index(node_of, "n2").size() == 1);
   REQUIRE(informer.lister().by_index(node_of, "n1").empty());
   REQUIRE(informer.lister().list("ns").size() == 1);
-  REQUIRE(informer.lister().by_index(name_of, "a").size() == 1);  // made from what is there
+  // This index is built from the objects that are already cached.
+  REQUIRE(informer.lister().by_index(name_of, "a").size() == 1);
   informer.stop();
   REQUIRE(seen_versions == std::vector<std::string>{"10", "12", "20", "30"});
   // "a" was unchanged by the relist: no event. "b" and "c" vanished during the gap.
@@ -102,7 +105,7 @@ TEST_CASE("informer follows a server that pages, breaks, expires and comes back"
   REQUIRE(changes == std::vector<std::string>{"+a", "+b", "+c", "~an1", "+d", "-b", "-c", "-d"});
 }
 
-TEST_CASE("informer lists again when the store is behind what it has seen") {
+TEST_CASE("informer lists again when the store is behind the last seen revision") {
   // The store was restored: it is at revision 10 and may never reach 500.
   std::atomic<int> lists{0}, watches{0};
   auto transport = std::make_shared<FakeTransport>(
@@ -149,8 +152,8 @@ TEST_CASE("informer: the back-off starts over after progress and never exceeds i
   CHECK(ReflectorOptions().backoff_max_ms <= 5'000);
 }
 
-TEST_CASE("one user of a kind cannot narrow the view of another one") {
-  // The server has two pods, and one of them for the selector.
+TEST_CASE("informers of one kind with different selectors do not affect each other") {
+  // The server has two pods, and the selector matches one of them.
   auto transport = std::make_shared<FakeTransport>(
       [&](const http::ClientRequest& r) {
         const bool some = r.target.find("fieldSelector=") != std::string::npos;

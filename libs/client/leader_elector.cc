@@ -32,7 +32,8 @@ std::string default_identity() {
   char host[256] = "unknown";
   gethostname(host, sizeof(host) - 1);
   const std::string identity = std::string(host) + "_" + make_uuid(system_random());
-  setenv(kIdentityVariable, (pid + identity).c_str(), 1);  // a child has another pid; exec keeps it
+  // The pid tells a restart by exec (same pid) from a child process (new pid).
+  setenv(kIdentityVariable, (pid + identity).c_str(), 1);
   return identity;
 }
 
@@ -213,7 +214,8 @@ std::int64_t LeaderElector::retry_after_ms() const {
 }
 
 void LeaderElector::release() {
-  ApiClient client(transport_, {.timeout_ms = options_.retry_period_ms});  // the process wants to end
+  // The time-out is short, because the process is shutting down.
+  ApiClient client(transport_, {.timeout_ms = options_.retry_period_ms});
   // A renewal that was cancelled may still arrive, and then the first write is a conflict.
   for (int attempt = 0; attempt < 2; ++attempt) {
     auto lease = client.get_json(kLeases, options_.ns, options_.name);

@@ -31,7 +31,7 @@ namespace coxswain::client {
 
 struct LeaderElectionOptions {
   std::string ns = "kube-system";
-  std::string name;      // of the Lease, e.g. "kube-scheduler"
+  std::string name;      // the name of the Lease, e.g. "kube-scheduler"
   std::string identity;  // unique; "" becomes <hostname>_<uuid>, kept across restart_process()
   std::int64_t lease_duration_ms = 10'000;
   std::int64_t renew_deadline_ms = 6'000;
@@ -66,7 +66,7 @@ class LeaderElector {
   // One attempt to take or renew; true while this candidate holds the lease. For run() and tests.
   bool try_acquire_or_renew(std::stop_token stop = {});
   void release();
-  // Whether this candidate leads, as Prometheus text. Any thread.
+  // Writes whether this candidate leads, in Prometheus text format. Thread-safe.
   void write_metrics(std::string& out) const;
   const std::string& identity() const { return options_.identity; }
 
@@ -79,7 +79,7 @@ class LeaderElector {
     std::int64_t transitions = 0;
     bool operator==(const Record&) const = default;
   };
-  // The same attempt, which fails when the clock reaches `until_ms`.
+  // Like try_acquire_or_renew(), but fails when the clock reaches `until_ms`.
   bool try_until(std::int64_t until_ms, std::stop_token stop);
   // Renews the lease until `stop` is requested. Returns false if the lease is lost.
   bool keep_renewing(const std::stop_token& stop);

@@ -16,7 +16,7 @@ namespace coxswain::client {
 class ObjectCache {
  public:
   using Pointer = std::shared_ptr<const void>;
-  // A function from an object to the values under which it is found. `call` knows the type of both.
+  // A type-erased index function. `call` knows the real types of the function and the object.
   struct Index {
     void (*function)();
     std::vector<std::string> (*call)(void (*function)(), const void* object);
@@ -29,13 +29,13 @@ class ObjectCache {
   std::vector<std::string> keys() const;
   std::size_t size() const;
 
-  Pointer put(const std::string& key, Pointer object);  // returns the previous one
+  Pointer put(const std::string& key, Pointer object);  // returns the previous object
   Pointer take(const std::string& key);
 
  private:
   struct Entries {
     Index index;
-    TextMap<TextSet> keys;  // by value
+    TextMap<TextSet> keys;  // object keys by index value
   };
   static std::vector<std::string> values_of(const Index& index, const std::string& key, const void* object);
   // The caller holds mutex_.
@@ -46,7 +46,7 @@ class ObjectCache {
   mutable std::shared_mutex mutex_;
   // guarded by mutex_
   TextMap<Pointer> objects_;
-  mutable std::unordered_map<void (*)(), Entries> indexes_;  // grows with the first use of a function
+  mutable std::unordered_map<void (*)(), Entries> indexes_;  // an index is added on first use
 };
 
 }  // namespace coxswain::client

@@ -30,7 +30,8 @@ TEST_CASE("a pod is evicted with a condition that says why, and without it only 
     std::vector<std::string> methods;
     for (const http::ClientRequest& request : transport->requests()) {
       methods.push_back(request.method);
-      CHECK(request.body.find("\"u1\"") != std::string::npos);  // another pod of this name is safe
+      // The uid protects a newer pod with the same name.
+      CHECK(request.body.find("\"u1\"") != std::string::npos);
     }
     CHECK(methods == row.methods);
     CHECK(transport->requests()[0].target == "/api/v1/namespaces/a/pods/web/status");

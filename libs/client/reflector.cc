@@ -184,19 +184,19 @@ class Reflector::Impl {
   const ResourceInfo resource_;
   const ReflectorOptions options_;
   ReflectorSink& sink_;
-  http::CallLoop* loop_ = nullptr;  // since start()
+  http::CallLoop* loop_ = nullptr;  // set by start()
   std::stop_source stop_;
   const std::shared_ptr<std::binary_semaphore> stopped_ = std::make_shared<std::binary_semaphore>(0);
   // Used only by the loop's thread:
   const std::unique_ptr<Random> random_;
   std::string resource_version_;   // "" means: list first
-  bool progressed_ = false;        // something arrived in this turn
+  bool progressed_ = false;        // data has arrived in this turn
   bool calling_ = false;           // a call has begun, and has not ended
   bool stopping_ = false;          // stop() waits for the call to end
-  std::int64_t started_ms_ = 0;    // of this turn
-  std::int64_t backoff_ms_;        // after the next failure
+  std::int64_t started_ms_ = 0;    // the start time of this turn
+  std::int64_t backoff_ms_;        // the wait after the next failure
   ApiResult<void> event_failure_;  // why the watch was ended here
-  std::shared_ptr<Wait> wait_;     // for the next turn
+  std::shared_ptr<Wait> wait_;     // the pending wait before the next turn
 };
 
 Reflector::Reflector(ApiClient& client, ResourceInfo resource, ReflectorOptions options, ReflectorSink& sink)

@@ -27,12 +27,12 @@ class ReflectorSink {
   virtual ~ReflectorSink() = default;
   virtual void begin_replace() = 0;  // a list starts: items follow through upsert
   virtual void upsert(const json::Value& object) = 0;
-  virtual void erase(const json::Value& object) = 0;  // the final state
-  virtual void end_replace() = 0;                     // what was not upserted since begin is gone
+  virtual void erase(const json::Value& object) = 0;  // `object` is the final state
+  virtual void end_replace() = 0;                     // removes objects not upserted since begin_replace()
 };
 
 struct ReflectorOptions {
-  std::string ns;  // "" is all
+  std::string ns;  // "" means all namespaces
   std::string label_selector;
   std::string field_selector;
   std::int64_t page_size = 500;
@@ -42,7 +42,8 @@ struct ReflectorOptions {
   // length.
   std::int64_t backoff_min_ms = 500;
   std::int64_t backoff_max_ms = 5'000;
-  std::int64_t watch_min_seconds = 300;  // each watch asks for a random time in [min, 2 min)
+  // Each watch asks for a random time-out between this value and twice this value.
+  std::int64_t watch_min_seconds = 300;
   friend auto operator<=>(const ReflectorOptions&, const ReflectorOptions&) = default;
 };
 
@@ -51,9 +52,9 @@ extern const ReflectorOptions kAllObjects;  // the defaults, made once
 class Reflector {
  public:
   Reflector(ApiClient& client, ResourceInfo resource, ReflectorOptions options, ReflectorSink& sink);
-  ~Reflector();  // stops
+  ~Reflector();  // calls stop()
 
-  void start();  // once
+  void start();  // call only once
   // The sink is not called any more when this returns. Never call it from the sink.
   void stop();
   bool started() const;

@@ -15,7 +15,7 @@
 namespace coxswain::client {
 namespace {
 
-TEST_CASE("a kubeconfig that was written again is used from then on, one that is broken is not") {
+TEST_CASE("the client picks up a rewritten kubeconfig, and ignores a broken one") {
   std::string pattern = (std::filesystem::temp_directory_path() / "coxswain-client-XXXXXX").string();
   const std::filesystem::path dir = ::mkdtemp(pattern.data());
   const std::string path = dir / "admin.conf";

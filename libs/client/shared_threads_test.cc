@@ -1,4 +1,4 @@
-// Many informers at a real server: what they cost, and that they do not wait for each other.
+// Tests many informers against a real server: their resource use, and that they do not block each other.
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -23,7 +23,7 @@
 namespace coxswain::client {
 namespace {
 
-// All that these tests read of a ConfigMap.
+// The fields of a ConfigMap that these tests read.
 struct Thing {
   static constexpr std::string_view kGroup = "";
   static constexpr std::string_view kVersion = "v1";
@@ -180,10 +180,10 @@ TEST_CASE("100 informers open a few connections at a time") {
   CHECK(server.connections() <= 16);
   server.close_connections();
   CHECK(eventually([&] { return server.connections() > 0; }));
-  informers.stop();  // also those that still wait for their turn
+  informers.stop();  // also stops the informers that still wait for a connection
 }
 
-TEST_CASE("an informer whose server stalls does not hold others, nor its own end") {
+TEST_CASE("an informer whose server stalls does not block other informers, and can be stopped") {
   Server server;
   ApiClient client(server.client(), {});
   InformerSet informers(client);

@@ -3,7 +3,7 @@
 #include <string>
 #include <catch2/catch.hpp>
 
-TEST_CASE("the managers of all objects are cut out of an answer, and texts stay") {
+TEST_CASE("managedFields are removed from all objects of an answer, and strings stay unchanged") {
   const std::string list = R"(,"managedFields":[{"manager":"a]","fieldsV1":{"k:{\"a\":1}":{}}},{}])";
   const std::string text = R"(,"note":",\"managedFields\":[{\"manager\":1}]")";
   std::string buffer;

@@ -60,7 +60,7 @@ bool read_flow(const AttributeReader& entry, Flow& out) {
   return true;
 }
 
-// One message that deletes the entry, and no other that took its place.
+// Builds a message that deletes exactly this entry, and not a newer entry that has replaced it.
 std::string delete_message(const AttributeReader& entry, std::uint8_t family) {
   MessageWriter out;
   out.begin(message_type(IPCTNL_MSG_CT_DELETE), NLM_F_ACK, 1, family);
@@ -92,7 +92,7 @@ Result<std::size_t> forget(std::uint8_t family, const std::function<bool(const F
     if (messages.empty()) continue;
     COX_ASSIGN_OR_RETURN(const std::vector<Refusal> refusals, socket.send(messages));
     for (const Refusal& refusal : refusals) {
-      if (refusal.error == ENOENT) continue;  // it ended meanwhile
+      if (refusal.error == ENOENT) continue;  // the flow has ended meanwhile
       return make_error(ErrorCode::kIo, std::string("cannot delete a conntrack entry: ") +
                                             std::strerror(refusal.error) + " " + refusal.message);
     }

@@ -11,8 +11,8 @@
 namespace coxswain::netfilter {
 
 struct Flow {
-  std::uint32_t destination = 0;  // where the client sent to
-  std::uint16_t port = 0;         // of TCP, UDP and SCTP
+  std::uint32_t destination = 0;  // the original destination address
+  std::uint16_t port = 0;         // the destination port (TCP, UDP and SCTP)
   std::uint32_t answers = 0;      // the address that replies; `destination` if there was no NAT
   std::uint32_t source = 0;       // the client
   std::uint8_t protocol = 0;
@@ -22,7 +22,7 @@ struct Flow {
   std::string_view source_ipv6{};  // 16 bytes, valid during the call; the other addresses are 0 then
 };
 
-// Forgets the flows of IPv4 for which `stale` holds, and returns how many those were.
+// Deletes the IPv4 flows for which `stale` returns true, and returns their number.
 Result<std::size_t> forget_flows(const std::function<bool(const Flow&)>& stale);
 // The same, including IPv6 flows.
 Result<std::size_t> forget_flows_with_ipv6(const std::function<bool(const Flow&)>& stale);

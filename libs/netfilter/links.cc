@@ -98,7 +98,7 @@ Result<int> Links::name_space(pid_t process) {
 Result<void> Links::pin_to_port(std::uint32_t port, const std::string& hardware_address) {
   ndmsg header{};
   header.ndm_ifindex = static_cast<int>(port);
-  header.ndm_state = NUD_NOARP | NUD_REACHABLE;  // "static" in the words of `bridge fdb`
+  header.ndm_state = NUD_NOARP | NUD_REACHABLE;  // `bridge fdb` shows this as "static"
   header.ndm_flags = NTF_MASTER;
   MessageWriter out;
   out.begin(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE | NLM_F_ACK, 1, AF_BRIDGE);

@@ -31,8 +31,8 @@ class Links {
   static Result<Links> open();
 
   Result<std::vector<BridgePort>> ports(std::uint32_t bridge);
-  // The network namespace of a process, as in BridgePort. A namespace has a number as soon as ports() has
-  // seen a port that leads there; -1 before that.
+  // Returns the id of a process's network namespace, as in BridgePort. The id is -1 until ports() has seen a
+  // port that leads to that namespace.
   Result<int> name_space(pid_t process);
   // Adds a static FDB entry: the bridge sends frames for this address to that port, even if the address has
   // long been silent. Without the entry, they would be flooded to all ports.

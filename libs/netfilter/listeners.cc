@@ -14,8 +14,8 @@
 namespace coxswain::netfilter {
 namespace {
 
-// The kernel prints an address in words of 32 bits, each as it is in memory. A socket of IPv6 gets IPv4
-// clients at :: and at ::ffff:A.B.C.D.
+// The kernel prints an address as 32-bit words in host byte order. An IPv6 socket accepts IPv4 clients if it
+// is bound to :: or ::ffff:A.B.C.D.
 std::optional<Address> listening_address(std::string_view hex) {
   const auto word = [hex](std::size_t index) {
     return ntohl(
@@ -34,7 +34,7 @@ void add_listeners(const char* path, std::uint8_t protocol, std::set<Listener>& 
     char hex[33];
     unsigned port = 0, state = 0;
     if (std::sscanf(line.c_str(), "%*u: %32[0-9A-F]:%x %*s %x", hex, &port, &state) != 3) continue;
-    // Listeners come first, and a machine may have very many connections.
+    // The kernel lists listeners first, so skip the connections, of which there may be very many.
     if (protocol == IPPROTO_TCP && state != kListens) return;
     if (protocol == IPPROTO_UDP && state != kNotConnected) continue;
     if (const auto address = listening_address(hex))

@@ -21,7 +21,7 @@ struct Listener {
 // milliseconds.
 std::set<Listener> read_listeners();
 
-// Whether a program gets what is sent to `place`, whose address is one of this machine.
+// Whether a program listens at `place`, which must have a local address.
 inline bool is_listening(const std::set<Listener>& listeners, const Listener& place) {
   return listeners.contains(place) || listeners.contains({0, place.protocol, place.port});
 }

@@ -19,7 +19,7 @@ class MessageWriter {
 
   void raw(std::string_view rest_of_header) { data_.append(rest_of_header); }  // a multiple of 4 bytes
   void bytes(std::uint16_t type, std::string_view value);
-  void text(std::uint16_t type, std::string_view value);  // with the closing zero byte
+  void text(std::uint16_t type, std::string_view value);  // appends a terminating NUL
   void u8(std::uint16_t type, std::uint8_t value);
   void u32(std::uint16_t type, std::uint32_t value);
   void u64(std::uint16_t type, std::uint64_t value);
@@ -43,7 +43,7 @@ class MessageWriter {
   std::size_t message_start_ = 0;
 };
 
-// The attributes in `bytes`, which came from the kernel: what does not fit is not read.
+// Reads the attributes of a message from the kernel. Truncated attributes are ignored.
 class AttributeReader {
  public:
   explicit AttributeReader(std::string_view bytes) : bytes_(bytes) {}

@@ -1,4 +1,4 @@
-// With the real kernel, in a network namespace of this process: nothing here touches the machine's own rules.
+// These tests use the real kernel in a private network namespace, so the machine's rules are not touched.
 #include <arpa/inet.h>
 #include <catch2/catch.hpp>
 #include <netinet/in.h>
@@ -19,7 +19,7 @@ namespace {
 constexpr std::uint32_t kService = 0x0a600005;  // 10.96.0.5
 constexpr std::uint32_t kNode = 0xc000020a;     // 192.0.2.10
 
-// A network namespace with one address and a default route; false without the right to make one.
+// Enters a new network namespace with one address and a default route. Returns false without the privilege.
 bool own_network() {
   static const bool made = ::unshare(CLONE_NEWNET) == 0 &&
                            std::system(
@@ -145,7 +145,7 @@ TEST_CASE("the kernel takes every expression, and nft can print the table") {
   CHECK(table.remove().ok());
 }
 
-TEST_CASE("a refused command is named, and none of the others was done") {
+TEST_CASE("the error names the refused command, and no other command is applied") {
   if (!own_network()) return;
   Table table = open_table();
   commit(table, udp_service());
@@ -165,7 +165,7 @@ TEST_CASE("a refused command is named, and none of the others was done") {
   CHECK(table.remove().ok());
 }
 
-TEST_CASE("what another program deletes is noticed") {
+TEST_CASE("deletions by another program are detected") {
   if (!own_network()) return;
   for (const char* command : {"flush chain ip coxswain_test web", "flush table ip coxswain_test",
                               "delete element ip coxswain_test services { 10.96.0.5 . udp . 53 }",
@@ -225,7 +225,7 @@ TEST_CASE("many rules in few chains, and a huge set, are not read in one call") 
   CHECK(table.remove().ok());
 }
 
-TEST_CASE("conntrack forgets the flows that are asked for, and the client's next packet follows the rules") {
+TEST_CASE("conntrack deletes the selected flows, and the client's next packet follows the rules") {
   if (!own_network()) return;
   UdpSocket client(kNode, 7000), first(kNode, 7001), second(kNode, 7002);
   Table table = open_table();
@@ -252,7 +252,7 @@ TEST_CASE("conntrack forgets the flows that are asked for, and the client's next
   CHECK(table.remove().ok());
 }
 
-TEST_CASE("attributes that do not fit are not read") {
+TEST_CASE("truncated attributes are not read") {
   MessageWriter out;
   out.u32(7, 5);
   out.text(8, "cox");

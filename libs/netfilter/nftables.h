@@ -33,15 +33,15 @@ class Table {
   Result<void, Failure> commit(const Transaction& commands);
   Result<void, Failure> remove();  // succeeds if the table does not exist
 
-  // False when the table does not hold what commit() has put there: another program has deleted something.
-  // Costs next to nothing while no other program changes nftables. Elements of dynamic sets do not count.
-  // A large table is checked in parts, so it may take several calls to find a loss. A set with more than
-  // 50,000 elements is only checked for being empty.
+  // Returns false if another program has deleted a committed part of the table. Costs next to nothing while
+  // no other program changes nftables. Elements of dynamic sets do not count. A large table is checked in
+  // parts, so it may take several calls to find a loss. A set with more than 50,000 elements is only checked
+  // for being empty.
   Result<bool> intact();
 
   struct Element {
     std::string_view key, value;
-    std::uint64_t left_ms = 0;  // until it is deleted; 0: it stays
+    std::uint64_t left_ms = 0;  // the time until the element expires; 0: never
   };
   Result<void> elements(const std::string& set, const std::function<void(const Element&)>& visit);
 
@@ -51,7 +51,8 @@ class Table {
     std::string name;
     auto operator<=>(const ChainOrSet&) const = default;
   };
-  using Cursor = std::pair<std::uint64_t, ChainOrSet>;  // a pass over the table, and what it has checked last
+  // The number of a pass over the table, and the chain or set that was checked last.
+  using Cursor = std::pair<std::uint64_t, ChainOrSet>;
 
   Table(std::string name, Family family, Socket socket)
       : name_(std::move(name)), family_(family), socket_(std::move(socket)) {}
@@ -65,7 +66,7 @@ class Table {
   Socket socket_;
   std::map<ChainOrSet, std::size_t>
       sizes_;                             // the rules or elements that were committed, without dynamic sets
-  std::uint32_t checked_generation_ = 0;  // of the kernel's nftables, when everything was there
+  std::uint32_t checked_generation_ = 0;  // the nftables generation at which the table was last intact
   Cursor cursor_;
   Cursor check_until_;  // one whole pass after the last change by another program
   bool checked_ = false;

@@ -384,7 +384,7 @@ Rule protocol_is(std::uint8_t protocol) {
 }
 
 Rule arrives_at(std::string interface, bool there) {
-  interface.resize(IF_NAMESIZE);  // as the kernel compares names
+  interface.resize(IF_NAMESIZE);  // the kernel compares names with their padding
   return {LoadInputName{0}, Compare{there ? Compare::kEqual : Compare::kNotEqual, 0, interface}};
 }
 

@@ -1,10 +1,9 @@
-// Rules of nftables as values: what the kernel is told, expression by expression. `nft --debug=netlink`
-// prints any rule of nft's own language in this form, which is the way to write a new one. A packet goes
-// through the expressions from left to right; one that does not match ends the rule, and the next rule is
-// tried.
+// nftables rules as lists of kernel expressions. To write a new rule, let `nft --debug=netlink` translate it
+// from nft's language into this form. A packet goes through the expressions from left to right; one that does
+// not match ends the rule, and the next rule is tried.
 //
 // Registers are 4 bytes each, 0 to 15. Values are bytes in network order, but marks and the results of
-// NumberGenerator and Hash are in the order of this machine.
+// NumberGenerator and Hash are in host byte order.
 #pragma once
 
 #include <cstdint>
@@ -47,8 +46,8 @@ struct SetMark {
   int from;
   bool operator==(const SetMark&) const = default;
 };
-// The packet's priority is a number of 4 bytes that a rule may use to keep a value for the expressions
-// behind: nft cannot print a rule in which the result of a map is the key or the value for another one.
+// A rule can use the packet's priority (4 bytes) as a temporary variable. This is needed because nft cannot
+// print a rule that uses the result of one map directly as the key or value of another map.
 struct LoadPriority {
   int to;
   bool operator==(const LoadPriority&) const = default;
@@ -67,23 +66,23 @@ struct LoadAddressType {  // RTN_LOCAL for an address of this machine
   int to;
   bool operator==(const LoadAddressType&) const = default;
 };
-struct LoadOutputInterface {  // its name, 16 bytes
+struct LoadOutputInterface {  // the interface name, 16 bytes
   int to;
   bool operator==(const LoadOutputInterface&) const = default;
 };
-struct LoadInputName {  // of the interface, 16 bytes
+struct LoadInputName {  // the input interface's name, 16 bytes
   int to;
   bool operator==(const LoadInputName&) const = default;
 };
-struct LoadInputInterface {  // its number, 4 bytes
+struct LoadInputInterface {  // the interface index, 4 bytes
   int to;
   bool operator==(const LoadInputInterface&) const = default;
 };
-struct LoadEtherType {  // IPv4, ARP, ...; 2 bytes. For a frame with a VLAN tag, it is that of the tag
+struct LoadEtherType {  // IPv4, ARP, ...; 2 bytes. A tagged frame gives the type of its VLAN tag
   int to;
   bool operator==(const LoadEtherType&) const = default;
 };
-struct LoadNextHop {  // the IPv4 address of the machine that the packet is given to
+struct LoadNextHop {  // the IPv4 address of the next hop
   int to;
   bool operator==(const LoadNextHop&) const = default;
 };
@@ -113,7 +112,7 @@ struct NumberGenerator {  // a random number from `first` to `first + count - 1`
   int to;
   bool operator==(const NumberGenerator&) const = default;
 };
-struct Hash {  // of the `count` registers behind `from`: a number from 0 to `groups - 1`
+struct Hash {  // hashes `count` registers, starting at `from`, to a number from 0 to `groups - 1`
   int from, count;
   std::uint32_t groups;
   int to;
@@ -124,12 +123,12 @@ struct InSet {  // matches when the set holds the key that starts at register `k
   int key;
   bool operator==(const InSet&) const = default;
 };
-struct LookUp {  // the value that a map has for a key; no match without one
+struct LookUp {  // loads a key's value from a map; does not match if the key is missing
   std::string map;
   int key, to;
   bool operator==(const LookUp&) const = default;
 };
-struct FollowMap {  // goes where a verdict map says
+struct FollowMap {  // applies the verdict from a verdict map
   std::string map;
   int key;
   bool operator==(const FollowMap&) const = default;
@@ -166,7 +165,7 @@ struct Verdict {
 };
 struct TranslateDestination {  // no other program's rule translates the connection afterwards
   int address;
-  int port = -1;  // -1: the port stays what it is
+  int port = -1;  // -1 keeps the port
   bool operator==(const TranslateDestination&) const = default;
 };
 struct Masquerade {          // see masquerade_rules(); it uses registers 0 and 1
@@ -208,17 +207,19 @@ struct Rule : std::vector<Expression> {
 void write(const Rule& rule, std::uint16_t type, MessageWriter& out);
 std::string to_string(const Rule& rule);  // one line, for people
 
-// The usual beginnings of rules. Each uses register 0 and the ones behind it.
+// Common prefixes of rules. Each uses the registers from 0 upwards.
 Rule operator+(Rule left, const Rule& right);
 Rule address_in(PacketField field, const Range& range, bool inside = true);
 Rule next_hop_in(const Range& range, bool inside = true);
 Rule address_is_local(PacketField field);
 Rule protocol_is(std::uint8_t protocol);
-Rule arrives_at(std::string interface, bool there = true);  // by its name
-Rule packet_is_invalid();      // conntrack cannot tell its connection, so it is neither new nor translated
-Rule connection_is_unknown();  // new, invalid or not tracked: all but what belongs to an accepted connection
-Rule connection_is_new();      // no answer was seen yet, so it can hold for many packets
-Rule packet_is_first();        // of its connection
+Rule arrives_at(std::string interface, bool there = true);  // matches the input interface by name
+// Conntrack cannot assign the packet to a connection, so the packet is neither new nor translated.
+Rule packet_is_invalid();
+// Matches new, invalid and untracked packets, which do not belong to an accepted connection.
+Rule connection_is_unknown();
+Rule connection_is_new();  // matches all packets until the first reply
+Rule packet_is_first();    // matches only the first packet of a connection
 Rule destination_is_translated();
 Rule mark_is_set(std::uint32_t bit);
 Rule flip_mark(std::uint32_t bit);

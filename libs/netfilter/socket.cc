@@ -34,7 +34,7 @@ Refusal read_refusal(const nlmsghdr& header, std::string_view body) {
   out.error = -answer.error;
   if (header.nlmsg_flags & NLM_F_ACK_TLVS) {
     std::size_t start = sizeof answer;
-    // Without NETLINK_CAP_ACK the whole refused message would stand in between.
+    // Without NETLINK_CAP_ACK, a copy of the refused message precedes the attributes.
     if (!(header.nlmsg_flags & NLM_F_CAPPED)) start += answer.msg.nlmsg_len - sizeof(nlmsghdr);
     if (start <= body.size()) {
       const auto text = AttributeReader(body.substr(start)).find(NLMSGERR_ATTR_MSG);

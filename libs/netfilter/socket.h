@@ -17,7 +17,7 @@ namespace coxswain::netfilter {
 struct Refusal {
   std::uint32_t sequence = 0;
   int error = 0;        // an errno
-  std::string message;  // the kernel's own words, often empty
+  std::string message;  // the kernel's error text, often empty
 };
 
 class Socket {
@@ -27,14 +27,14 @@ class Socket {
   Socket(Socket&& other) noexcept : descriptor_(std::exchange(other.descriptor_, -1)) {}
   Socket& operator=(Socket&&) = delete;
 
-  // Sends messages and returns all refusals, in order; none: everything was done. The last message must ask
+  // Sends messages and returns all refusals, in order. An empty list means success. The last message must ask
   // for an acknowledgement (NLM_F_ACK), so that silence is not taken for success.
   Result<std::vector<Refusal>> send(std::string_view messages);
   // Sends one dump request and gives the body (behind the first 4 bytes: the nfgenmsg) of every answer to
   // `visit`. kUnavailable: the kernel's table changed meanwhile, or the answer did not fit; try again.
   Result<void> dump(std::string_view request, const std::function<void(std::string_view)>& visit);
-  // Returns the first body of a netfilter dump. It uses a new socket, because a dump ends early only with its
-  // socket.
+  // Returns the first body of a netfilter dump. It uses a new socket, because only closing the socket aborts
+  // a dump.
   static Result<std::string> first_answer(std::string_view request);
 
  private:

@@ -11,14 +11,14 @@
 
 namespace coxswain::netfilter {
 
-enum class Family { kIpv4, kBridge };  // what a table is for
+enum class Family { kIpv4, kBridge };  // the nftables family of a table
 
 // The components of the keys and values of sets. Each part takes one register, and a hardware address two.
 enum class Part {
   kAddress,
   kProtocol,
   kPort,
-  kNumber,  // what NumberGenerator makes
+  kNumber,  // the output of NumberGenerator
   kInterface,
   kHardwareAddress,
   kVerdict
@@ -31,16 +31,16 @@ struct Hook {
   bool operator==(const Hook&) const = default;
 };
 
-struct AddTable {};     // nothing happens when it is there
-struct DeleteTable {};  // refused when it is not there
+struct AddTable {};     // does nothing if the table exists
+struct DeleteTable {};  // fails if the table does not exist
 struct AddChain {
   std::string name;
   std::optional<Hook> hook;  // nullopt: only reached from other chains
 };
-struct FlushChain {  // deletes its rules
+struct FlushChain {  // deletes the chain's rules
   std::string name;
 };
-struct DeleteChain {  // with its rules; refused while a rule or a map refers to it
+struct DeleteChain {  // also deletes the rules; fails while a rule or a map refers to the chain
   std::string name;
 };
 struct AddRule {
@@ -50,10 +50,9 @@ struct AddRule {
 struct AddSet {
   std::string name;
   std::vector<Part> key;
-  std::vector<Part> value;  // empty: a set; else a map
+  std::vector<Part> value;  // the value type of a map; empty for a set
   // Rules fill the set (Remember), each element for a limited time. The kernel allows 65,535 elements, and
-  // takes memory for those that are there. If it were told a size, it would take the memory for all of them
-  // at once.
+  // allocates memory as they are added. With an explicit size, it would allocate all memory at once.
   bool dynamic = false;
   bool expires = true;  // false for dynamic sets that MoreConnections and MorePackets fill
 };
@@ -63,9 +62,9 @@ struct DeleteSet {
 struct AddElement {
   std::string set;
   std::string key;
-  std::string value;             // of a map
-  std::string chain;             // of a verdict map: where to go
-  std::uint64_t timeout_ms = 0;  // of a dynamic set: how long it stays
+  std::string value;             // only in maps
+  std::string chain;             // the target chain, only in verdict maps
+  std::uint64_t timeout_ms = 0;  // the element's lifetime, only in dynamic sets
 };
 struct DeleteElement {
   std::string set;
@@ -86,7 +85,7 @@ using Transaction = std::vector<Command>;
 
 // The messages of a whole batch. Command i has sequence number i + 1.
 std::string encode(const std::string& table, const Transaction& commands, Family family = Family::kIpv4);
-std::uint8_t number_of(Family family);          // in netlink messages
+std::uint8_t number_of(Family family);          // the family's number in netlink messages
 std::string to_string(const Command& command);  // one line, for people
 
 // An element's key: parts padded to registers.

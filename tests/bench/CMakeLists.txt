@@ -7,7 +7,7 @@ foreach(name IN ITEMS delivery_bench watch_bench write_load)
     DEPS cox_kubeconfig cox_base cox_flags OpenSSL::SSL OpenSSL::Crypto)
 endforeach()
 
-# The quick forms of those that need whole processes: what they do must work; how fast it is, is not tested.
+# Quick runs of the benchmarks that need real processes. They test that the benchmarks work, not their speed.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(name IN ITEMS failover stuck_watchers big_snapshot compare)
   add_test(NAME bench_${name}

@@ -1,5 +1,5 @@
-// Measures a running api-server and prints one Markdown row a measurement, beside kube-apiserver + etcd
-// on such a machine. See tests/bench/run.
+// Measures a running api-server and prints one Markdown row per measurement, next to the result of
+// kube-apiserver + etcd on a similar machine. See tests/bench/run.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -41,7 +41,8 @@ void row(const char* work, double ours, const char* unit, double peer, double go
   std::fflush(stdout);
 }
 
-// Requests a second over all connections; `make` gives the bytes of request n. `server_us`: see --pid.
+// Returns the requests per second over all connections; `make` gives the bytes of request n. `server_us`: see
+// --pid.
 double rate(const Target& target, const Options& options, int good_status,
             const std::function<std::string(std::int64_t)>& make, double* server_us) {
   std::atomic<std::int64_t> next{0}, done{0};
@@ -89,7 +90,7 @@ std::string pod(const std::string& name) {
          std::string(1000, 'a') + R"("}],"resources":{"requests":{"cpu":"100m","memory":"64Mi"}}}]}})";
 }
 
-// Pods a second.
+// Returns the pods created per second.
 double fill_pods(const Target& target, const Options& options, const std::string& path) {
   std::atomic<int> next{0};
   std::latch connected(options.connections + 1);  // as in rate(), handshakes do not count
@@ -209,7 +210,7 @@ int main(int argc, char** argv) {
   const std::string pods = "/api/v1/namespaces/bench-" + run + "/pods";
   Connection(target).request(
       prepare("POST", "/api/v1/namespaces", R"({"metadata":{"name":"bench-)" + run + "\"}}"));
-  // kube-apiserver needs it for pods, and no controller runs beside it.
+  // kube-apiserver needs this ServiceAccount for pods, and no controller runs to create it.
   Connection(target).request(prepare("POST", "/api/v1/namespaces/bench-" + run + "/serviceaccounts",
                                      R"({"metadata":{"name":"default"}})"));
   std::printf("| create pods, %d connections | %.0f /s | - | - | - | |\n", options.connections,
@@ -219,7 +220,7 @@ int main(int argc, char** argv) {
   row(("LIST " + std::to_string(options.pods) + " pods (" + std::to_string(bytes / 1'000'000) + " MB)")
           .c_str(),
       ms, "ms", 515, 60, false);
-  // Servers add more or less to the same pods, such as managedFields and the volume for the token.
+  // The same pod has a different size on each server, because of managedFields and the token volume.
   if (options.pid != 0)
     std::printf("| LIST: bytes of the answer | %.0f MB/s |\n", static_cast<double>(bytes) / ms / 1000);
   row((std::to_string(options.watchers) + " watchers of one object").c_str(), watch_rate(target, options),

@@ -22,13 +22,13 @@ from test_store_admin import coxctl
 VALUE_BYTES = 1_000_000  # an object may have 1 MiB
 MIB = 1 << 20
 PERIOD_S = 10
-# The log of so few entries is kept that a new member needs the state.
+# Keep so few log entries that a new member needs a state transfer.
 FLAGS = ["--store-keep-entries", "100"]
 QUICK_FLAGS = ["--store-log-segment-bytes", str(1 << 20), "--store-checkpoint-log-bytes", str(4 << 20)]
 
 
 class Rss(threading.Thread):
-    """The most memory that a process has had while this was watching, in MiB."""
+    """Tracks the peak resident memory of a process, in MiB."""
 
     def __init__(self, process):
         super().__init__(daemon=True)
@@ -56,7 +56,7 @@ class Rss(threading.Thread):
 
 
 class Load:
-    """Clients that write until they are told to stop; period() tells how it went since the last one."""
+    """Clients that write until they are stopped. period() returns their statistics since its last call."""
 
     def __init__(self, build, kubeconfig):
         self.process = subprocess.Popen([build / "bin/write_load", "--kubeconfig", kubeconfig],
@@ -82,7 +82,7 @@ def row(what, *cells):
 
 
 def start_alone(api_server, home):
-    """A group of one, so that another one can join."""
+    """Starts a group with one member, which another member can join."""
     server = Member(api_server, home)
     home.mkdir()
     subprocess.run([api_server, "issue-cluster", "--data-dir", server.data], check=True)
@@ -93,7 +93,7 @@ def start_alone(api_server, home):
 
 
 def join(first, home, seconds):
-    """A new member; it is ready as soon as it has the state. How long that took."""
+    """Adds a member, and measures how long it takes to copy the state and become ready."""
     address = f"127.0.0.1:{free_port()}"
     coxctl(first, "store", "member", "add", "two", "--peer-address", address)
     listed = first.call("GET", "/store/v1/members").json()
@@ -110,7 +110,7 @@ def join(first, home, seconds):
 
 
 def save(first, load, values_mib):
-    """`snapshot save`, verified."""
+    """Runs `snapshot save` and verifies the file."""
     file = first.home / "big.snap"
     with Rss(first.process) as rss:
         before = rss.now()
@@ -160,7 +160,7 @@ def main():
     if quick:
         PERIOD_S = 1
         FLAGS.extend(QUICK_FLAGS)
-    FLAGS.extend(["--store-memory-quota-bytes", str(int((gib * 1.5 + 1) * 1024 * MIB))])  # the default is a third of the machine
+    FLAGS.extend(["--store-memory-quota-bytes", str(int((gib * 1.5 + 1) * 1024 * MIB))])  # the default is a third of the machine's memory
     home = Server(str(build / "bin/api-server"))
     first, objects = None, int(gib * 1024 * MIB / VALUE_BYTES) + 1
     try:

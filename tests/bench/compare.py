@@ -94,7 +94,7 @@ def send(server, number):
 
 
 def measure(build, server, quick):
-    """What the clients print about one server: {work: (number, unit)}."""
+    """Runs the benchmarks against one server. Returns {work: (number, unit)}."""
     send(server, signal.SIGCONT)
     wait_until("the server goes on", 60, server.ready, 0.05)
     common = ["--kubeconfig", server.data / "kubeconfig/admin.conf", "--pid", str(server.process.pid),
@@ -106,7 +106,7 @@ def measure(build, server, quick):
         for line in done.stdout.splitlines():
             work, measured = (cell.strip() for cell in line.split("|")[1:3])
             number, unit = measured.split()
-            rows[work.split(" (")[0]] = (float(number), unit)  # the bytes of a LIST differ
+            rows[work.split(" (")[0]] = (float(number), unit)  # drop the size of a LIST, which differs between servers
     send(server, signal.SIGSTOP)
     return rows
 
@@ -138,7 +138,7 @@ def main():
     parser.add_argument("--quick", action="store_true", help="only show that it runs")
     options = parser.parse_intermixed_args()
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))  # the servers', too
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))  # the servers inherit this limit
     servers = {}
     results = {}
     began = time.monotonic()

@@ -1,5 +1,5 @@
-// One blocking keep-alive TLS connection for load: as little work per request as possible, because the
-// generator shares the machine with what it measures. Aborts with a message on any failure.
+// A blocking keep-alive TLS connection for load generators. It does minimal work per request, because it
+// shares the machine with the server. Aborts with a message on any failure.
 #pragma once
 
 #include <openssl/ssl.h>

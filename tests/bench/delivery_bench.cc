@@ -21,8 +21,8 @@ using namespace coxswain::bench;
 
 constexpr std::string_view kMaps = "/api/v1/namespaces/default/configmaps";
 
-// One thread reads more slowly than a server can send. Then events wait in the memory of the clients'
-// sockets, and the time of an event says nothing about the server.
+// One thread reads more slowly than a server can send. Events would then queue in the clients' sockets, and
+// their latency would say nothing about the server.
 constexpr std::size_t kReadingThreads = 4;
 
 class Watchers {
@@ -43,7 +43,7 @@ class Watchers {
     for (const Readers& readers : threads_) seconds += readers.idle_seconds();
     return seconds / kReadingThreads;
   }
-  // In ascending order.
+  // Returns the latencies in ascending order.
   std::vector<double> latencies_ms() {
     std::vector<double> all;
     for (Readers& readers : threads_) {

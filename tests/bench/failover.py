@@ -18,7 +18,7 @@ import time
 
 from processes import check, leader_of, percentile, row, three_servers, wait_until
 
-PAUSE_S = 0.002       # of a writer, so that the writers leave the processors to the servers
+PAUSE_S = 0.002       # writers pause, to leave processor time for the servers
 PATIENCE_S = 30       # if no client can write for so long, something else is wrong
 KILLED_GOAL_S, STOPPED_GOAL_S = 1.5, 0.050
 JSON = {"Content-Type": "application/json"}
@@ -26,7 +26,7 @@ LOST = (OSError, ssl.SSLError, http.client.HTTPException)
 
 
 class Writer(threading.Thread):
-    """Writes at one server, whatever happens to it; `done` is when each acknowledged write began and ended."""
+    """Keeps writing to one server, even if the server fails. `done` has the start and end times of acknowledged writes."""
 
     def __init__(self, member):
         super().__init__(daemon=True)
@@ -58,18 +58,18 @@ class Writer(threading.Thread):
             self.done.append((began, time.monotonic()))
 
     def next_after(self, moment):
-        """When the first write that began after that was acknowledged; None: not yet."""
+        """Returns when the first write that began after `moment` was acknowledged, or None if there is none yet."""
         return next((ended for began, ended in reversed_until(self.done, moment)), None)
 
     def longest_gap(self, since):
-        """Between acknowledged writes of this writer, from the last one before that moment on."""
+        """Returns the longest gap between acknowledged writes, starting with the last write before `since`."""
         ends = [ended for _, ended in list(self.done)]
         first = max(i for i, ended in enumerate(ends) if ended <= since)
         return max(b - a for a, b in zip(ends[first:], ends[first + 1:]))
 
 
 def reversed_until(done, moment):
-    """The writes that began after that moment, the earliest first."""
+    """The writes that began after `moment`, the earliest first."""
     out = []
     for write in reversed(list(done)):
         if write[0] <= moment:
@@ -118,7 +118,7 @@ class Failover:
         return took
 
     def terminate(self):
-        """The longest gap between acknowledged writes at a server that goes on when the leader gets SIGTERM."""
+        """Sends SIGTERM to the leader, and returns the longest gap between acknowledged writes at a surviving server."""
         self.all_write()
         leader, began = leader_of(self.members), time.monotonic()
         code = leader.stop(signal.SIGTERM)
@@ -147,7 +147,7 @@ def main():
     with three_servers(pathlib.Path(arguments[0]) / "bin/api-server", ["--election-timeout-ms", "1000"]) as members:
         failover = Failover(members)
         try:
-            # One after the other, so that both see the same machine.
+            # Alternate the two measurements, so that the machine's load affects both equally.
             both = [(failover.kill(), failover.terminate()) for _ in range(rounds)]
         finally:
             failover.stop()

@@ -102,12 +102,12 @@ def main():
     c = Cluster(sys.argv[1])
     try:
         c.start()
-        pods_through_the_kubelet(c, 1)  # warm; makes the pod network
+        pods_through_the_kubelet(c, 1)  # warms up, and creates the pod network
         listed = c.docker("network", "ls", "--filter", "label=io.coxswain.owner", "--format", "{{.Name}}")
         network = listed.splitlines()[0]
         docker_alone(c, 3, network)
         time.sleep(2)
-        # Interleaved, so that both see the same machine.
+        # Alternate the two measurements, so that the machine's load affects both equally.
         alone, pods = [], []
         for _ in range(3):
             alone += docker_alone(c, count // 3, network)

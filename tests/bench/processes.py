@@ -1,4 +1,4 @@
-"""What the benchmarks of whole processes share: servers from the integration tests, and rows of the table of results."""
+"""Helpers for benchmarks of real processes: servers from the integration tests, and rows of the table of results."""
 import contextlib
 import pathlib
 import sys
@@ -12,7 +12,7 @@ from test_servers import Group  # noqa: E402
 
 @contextlib.contextmanager
 def three_servers(api_server, flags=()):
-    """Three api-servers as one group, ready. Their directories go when it ends."""
+    """Starts a group of three api-servers and waits until they are ready. Deletes their directories on exit."""
     home = Server(str(api_server))
     try:
         with Group(home) as members:
@@ -33,7 +33,7 @@ def store_status(member):
 
 
 def leader_of(members):
-    """The one that all running members agree on."""
+    """Returns the leader that all running members agree on."""
     def agreed():
         running = [m for m in members if m.process is not None]
         leads = {store_status(m)["leader"] for m in running}
@@ -42,7 +42,7 @@ def leader_of(members):
 
 
 def percentile(values, percent):
-    """The smallest value that so many percent of all do not exceed."""
+    """Returns the nearest-rank percentile."""
     ordered = sorted(values)
     return ordered[max(0, -(-len(ordered) * percent // 100) - 1)]
 

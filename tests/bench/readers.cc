@@ -9,7 +9,7 @@
 namespace coxswain::bench {
 namespace {
 
-constexpr std::string_view kStamp = "\"sent\":\"";  // when it was written; in every object's data
+constexpr std::string_view kStamp = "\"sent\":\"";  // the key of the write time in each object's data
 
 }  // namespace
 

@@ -1,4 +1,4 @@
-// Watchers that read what a server sends them, all in one thread, and how long each event was on its way.
+// Reads many watches on one thread, and measures the latency of each event.
 #pragma once
 
 #include <atomic>
@@ -19,7 +19,7 @@ namespace coxswain::bench {
 [[noreturn]] void fail(const std::string& why);
 std::int64_t now_ns();
 
-// A ConfigMap with `padding` bytes that knows when it was written.
+// Returns a ConfigMap with `padding` bytes and the current time in its data.
 std::string stamped_map(const std::string& name, int padding);
 
 // The values must be in ascending order.
@@ -32,11 +32,11 @@ class Readers {
   Readers(const Readers&) = delete;
   Readers& operator=(const Readers&) = delete;
 
-  // Any thread, before start(). Sends the request of a watch.
+  // Sends a watch request. Any thread may call this before start().
   void add(const Target& target, const std::string& request, bool measured);
-  // Reads from now on; returns when every watch was answered.
+  // Starts reading, and returns when every watch has been answered.
   void start();
-  // Milliseconds of every event since the last take(), of the watchers that are measured.
+  // Returns the event latencies of the measured watchers since the last take(), in milliseconds.
   std::vector<double> take();
   std::size_t received() const { return received_; }  // events since the last take()
   // The idle time since start(). If it is near zero, this thread is the bottleneck, and not the server.
@@ -48,7 +48,7 @@ class Readers {
     Connection connection;
     const bool measured;
     bool answered = false;
-    std::string unread;  // the part of an event that has come
+    std::string unread;  // a partly received event
   };
 
   void run();

@@ -41,7 +41,7 @@ PodInfo make_pod(int i) {
   return pod;
 }
 
-// Its pods are counted in every zone before a node is chosen.
+// Returns a pod with a spread constraint, for which the scheduler must count the pods in every zone.
 PodInfo make_spread_pod() {
   api::core::v1::Pod pod;
   pod.metadata.namespace_ = "bench";
@@ -66,7 +66,7 @@ void report(const std::string& work, int done, double goal, std::chrono::steady_
                              : "missed");
 }
 
-// All nodes are full. Every second pod is less important than the one that is tried.
+// All nodes are full. Every second pod has a lower priority than the pod to schedule.
 void measure_preemption(int nodes, const std::string& title) {
   constexpr int kPodsOfNode = 30, kAttempts = 100;
   Cluster cluster;
@@ -121,7 +121,7 @@ int main(int argc, char** argv) {
   for (int i = 0; i < spread; ++i)
     placed += decide(spread_pod, cluster, i, random->next()).node.empty() ? 0 : 1;
   report(title + ", " + std::to_string(pods) + " pods of the namespace are counted", spread, 0, began);
-  // The worst case: every node is looked at and refuses, and why is counted.
+  // The worst case: every node is checked and rejects the pod, and the reasons are counted.
   const int refused = 2'000;
   PodInfo huge = make_pod(pods);
   huge.requests.cpu_milli = 31'999'999;

@@ -18,7 +18,7 @@ def main():
         raise SystemExit(__doc__)
     build = pathlib.Path(sys.argv[1])
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))  # the server's, too
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))  # the server inherits this limit
     server = Server(str(build / "bin/api-server"))
     try:
         server.start()

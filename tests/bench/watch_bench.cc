@@ -1,6 +1,7 @@
-// What clients that stopped reading cost those that read: many watchers of a running api-server, one of them
-// on a busy object, with and without stuck ones beside them. Prints one Markdown row; fails if a watcher
-// misses an event or those that should be stuck are not. See tests/bench/stuck_watchers.py.
+// Measures how watchers that have stopped reading slow down the other watchers of an api-server. One reading
+// watcher follows a busy object. The benchmark runs with and without stuck watchers, and prints one Markdown
+// row. It fails if a watcher misses an event, or if the stuck watchers do not block. See
+// tests/bench/stuck_watchers.py.
 #include <poll.h>
 
 #include <algorithm>
@@ -27,13 +28,13 @@ using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
 constexpr std::string_view kMaps = "/api/v1/namespaces/default/configmaps";
-constexpr int kStuckReceiveBuffer = 4096;  // the kernel's least: it is full at once
+constexpr int kStuckReceiveBuffer = 4096;  // the kernel's minimum, which fills at once
 
 struct Options {
   std::string kubeconfig;
-  int watchers = 10'000;  // all of them: the busy one, the stuck ones, and those that are measured
+  int watchers = 10'000;  // the total of busy, stuck and measured watchers
   int stuck = 800;
-  int objects = 100;  // that the measured ones watch, as many each
+  int objects = 100;  // the measured watchers are spread evenly over these objects
   double seconds = 10;
   int rounds = 3;
   int writes_per_second = 100;
@@ -57,13 +58,13 @@ class Writer {
   Writer(const Target& target, std::vector<std::string> names, int padding, int per_second)
       : connection_(target), names_(std::move(names)), padding_(padding), per_second_(per_second) {
     for (const std::string& name : names_)
-      connection_.request(prepare("POST", kMaps, stamped_map(name, padding_)));  // there, as of now
+      connection_.request(prepare("POST", kMaps, stamped_map(name, padding_)));  // creates the object
   }
   void start() {
     stopping_ = false;
     thread_ = std::thread([this] { run(); });
   }
-  // How many were written since start().
+  // Returns the number of writes since start().
   std::int64_t stop() {
     stopping_ = true;
     thread_.join();
@@ -156,7 +157,7 @@ void open_readers(const Target& target, const Options& options, Readers* readers
   readers->start();
 }
 
-// Every event of `seconds` of writing, at every client that watches it.
+// Writes for `seconds`, and returns the latency of every event at every measured watcher.
 std::vector<double> measure(const Options& options, Writer& writer, Readers& readers) {
   writer.start();
   std::this_thread::sleep_for(std::chrono::duration<double>(options.seconds));

@@ -1,6 +1,6 @@
-// Clients that write without a pause to a running api-server, and say how it went: each line on stdin ends a
-// period and is answered by one line, "WRITES/s LONGEST-GAP-ms SLOWEST-WRITE-ms" (the gap: in which no
-// client's write was acknowledged). With --fill: that many objects of --bytes once, then it ends.
+// Writes continuously to a running api-server. Each line on stdin ends a period, and prints "WRITES/s
+// LONGEST-GAP-ms SLOWEST-WRITE-ms". A gap is a time in which no write was acknowledged. With --fill, the
+// program creates that many objects of --bytes each, and exits.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -54,7 +54,7 @@ std::string config_map(const std::string& name, const std::string& noise, std::s
          noise.substr(0, turn) + "\"}}";
 }
 
-// What all clients have seen since the last line.
+// The statistics of all clients since the last line on stdin.
 class Period {
  public:
   void done(Clock::time_point began) {

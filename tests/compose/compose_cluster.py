@@ -29,8 +29,8 @@ exec "$@"
 
 
 def instead_of_privileged():
-    """Docker starts no privileged container on a machine that lacks a capability, as some machines for CI do. There, the containers get
-    the other capabilities, and what else belongs to a privileged one."""
+    """Docker starts no privileged container on a machine that lacks a capability, as some machines for CI do. There, the
+    containers get the other capabilities, and the remaining settings of a privileged container."""
     have = int(re.search(r"CapBnd:\s*(\w+)", pathlib.Path("/proc/self/status").read_text()).group(1), 16)
     if have >> CAP_SYS_RESOURCE & 1:
         return {}

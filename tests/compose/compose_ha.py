@@ -27,9 +27,9 @@ from checks import Failure, check, run_tests, wait_until  # noqa: E402
 PROGRAMS = ("api-server", "scheduler", "controller-manager", "kubelet", "kube-proxy", "coxswain-dns", "coxctl")
 BASE = "coxswain/debian:test"
 IMAGE = "coxswain/coxswain:test"
-ADDRESS = "192.0.2.10"  # of the machine of its own
+ADDRESS = "192.0.2.10"  # the address of the test's isolated machine
 SERVERS = ("api-server-1", "api-server-2", "api-server-3")
-LONGEST_WRITE_S = 10  # while an api-server, the store's leader perhaps, is killed
+LONGEST_WRITE_S = 10  # the limit for one write while an api-server, possibly the leader, is killed
 TAKE_OVER_S = 15
 
 
@@ -62,7 +62,7 @@ class ControlPlane:
         os.environ.update(COXSWAIN_IMAGE=IMAGE, COXSWAIN_BASE=BASE, COXSWAIN_ADDRESS=ADDRESS, HOME=str(home))
 
     def prepare(self):
-        """The base, and a tree from which `up` builds the image with programs that are compiled already."""
+        """Prepares the base image, and a build context with precompiled programs for `up`."""
         run(ROOT / "docker/make-base", "--load", self.home.parent / "base.tar", "--name", BASE)
         context, more = self.home / "tree", self.home / "more.yaml"
         shutil.copytree(ROOT / "docker", context / "docker")
@@ -104,7 +104,7 @@ class ControlPlane:
 
 
 class Writer(threading.Thread):
-    """Makes ConfigMaps with kubectl, one after the other; each is tried until it is there."""
+    """Creates ConfigMaps one by one with kubectl, and retries each until it exists."""
 
     def __init__(self, plane, prefix):
         super().__init__(daemon=True)
@@ -127,7 +127,7 @@ class Writer(threading.Thread):
         try:
             self.plane.kubectl("create", "configmap", name, f"--from-literal=name={name}")
         except (Failure, subprocess.TimeoutExpired) as error:
-            # One whose answer was lost may have been done.
+            # An earlier attempt may have succeeded although its answer was lost.
             return None if "AlreadyExists" in str(error) or "already exists" in str(error) else str(error)
 
     def check(self, least):
@@ -172,12 +172,12 @@ def survive_a_kill(p, server, kill, comes_back):
 
 
 def test_the_next_command_goes_to_another_one(p):
-    """Not after the balancer's checks have found out. They do so after about a second, and may meet a command on its way."""
+    """Failover must work before the balancer's health checks notice. They notice after about a second, and may interrupt a command."""
     answered = 0
     for server in SERVERS:
         p.kill(server)
         try:
-            p.kubectl("create", "configmap", f"without-{server}")  # kubectl would try a GET again
+            p.kubectl("create", "configmap", f"without-{server}")  # a write, because kubectl would retry a GET
             answered += 1
         except Failure as failure:
             print(f"        {server} was killed: {failure}", flush=True)
@@ -189,7 +189,7 @@ def test_the_next_command_goes_to_another_one(p):
 def test_any_api_server_is_killed(p):
     for server in SERVERS:
         def writes_go_on_without_it(writer, server=server):
-            time.sleep(2)  # for the balancer, to find out
+            time.sleep(2)  # lets the balancer notice the dead server
             before = len(writer.written)
             wait_until(f"writes without {server}", 2 * LONGEST_WRITE_S, lambda: writer.failure or len(writer.written) >= before + 10)
             check(not p.inspect(server)["State"]["Running"], f"{server} is down")
@@ -225,7 +225,7 @@ def test_leaders_are_killed(p):
 
 
 def test_a_lost_member_is_replaced(p):
-    """As docs/operations.md says."""
+    """Follows the procedure in docs/operations.md."""
     coxctl = ["exec", "-T", "api-server-1", "coxctl", "store"]
     volume = next(mount["Name"] for mount in p.inspect("api-server-2")["Mounts"])
     p.compose("rm", "-sf", "api-server-2", "credentials")

@@ -1,4 +1,4 @@
-# Not with sanitizers, because they replace the allocation functions, too.
+# Skipped with sanitizers, because they also replace the allocation functions.
 if(NOT COXSWAIN_SANITIZE)
   coxswain_test(cost_test SRCS cost_test.cc requests.cc whole_requests.cc daemons.cc expressions.cc custom_resources.cc frames.cc
     counters.cc DEPS cox_dns cox_grpc cox_kubelet_core cox_regex cox_registry_testing cox_scheduler TIMEOUT 300)

@@ -38,7 +38,7 @@ bool is_linear(const Usage& once, const Usage& twice) {
   return static_cast<double>(twice.operations) < kMaxGrowth * static_cast<double>(once.operations);
 }
 
-// The counters also see what other threads of a server do from time to time. That only adds operations, so a
+// The counters also include the occasional background work of a server. That only adds operations, so a
 // number that looks too large is measured again.
 Usage measure_after(const Usage& before, const Row& row, std::size_t bytes) {
   std::size_t body = 0;
@@ -82,8 +82,8 @@ TEST_CASE("the counters see quadratic work") {
 }
 
 TEST_CASE("work and memory grow with the body, and no faster") { check_growth(rows()); }
-TEST_CASE("the same holds for custom resources") { check_growth(custom_resource_rows()); }
-TEST_CASE("the same holds for binary protocols") { check_growth(frame_rows()); }
+TEST_CASE("the cost of custom resources grows linearly") { check_growth(custom_resource_rows()); }
+TEST_CASE("the cost of binary protocols grows linearly") { check_growth(frame_rows()); }
 
 TEST_CASE("searches do not make a small pattern large") {
   std::string text;
@@ -95,7 +95,7 @@ TEST_CASE("searches do not make a small pattern large") {
 }
 
 // Each event of a watch is compared with its selector on a thread that serves all clients.
-TEST_CASE("an object costs a selector the same, however many terms and values that has") {
+TEST_CASE("the cost of matching an object does not grow with the selector's terms and values") {
   const auto* pods = coxswain::api::schema::find_resource("", "v1", "pods");
   const auto pod = coxswain::store::make_entry("/registry/core/pods/d/999999",
                                                R"({"metadata":{"labels":{"a":"999999"}}})", 1, 1, 1);
@@ -121,7 +121,7 @@ TEST_CASE("an object costs a selector the same, however many terms and values th
   }
 }
 
-// Each small pod that leaves its node is compared with those that wait for a port.
+// Each small pod that leaves its node is compared with the pods that wait for a host port.
 TEST_CASE("two pods are compared by the host ports of the one that has fewer") {
   using coxswain::scheduler::HostPorts;
   std::vector<coxswain::api::HostPort> many;
@@ -131,7 +131,7 @@ TEST_CASE("two pods are compared by the host ports of the one that has fewer") {
   CHECK(measure([&] { CHECK_FALSE(small.conflict_with(large)); }).operations < 200);
 }
 
-// The sender of a SubjectAccessReview chooses both.
+// The sender of a SubjectAccessReview chooses both the namespace and the groups.
 TEST_CASE("a long namespace is not read again for each group of a user") {
   const coxswain::registry::RoleBindings roles;
   const coxswain::registry::UserInfo user{"jane", std::vector<std::string>(1'000, "a")};
@@ -168,7 +168,7 @@ TEST_CASE("the name server looks for a port once, and not for each pod") {
   CHECK(operations(100) < operations(1) + 100 * 200);
 }
 
-TEST_CASE("JSON gets no room for more values than it may have") {
+TEST_CASE("the JSON parser reserves no memory for values beyond its limit") {
   std::string text = "[0";
   while (text.size() < 1'000'000) text += ",0";
   text += "]";

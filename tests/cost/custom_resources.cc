@@ -1,5 +1,5 @@
-// What a CustomResourceDefinition costs when it is checked and served, and what its schema makes objects
-// cost.
+// Measures the cost of validating and serving a CustomResourceDefinition, and of applying its schema to
+// objects.
 #include <algorithm>
 #include <memory>
 #include <string>
@@ -30,7 +30,7 @@ json::Value parsed(std::string text) {
   return *std::move(value);
 }
 
-// With this many versions, whose field `a` has the schema `field`.
+// Returns a definition with `versions` versions, whose field `a` has the schema `field`.
 std::string definition_text(const std::string& field, std::size_t versions) {
   std::string text = "{'spec':{'group':'a.b','versions':[";
   for (std::size_t i = 0; i < versions; ++i) {
@@ -47,7 +47,8 @@ Element numbered(const std::string& head, const std::string& tail) {
   return [=](std::size_t i) { return head + number(i) + tail; };
 }
 
-// A definition is checked, and served if it is accepted. The store takes no larger ones than kMostStored.
+// A definition is checked, and served if it is accepted. The store refuses definitions larger than
+// kMostStored.
 Row definition_row(std::string_view name, std::size_t versions, const std::string& head,
                    const Element& element, const std::string& tail) {
   constexpr std::size_t kMostStored = 1'500'000;

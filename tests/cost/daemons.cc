@@ -1,4 +1,4 @@
-// What objects cost the daemons that read them, and pods the scheduler that finds a node for them.
+// Measures the cost of objects in the daemons that read them, and the cost of scheduling pods.
 #include "api/types/apps_v1.h"
 #include "services/kubelet/core/env.h"
 #include "services/scheduler/test_objects.h"
@@ -25,7 +25,7 @@ Row typed(std::string_view name, const std::string& list, Element element, const
           }};
 }
 
-// None of its variables ends.
+// Expands an argument that consists of unclosed variable references.
 Work expand_argument(std::size_t bytes) {
   std::string text;
   while (text.size() < bytes) text += "$(";
@@ -113,7 +113,7 @@ Work learn_nodes(std::size_t bytes) {
           }};
 }
 
-// Many pods have to leave a node, and the pod that gets their room counts the pods of its namespace.
+// A pod preempts many pods on a node, and its constraints count the pods of its namespace.
 Work make_room(std::size_t bytes) {
   const auto wants = [](const char* cpu) {
     return std::string(R"("containers":[{"name":"c","image":"i","resources":{"requests":{"cpu":")") + cpu +

@@ -1,4 +1,4 @@
-// What it costs to compile the expressions of a policy.
+// Measures the cost of compiling the expressions of a policy.
 #include <memory>
 #include <string>
 #include <utility>
@@ -25,7 +25,7 @@ Row long_expressions(std::string_view name, const std::string& head, const std::
           }};
 }
 
-// Each uses the one before it.
+// Each variable refers to the previous variable.
 Work many_variables(std::size_t bytes) {
   json::Value spec;
   for (std::size_t i = 0; i < bytes / 56; ++i) {

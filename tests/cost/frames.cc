@@ -1,4 +1,4 @@
-// What the binary protocols cost: SPDY, WebSocket, gRPC and DNS.
+// Measures the cost of the binary protocols: SPDY, WebSocket, gRPC and DNS.
 #include <functional>
 #include <list>
 #include <string>
@@ -44,7 +44,7 @@ void read_spdy(std::string_view bytes) {
                 .ok());
 }
 
-// It has 100 empty headers, in a block that zlib does not pack.
+// Returns a frame that opens a stream, with 100 empty headers in an uncompressed zlib block.
 std::string new_spdy_stream(std::size_t index) {
   const std::string headers = big_endian(100, 4) + std::string(800, '\0');
   const std::string payload = big_endian(2 * index + 1, 4) + std::string(6, '\0') +
@@ -61,7 +61,7 @@ void read_web_socket(std::string_view bytes) {
                 .ok());
 }
 
-// In pieces of the size of an HTTP/2 frame.
+// Feeds the reader in chunks of the size of an HTTP/2 frame.
 void read_grpc(std::string_view bytes) {
   constexpr std::size_t kPiece = 16 * 1024;
   grpc::MessageReader reader(1024);
@@ -71,7 +71,8 @@ void read_grpc(std::string_view bytes) {
   }
 }
 
-// A message has 64 KiB at most, so there are several. The name of each record refers to the longest name.
+// A DNS message has at most 64 KiB, so the input has several messages. Each record points to a name of
+// maximum length.
 Work dns_answers(std::size_t bytes) {
   constexpr std::size_t kMostBytes = 48 * 1024;
   std::string name;

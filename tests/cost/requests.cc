@@ -42,13 +42,14 @@ Element always(const std::string& text) {
   return [text](std::size_t) { return text; };
 }
 
-// Texts of 32 characters that libstdc++ maps to one number. Its hash (MurmurHash64A) has a constant seed and
-// reads eight bytes at a time, so for any eight bytes, the next eight can be computed that lead to `kEnd`.
+// Returns 32-character strings that have the same hash in libstdc++. Its hash (MurmurHash64A) has a constant
+// seed and reads eight bytes at a time, so for any eight bytes, the next eight can be computed that lead to
+// `kEnd`.
 std::string colliding_text(std::size_t index) {
   using Word = std::uint64_t;
   constexpr Word kFactor = 0xc6a4a7935bd1e995u;
   constexpr Word kEnd = 0x123456789abcdefu;
-  constexpr std::size_t kHalves = 400;  // of each kind
+  constexpr std::size_t kHalves = 400;  // the number of variants for each half of the text
   const auto halves_from = [](Word start) {
     const auto mix = [](Word word) { return word ^ (word >> 47); };
     Word inverse = kFactor;
@@ -92,7 +93,7 @@ Row json_row(std::string_view name, std::string head, Element element, std::stri
           }};
 }
 
-// YAML text without regard to commas: `line` is repeated.
+// A row whose input is YAML: `line` is repeated without commas in between.
 Row yaml_row(std::string_view name, std::string head, Element line) {
   return {name, [=](std::size_t bytes) {
             std::string text = head;
@@ -206,7 +207,7 @@ void add_parsers(std::vector<Row>& rows) {
                   }});
 }
 
-// --- what is no body, or not yet one -----------------------------------------------------------------
+// --- input other than complete bodies ---------------------------------------------------------------
 
 // A request whose body arrives in small pieces.
 Row http_row(std::string_view name, std::string header, Element part, std::string end) {
@@ -274,7 +275,7 @@ Row patch_row(std::string_view name, Apply apply, Element document, std::string 
           }};
 }
 
-// Values as deep as they may be, written as YAML.
+// Adds rows that write values of maximum depth as YAML.
 void add_yaml_answers(std::vector<Row>& rows) {
   const auto add = [&](std::string_view name, const std::string& head, Element element,
                        const std::string& tail) {
@@ -549,7 +550,7 @@ void add_other_kinds(std::vector<Row>& rows) {
       [](std::size_t i) { return "\"v" + number(i) + "\""; }, "]}]}}");
 }
 
-// Lists in kinds whose rules compare their elements with each other, or with those of another list.
+// Lists in kinds whose rules compare their elements with each other, or with the elements of another list.
 void add_newer_kinds(std::vector<Row>& rows) {
   const auto add = [&](std::string_view name, Kind kind, const std::string& head, Element element,
                        const std::string& tail) {
@@ -621,7 +622,7 @@ void add_newer_kinds(std::vector<Row>& rows) {
       R"("webhooks":[{"rules":[{"resources":[)", numbered("\"r", "/*\""), "]}]}]");
 }
 
-// What a pod answers through its proxy.
+// Adds rows for pages that a pod returns through the proxy subresource.
 void add_pages(std::vector<Row>& rows) {
   const auto add = [&](std::string_view name, const std::string& head, const std::string& element) {
     rows.push_back(

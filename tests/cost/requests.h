@@ -29,8 +29,8 @@ void add_whole_requests(std::vector<Row>& rows);
 void add_expressions(std::vector<Row>& rows);
 void add_daemons(std::vector<Row>& rows);
 
-// For making inputs: a number of six digits or more, and `head`, elements separated by commas until there are
-// `bytes`, `tail`.
+// Helpers for inputs. number() formats `i` with at least six digits. fill() returns `head`, comma-separated
+// elements up to a size of `bytes`, and `tail`.
 using Element = std::function<std::string(std::size_t index)>;
 std::string number(std::size_t i);
 std::string fill(std::size_t bytes, const std::string& head, const Element& element, const std::string& tail);

@@ -1,5 +1,4 @@
-// Requests from their headers to their answers, over a store in memory: what updates do with the stored
-// object.
+// Measures whole requests against an in-memory store, including the work of updates on the stored object.
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/test_cluster.h"
 #include "tests/cost/counters.h"
@@ -15,12 +14,12 @@ struct Sent {
   std::string type = "application/json";
 };
 
-// `before` makes what is there, and must succeed; `request` is measured.
+// `before` creates the initial state and must succeed. Only `request` is measured.
 struct Scene {
   std::vector<Sent> before;
   Sent request;
-  // The metadata of the ConfigMap x besides its name, as an earlier release has stored it: with more entries
-  // than a request can give it now. Empty: there is none.
+  // Metadata for a ConfigMap x that is written directly to the store. It has more entries than a request may
+  // set, as if an earlier release had stored it. If empty, no ConfigMap is stored.
   std::string stored{};
 };
 
@@ -54,16 +53,16 @@ Row request_row(std::string_view name, std::function<Scene(std::size_t bytes)> s
           }};
 }
 
-constexpr std::size_t kMostStored = 1'200'000;   // the store takes 1.5 MiB of an object
-constexpr std::size_t kMostParts = 100'000;      // of a list of structs: their defaults take memory, too
-constexpr std::size_t kMostContainers = 60'000;  // they have the most defaults
+constexpr std::size_t kMostStored = 1'200'000;   // the store accepts objects of up to 1.5 MiB
+constexpr std::size_t kMostParts = 100'000;      // the limit for lists of structs, whose defaults take memory
+constexpr std::size_t kMostContainers = 60'000;  // containers have the most defaults
 
 // An object is made with `before`, and changed to have `after` by a PUT to itself or to a subresource.
 struct Change {
   std::string_view name;
   std::string collection;
   std::string subresource;
-  std::string head;  // behind metadata.name, in the metadata
+  std::string head;  // the JSON text that follows metadata.name
   Element before;
   Element after;
   std::string tail;
@@ -80,7 +79,7 @@ Row change_row(Change change) {
   });
 }
 
-// `head`, the number of the element, `tail`.
+// Each element consists of `head`, its index, and `tail`.
 Element numbered(const std::string& head, const std::string& tail) {
   return [=](std::size_t i) { return head + number(i) + tail; };
 }
@@ -220,7 +219,7 @@ Sent apply_of(const std::string& manager, const std::string& body) {
 }
 
 void add_applies(std::vector<Row>& rows) {
-  constexpr std::size_t kMostOwned = 500'000;  // its managers need as much room again
+  constexpr std::size_t kMostOwned = 500'000;  // managedFields double the size of the object
   const std::string head = R"({"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"x",)";
   const auto add = [&](std::string_view name, const std::string& start, const Element& before,
                        const Element& after, const std::string& tail, const std::string& manager) {
@@ -264,8 +263,9 @@ void add_whole_requests(std::vector<Row>& rows) {
   add_applies(rows);
 }
 
-// The owner of the pods chooses their size and what the kubelet asks for, but the node pays for its requests.
-TEST_CASE("what a node asks for costs the same, however large its pods are") {
+// A pod's owner controls its size and the objects that the kubelet requests, but the cost is charged to the
+// node.
+TEST_CASE("the cost of a node's request does not depend on the size of its pods") {
   const auto operations = [](std::size_t pod_bytes, const std::string& object, int status) {
     registry::Cluster cluster;
     for (const std::string name : {"a", "b", "c"}) {
@@ -275,7 +275,8 @@ TEST_CASE("what a node asks for costs the same, however large its pods are") {
                             R"("},"spec":{"nodeName":"n","containers":[{"name":"c","image":"i","args":["x",)",
                         numbered("\"", "\""), "]}]}}"));
     }
-    registry::Registry nodes(*cluster.store, registry::Options());  // asks who the sender is
+    // This registry checks the sender's identity.
+    registry::Registry nodes(*cluster.store, registry::Options());
     REQUIRE(nodes.bootstrap().ok());
     const auto ask = [&] {
       http::Request request = registry::make_request("GET", kCore + object);
@@ -286,7 +287,7 @@ TEST_CASE("what a node asks for costs the same, however large its pods are") {
       REQUIRE(exchange->status() == status);
     };
     ask();
-    // The least of several, because the registry has other threads.
+    // Take the minimum of several runs, because the registry's other threads add noise.
     std::uint64_t least = measure(ask).operations;
     for (int i = 0; i < 4; ++i) least = std::min(least, measure(ask).operations);
     return least;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the programs of examples/guestbook without a cluster, and checks that no entry is lost that was confirmed to its user.
+"""Runs the programs of examples/guestbook without a cluster, and checks that no confirmed entry is lost.
 
 usage: guestbook_test.py [NAME...]       exits 77 (skipped) without root
 """
@@ -87,7 +87,7 @@ def test_clients_that_send_nothing_keep_no_processes(g):
         connection.sendall(b"POST /cgi-bin/guestbook HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nentry=")
     for connection in silent:
         connection.settimeout(20)
-        status = connection.makefile("rb").readline()  # the server sends it in two pieces
+        status = connection.makefile("rb").readline()  # the server sends the status line in two pieces
         check(b" 408 " in status, f"it is told why, not {status}")
     check("entry=" not in "".join(g.entries()), "nothing was saved")
 
@@ -116,7 +116,7 @@ def test_without_a_store_nothing_is_confirmed(g):
 
 
 def test_what_is_confirmed_survives_restarts_of_the_store(g):
-    """Signs all the time, while the store is stopped and killed."""
+    """Adds entries continuously while the store is stopped and killed."""
     g.start_both()
     confirmed, done = [], threading.Event()
 
@@ -150,7 +150,7 @@ def test_on_a_full_disk_nothing_is_confirmed(g):
         check(0 < len(confirmed) < 80, f"the disk gets full: {len(confirmed)}")
         check(set(confirmed) <= set(g.entries()), "all that were confirmed are there")
         with open(g.data / "entries", "r+b") as file:
-            file.truncate(5000)  # within an entry, like one that was cut off when the disk got full
+            file.truncate(5000)  # cuts an entry in the middle, as a full disk would
         check(g.sign("after"), "there is room again")
         check("after" in g.entries(), "an entry that was cut off does not spoil the next one")
     finally:
@@ -176,7 +176,7 @@ def test_a_front_end_that_knows_no_store_does_not_run(g):
 
 
 def test_the_entries_outlive_the_pod(_):
-    """The data of an emptyDir is deleted with its pod: by every rollout of the store."""
+    """An emptyDir would not do: every rollout of the store would delete it with the pod."""
     check("emptyDir:" not in MANIFEST and "type: Directory\n" in MANIFEST, "the folder of the node must exist, so that the store never starts with an empty one")
 
 

@@ -73,7 +73,7 @@ def test_without_things_of_the_user(m):
 
 
 def test_beside_the_docker_of_the_user(m):
-    """It was started in the usual way after `./dev down`, or when the machine was started again."""
+    """The user's Docker was started after `./dev down`, or by a reboot."""
     start(m)
     make_cluster(m.home)
     wanted = (m.home / "run/wanted/dockerd").read_text()

@@ -90,7 +90,7 @@ def test_a_foreign_folder_stays(m):
 
 
 def test_up_on_a_full_disk(m):
-    """One line says what to do, and nothing that is there gets lost."""
+    """The error is one line that says what to do, and no existing data is lost."""
     mount("tmpfs", m.home, "-t", "tmpfs", "-o", "size=2m,mode=700")
     make_cluster(m.home)
     up = "machine_claim() { :; }; group_prepare() { exit 7; }; cluster_up"

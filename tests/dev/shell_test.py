@@ -115,7 +115,7 @@ def test_without_a_network_one_line_says_so(m):
 
 # --- the data directory --------------------------------------------------------------------------------------
 def make_cluster(home, *more, marked=True):
-    """Creates the files of a cluster, and the files `more`. `marked`: by ./dev, not by an api-server that was started without it."""
+    """Creates the files of a cluster, and the files `more`. `marked` adds the marker file of ./dev."""
     home.mkdir(mode=0o700, parents=True, exist_ok=True)
     for file in ("pki/ca.key", "kubeconfig/admin.conf", "store/LOG", "store.replaced-2/LOG", "api-server-2/store/LOG", "logs/kubelet.log", *more):
         (home / file).parent.mkdir(parents=True, exist_ok=True)
@@ -170,7 +170,7 @@ def test_up_takes_only_a_folder_of_its_own(m):
 
 
 def test_a_cluster_that_dev_has_not_made_is_left_alone(m):
-    """/var/lib/coxswain is the default of ./dev, of `api-server --data-dir`, and has the default root folder of the kubelet in it."""
+    """/var/lib/coxswain is the default of both ./dev and `api-server --data-dir`, and contains the kubelet's default root folder."""
     m.program("nft", f'echo nft "$@" >>"{m.dir}/calls"')
     make_cluster(m.home, "run/scheduler.pid", "run/wanted/scheduler", "kubelet/pods/1/file", marked=False)
     before = {str(file): file.stat() for file in m.home.rglob("*")}
@@ -184,7 +184,7 @@ def test_a_cluster_that_dev_has_not_made_is_left_alone(m):
 
 
 def test_a_cluster_from_before_the_marker(m):
-    """The user has made the marker, as the message says. The example was applied there already."""
+    """The user has created the marker by hand, as the error message advises. Such a cluster already has the example."""
     usual = 'home_prepare; [ ! -e "$COXSWAIN_HOME/example-applied" ] || echo applied'
     m.home.mkdir(mode=0o700)
     check(m.output(usual) == "", "a new cluster gets the example, also in an empty folder, such as a disk that was mounted there")
@@ -258,7 +258,7 @@ def test_nothing_is_removed_below_a_mount(m):
 
 
 def test_only_pods_of_this_cluster_are_removed(m):
-    """Several clusters may use the same Docker: also one in a container, with the same folder."""
+    """Several clusters may share one Docker. A cluster in a container may even have the same data directory path."""
     code = ("import importlib.machinery as i; r = i.SourceFileLoader('r', 'tools/dev/remove-pods').load_module()\n"
             "print([c['Id'] for c in r.made_by('n@/a/kubelet', [{'Id': n, 'Labels': {'io.coxswain.owner': o}} "
             "for n, o in enumerate(['n@/a/kubelet', 'n@/b/a/kubelet', 'other@/a/kubelet', 'n@/a/kubelet2'])])])")
@@ -292,7 +292,7 @@ def test_containers_that_do_not_end_are_waited_for_together(m):
 
 
 def test_one_container_that_holds_up_docker_keeps_no_others(m):
-    """A program can do so, for example with a FIFO in the place of /etc/passwd."""
+    """A container can block Docker, for example with a FIFO in place of /etc/passwd."""
     names = [f"/k8s_{name}_web_default_u-1_0" for name in ("app", "bad", "POD")]
     answers = {"containers": [{"Id": name[5:8], "Names": [name], "State": "running", "Labels": {"io.coxswain.owner": "n@/a", "io.coxswain.pod-uid": "u-1"}}
                               for name in names], "networks": []}
@@ -358,8 +358,8 @@ def test_no_second_dockerd_beside_one_that_does_not_answer(m):
 
 
 def test_the_supervisor_starts_no_dockerd_beside_another_one(m):
-    """After a reboot, it starts what ran before. Docker may have been started in the usual way meanwhile, and so it may when
-    `./dev down --purge` asks our own one what the user has there."""
+    """After a reboot, the supervisor restarts its daemons, but the system's Docker may be running by then. The same can happen
+    when `./dev down --purge` starts our dockerd to list the user's data."""
     m.program("dockerd", "echo started")
     start = "daemon_want() { shift; \"$@\"; }; daemon_await() { :; }; docker_start_own"
     shutil.copy("/bin/sleep", m.dir / "dockerd")
@@ -384,7 +384,7 @@ def test_a_dockerd_that_is_not_used_any_more_is_not_started_again(m):
 
 
 def test_the_cluster_does_not_end_with_the_session_of_its_user(m):
-    """A desktop ends what was started in its terminals, unless it is in a scope of its own."""
+    """At logout, a desktop kills the processes that were started in its terminals, unless they have their own systemd scope."""
     program = m.dir / "build/bin/coxswain-supervisor"
     program.parent.mkdir(parents=True)
     program.write_text(f'#!/bin/bash\necho "$SCOPE" >"{m.dir}/started"\n')
@@ -426,7 +426,7 @@ def test_docker_is_asked_with_a_version_that_it_takes(m):
 
 
 def test_images_of_the_user_are_known(m):
-    """Only images that a registry elsewhere has, too, can be deleted with the cluster. A registry with a port may be one of its pods."""
+    """Only images that a remote registry also has may be deleted with the cluster. A registry with a port may be a pod of the cluster."""
     images = (("coxswain/guestbook:3", None, 1, False), ("coxswain/pause:1", None, 0, False), ("coxswain/guestbook:3", None, 4, True), ("myapp:1", None, 1, True),
               ("nginx:1", "nginx", 9, False), ("example.com/a/b:1", "example.com/a/b", 9, False), ("localhost:5000/a:1", "localhost:5000/a", 9, True),
               ("10.96.0.7/a:1", "10.96.0.7/a", 9, True), ("<none>:<none>", "<none>", 2, True))
@@ -515,7 +515,7 @@ def test_the_store_leaves_memory_to_the_daemons_of_the_machine(m):
 
 # --- what the machine must have --------------------------------------------------------------------------------
 def test_a_small_disk_is_refused_before_anything_is_done(m):
-    """`free` are the MB on the disks of the data directory and of the build."""
+    """`free` has the free MB on the disks of the data directory and the build."""
     disks = 'free_mb() { case "$1" in "$COXSWAIN_HOME") echo $1_HOME ;; *) echo $1_BUILD ;; esac; }; check_disk'
     (m.dir / "build/bin").mkdir(parents=True)
     for built, home, build, said in ((False, 1999, 9000, "needs 2000 MB"), (False, 2000, 799, "the build needs 800 MB"), (False, 2000, 800, ""),
@@ -574,7 +574,7 @@ def test_a_user_without_root_is_told_the_whole_command(m):
 
 # --- processes ----------------------------------------------------------------------------------------------
 def write_state(m, name, pid, started=None, boot=None, home=None):
-    """Writes the state file of a daemon like the supervisor."""
+    """Writes the state file of a daemon, as the supervisor does."""
     run = (home or m.home) / "run"
     run.mkdir(parents=True, exist_ok=True)
     stat = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].split()
@@ -603,7 +603,7 @@ def test_a_daemon_of_another_cluster_is_not_stopped(m):
 
 
 def test_a_later_process_with_the_same_number_is_not_killed(m):
-    """A daemon may end while ./dev waits for it, and another process gets its number."""
+    """A daemon may end while ./dev waits for it, and another process may reuse its pid."""
     script = "kill() { echo kill $@; }; sleep() { :; }; process_start() { if [ -e $0.new ]; then echo 2; else echo 1; touch $0.new; fi; }; process_stop 7"
     check(m.output(script.replace("$0", f"'{m.dir}/x'")) == "kill 7\n", "it gets no SIGKILL")
 
@@ -673,7 +673,7 @@ def test_the_supervisor_keeps_the_ports_where_daemons_serve_others(m):
 
 
 def test_kube_proxy_and_the_kubelet_know_all_ports_of_the_cluster(m):
-    """With COXSWAIN_PORT=7443 a Service or a pod could take what the api-servers say to each other, and to their clients."""
+    """With COXSWAIN_PORT=7443, a Service or a pod could otherwise intercept the api-servers' peer and client traffic."""
     def reserved(**settings):
         lists = []
         for daemon in ("kube-proxy", "kubelet"):
@@ -725,7 +725,7 @@ def test_the_programs_of_another_folder_are_started(m):
 
 
 def test_another_address_restarts_the_kubelet(m):
-    """A laptop in another network. `./dev status` says what to do, and `./dev up` does it."""
+    """A laptop moves to another network. `./dev status` says what to do, and `./dev up` does it."""
     make_cluster(m.home)
     script = "docker_socket() { echo /docker.sock; }; daemon_pid() { return 1; }; supervisor_pid() { :; }; node_ip() { echo $ADDRESS; }; "
     wanted = m.home / "run/wanted/kubelet"
@@ -766,7 +766,7 @@ def test_one_cluster_a_machine(m):
     check("/other ./dev status" in m.output(machine + "machine_hint"), "where it is")
     m.output(machine + "machine_claim", home=other)
     (other / "run/api-server.state").unlink()
-    m.output(machine + "machine_claim")  # that one has been stopped, or the machine was
+    m.output(machine + "machine_claim")  # the other cluster no longer runs
 
 
 def test_other_users_cannot_hold_the_lock_of_up_and_down(m):
@@ -991,7 +991,7 @@ def test_commands_to_try_fit_what_is_there(m):
 
 
 def test_the_command_that_installs_the_example_again_works(m):
-    """As it is pasted into a shell, also with signs in the path that have a meaning in a shell or for sed."""
+    """The command works when pasted into a shell, even if the path has characters that are special to the shell or to sed."""
     home = m.dir / "it's | a & b"
     said = m.output("coxctl() { :; }; EXAMPLE_URL=; example_commands cat", home=home)
     applied = subprocess.run(["bash", "-c", said.replace("cat apply -f -", "cat")], capture_output=True, text=True, check=True).stdout
@@ -1011,7 +1011,7 @@ def test_a_problem_with_the_example_is_no_problem_of_the_cluster(m):
 
 
 def test_the_build_belongs_to_the_owner_of_the_sources(m):
-    """So that they can run ./dev build after `sudo ./dev up`."""
+    """The owner must be able to run ./dev build after `sudo ./dev up`."""
     owner = "id() { echo 0; }; stat() { echo nobody; }; getent() { :; }; builder"
     inside = str(ROOT / "build")
     check(m.output(owner, COXSWAIN_BUILD_DIR=inside) == "nobody", "sudo")

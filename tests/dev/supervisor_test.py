@@ -47,7 +47,7 @@ class Folder:
         return dict(line.split("=", 1) for line in (self.dir / f"{name}.state").read_text().splitlines())
 
     def children(self):
-        """Of the supervisor, zombies too."""
+        """Returns the supervisor's child processes, including zombies."""
         pid = self.supervisor.pid
         return [int(child) for child in pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
 
@@ -70,7 +70,7 @@ def command_line(pid):
 
 
 def alive(pid):
-    return command_line(pid) != ""  # a zombie has none
+    return command_line(pid) != ""  # a zombie has no command line
 
 
 def sleeper(f, name, *more):
@@ -87,12 +87,12 @@ def test_what_is_killed_is_started_again(f):
     check(time.monotonic() - began < 8, "at once, and not only at the next look at the folder")
     check("signal 9" in (f.dir / "one.failure").read_text(), "how it ended is kept")
     check(f.state("one")["restarts"] == "1", f.state("one"))
-    os.kill(second, signal.SIGTERM)  # not by the supervisor
+    os.kill(second, signal.SIGTERM)  # the supervisor has not asked for this stop
     f.new_pid("one", second)
 
 
 def test_the_kernel_ends_the_daemons_last(f):
-    """When memory is short."""
+    """The OOM killer must choose other processes first."""
     if subprocess.run(["sh", "-c", "echo -999 > /proc/self/oom_score_adj"], capture_output=True).returncode != 0:
         print("  SKIPPED: a score below 0 needs CAP_SYS_RESOURCE")
         return
@@ -133,7 +133,7 @@ def test_the_supervisor_may_die(f):
     f.want("one", *sleeper(f, "one"))
     f.want("two", *sleeper(f, "two"))
     one, two = f.new_pid("one"), f.new_pid("two")
-    # The pid is written down before the process runs its program, and until then it ends with the supervisor.
+    # The pid is recorded before the exec. Until the exec, the process would die with the supervisor.
     wait_until("both run their programs", 30, lambda: all("sleep" in command_line(pid) for pid in (one, two)), 0.01)
     for how in (signal.SIGKILL, signal.SIGTERM):
         f.supervisor.send_signal(how)
@@ -145,12 +145,12 @@ def test_the_supervisor_may_die(f):
         check(f.new_pid("one") == one, "the next one takes them over")
     two = f.new_pid("two", two)
     os.kill(one, signal.SIGKILL)
-    f.new_pid("one", one)  # one that was taken over is looked after, too
+    f.new_pid("one", one)  # an adopted process is restarted, too
     (f.dir / "wanted/two").unlink()
     wait_until("it is stopped", 30, lambda: not alive(two))
 
 
-# Answers each connection with its own number. SIGTERM and SIGKILL end it at once.
+# A server that answers each connection with its pid. SIGTERM and SIGKILL end it at once.
 SERVES = """
 import os, socket
 assert os.environ["LISTEN_PID"] == str(os.getpid()) and os.environ["LISTEN_FDS"] == "1", os.environ
@@ -190,10 +190,10 @@ def test_a_port_is_never_free_while_its_daemon_is_wanted(f):
     os.kill(first, signal.SIGKILL)
     for _ in range(100):
         check(not is_free(), "another program could take the port")
-    wait_until("it has ended", 30, lambda: not alive(first))  # until then it may take a connection with it
-    second = ask()  # it came while no daemon served, and waited
+    wait_until("it has ended", 30, lambda: not alive(first))  # a dying daemon could still accept a connection and drop it
+    second = ask()  # this connection waits until the new daemon serves
     check(second == f.new_pid("web", first), f"{second} answered")
-    for how in (signal.SIGKILL, signal.SIGTERM):  # the next supervisor has the port from the daemon
+    for how in (signal.SIGKILL, signal.SIGTERM):  # the next supervisor gets the listening socket from the daemon
         f.supervisor.send_signal(how)
         f.supervisor.wait(30)
         check(ask() == second, "it serves without a supervisor")
@@ -256,7 +256,7 @@ def test_nothing_runs_that_cannot_be_recorded(f):
     for kind in ("state", "pid", "started"):
         obstacle = f.dir / f"unknown.{kind}.tmp"
         obstacle.mkdir()
-        f.want("unknown", *sleeper(f, "unknown"), stamp=kind)  # starts it again
+        f.want("unknown", *sleeper(f, "unknown"), stamp=kind)  # a new stamp restarts the daemon
         wait_until("it is tried again", 30, lambda: (f.dir / "supervisor.log").read_text().count("cannot be recorded") >= 2)
         running = [pid for pid in f.children() if f"{f.dir} unknown;" in command_line(pid)]
         check(not running, f"without its file {kind} it runs as {running}")

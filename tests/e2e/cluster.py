@@ -19,7 +19,7 @@ NODE = "e2e-node"
 IMAGE = "coxswain/e2e:1"
 RUNTIMES = {"docker": Docker, "containerd": Containerd}
 HEALTH_PORTS = {"controller-manager": 10257, "scheduler": 10259}
-# Kubernetes' limits are shares of the disk: on a machine whose disk is rather full, no pod would start.
+# Kubernetes' default eviction thresholds are percentages, so no pod would start on a fairly full disk.
 EVICTION_HARD = "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi"
 
 
@@ -37,7 +37,7 @@ class Cluster:
         self.kubectl_binary = os.environ.get("COXSWAIN_KUBECTL") or shutil.which("kubectl")
         client = json.loads(subprocess.run([self.kubectl_binary, "version", "--client", "-o", "json"], capture_output=True,
                                            text=True, check=True, env={"HOME": "/nonexistent"}).stdout)["clientVersion"]
-        self.kubectl_minor = int(client["minor"].rstrip("+"))  # Debian 12 has 20; some verbs are younger
+        self.kubectl_minor = int(client["minor"].rstrip("+"))  # Debian 12 has 1.20, which lacks some commands
 
     # --- processes -------------------------------------------------------------------------------
     def spawn(self, name, *arguments):
@@ -68,7 +68,7 @@ class Cluster:
             self.spawn(name, self.bin / kind_of(name), *self.arguments(name))
 
     def restart(self, kind, *extra):
-        """All daemons of that kind, with these flags beside the usual ones."""
+        """Restarts all daemons of this kind with the additional flags `extra`."""
         self.extra[kind] = list(extra)
         for name in self.plane.instances(kind):
             self.kill(name, signal.SIGTERM)
@@ -133,7 +133,7 @@ class Cluster:
         return dict(os.environ, KUBECONFIG=str(self.home / "kubeconfig/admin.conf"), HOME=str(self.home))
 
     def kubectl(self, *arguments, stdin=None, ok=True, timeout=120):
-        """Standard output of kubectl. With ok=False the CompletedProcess, whatever happened."""
+        """Runs kubectl and returns its stdout. With ok=False, returns the CompletedProcess, even after a failure."""
         done = subprocess.run([self.kubectl_binary, *map(str, arguments)], input=stdin, capture_output=True, text=True,
                               env=self.environment(), timeout=timeout)
         if not ok:
@@ -198,7 +198,7 @@ class Cluster:
 
 
 def health_address(name):
-    """Where a scheduler or controller-manager tells of its health and its metrics."""
+    """Returns the health and metrics address of a scheduler or controller-manager."""
     return f"127.0.0.1:{HEALTH_PORTS[kind_of(name)] + (100 * number(name) if number(name) > 1 else 0)}"
 
 

@@ -63,7 +63,7 @@ class Containerd:
         return None
 
     def command(self):
-        if not os.path.ismount("/var/lib/cni"):  # containerd keeps what the plugins answer there
+        if not os.path.ismount("/var/lib/cni"):  # containerd caches the results of CNI plugins there
             os.makedirs("/var/lib/cni", exist_ok=True)
             subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/var/lib/cni"], check=True)
         config = self.home / "containerd.toml"
@@ -124,13 +124,13 @@ class Containerd:
         return json.loads(output_of(*self.runc("state", container)))["created"]
 
     def containers(self, label, value, running=False):
-        """With their sandboxes. The label is pod-uid or pod-namespace."""
+        """Returns the matching containers and sandboxes. `label` is pod-uid or pod-namespace."""
         found = self.ctr("containers", "list", "--quiet", f'labels."io.kubernetes.{label.replace("-", ".")}"=="{value}"').split()
         tasks = self.ctr("tasks", "list").splitlines()
         return [one for one in found if not running or any(one in task and "RUNNING" in task for task in tasks)]
 
     def settings(self, container):
-        """With the names that Docker has for them."""
+        """Returns the container's settings under Docker's field names."""
         told = json.loads(self.ctr("containers", "info", container))
         spec, options = told["Spec"], told["Runtime"].get("Options") or {}
         cpu, memory = (spec["linux"]["resources"].get(part, {}) for part in ("cpu", "memory"))
@@ -151,7 +151,7 @@ def main():
                                   env=dict(os.environ, COXSWAIN_TEST_CONTAINERD=home)).returncode
     engine = Containerd(pathlib.Path(os.environ["COXSWAIN_TEST_CONTAINERD"]))
     with open(engine.home / "containerd.log", "wb") as log:
-        subprocess.Popen(engine.command(), stdout=log, stderr=log)  # it ends with this machine
+        subprocess.Popen(engine.command(), stdout=log, stderr=log)  # containerd ends with the test's namespaces
     wait_until("containerd", 60, engine.answers)
     return subprocess.run(sys.argv[1:]).returncode
 

@@ -1,6 +1,6 @@
-"""What control planes are made of: which processes, how they are started, and what may be taken from them.
+"""The control planes under test: their processes, how they start, and which of them may fail.
 
-A process is named by what it is, and from the second of its kind on by a number: api-server, api-server-2.
+A process is named after its program. Further instances get a number: api-server, api-server-2.
 """
 import json
 import random
@@ -12,7 +12,7 @@ NODE_IP = "192.0.2.10"
 
 
 class Alone:
-    """One of each; the api-server has a store of its own."""
+    """One process of each daemon. The api-server has its own store."""
     name = "alone"
     api_servers, schedulers, managers = 1, 1, 1
     stores = ()  # processes that the api-servers need
@@ -25,18 +25,18 @@ class Alone:
         return [kind, *(f"{kind}-{i}" for i in range(2, count + 1))]
 
     def processes(self):
-        """In the order in which they start."""
+        """Returns the processes in start order."""
         return [*self.stores, *(name for kind in ("api-server", "controller-manager", "scheduler") for name in self.instances(kind))]
 
     def port(self, api_server):
-        """Where this one alone answers."""
+        """Returns the port that only this api-server serves."""
         return PORT if self.api_servers == 1 else PORT + number(api_server)
 
     def urls(self):
         return [f"https://127.0.0.1:{self.port(name)}" for name in self.instances("api-server")]
 
     def flags_of_clients(self, name):
-        """How a daemon finds the api-servers: each tries another one first."""
+        """Returns a daemon's --api-servers flag. The daemon's name decides which server comes first."""
         if self.api_servers == 1:
             return []
         first = sum(name.encode()) % self.api_servers
@@ -46,12 +46,12 @@ class Alone:
         return self.home if number(api_server) == 1 else self.home / api_server
 
     def flags(self, api_server):
-        """Of an api-server."""
+        """Returns the flags of an api-server."""
         return ["--data-dir", self.data_dir(api_server), "--secure-port", self.port(api_server), "--advertise-address", NODE_IP,
                 *(["--shared-port", PORT] if self.api_servers > 1 else [])]
 
     def prepare(self):
-        """Before the first start: one authority for all api-servers."""
+        """Creates one CA for all api-servers, before the first start."""
         if self.api_servers == 1:
             return
         subprocess.run([self.cluster.bin / "api-server", "issue-node", "e2e-node", "--ip", NODE_IP, *map(str, self.flags("api-server"))],
@@ -66,11 +66,11 @@ class Alone:
         raise KeyError(store)
 
     def spared(self):
-        """Processes of which one can be lost, with no more than a pause for clients."""
+        """Returns the redundant processes: losing one of them only delays clients."""
         return []
 
     def majority(self):
-        """Processes without which nothing is answered."""
+        """Returns processes whose joint loss makes the API unavailable."""
         return ["api-server"]
 
 
@@ -110,7 +110,7 @@ class Etcd(Alone):
         super().prepare()
         self.pki.mkdir(mode=0o700)
         request = ["openssl", "req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
-        # An authority of etcd's own, and one certificate for its members and its clients.
+        # etcd gets its own CA, and one certificate for its members and its clients.
         subprocess.run([*request, "-x509", "-days", "2", "-subj", "/CN=etcd-ca", "-keyout", self.pki / "ca.key", "-out", self.pki / "ca.crt"],
                        check=True, capture_output=True)
         subprocess.run([*request, "-subj", "/CN=etcd", "-keyout", self.pki / "etcd.key", "-out", self.pki / "etcd.csr"],

@@ -30,13 +30,13 @@ def kubectl_of(dev):
 
 
 def inside(dev, node):
-    """The beginning of a command that runs on an extra node."""
+    """Returns the prefix that runs a command on an extra node."""
     parent = (dev.home / f"run/{node}.pid").read_text()
     return ["nsenter", "--all", "--target", pathlib.Path(f"/proc/{parent}/task/{parent}/children").read_text().split()[0]]
 
 
 def checked_unit(name):
-    """(its command, its environment)"""
+    """Checks a systemd unit, and returns its command and environment."""
     verified = subprocess.run(["systemd-analyze", "verify", UNITS / name], capture_output=True, text=True)
     check(verified.returncode == 0 and name not in verified.stderr, f"systemd accepts the unit: {verified.stderr}")
     check((UNITS / "multi-user.target.wants" / name).is_symlink(), "it is enabled")
@@ -89,7 +89,7 @@ def test_a_machine_leaves_and_joins_again(dev):
     run(*there, "sh", "-c", f"PATH={shlex.quote(dev.build_dir)}/bin:$PATH; {line.replace('sudo ', '')} {flags}")
     command, environment = checked_unit("coxswain-node.service")
     run(*there, "sh", "-c", 'cd "$1"; kill -9 $(sed -n s/^pid=//p supervisor.state) $(for file in *.pid; do cat $file; echo; done)', "sh", folder / "run")
-    subprocess.Popen([*there, *command], env=environment, stderr=subprocess.DEVNULL)  # it ends with the node
+    subprocess.Popen([*there, *command], env=environment, stderr=subprocess.DEVNULL)  # the process ends with the node
     start_pods(kubectl, dev.home.parent)
     check_pods_reach_each_other(kubectl, 3)
 

@@ -175,7 +175,7 @@ def test_up_says_why_a_daemon_does_not_start_and_starts_it_later(dev):
     with socket.create_server(("0.0.0.0", 10250)):
         taken = dev.run("up", ok=False)
         check(taken.returncode != 0 and "10250" in taken.stderr and "kubelet stops" in taken.stderr, f"{taken.stdout}{taken.stderr}")
-    dev.run("up")  # while the supervisor waits for its next try
+    dev.run("up")  # the supervisor is still in its back-off
     check(all_ready(dev), "all daemons are ready")
 
 
@@ -217,7 +217,7 @@ def test_two_at_once(dev):
 
 
 def escaped(path):
-    """As bash writes it with printf %q. The data directory has a space in its path."""
+    """Escapes the path like bash's printf %q. The data directory has a space in its path."""
     return str(path).replace(" ", "\\ ")
 
 
@@ -325,12 +325,12 @@ def test_called_with_sudo(dev):
 
 
 def test_the_example_is_the_users(dev):
-    """`./dev up` does not restore what the user has deleted."""
+    """`./dev up` does not restore the example after the user has deleted it."""
     dev.run("kubectl", "-n", "guestbook", "delete", "deployment", "frontend")
     wait_until("its pods are gone", 30, lambda: not dev.run("kubectl", "-n", "guestbook", "get", "pods", "-l", "app=frontend", "-o", "name").stdout)
     out = dev.run("up").stdout
     check("you have removed it" in out, "it is not applied again")
-    try_commands(out, 3)  # one of them installs it again
+    try_commands(out, 3)  # one of the commands reinstalls the example
     wait_until("the example is back, with its entries", 60, lambda: "<li>hello</li>" in guestbook(dev))
 
 
@@ -348,7 +348,7 @@ def test_one_api_server_becomes_three(dev):
     check("before" in dev.run("kubectl", "get", "configmaps", "-o", "name").stdout, "the old data is there")
     for name in servers:
         os.kill(int((dev.home / f"run/{name}.pid").read_text()), 9)
-        for n in range(5):  # another one answers, at the same address
+        for n in range(5):  # another api-server answers at the same address
             dev.run("kubectl", "create", "configmap", f"{name}-{n}", "--from-literal=a=b")
         wait_until(f"{name} is back", 30, lambda: "unreachable" not in store_status(dev) and store_status(dev).count(" follower ") == 2)
     maps = dev.run("kubectl", "get", "configmaps", "-o", "name").stdout

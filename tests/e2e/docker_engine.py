@@ -1,4 +1,4 @@
-"""A Docker Engine for tests, and what flows ask it behind the back of the kubelet. containerd.py has the same for containerd."""
+"""A Docker Engine for tests, which flows can query directly, bypassing the kubelet. containerd.py is the same for containerd."""
 import json
 import shutil
 import subprocess
@@ -57,7 +57,7 @@ class Docker:
         return self.docker("inspect", "-f", "{{.State.StartedAt}}", container)
 
     def containers(self, label, value, running=False):
-        """With their sandboxes. The label is pod-uid or pod-namespace."""
+        """Returns the matching containers and sandboxes. `label` is pod-uid or pod-namespace."""
         return self.docker("ps", "-q" if running else "-aq", "--filter", f"label=io.coxswain.{label}={value}").split()
 
     def settings(self, container):

@@ -1,4 +1,4 @@
-"""A registry that a Docker Engine can pull from: one image, made from what `docker save` writes, on loopback.
+"""A registry that a Docker Engine can pull from: one image, made from the output of `docker save`, on loopback.
 
 Speaks the pull half of the distribution API (/v2/...), with Basic authentication when a password is given.
 """

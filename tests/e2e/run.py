@@ -29,11 +29,11 @@ SKIPPED = 77
 
 
 def flow_names():
-    """f1_services, ...: files that start with f or g and a name; helpers do not."""
+    """Returns the names of the flows, such as f1_services. Flow files start with f or g, and helper files do not."""
     return sorted(p.stem for p in (HERE / "flows").glob("[fg]*_*.py"))
 
 
-# These keep to namespaces of their own and stop no daemon: they run side by side, the longest first, before the others.
+# These flows use their own namespaces and stop no daemon. They run in parallel, the longest first, before the other flows.
 TOGETHER = ("f3_rollout", "f14_pulls", "f2_restarts", "g_ingress",
             "g_kubectl", "g_metrics", "f16_controllers", "f19_sets", "f19_jobs", "f13_runtime", "f7_deletion", "f4_pods",
             "f11_probes", "f12_volumes", "g_coxctl", "g_clients", "g_exec", "g_claims", "g_resize")
@@ -52,7 +52,7 @@ def missing(control_plane, runtime):
 
 
 def run_flow(cluster, name):
-    """Every function test_* of the flow, in order of definition: how many passed, and the failures."""
+    """Runs the flow's test_* functions in order. Returns the number that passed, and the failures."""
     module = importlib.import_module(f"flows.{name}")
     if cluster.plane.name not in getattr(module, "CONTROL_PLANES", [cluster.plane.name]):
         print(f"  skip  {name}: not for the control plane {cluster.plane.name}", flush=True)
@@ -79,7 +79,7 @@ def run_flow(cluster, name):
 
 
 def run_flows(cluster, names):
-    """Those that can run side by side, then one after the other."""
+    """Runs the flows in TOGETHER in parallel, and then the others one by one."""
     together = [name for name in TOGETHER if name in names]
     with concurrent.futures.ThreadPoolExecutor(LANES) as lanes:
         results = list(lanes.map(lambda name: run_flow(cluster, name), together))

@@ -1,5 +1,5 @@
 coxswain_optimise_less()
-# One target per parser that reads what clients send; corpora are in corpus/NAME and replayed by ctest.
+# One target per parser of client input; corpora are in corpus/NAME and replayed by ctest.
 coxswain_fuzz(json_fuzz SRCS json_fuzz.cc DEPS cox_json)
 coxswain_fuzz(flags_fuzz SRCS flags_fuzz.cc DEPS cox_flags)
 coxswain_fuzz(yaml_fuzz SRCS yaml_fuzz.cc DEPS cox_yaml)

@@ -1,5 +1,5 @@
-// Reads a hostile list of certificates as a TLS server does before OpenSSL sees it. What it lets pass must
-// have keys that OpenSSL can decode at little cost, or not at all.
+// Reads a hostile list of certificates as a TLS server does before OpenSSL sees it. If the list is accepted,
+// each key must be either cheap for OpenSSL to decode, or undecodable.
 #include <openssl/evp.h>
 #include <openssl/x509.h>
 

@@ -1,5 +1,5 @@
-// Reads a hostile list of containers, at once and byte by byte. Both must see the same, and whatever is a
-// list in JSON must be read to its end.
+// Reads a hostile list of containers, at once and byte by byte. Both ways must give the same result, and any
+// valid JSON list must be read to its end.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -48,7 +48,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const json::Value& item : whole->as_array())
     if (!item.is_object()) return 0;
   COX_CHECK(seen.complete && seen.containers.size() == whole->as_array().size());
-  if (text.find("\\u") != text.npos) return 0;  // a key may be written in two ways, and Docker has only one
+  if (text.find("\\u") != text.npos) return 0;  // Docker never writes keys with such escapes
   for (std::size_t i = 0; i < seen.containers.size(); ++i) {
     for (const char* key : {"Id", "Names", "State", "Labels"}) {
       const json::Value* kept = seen.containers[i].find(key);

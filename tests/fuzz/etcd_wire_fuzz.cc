@@ -27,7 +27,7 @@ void values(std::string_view bytes) {
   (void)decode_grpc_message(bytes);
 }
 
-// The pieces do not matter.
+// The result must not depend on how the input is split.
 void messages(std::string_view bytes) {
   MessageReader whole(1024);
   MessageReader pieces(1024);

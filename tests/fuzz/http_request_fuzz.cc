@@ -18,7 +18,7 @@ namespace {
 
 constexpr ReaderLimits kSmall{1024, 256};
 constexpr ReaderLimits kServer{64 * 1024, 256 * 1024};
-constexpr std::size_t kMaxBytes = 512 * 1024;  // of the whole stream
+constexpr std::size_t kMaxBytes = 512 * 1024;  // the limit for the whole stream
 
 void require(bool condition) {
   if (!condition) std::abort();

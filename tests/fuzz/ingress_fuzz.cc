@@ -1,4 +1,4 @@
-// What clients and backends send to the ingress proxy. A zero byte changes the sender.
+// Fuzzes the bytes that clients and backends send to the ingress proxy. A zero byte switches the sender.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -11,12 +11,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace coxswain::ingress;  // NOLINT
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const Client client{"198.51.100.7", 80, false};
-  // A backend reads in what the proxy writes the same request as the proxy did.
+  // A backend must parse the forwarded request in the same way as the proxy parsed the original.
   if (const auto request = parse_request(bytes.substr(0, head_size(bytes, 0)));
       request.ok() && request->fields.size() < 150) {
     const std::string written = write_request(*request, client);
     auto again = parse_request(written);
-    if (!again.ok() && std::string_view(again.error().status).starts_with("508")) return 0;  // its last pass
+    // Forwarding has taken the request over the limit of the loop detection.
+    if (!again.ok() && std::string_view(again.error().status).starts_with("508")) return 0;
     COX_CHECK(head_size(written, 0) == written.size() && again.ok());
     COX_CHECK(!again->fields.empty() && again->fields.back().first == "CDN-Loop");
     again->fields.pop_back();

@@ -1,4 +1,4 @@
-// What parses must write to text that parses to an equal value.
+// Any parsed value must survive a round trip through text.
 #include "libs/common/json/json.h"
 #include "tests/fuzz/grow.h"
 

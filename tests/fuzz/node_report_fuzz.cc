@@ -1,4 +1,4 @@
-// Any node writes its report. What clients get of it must be quantities that are not negative.
+// A node's report is untrusted. Clients must get only non-negative quantities from it.
 #include <cstdint>
 #include <string>
 

@@ -1,4 +1,4 @@
-// Input: a document and a patch, split by the first line feed. All three formats.
+// Input: a document and a patch, split by the first line feed. The patch is applied in all three formats.
 #include "libs/api/patch/patch.h"
 #include "tests/fuzz/grow.h"
 

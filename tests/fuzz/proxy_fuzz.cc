@@ -70,10 +70,8 @@ ServiceInput hostile(int number, Bytes& bytes, std::size_t& size) {
     port.nodePort = bytes.below(4) == 1 ? 30080 : static_cast<int>(bytes.below(3)) * 30081;
     spec.ports.push_back(port);
   }
-  size +=
-      1 + spec.ports.size() *
-              (1 + spec.externalIPs
-                       .size());  // the rules for external addresses are a product, which kube-proxy limits
+  size += 1 + spec.ports.size() *
+                  (1 + spec.externalIPs.size());  // there are rules per port and external IP, up to a limit
   std::vector<EndpointSlicePtr> slices;
   for (std::size_t i = bytes.below(5); i > 0; --i) {
     auto slice = std::make_shared<api::discovery::v1::EndpointSlice>();
@@ -144,7 +142,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       COX_CHECK(kernel.route({client, node, 6443, 6}).endpoints.empty());
       for (const ServiceInput& input : changed) check_own_endpoints(kernel, input, client);
     }
-    // Twice, because the second call deletes what the first one has stopped using.
+    // Sync twice, because the second call deletes the rules that the first call has stopped using.
     for (int i = 0; i < 2; ++i) COX_CHECK(proxy.sync(around, {}, now += 10'000).ok());
     COX_CHECK(kernel.size() <= base + 12 * made_from);
   }

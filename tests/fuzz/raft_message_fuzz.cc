@@ -1,4 +1,4 @@
-// What a member reads from another one: refused, or a message that means the same after another round trip.
+// A Raft message from another member must be refused, or survive a round trip.
 #include <cstddef>
 #include <cstdint>
 

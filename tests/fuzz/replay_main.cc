@@ -15,7 +15,7 @@ void replay(const std::string& bytes) {
   LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
 }
 
-// Many targets choose what to do by the first byte, so that one is not repeated.
+// Many targets choose what to do by the first byte, so that byte is not repeated.
 std::string repeated(const std::string& bytes) {
   std::string out = bytes;
   while (bytes.size() > 1 && out.size() < 70 * 1024) out.append(bytes, 1);

@@ -1,4 +1,5 @@
-// What someone who can write to the store's disk controls: sealed values, the key ring, and a key file.
+// Fuzzes the data that an attacker can change on the store's disk: sealed values, the key ring, and a key
+// file.
 #include "libs/registry/sealing/key_file.h"
 #include "libs/registry/sealing/key_ring.h"
 

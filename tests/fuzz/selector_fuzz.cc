@@ -1,4 +1,4 @@
-// What parses must print to a selector that matches the same labels.
+// A parsed selector must match the same labels after it is printed and parsed again.
 #include "libs/api/rules/selector.h"
 #include "tests/fuzz/grow.h"
 

@@ -1,6 +1,5 @@
-// Snapshot files: refused, or read the same way in pieces of any size. The first byte says how long the
-// pieces are; the second, whether the checksums are made right first, so that what is behind them is read as
-// well.
+// A snapshot file must be refused, or read the same in chunks of any size. The first byte chooses the chunk
+// size. The second byte chooses whether the checksums are fixed first, so that the fuzzer gets past them.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +16,7 @@ void set_little32(std::string* file, std::size_t at, std::uint32_t value) {
   for (std::size_t i = 0; i < 4; ++i, value >>= 8) (*file)[at + i] = static_cast<char>(value);
 }
 
-// Frames with their checksums made right, as far as their lengths go.
+// Fixes the checksum of each complete frame.
 void seal(std::string* file) {
   for (std::size_t at = 8; at + 16 <= file->size();) {
     std::uint32_t length = 0;

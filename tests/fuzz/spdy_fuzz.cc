@@ -1,5 +1,5 @@
-// What a client of `kubectl exec` or `port-forward` sends. The session must see and answer the same however
-// the bytes are divided. The first byte chooses the size of the pieces.
+// Fuzzes the input from a client of `kubectl exec` or `port-forward`. The session must behave the same
+// however the bytes are divided. The first byte chooses the size of the pieces.
 #include <cstddef>
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
-// Decodes everything else that a member of the store reads from other members or from its disk. The decoder
-// must refuse the input, or encoding and decoding the result again must not change it. The first byte chooses
-// the decoder.
+// Decodes the store's peer messages and disk records that have no fuzz target of their own. The decoder must
+// refuse the input, or encoding and decoding the result again must not change it. The first byte chooses the
+// decoder.
 #include <cstddef>
 #include <cstdint>
 

@@ -1,5 +1,5 @@
-// What the client of a WebSocket sends. The reader must see the same however the bytes are divided. The first
-// byte chooses the size of the pieces.
+// Fuzzes the input from a WebSocket client. The reader must give the same result however the bytes are
+// divided. The first byte chooses the size of the pieces.
 #include <cstddef>
 #include <cstdint>
 #include <string>

@@ -1,4 +1,4 @@
-// Any text: no crash, no bomb; what parses must survive writing and reading.
+// No input may cause a crash or unbounded expansion. Any parsed document must survive a round trip.
 #include "libs/api/yaml/yaml.h"
 #include "tests/fuzz/grow.h"
 
@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto documents = yaml::parse_all(text, options);
   if (!documents.ok()) return 0;
   for (const json::Value& document : *documents) {
-    // Text that is no UTF-8 is refused on the way to JSON; skip it here as the API server does.
+    // Invalid UTF-8 is refused on the way to JSON; skip it here as the API server does.
     if (!json::parse(json::write(document)).ok()) continue;
     const auto again = yaml::parse(yaml::write(document));
     COX_CHECK(again.ok());

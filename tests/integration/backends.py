@@ -9,7 +9,7 @@ POD_IP = "10.244.0.5"
 
 
 def start_in_own_network(s):
-    """There, POD_IP leads to the servers of the test, although the api-server's machine does not have it."""
+    """Starts the api-server in a new network namespace, where POD_IP is routed to the test's servers but is on no interface."""
     if ctypes.CDLL(None, use_errno=True).unshare(0x40000000) != 0:  # CLONE_NEWNET
         raise Skipped("a network namespace needs root")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
@@ -18,7 +18,7 @@ def start_in_own_network(s):
 
 
 def issue(s, subject, names="IP:127.0.0.1"):
-    """The files of a certificate of the cluster's CA and of its key."""
+    """Issues a certificate from the cluster's CA. Returns the certificate file and the key file."""
     base = pathlib.Path(tempfile.mkdtemp(dir=s.home))
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "1",
                     "-subj", subject, "-addext", f"subjectAltName={names}", "-addext", "basicConstraints=CA:FALSE",
@@ -81,7 +81,7 @@ class Request(http.server.BaseHTTPRequestHandler):
             self.wfile.write(body)
 
     def client_name(self):
-        """The common name in the client's certificate; None: it has shown none."""
+        """Returns the common name in the client's certificate, or None without a certificate."""
         certificate = self.connection.getpeercert() if isinstance(self.connection, ssl.SSLSocket) else None
         return dict(part[0] for part in certificate["subject"])["commonName"] if certificate else None
 

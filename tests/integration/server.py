@@ -48,7 +48,7 @@ class Server:
         self.home = pathlib.Path(directory or tempfile.mkdtemp(prefix="coxswain-integration-"))
         self.data, self.log = self.home / "data", self.home / "log"
         self.port, self.process = 0, None
-        self.sockets = []  # that it is started with, as systemd passes them
+        self.sockets = []  # listening sockets that the server inherits, as from systemd
 
     # --- the process ---------------------------------------------------------------------------
     def arguments(self, port):
@@ -68,7 +68,7 @@ class Server:
         return self
 
     def launch(self, command, log):
-        numbers = [fcntl.fcntl(s, fcntl.F_DUPFD, 100) for s in self.sockets]  # out of the way of 3, 4, ...
+        numbers = [fcntl.fcntl(s, fcntl.F_DUPFD, 100) for s in self.sockets]  # avoids collisions with the targets 3, 4, ...
         if numbers:
             moves = " ".join(f"{3 + i}<&{number} {number}<&-" for i, number in enumerate(numbers))
             command = ["bash", "-c", f'exec {moves}; export LISTEN_PID=$$ LISTEN_FDS={len(numbers)}; exec "$@"', "bash", *command]
@@ -87,7 +87,7 @@ class Server:
         return code
 
     def processor_seconds(self):
-        """What the process has used so far."""
+        """Returns the processor time that the process has used so far."""
         fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
@@ -98,7 +98,7 @@ class Server:
         shutil.rmtree(self.home, ignore_errors=True)
 
     def run_once(self, *flags, data=None, port=0, bind="127.0.0.1"):
-        """Another process with its own flags that is expected to refuse: (exit code, lines of stderr)."""
+        """Runs another api-server that is expected to fail at startup. Returns (exit code, lines of stderr)."""
         arguments = [self.binary, "--data-dir", data or self.home / "other", "--bind-address", bind,
                      "--advertise-address", "127.0.0.1", "--secure-port", port, *flags]
         done = subprocess.run([str(a) for a in arguments], capture_output=True, text=True, timeout=60)
@@ -133,7 +133,7 @@ class Server:
                                                     server_hostname="localhost")
 
     def exchange(self, data, seconds=20):
-        """What comes back on a bare connection until the server closes it."""
+        """Sends `data` on a raw connection, and returns all bytes received until the server closes it."""
         connection = self.raw(timeout=seconds)
         connection.sendall(data)
         return read_all(connection)

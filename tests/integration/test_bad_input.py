@@ -44,7 +44,7 @@ def test_bodies(s):
         check(re.search(rf"\b{place}\b", message), f"{place} is said: {message}")
     largest = 3 * 1024 * 1024
     frame = '{"metadata":{"name":"large"},"data":{"v":"%s"}}'
-    for size, code in ((largest, 422), (largest + 1, 413)):  # a ConfigMap holds 1 MiB: what is read is refused for that
+    for size, code in ((largest, 422), (largest + 1, 413)):  # the first body is read, but exceeds the 1 MiB limit of a ConfigMap
         equal(s.call("POST", MAPS, frame % ("x" * (size - len(frame) + 2)), JSON).status, code, f"{size} bytes")
     refused(s.call("POST", MAPS, "x" * 4_000_000, JSON), 413, "RequestEntityTooLarge", "4 MB")
     # A body may have 3 MiB. A stored object may have 1.5 MiB, less 64 KiB that are reserved for the status.

@@ -12,7 +12,7 @@ INGRESSES = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 MERGE = {"Content-Type": "application/merge-patch+json"}
 BAD = [f"bad-{number}" for number in range(5)]
-PORTS = itertools.count(21000)  # nothing listens at them
+PORTS = itertools.count(21000)  # unused ports
 
 
 @contextlib.contextmanager
@@ -64,7 +64,7 @@ def refusals(s):
 
 
 def check_back_off(s, path, add, began, refused_before):
-    """Each new object makes the controller go through all of them."""
+    """Each new object makes the controller visit all objects, but the bad objects must still back off."""
     for number in range(12):
         add(s, f"good-{number}")
         wait_until("another object gets its address", 60, lambda: addresses(s, f"{path}/good-{number}"), 0.02)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Who may connect, and what broken, slow and stuck clients cost others: nothing."""
+"""Tests which clients may connect, and that broken, slow and stuck clients do not affect others."""
 import resource
 import threading
 import warnings
@@ -24,7 +24,7 @@ def certificate(s, name, ca_dir, days=1, begin=None):
 
 
 def refused(s, context):
-    """401, or no connection at all."""
+    """Whether the server answers 401 or refuses the connection."""
     try:
         return s.call("GET", "/api/v1/namespaces", context=context).status == 401
     except (OSError, ssl.SSLError, http.client.HTTPException):
@@ -137,7 +137,7 @@ def test_stuck_readers_hurt_only_themselves(s):
     before = median_get_ms(s)
     memory = rss_mib(s)
     stuck = []
-    for _ in range(40):  # asks for 21 MB and never reads a byte
+    for _ in range(40):  # each client asks for 21 MB and never reads a byte
         connection = s.raw()
         connection.sendall(b"GET " + MAPS.encode() + b" HTTP/1.1\r\nHost: a\r\n\r\n")
         stuck.append(connection)
@@ -190,7 +190,7 @@ def test_thousands_of_idle_connections(s):
         count = min(2000, wanted - 500)
         for i in range(count):
             connection = s.raw(context)
-            if i % 2:  # half of them idle watches
+            if i % 2:  # half of the connections are idle watches
                 connection.sendall(b"GET " + MAPS.encode() + b"?watch=1&resourceVersion=0 HTTP/1.1\r\nHost: a\r\n\r\n")
             held.append(connection)
         check(median_get_ms(s) < 500, "others are served")
@@ -235,7 +235,7 @@ def test_shutdown_under_load(s):
             try:
                 status = s.put_map(f"l{threading.get_ident()}-{n}", {}, connection=connection).status
             except (OSError, http.client.HTTPException):
-                return  # closed between requests, or refused
+                return  # the connection was closed between requests, or refused
             if status != 201:
                 bad.append(status)
                 return

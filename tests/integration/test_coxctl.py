@@ -43,7 +43,7 @@ def test_apply_loses_no_change_of_others(s):
     said = coxctl(s, "apply", "-f", "-", code=1, stdin=mine.replace('a: "1"', 'a: "2"'))
     check("Conflict" in said and "modified" in said, f"a file from before the other's change: {said}")
     equal(data_of(s, "m"), {"a": "1", "b": "theirs"}, "the other's change")
-    # Made from the newest state, it goes through; without a version, only what the file says is changed.
+    # A file with the newest resourceVersion is accepted. A file without a version changes only the fields that it has.
     newest = coxctl(s, "get", "cm", "m", "-o", "yaml")
     check("configured" in coxctl(s, "apply", "-f", "-", stdin=newest.replace('a: "1"', 'a: "2"')), "a fresh file")
     coxctl(s, "apply", "-f", "-", stdin=config_map("m", a=3))
@@ -285,7 +285,7 @@ def test_logs_of_a_workload(s):
     selector = {"matchLabels": {"app": "web"}}
     deployment = {"metadata": {"name": "web"}, "spec": {"selector": selector, "template": {"metadata": {"labels": {"app": "web"}}, "spec": spec}}}
     equal(s.call("POST", "/apis/apps/v1/namespaces/default/deployments", deployment).status, 201, "a Deployment")
-    # No node runs them, so there is nothing to show; which pod is asked for is what counts.
+    # No node runs the pods, so they have no logs. The test checks only which pod is requested.
     said = run(s, "logs", "deploy/web").stderr
     check("Found 2 pods, using pod/a" in said, said)
     check("selects no pods" in coxctl(s, "logs", "ns/default", code=1), "a kind without pods")

@@ -22,7 +22,7 @@ class Writer(threading.Thread):
             try:
                 connection = connection or self.s.connect(timeout=5)
                 n += 1
-                if n % 4:  # a new one, or the last one changed
+                if n % 4:  # creates a new ConfigMap, or changes the last one
                     name = f"{self.name_prefix}{n}"
                     answer = self.s.call("POST", MAPS, {"metadata": {"name": name}, "data": {"n": str(n)}}, connection=connection)
                 else:
@@ -38,7 +38,7 @@ class Writer(threading.Thread):
 
 
 class Follower(threading.Thread):
-    """One logical watch over all restarts, from where it was."""
+    """A watch that resumes from its last revision after each restart."""
 
     def __init__(self, s, revision):
         super().__init__()
@@ -50,7 +50,7 @@ class Follower(threading.Thread):
             try:
                 watch = Watch(self.s, f"{MAPS}?watch=1&resourceVersion={self.revision}", seconds=2)
                 if watch.status != 200:
-                    if watch.status != 503:  # it is starting
+                    if watch.status != 503:  # 503 means that the server is starting
                         self.wrong.append(watch.next())
                         return
                     time.sleep(0.01)

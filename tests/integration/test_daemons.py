@@ -13,7 +13,7 @@ def kubeconfig(s, daemon):
 
 
 def node_name(s):
-    """Of the node that the api-server has made a certificate for."""
+    """Returns the name of the node for which the api-server has issued a certificate."""
     return kubeconfig(s, "kubelet").stem.removeprefix("kubelet-")
 
 
@@ -55,7 +55,7 @@ def test_election_timings(s):
 
 
 def test_the_way_to_the_api_is_left_to_the_api_servers(s):
-    """Whatever selector a user gives the Service `kubernetes`: all pods send their requests where its endpoints lead."""
+    """A selector on the Service `kubernetes` must have no effect, because all pods send their API requests to its endpoints."""
     services, slices = "/api/v1/namespaces/default/services", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
     merge = {"Content-Type": "application/merge-patch+json"}
     equal(s.call("PATCH", f"{services}/kubernetes", json.dumps({"spec": {"selector": {"app": "mine"}}}), merge).status, 200, "the selector")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A disk without room: writes are refused and say so, reads and watches go on, and it recovers by itself."""
+"""On a full disk, writes fail with a clear error, reads and watches continue, and the server recovers by itself."""
 import base64
 import ctypes
 
@@ -34,7 +34,7 @@ def fill_disk(s):
 
 
 def delete(s, path):
-    """Like the clients of Kubernetes, it repeats the request when the server says so: earlier deletions free their room later."""
+    """Deletes an object, and retries when the server asks for it, like Kubernetes' clients. Deletions free space with a delay."""
     deadline = time.monotonic() + 60
     while (answer := s.call("DELETE", path)).status == 429 and time.monotonic() < deadline:
         time.sleep(int(answer.headers["Retry-After"]))
@@ -154,7 +154,7 @@ FLAGS = dict.fromkeys(("test_full_store_starts_again", "test_large_objects_with_
 
 
 def test_large_objects_with_finalizers_leave_a_full_store(s):
-    """A client goes on with small changes after new objects were refused, until the store takes none of them either."""
+    """After new objects are refused, a client continues with small changes until the store refuses those, too."""
     def patch(name, body):
         return s.call("PATCH", f"{MAPS}/{name}", body, {"Content-Type": "application/merge-patch+json"}).status
 
@@ -184,7 +184,7 @@ def test_full_store_starts_again(s):
             names.append(f"m{len(names)}")
             check(len(names) < 1000, "the store refuses new data at last")
     equal(s.call("DELETE", service).status, 200, "the Service is deleted")
-    while s.put_map(f"m{len(names)}", {}).status == 201:  # takes the place of the Service
+    while s.put_map(f"m{len(names)}", {}).status == 201:  # uses up the space that the Service has freed
         names.append(f"m{len(names)}")
     s.stop()
     s.start()

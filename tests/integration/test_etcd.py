@@ -156,7 +156,7 @@ def test_killed_under_write_load(s):
 
 @starts_itself
 def test_watches_are_the_same(s):
-    """All of test_watch.py, each test with a prefix of its own."""
+    """Runs all tests of test_watch.py, each with its own etcd prefix."""
     etcd = Etcd(s.home).start()
     try:
         for name, test in vars(watches).items():
@@ -174,7 +174,7 @@ def test_watches_are_the_same(s):
 
 @starts_itself
 def test_tls_with_client_certificates(s):
-    maker = Server(s.binary)  # its authority signs for etcd, too
+    maker = Server(s.binary)  # this server's CA also signs etcd's certificates
     etcd = None
     try:
         maker.start()

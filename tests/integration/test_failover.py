@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Daemons that know of several api-servers: here, several roads to one, each of which can be cut or clogged."""
+"""Tests the failover of daemons. Their api-servers are TCP proxies to one server, and each proxy can be cut or stalled."""
 import threading
 
 from server import *
@@ -9,7 +9,7 @@ LEASES = "/apis/coordination.k8s.io/v1/namespaces"
 
 
 class Road:
-    """A port that leads to the server's."""
+    """A TCP proxy to the server's port."""
 
     def __init__(self, s):
         self.server, self.clogged, self.ends = s.port, threading.Event(), []
@@ -33,7 +33,7 @@ class Road:
     def carry(self, a, b):
         try:
             while data := a.recv(65536):
-                while self.clogged.is_set():  # as a stopped process: it takes all and gives nothing
+                while self.clogged.is_set():  # like a stopped process, the proxy accepts data but never answers
                     time.sleep(0.05)
                 b.sendall(data)
         except OSError:
@@ -60,7 +60,7 @@ def lease(s, ns, name):
 
 
 def goes_on(s, what, ns, name):
-    """The holder stays the same and renews within 15 s."""
+    """Checks that the lease keeps its holder and is renewed within 15 s."""
     before = lease(s, ns, name)
     wait_until(f"{what} renews its lease over another server", 15, lambda: lease(s, ns, name)["renewTime"] > before["renewTime"])
     after = lease(s, ns, name)
@@ -77,14 +77,15 @@ def survive(s, harm):
     try:
         for daemon, where in leases.items():
             wait_until(f"{daemon} has its lease", 30, lambda: lease(s, *where))
-        # A list that is under way when the server hangs takes its whole time-out: the controllers have theirs first.
+        # Let the controllers finish their lists first: a list that is in flight when the server hangs waits for its whole
+        # time-out.
         wait_until("the controllers work", 30, lambda: "podCIDR" in s.call("GET", f"/api/v1/nodes/{node_name(s)}").json()["spec"])
         check(first.ends and not second.ends, "all go to the first server of the list")
         harm(first)
         body = {"metadata": {"name": "later"}, "spec": {"replicas": 1, "selector": {"matchLabels": {"a": "b"}}, "template": {
             "metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i"}]}}}}
         equal(s.call("POST", "/apis/apps/v1/namespaces/default/deployments", body).status, 201, "a deployment")
-        # The watches of the controllers and of the scheduler (which only the node's taints keep from binding).
+        # The watches of the controllers and the scheduler must fail over. The pod stays unbound only because the node is tainted.
         pods = "/api/v1/namespaces/default/pods"
         wait_until("the deployment has a pod", 15, lambda: s.call("GET", pods).json()["items"])
         wait_until("the scheduler has seen it", 15, lambda: any(

@@ -30,7 +30,7 @@ def node(s, *words, stdin=""):
 
 
 def new_token(s, *flags):
-    """(token, server, hash of the CA)"""
+    """Creates a join token. Returns (token, server, hash of the CA)."""
     done = node(s, "token", "-o", "words", *flags)
     equal(done.returncode, 0, done.stderr)
     return done.stdout.split()
@@ -84,7 +84,7 @@ def test_a_machine_joins_renews_and_leaves(s):
         refused(join(s, "a", "other", token, server, ca_hash), 'has joined as "worker"')
 
         (pki / "kubelet.crt").unlink()
-        succeeds(join(s, "a", "worker", token, server, ca_hash))  # the same key gets its name again
+        succeeds(join(s, "a", "worker", token, server, ca_hash))  # a node can join again with the same key and name
 
         request = openssl("req", "-new", "-key", pki / "kubelet.key", "-subj", "/O=system:nodes/CN=system:node:worker")
         ending = openssl("x509", "-req", "-days", "5", "-CA", s.data / "pki/ca.crt", "-CAkey", s.data / "pki/ca.key", stdin=request)
@@ -128,7 +128,7 @@ for command in (["nft", "add", "table", "ip", "coxswain-policies"], sys.argv[2:]
 
 
 def test_wrong_tokens_and_a_wrong_hash(s):
-    """Without a controller-manager, which would delete the expired token."""
+    """Runs without a controller-manager, which would delete the expired token."""
     token, server, ca_hash = new_token(s)
     equal(who(s, **bearer(s, token)), f"system:bootstrap:{token[:6]}", "the user of the token")
     refused(join(s, "a", "worker", token, server, "sha256:" + "0" * 64), "the token was not sent")
@@ -150,7 +150,7 @@ def test_a_name_is_given_once(s):
     with controllers(s):
         refused(join(s, "a", "old", *line), 'has a node "old" already')
         succeeds(join(s, "a", "new", *line))
-        refused(join(s, "b", "new", *line), 'has a node "new" already')  # although its kubelet has never run
+        refused(join(s, "b", "new", *line), 'has a node "new" already')  # the name is taken although its kubelet has never run
         check(not (s.home / "b/pki/kubelet.crt").exists(), "no certificate")
         equal(s.call("DELETE", "/api/v1/nodes/new").status, 200, "the administrator frees the name")
         succeeds(join(s, "b", "new", *line))
@@ -163,7 +163,7 @@ def test_a_token_makes_one_node(s):
         refused(join(s, "b", "second", *line), "coxctl node token")
         equal(s.call("GET", "/api/v1/nodes/second").status, 404, "the Node that was refused")
         equal(s.call("DELETE", "/api/v1/nodes/first").status, 200, "the first Node")
-        refused(join(s, "b", "second", *line), "coxctl node token")  # the certificate of the first one is still good
+        refused(join(s, "b", "second", *line), "coxctl node token")  # the first node's certificate is still valid
 
 
 def test_a_token_without_a_count_makes_any_number_of_nodes(s):
@@ -180,7 +180,7 @@ def test_a_token_for_several_nodes_counts_them_across_restarts(s):
     line = new_token(s, "--nodes", "2")
     with controllers(s):
         succeeds(join(s, "a", "first", *line))
-        refused(join(s, "b", "first", *line), 'has a node "first" already')  # this does not count
+        refused(join(s, "b", "first", *line), 'has a node "first" already')  # a refused join does not use up the token
     with controllers(s):
         succeeds(join(s, "b", "second", *line))
         refused(join(s, "c", "third", *line), "coxctl node token")
@@ -216,7 +216,7 @@ def test_a_token_and_a_node_get_no_other_power(s):
             "subjects": [{"kind": "Group", "name": "system:bootstrappers:x"}]})
         wait_until("the binding", 30, lambda: s.call("GET", REQUESTS, **bearer(s, other)).status == 200)
         ask("bad-6", "kube-apiserver-client-kubelet", "/O=system:nodes/CN=system:node:free", bearer(s, other))
-        ask("good", "kube-apiserver-client-kubelet", own, kubelet)  # the approver takes them in their order
+        ask("good", "kube-apiserver-client-kubelet", own, kubelet)  # the approver handles requests in order
         wait_until("the last request is signed", 60, lambda: s.call("GET", f"{REQUESTS}/good").json()["status"].get("certificate"))
     for number in range(1, 7):
         equal(s.call("GET", f"{REQUESTS}/bad-{number}").json().get("status", {}), {}, f"bad-{number} waits for an administrator")

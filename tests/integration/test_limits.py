@@ -43,7 +43,7 @@ def wait_used(s, wanted, name="q"):
 
 
 def run(s, name):
-    """As its kubelet does."""
+    """Reports the pod as running, as a kubelet would."""
     status = {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}
     equal(s.call("PATCH", f"{PODS}/{name}/status", status, MERGE).status, 200, f"status of {name}")
 
@@ -94,7 +94,7 @@ def test_a_quota_follows_its_namespace(s):
         for resource, *_ in steps:
             equal(s.call("DELETE", f"{CORE}/{resource}/s?gracePeriodSeconds=0").status, 200, resource)
         wait_used(s, before)
-        # Wrong numbers are corrected, also those that nobody may have changed.
+        # The controller corrects a wrong status, including its copy of the hard limits.
         equal(s.call("PATCH", f"{QUOTAS}/q/status", {"status": {"hard": {"pods": "99"}, "used": None}}, MERGE).status, 200, "a wrong status")
         wait_used(s, before)
         equal(status_of(s, f"{QUOTAS}/q")["hard"], hard, "and its limits")

@@ -26,7 +26,7 @@ def add_node(s, name, handle):
 
 
 def add_pod(s, name, node):
-    """Returns its uid."""
+    """Creates a pod and returns its uid."""
     pod = created(s, f"{DEFAULT}/pods", {"metadata": {"name": name, "labels": {"app": name}},
                                          "spec": {"nodeName": node, "containers": [{"name": "c", "image": "i"}]}})
     patch(s, f"{DEFAULT}/pods/{name}/status", {"status": {"phase": "Running"}})

@@ -154,7 +154,7 @@ def test_expensive_expressions_run_to_their_limit(s):
 
 
 def test_the_parameters_of_a_binding_share_one_budget(s):
-    """Each run costs 900,000: the search for a pattern costs a tenth of the text times a quarter of the pattern."""
+    """Each run costs 900,000: a regex search costs (text length / 10) * (pattern length / 4)."""
     expensive = f"!params.data.text.matches('{'a' * 3600}')"
     reference = {"paramRef": {"selector": {"matchLabels": {"rule": "yes"}}, "parameterNotFoundAction": "Allow"}}
     created(s, POLICIES, policy("p", "secrets", expensive, paramKind=CONFIG_MAP, failurePolicy="Ignore"))

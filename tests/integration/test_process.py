@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Starting, stopping and what a wrong start says: one line that tells what to do."""
+"""Tests starting and stopping. A failed start must print one line that says what to do."""
 import re
 import stat
 from server import *
@@ -134,7 +134,7 @@ def test_ports_that_another_program_keeps(s):
     a, b = (Server(s.binary, flags=["--shared-port", port]) for _ in range(2))
 
     def answer(server):
-        """From the common port, and from that server: each has a CA of its own."""
+        """Checks that `server` answers at the common port. Each server has its own CA, so TLS identifies it."""
         connection = http.client.HTTPSConnection("127.0.0.1", port, context=server.tls(), timeout=20)
         connection.request("GET", "/api/v1/namespaces/default")
         equal(connection.getresponse().status, 200, "an answer from the common port")
@@ -144,10 +144,10 @@ def test_ports_that_another_program_keeps(s):
             server.sockets, server.port = [listener, shared], listener.getsockname()[1]
             server.start()
             equal(server.port, listener.getsockname()[1], "the port that was kept")
-            answer(a)  # the first one has the common port
+            answer(a)  # the first server has the common port
         a.stop(signal.SIGKILL)
         answer(b)
-        with socket.create_connection(own.getsockname(), 20) as waiting:  # while no server runs
+        with socket.create_connection(own.getsockname(), 20) as waiting:  # connects while no server runs
             a.start()
             with a.tls().wrap_socket(waiting, server_hostname="localhost") as connection:
                 connection.sendall(b"GET /livez HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
@@ -177,7 +177,7 @@ def test_expired_revisions(s):
     s.put_map("b", {})
     listed = s.call("GET", MAPS + "?limit=1").json()["metadata"]
     connection = s.connect()
-    for n in range(1, 9):  # history is kept by age, twice the retention at the most
+    for n in range(1, 9):  # history is kept for at most twice the retention time
         s.call("PUT", MAPS + "/a", {"metadata": {"name": "a"}, "data": {"n": str(n)}}, connection=connection)
         time.sleep(0.5)
 

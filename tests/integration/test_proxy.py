@@ -106,7 +106,7 @@ def test_requests_to_a_silent_backend_leave_files_and_end_with_their_clients(s):
     for client in clients:
         client.setblocking(False)
         with contextlib.suppress(ssl.SSLWantReadError):
-            client.recv(1)  # takes the session tickets: a socket with unread bytes is reset
+            client.recv(1)  # reads the session tickets, because closing a socket with unread bytes resets the connection
         with contextlib.suppress(OSError):
             client.unwrap()  # sends close_notify, as kubectl does
         client.close()

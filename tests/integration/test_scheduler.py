@@ -32,7 +32,7 @@ def create(s, name, pods=PODS, **spec):
 
 
 def accept(s, name, pods=PODS):
-    """As the kubelet of its node does. Before that, a pod that names its node takes no room."""
+    """Accepts the pod, as its kubelet would. Until then, a pod created with nodeName does not count against the node's resources."""
     status = {"status": {"startTime": "2026-01-01T00:00:00Z"}}
     equal(s.call("PATCH", f"{pods}/{name}/status", status, MERGE).status, 200, f"status of {name}")
 
@@ -148,7 +148,7 @@ def test_pods_of_a_namespace_with_a_label(s):
         near = affinity("podAffinity", namespaceSelector={"matchLabels": {"team": "red"}})
         create(s, "near", affinity=near)
         equal(bound(s, "near"), "two", "the node")
-        # A pod that waits for such a namespace is tried again when one gets the label.
+        # A pod that waits for a namespace with the label is retried when a namespace gets that label.
         equal(s.call("POST", "/api/v1/namespaces", {"metadata": {"name": "blue"}}).status, 201, "blue")
         create(s, "there", "/api/v1/namespaces/blue/pods", nodeName="one")
         accept(s, "there", "/api/v1/namespaces/blue/pods")

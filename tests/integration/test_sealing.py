@@ -41,7 +41,7 @@ def files_with(folder, text):
 
 
 def use_secrets(s):
-    """Every way to write and read one. The ConfigMap shows that the search finds what is not encrypted."""
+    """Writes and reads Secrets in every possible way. The ConfigMap proves that the search finds unencrypted data."""
     equal(s.put_map("control", {"v": "control-5d1e"}).status, 201, "a ConfigMap")
     made = put_secret(s, "gone").json()
     equal(made["data"]["v"], encoded(CANARY), "the answer to a creation")

@@ -12,7 +12,7 @@ from test_store_admin import Group, coxctl, with_group
 
 
 class Writers:
-    """Each changes a Secret of its own, and creates others, through one api-server."""
+    """Each writer changes a Secret of its own, and creates others, through one api-server."""
 
     def __init__(self, servers):
         self.stop, self.acknowledged, self.failed = threading.Event(), {}, []
@@ -31,7 +31,7 @@ class Writers:
                       if name == own else put_secret(s, name, value, connection=connection))
             if answer.status < 300:
                 self.acknowledged[name] = value
-            elif answer.status not in (429, 503, 504):  # as for all kinds while the leader changes
+            elif answer.status not in (429, 503, 504):  # any request can get these codes while the leader changes
                 self.failed.append(answer.body)
 
     def end(self):
@@ -52,8 +52,8 @@ def all_have_key(s, number):
 
 @with_group
 def test_rotation_under_writes_with_a_kill(s, group):
-    rewriter, *others = sorted(group.members.values(), key=lambda m: str(m.port))  # the first address rewrites
-    large = CANARY + "x" * 20_000  # so that the rewriting takes many transactions
+    rewriter, *others = sorted(group.members.values(), key=lambda m: str(m.port))  # the server with the lowest address re-encrypts
+    large = CANARY + "x" * 20_000  # large values make the re-encryption take many transactions
 
     def fill(n):
         connection = others[n % 2].connect()
@@ -67,14 +67,14 @@ def test_rotation_under_writes_with_a_kill(s, group):
         wait_until("the writers write", 30, lambda: len(writers.acknowledged) > 20)
         coxctl(others[0], "store", "keys", "rotate")
         number, connection = 2, others[1].connect()
-        while all_have_key(others[1], number):  # until the kill has come in the middle of a rotation
+        while all_have_key(others[1], number):  # repeats until a kill interrupts a rotation
             check(number < 8, "the kill always comes too late")
             if rewriter.process is None:
                 start_again(rewriter)
             number += 1
             wait_until("a rotation", 30, lambda: others[1].call("POST", "/store/v1/keys/rotate", connection=connection).status == 200)
             rewriter.stop(signal.SIGKILL)
-        start_again(rewriter)  # otherwise another one would continue after 15 s, which sealing_test covers
+        start_again(rewriter)  # otherwise another server would take over after 15 s, which sealing_test covers
         wait_until("the rotation is completed", 90, lambda: all_have_key(others[1], number))
     finally:
         writers.end()
@@ -100,7 +100,7 @@ def test_a_rolling_upgrade(s):
         for member in (one, two, three):
             member.binary = older
         group.start()
-        # The older api-server of the tests lets the first Secret of a cluster wait.
+        # The tests' older api-server delays the first write of a Secret in a cluster.
         equal(put_secret(three, "0").status, 201, "a Secret of the earlier release")
         for n, member in enumerate((one, two, three), 1):
             equal(secrets(three), {str(i): CANARY for i in range(n)}, "what the earlier release reads")

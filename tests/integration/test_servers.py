@@ -33,7 +33,7 @@ class Member(Server):
 
 
 class Group:
-    """The members that share one authority; made in the home of the test's own server, which never runs."""
+    """Members that share one CA. They live in the directory of the test's default server, which never runs."""
 
     def __init__(self, s):
         made = subprocess.run([s.binary, "issue-node", "here", "--data-dir", s.data, "--advertise-address", "127.0.0.1"],
@@ -60,7 +60,7 @@ class Group:
 
 
 def targets(s):
-    """The ports that Endpoints, and all slices, lead to; None while they differ."""
+    """Returns the ports in the Endpoints and the EndpointSlices, or None while the two differ."""
     subsets = s.call("GET", ENDPOINTS).json()["subsets"]
     slices = s.call("GET", SLICES).json()["items"]
     one = sorted(p["port"] for x in subsets for _ in x["addresses"] for p in x["ports"])
@@ -125,7 +125,7 @@ def test_any_one_may_die(s):
         leads_to(b, members, 30)
         equal(a.call("GET", f"{MAPS}/meanwhile").status, 200, "what it missed it knows")
         equal(b.stop(), 0, "an orderly stop")
-        leads_to(c, [a, c], 10)  # without an orderly stop: after 15 s
+        leads_to(c, [a, c], 10)  # after a crash, this would take 15 s
 
 
 @starts_itself
@@ -137,7 +137,7 @@ def test_one_that_was_stopped_tells_nothing_old(s):
             member.wait_started()
         one = f"{MAPS}/m"
         equal(members[0].put_map("m", {"n": "0"}).status, 201, "a write")
-        for n, sleeper in enumerate(members * 2, 1):  # the leader is among them
+        for n, sleeper in enumerate(members * 2, 1):  # one of the members is the leader
             other = members[n % 3]
             sleeper.process.send_signal(signal.SIGSTOP)
             try:
@@ -157,7 +157,7 @@ def test_one_that_was_stopped_tells_nothing_old(s):
 
 def survive_the_death_of(s, members):
     a, b, c = members
-    s.port = b.port  # who is asked
+    s.port = b.port  # the test's requests go to b
     urls = ",".join(m.url for m in members)
     leases = {"scheduler": ("kube-system", "kube-scheduler"), "controller-manager": ("kube-system", "kube-controller-manager")}
     shutil.copytree(a.data / "kubeconfig", s.data / "kubeconfig", dirs_exist_ok=True)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""What happens to operators of a group: it shrinks and the power goes, disks are lost, an old copy of a directory comes
-back. Nothing that was acknowledged may be missing without a word, and there is a way out."""
+"""Accidents of a group: a power loss after shrinking, lost disks, and the return of an old copy of a directory. No acknowledged
+write may be lost silently, and the operator must be able to recover."""
 import re
 
 from server import *
@@ -9,7 +9,7 @@ from test_store_admin import Member, coxctl, maps, put_maps, revision, with_grou
 
 
 def copy_of(member, name):
-    """As a snapshot of the machine, it includes the file STORE."""
+    """Copies the member's data including the file STORE, as a snapshot of the machine would."""
     shutil.copytree(member.data / "store", member.home / name)
     shutil.copy(member.data / "STORE", member.home / f"{name}.note")
 
@@ -52,7 +52,7 @@ def swap(a, b):
 
 @with_group
 def test_the_last_member_comes_back_alone(s, group):
-    """Three become one; then it is killed. Those that were removed cannot tell it anything."""
+    """The group shrinks from three members to one, which is then killed. It must restart without the removed members."""
     one = group.members[1]
     put_maps(one, "three", 10)
     if group.leader() != 1:
@@ -72,7 +72,7 @@ def test_the_last_member_comes_back_alone(s, group):
 
 
 def test_the_same_snapshot_is_restored_again(s):
-    """No revision is given twice, and no watch from before goes on. A clock that was ahead gave higher revisions."""
+    """No revision is reused and no old watch continues, even if a clock that was ahead has produced higher revisions."""
     snapshot = s.home / "a.snap"
     put_maps(s, "saved", 5)
     coxctl(s, "store", "snapshot", "save", snapshot)
@@ -133,7 +133,7 @@ def test_a_copy_of_the_store_below_its_volume(s):
 
 
 def test_an_old_copy_of_the_store_of_a_single_api_server(s):
-    """The copy is taken while the api-server runs, so no count of starts could show it."""
+    """The copy is taken while the api-server runs, so the count of starts cannot reveal that it is old."""
     store, copy, newest = s.data / "store", s.home / "copy", s.home / "newest"
     s.process.send_signal(signal.SIGSTOP)
     os.waitpid(s.process.pid, os.WUNTRACED)
@@ -163,7 +163,7 @@ def test_a_restore_continues_above_revisions_that_are_ahead_of_the_clock(s):
     s.stop()
     ahead = int(time.time() + 86400) * 1_000_000
     note, given = s.data / "STORE", ahead
-    for _ in range(2):  # the second restore finds the same note, as after a crash
+    for _ in range(2):  # the second restore finds the same file STORE, as after a crash
         note.write_text(re.sub(r"revision \d+", f"revision {ahead}", note.read_text()))
         shutil.rmtree(s.data / "store")
         coxctl(s, "store", "snapshot", "restore", snapshot, "--data-dir", s.data)
@@ -186,10 +186,10 @@ def test_the_log_from_before_a_restore(s):
     s.stop(signal.SIGKILL)
     swap(lost / "raft", store / "raft")
     refuses_to_start(s, "is not the log of this store")
-    (store / "raft/ID").unlink()  # the log of an earlier release
+    (store / "raft/ID").unlink()  # earlier releases wrote no such file
     refuses_to_start(s, "is not the log of this store")
     swap(lost / "raft", store / "raft")
-    # Without both files, the directory is that of an earlier release. Without one, its first start was interrupted.
+    # If both files are missing, an earlier release wrote the directory. If one is missing, its first start was interrupted.
     for missing in ((), ("ID", "raft/ID"), ("ID",)):
         for name in missing:
             (store / name).unlink()
@@ -250,7 +250,7 @@ def test_the_way_out_of_a_lost_majority(s, group):
     one.launch()
     wait_until("it is ready, alone", 20, one.well)
     equal(len([n for n in maps(one) if n.startswith("m-")]), 30, "with everything")
-    two.launch()  # it comes back after all
+    two.launch()  # the member returns unexpectedly
     says(two, "belongs to cluster")
     put_maps(one, "alone", 5)
     equal(two.call("GET", MAPS).status, 503, "it has no part in the new cluster")
@@ -266,7 +266,7 @@ def test_the_way_out_of_a_lost_majority(s, group):
 
 @with_group
 def test_a_local_snapshot_after_a_crash_says_what_it_lacks(s, group):
-    """A member stores that an entry is committed only together with later entries."""
+    """A member persists its commit index only when it writes later entries."""
     one = group.members[group.leader()]
     put_maps(one, "m", 5)
     for member in (one, *(m for m in group.members.values() if m is not one)):
@@ -277,7 +277,7 @@ def test_a_local_snapshot_after_a_crash_says_what_it_lacks(s, group):
     status = one.call("GET", "/store/v1/status").json()
     said = run_coxctl(one, *ask)
     equal(said.returncode, 0, f"the snapshot is saved: {said.stderr}")
-    # An election just before the crash is the only way to have stored the last commit.
+    # The latest commit index is on disk only if an election happened just before the crash.
     equal("force-alone keeps these writes" in said.stderr, status["lastIndex"] > status["appliedIndex"], f"the warning: {status}")
 
 
@@ -309,7 +309,7 @@ def test_members_without_their_disks_begin_no_empty_cluster(s, group):
         says(member, "has an empty data directory, but member 1 has data of this group")
         says(member, "member force-alone")
     one.stop()
-    # The operator tells them not to wait for the member with the data. They stop serving when it comes back.
+    # The operator tells the empty members not to wait for the member with the data. They stop serving when that member returns.
     for member in (two, three):
         member.stop()
         shutil.rmtree(member.data / "store")
@@ -338,7 +338,7 @@ def test_members_without_their_disks_begin_no_empty_cluster(s, group):
 
 @with_group
 def test_an_old_copy_of_a_directory_is_refused(s, group):
-    """The leader dies at the same time, and the third member was away: only these two could tell."""
+    """Only the other two members could detect the old copy, but the leader dies at the same time and the third member was down."""
     leader = group.members[group.leader()]
     copied, away = (m for m in group.members.values() if m is not leader)
     put_maps(leader, "old", 5)
@@ -358,7 +358,7 @@ def test_an_old_copy_of_a_directory_is_refused(s, group):
     time.sleep(3)
     for member in (copied, away):
         check(not member.ready(), f"member {member.id} does not go on without what was acknowledged")
-    leader.launch()  # with one that has everything a majority is there again
+    leader.launch()  # the old leader has all writes, and restores the quorum
     for member in (leader, away):
         wait_until("it is ready", 30, member.well)
         equal(len([n for n in maps(member) if n.startswith("new-")]), 50, "everything that was acknowledged")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What an operator does with the store: backup and restore, members, comparing them. With real api-servers and coxctl."""
+"""Store administration: backup, restore, and changing and comparing members. Uses real api-servers and coxctl."""
 import random
 import re
 import threading
@@ -11,7 +11,7 @@ BUMP = 1_000_000_000
 
 
 def coxctl(s, *arguments, code=0, kubeconfig=None, timeout=60, warns=False):
-    """Returns what coxctl prints on stdout; with another `code` or with `warns`, on stderr."""
+    """Returns coxctl's stdout, or its stderr if `code` is not 0 or `warns` is set."""
     binary = pathlib.Path(s.binary).with_name("coxctl")
     done = subprocess.run([str(a) for a in (binary, "--kubeconfig", kubeconfig or s.data / "kubeconfig/admin.conf", *arguments)],
                           capture_output=True, text=True, timeout=timeout)
@@ -33,7 +33,7 @@ def put_maps(s, prefix, count, connection=None):
 
 
 class Load:
-    """Writers that note what was acknowledged, and how long the slowest write took."""
+    """Writers that record the acknowledged writes, and how long the slowest write took."""
 
     def __init__(self, s):
         self.s, self.stop, self.acknowledged, self.failed, self.slowest = s, threading.Event(), {}, [], 0.0
@@ -63,7 +63,7 @@ class Load:
 
 
 def restored_server(s, snapshot, *flags):
-    """Another api-server on what is restored from the file, with the same authority."""
+    """Restores the snapshot, and returns another api-server with that data and the same CA."""
     other = Server(s.binary)
     (other.data / "pki").mkdir(parents=True, mode=0o700)
     for name in ("ca.crt", "ca.key"):
@@ -80,7 +80,7 @@ def test_save_under_load_and_restore(s):
     wait_until("writers write", 30, lambda: len(load.acknowledged) > 200)
     known = dict(load.acknowledged)
     snapshot = s.home / "a.snap"
-    mine = s.home / "a.snap.part"  # of a download, for example
+    mine = s.home / "a.snap.part"  # an unrelated file, such as a partial download
     mine.write_text("mine")
     said = coxctl(s, "store", "snapshot", "save", snapshot)
     equal(mine.read_text(), "mine", "a file with a similar name")
@@ -162,7 +162,7 @@ def test_damage_is_refused(s):
 
 
 def test_a_restore_that_is_killed(s):
-    """At random moments: the directory is not there, or all of it is."""
+    """After a kill at a random moment, the store directory is either missing or complete."""
     connection = s.connect()
     for n in range(40):
         s.put_map(f"big-{n}", {"v": "y" * 900_000}, connection=connection)
@@ -178,7 +178,7 @@ def test_a_restore_that_is_killed(s):
     subprocess.run(command, check=True, capture_output=True)
     takes = time.monotonic() - began
     shutil.rmtree(target / "store")
-    s.data = target  # the same server, on what is restored
+    s.data = target  # the same server now uses the restored data
     rng = random.Random(int(os.environ.get("COXSWAIN_SEED", "20261121")))
     cut_off = whole = 0
     for _ in range(25):
@@ -188,7 +188,7 @@ def test_a_restore_that_is_killed(s):
         restoring.wait()
         if not (target / "store").exists():
             cut_off += 1
-            takes *= 1.05  # the machine may have become slower, so that none is whole
+            takes *= 1.05  # wait longer, or no restore might complete on a machine that has slowed down
             continue
         whole += 1
         takes *= 0.8
@@ -273,7 +273,7 @@ def test_a_reader_that_stops_costs_nothing(s):
     stuck = [begin_snapshot(s) for _ in range(3)]
     time.sleep(2)
     grown = resident_bytes(s.process) - before
-    # Each holds a block of every sorted run of RocksDB: here one value of 900 kB each.
+    # Each reader holds a block of every sorted run of RocksDB: here one value of 900 kB each.
     check(grown < 64 << 20, f"three readers of 108 MB who read nothing: {grown >> 20} MiB more")
     began = time.monotonic()
     put_maps(s, "meanwhile", 20, connection)
@@ -295,7 +295,7 @@ def test_a_save_that_is_cut_off_leaves_nothing(s):
     binary, snapshot = pathlib.Path(s.binary).with_name("coxctl"), s.home / "a.snap"
 
     def save_half():
-        """Stops it before it has half of the data. None: this process came too late."""
+        """Starts a save and suspends it before half of the data has arrived. Returns None if the save was too fast."""
         saving = subprocess.Popen([str(a) for a in (binary, "--kubeconfig", s.data / "kubeconfig/admin.conf", "store", "snapshot",
                                                     "save", snapshot)], stderr=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         wait_until("it has begun", 60, lambda: any(p.stat().st_size > 0 for p in snapshot.parent.glob("a.snap.*")) or saving.poll() is not None,
@@ -322,7 +322,7 @@ def test_a_save_that_is_cut_off_leaves_nothing(s):
 # ---- groups ----
 
 class Member(Server):
-    """An api-server of a group, in a directory of its own below the home of `s`, with the authority of `s`."""
+    """An api-server of a group, in a directory of its own below the home of `s`, with the CA of `s`."""
 
     def __init__(self, s, id, port, peer_port, flags):
         super().__init__(s.binary, s.home / f"member-{id}", flags)
@@ -376,7 +376,7 @@ def rows(table):
 
 
 def with_group(test):
-    """The server is started and stopped once: it makes the authority."""
+    """Gives the test a group. The default server is started once beforehand, to create the CA."""
     def run(s):
         s.start()
         s.stop()
@@ -440,7 +440,7 @@ def test_members_of_a_group(s, group):
 
 
 def break_committed_record(member):
-    """Flips a bit in the middle of what is surely committed."""
+    """Flips a bit in a part of the log that is certainly committed."""
     segment = sorted((member.data / "store/raft").glob("*.wal"))[-1]
     log = bytearray(segment.read_bytes())
     used = len(log.rstrip(b"\0"))
@@ -449,7 +449,7 @@ def break_committed_record(member):
 
 
 def replaced(group, old, by):
-    """Member `by` is in the place of `old`, started with the flags of `old`."""
+    """Starts member `by` with the flags of `old`, which it replaces, and waits until it votes."""
     member = group.members[old]
     member.launch()
     wait_until("it is ready", 30, member.well)
@@ -498,7 +498,7 @@ def test_a_damaged_member_gets_it_all_from_the_others(s, group):
     equal(set(maps(two)), set(maps(one)), "it has everything")
     equal(maps(two)["while-away-7"], maps(one)["while-away-7"], "to the byte")
 
-    # The same machine again, now with an empty disk; asked for twice, as if the first time had been cut off.
+    # The same machine returns with an empty disk. The command runs twice, as if the first run had been interrupted.
     two.stop(signal.SIGKILL)
     shutil.rmtree(two.data / "store")
     wait_until("the others lead", 20, lambda: coxctl(one, "store", "member", "replace", 4))
@@ -561,7 +561,7 @@ def test_save_and_restore_a_group(s, group):
     put_maps(one, "after", 20)
     wait_until("all agree", 20, lambda: "equal: 3 members" in coxctl(one, "store", "hash"))
 
-    # A new member has nothing at all: it must get the state, not just what was written since.
+    # A new member has no data, so it must get the whole state and not only the later writes.
     port, peer_port = free_port(), free_port()
     coxctl(one, "store", "member", "add", "four", "--peer-address", f"127.0.0.1:{peer_port}")
     four = Member(s, 4, port, peer_port, [])

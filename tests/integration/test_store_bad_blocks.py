@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A file of RocksDB gets a bad block. A running api-server repairs its state from memory, or at least passes it on."""
+"""A file of RocksDB gets a bad block. A running api-server repairs its state from memory, or at least sends it to other members."""
 from server import *
 from test_store_admin import coxctl, maps, restored_server
 from test_store_copies import add, count, launch, with_members

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Old copies of a store, and of its files, come back. The api-server that has one must not serve without acknowledged
-writes, and must not stop the members that have them."""
+"""Old copies of a store, and of its files, come back. The api-server with such a copy lacks acknowledged writes. It must neither
+serve nor stop the members that have those writes."""
 from server import *
 from test_store_accidents import copy_of, put_back, says, swap, is_refused
 from test_store_admin import Group, coxctl, maps, put_maps
@@ -80,7 +80,7 @@ def test_an_image_of_the_only_voter(one, two, three):
     one.stop(signal.SIGKILL)
     put_back(one, "image")
     one.launch()
-    says(one, "an old copy")  # there are two messages: it may first hear of a new leader
+    says(one, "an old copy")  # either of two messages may appear, because the member may first hear of a new leader
     serves_nothing(one)
     for member in (two, three):
         wait_until(f"member {member.id} takes writes", 30, lambda: member.put_map(f"by-{member.id}", {}).status in (201, 409))
@@ -89,7 +89,7 @@ def test_an_image_of_the_only_voter(one, two, three):
 
 @with_members(1, 2, 3)
 def test_a_copy_of_the_only_voter_from_before_its_address_changed(one, two, three):
-    """It refuses connections while it looks for its original at the old address, so the others cannot stop it yet."""
+    """The copy refuses connections while it looks for its original at the old address, so the others cannot stop it yet."""
     one.flags[-1] = f"1=127.0.0.1:{free_port()}"
     launch(one)
     one.stop()
@@ -143,7 +143,7 @@ def test_a_copy_from_before_the_group(one, two):
     put_maps(two, "new", 20)
     one.stop(signal.SIGKILL)
     put_back(one, "backup")
-    for _ in range(2):  # the second start finds the file MEMBER of the first one
+    for _ in range(2):  # the second start finds the file MEMBER that the first start wrote
         one.launch()
         says(one, "a copy from before its group?")
         serves_nothing(one)
@@ -152,7 +152,7 @@ def test_a_copy_from_before_the_group(one, two):
 
 @with_members(1, 2, 3)
 def test_a_copy_that_was_forced_alone_does_not_stop_the_originals(one, two, three):
-    """As when an upgrade is tried on a copy. It keeps calling the members that its flags name."""
+    """An operator may do this to try an upgrade. The copy keeps calling the members that its flags name."""
     launch(one, two, three)
     put_maps(three, "old", 5)
     three.stop()
@@ -173,7 +173,7 @@ def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
     launch(one)
     copy.flags = [*one.flags[:-1], f"1={copy.peer}"]
     for _ in range(2):  # the first start must not forget the address of the original
-        one.process.send_signal(signal.SIGSTOP)  # it answers late
+        one.process.send_signal(signal.SIGSTOP)  # delays this member's answer
         copy.launch()
         time.sleep(1)
         one.process.send_signal(signal.SIGCONT)
@@ -187,7 +187,7 @@ def test_a_copy_of_the_only_voter_beside_its_original(one, copy):
 def test_the_earlier_machine_of_the_only_voter_comes_back(earlier, two, moved):
     """The member at the new address has the newest writes, so it must not take itself for the copy."""
     earlier.flags[-1] = f"1={earlier.peer}"
-    earlier.flags[:0] = ["--election-timeout-ms", "300"]  # a moved member waits for 15 of them
+    earlier.flags[:0] = ["--election-timeout-ms", "300"]  # a moved member waits for 15 election time-outs
     launch(earlier)
     earlier.stop()
     shutil.copytree(earlier.data, moved.data, dirs_exist_ok=True)
@@ -195,7 +195,7 @@ def test_the_earlier_machine_of_the_only_voter_comes_back(earlier, two, moved):
     launch(moved)
     put_maps(moved, "new", 5)
     launch(earlier)
-    coxctl(moved, "store", "member", "add", "two", "--peer-address", two.peer)  # it looks for its original again
+    coxctl(moved, "store", "member", "add", "two", "--peer-address", two.peer)  # the moved member then looks for its original again
     two.flags[-1] = f"1={moved.peer},2={two.peer}"
     two.flags += ["--initial-cluster-state", "existing", "--cluster-id", moved.call("GET", "/store/v1/status").json()["clusterId"]]
     two.launch()
@@ -205,7 +205,7 @@ def test_the_earlier_machine_of_the_only_voter_comes_back(earlier, two, moved):
 
 
 def wait_for_record(leader, witness):
-    """The leader records every two seconds what the members have confirmed."""
+    """Waits until the leader has recorded the members' confirmations, which it does every two seconds."""
     for step in range(10):
         put_maps(leader, f"step-{step}", 1)
         time.sleep(0.5)
@@ -272,7 +272,7 @@ def newest_segment(s):
 
 
 def test_the_open_file_of_the_log_is_replaced(s):
-    """As rsync does when it is run in the wrong direction."""
+    """rsync replaces the file in this way when it is run in the wrong direction."""
     shutil.copy(newest_segment(s), s.home / "copy")
     put_maps(s, "new", 5)
     os.rename(s.home / "copy", newest_segment(s))
@@ -338,7 +338,7 @@ def test_the_old_majority_after_force_alone(one, two, three):
         says(member, "which was given up")
         equal(member.call("GET", MAPS).status, 503, f"a list at member {member.id}")
     put_maps(one, "alone", 1)
-    for member in (one, two, three):  # the way back that the message names
+    for member in (one, two, three):  # follows the recovery steps in the message
         member.stop(signal.SIGKILL)
     launch(two, three)
     equal(count(two, "old-"), 5, "the old cluster has its data")

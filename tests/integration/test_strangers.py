@@ -67,7 +67,7 @@ def test_strangers_take_nothing_from_clients_with_tokens(s):
     anonymous, held = s.tls(None), []
 
     def begin():
-        """Sends a header whose body never comes. False: the server has no room for it."""
+        """Sends a header whose body never comes. Returns false if the server has no capacity for the request."""
         held.append(s.raw(anonymous))
         held[-1].sendall(f"GET /livez HTTP/1.1\r\nHost: a\r\nX: {'x' * 17_000}\r\nExpect: 100-continue\r\nContent-Length: 10\r\n\r\n".encode())
         line = first_line(held[-1])
@@ -77,7 +77,7 @@ def test_strangers_take_nothing_from_clients_with_tokens(s):
     try:
         check(not all(begin() for _ in range(200)), "the strangers of one address have a limit")
         review = json.dumps({"spec": {"resourceAttributes": {"name": "x" * 100_000}}})
-        # In one piece, so that the first part of the body arrives before the server knows its sender.
+        # Send in one piece, so that the first part of the body arrives before the server knows its sender.
         held.append(s.raw(anonymous))
         held[-1].sendall(f"POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {token}\r\n"
                          f"Content-Type: application/json\r\nContent-Length: {len(review)}\r\n\r\n{review}".encode())
@@ -111,7 +111,7 @@ def test_costly_first_messages(s):
             equal(greeted, not lists, f"whether a hello with {lists} is accepted")
             connection.close()
         used = s.processor_seconds() - before
-        check(used < 0.5, f"20 hellos with {lists} took {used} s of processor time")  # without limits: 1.7 and 2.9
+        check(used < 0.5, f"20 hellos with {lists} took {used} s of processor time")  # without the limits, the cases take 1.7 s and 2.9 s
 
 
 def test_costly_certificates(s):
@@ -130,7 +130,7 @@ def test_costly_certificates(s):
             answer = "none"
         equal(answer, "none", "the answer to a client that shows certificates with elliptic curves of its own")
         used = s.processor_seconds() - before
-        check(used < 0.3, f"certificates took {used} s of processor time")  # 0.6 if they are read
+        check(used < 0.3, f"certificates took {used} s of processor time")  # parsing the certificates would take 0.6 s
     check(s.ready(), "the server is well")
 
 

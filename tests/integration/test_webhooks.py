@@ -1,4 +1,4 @@
-"""Admission webhooks: what they see of requests, and what their answers do."""
+"""Admission webhooks: the requests that they receive, and the effects of their responses."""
 from backends import *
 
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/%swebhookconfigurations"
@@ -26,7 +26,7 @@ class Webhooks(Backend):
         self.s, self.functions, self.seen = s, {}, []
 
     def add(self, kind, name, function, *rules, **more):
-        """function(request) returns what its response has besides `allowed: true`."""
+        """Adds a webhook. function(request) returns the fields of the response in addition to `allowed: true`."""
         self.functions[name] = function
         webhook = {"name": f"{name}.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": list(rules),
                    "clientConfig": {"url": f"https://127.0.0.1:{self.port}/{name}", "caBundle": ca_bundle(self.s)}, **more}
@@ -153,7 +153,7 @@ def test_the_server_starts_while_a_webhook_for_everything_is_gone(s):
         "name": "x.example.com", "sideEffects": "None", "admissionReviewVersions": ["v1"], "rules": [rule("*/*", group="*")],
         "clientConfig": {"service": {"namespace": "default", "name": "gone"}}}]})
     s.stop()
-    s.port = 0  # so the server has to write its Endpoints
+    s.port = 0  # a new port forces the server to update its Endpoints
     s.start()
     wait_until("the server is ready", 30, s.ready)
     equal(s.call("GET", f"{DEFAULT}/endpoints/kubernetes").json()["subsets"][0]["ports"][0]["port"], s.port, "its port")

@@ -64,7 +64,7 @@ class SchemaWriter {
         "namespace coxswain::api::schema {\nnamespace {\n\nextern const Type kTypes[" +
         std::to_string(catalogue_.schemas.size()) + "];\n\n";
     out += lists_.text() + "\n" + fields_ + "\n";
-    // constinit: no code at start, and other units' initialisers may use the table.
+    // constinit avoids dynamic initialization, so initializers in other units can use the table.
     out += "constinit const Type kTypes[" + std::to_string(catalogue_.schemas.size()) + "] = {\n" + types_ +
            "};\n\n";
     out += columns_ + "\nconstinit const Resource kResources[] = {\n" + resources_ + "};\n\n";

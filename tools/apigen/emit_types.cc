@@ -61,8 +61,8 @@ std::string element_type(const Catalogue& catalogue, const Field& field) {
   return "";
 }
 
-// Optional structs are on the heap. A volume has thirty of them and uses one: in place, they would take 160
-// times the memory of its JSON text.
+// Optional structs are on the heap. A volume has thirty of them and uses one: stored inline, they would take
+// 160 times the memory of its JSON text.
 bool is_boxed(const Schema& schema, const Field& field) {
   return field.container == Container::kOne && field.kind == Kind::kStruct &&
          (field.pointer || field.ref == schema.name);
@@ -91,9 +91,9 @@ bool is_type_meta(const Schema& schema, const Field& field) {
          !schema.fields.empty();
 }
 
-// Kinds, and structs with more members than this, together with those of the structs in them, are copied,
-// moved and destroyed by functions in the library. Otherwise every file that uses a ReplicaSet would compile
-// the copying of all that a pod can have.
+// Kinds, and structs with more members than this (counting nested members), get out-of-line copy, move and
+// destructor functions. Otherwise every file that uses a ReplicaSet would compile the code that copies a
+// whole pod.
 constexpr int kInlineMembers = 6;
 
 class TypesWriter {
@@ -107,7 +107,8 @@ class TypesWriter {
   }
 
  private:
-  // Sorts the schemas of one group version, so that each struct comes after those that it holds by value.
+  // Sorts the schemas of one group version, so that each struct comes after the structs that it holds by
+  // value.
   std::vector<const Schema*> ordered(const std::vector<const Schema*>& schemas) const {
     std::vector<const Schema*> out;
     std::set<const Schema*> done;
@@ -154,7 +155,7 @@ class TypesWriter {
     write_sources(stem, ns, order);
   }
 
-  // Codecs in parts of similar size, so that the compiler can work on several at once.
+  // Splits the codecs into files of similar size, so that they compile in parallel.
   void write_sources(const std::string& stem, const std::string& ns,
                      const std::vector<const Schema*>& order) {
     const std::string head =
@@ -190,9 +191,10 @@ class TypesWriter {
     return std::nullopt;
   }
 
-  // How many members with a destructor of their own the compiler meets when it copies the struct inline.
+  // Counts the members with non-trivial destructors that an inline copy of the struct involves.
   int inline_members(const Schema& schema) const {
-    const auto [known, first] = inline_members_.try_emplace(&schema, 1);  // 1: a struct that contains itself
+    // The initial 1 ends the recursion for a struct that contains itself.
+    const auto [known, first] = inline_members_.try_emplace(&schema, 1);
     if (!first) return known->second;
     int count = 0;
     for (const Field& field : schema.fields) {

@@ -1,4 +1,4 @@
-// A bad catalogue is refused with the line that is wrong.
+// The error for an invalid catalogue names the faulty line.
 #include <catch2/catch.hpp>
 
 #include <filesystem>
@@ -60,7 +60,7 @@ TEST_CASE("a good catalogue loads") {
   CHECK(thing->fields.at(0).patch_merge_key == "name");
 }
 
-TEST_CASE("a bad catalogue says where and what") {
+TEST_CASE("the error for a bad catalogue names the line and the problem") {
   struct Case {
     const char* from;
     const char* to;

@@ -43,7 +43,8 @@ struct Field {
   std::vector<std::string> list_map_keys;
   bool map_atomic = false;
   int protobuf = 0;
-  int protobuf_inline = 0;  // numbers of the messages around it, a byte each, outermost highest
+  // The field numbers of the enclosing messages, one byte each. The outermost is the highest byte.
+  int protobuf_inline = 0;
   std::string feature_gate;
   std::string description;
   int line = 0;
@@ -67,7 +68,7 @@ struct Schema {
   std::string description;
   bool map_atomic = false;
   std::vector<Field> fields;
-  std::vector<Resource> resources;  // kinds that this schema is the body of
+  std::vector<Resource> resources;  // the kinds that use this schema
   int line = 0;
 
   std::string package() const;  // "core"
@@ -81,7 +82,7 @@ struct Catalogue {
   const Schema* find(const std::string& name) const;
 };
 
-// Reads and checks; the error says `file:line: what is wrong`.
+// Reads and validates the catalogue. An error has the form `file:line: what is wrong`.
 Result<Catalogue> load_catalogue(const std::string& path);
 
 // File contents by name, relative to the output folder.

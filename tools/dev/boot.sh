@@ -60,7 +60,7 @@ cluster_boot() {
       say "Root then runs the scripts in $COXSWAIN_ROOT and the programs in $BUILD_DIR: keep them there, and let no untrusted user change them."
       ;;
     off) if boot_is_on; then boot_off; else say "the cluster in $COXSWAIN_HOME does not start after a reboot"; fi ;;
-    # The sources may be in the middle of a change, so it runs the programs of the last build.
+    # The sources may be in the middle of a change, so a boot runs the programs of the last build.
     start) home_is_ours || fail_without_cluster; AS_BUILT=yes cluster_up ;;
     *) fail "usage: ./dev boot on | off" ;;
   esac

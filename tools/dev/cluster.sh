@@ -33,7 +33,8 @@ daemon_arguments() {
       ;;
     scheduler) printf '%s\n' --kubeconfig "$conf/$1.conf" ;;
     kube-proxy)
-      # Machines beside this one must not reach the databases in its pods. Containers in other Docker networks may in any case.
+      # Neighbouring machines must not reach databases in this machine's pods. Containers in other Docker networks can reach them
+      # anyway.
       printf '%s\n' --kubeconfig "$conf/kube-proxy.conf" --node-name "$node" --cluster-cidr 10.244.0.0/16 \
         --client-cidrs none --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)"
       ;;
@@ -41,7 +42,7 @@ daemon_arguments() {
       printf '%s\n' --kubeconfig "$conf/coxswain-dns-$node.conf" --node-name "$node" --node-ip "$(node_ip)" --cluster-dns "$CLUSTER_DNS" \
         --client-cidrs 10.244.0.0/16 --resolv-conf "$(node_resolv_conf)"
       ;;
-    cloud-controller-manager) # there is only one, and an election would write to the disk all the time
+    cloud-controller-manager) # only one instance runs, and an election would write to the disk all the time
       printf '%s\n' --kubeconfig "$conf/$1.conf" --no-leader-elect --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)"
       ;;
     coxswain-ingress)
@@ -49,7 +50,8 @@ daemon_arguments() {
         --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)"
       ;;
     kubelet)
-      # Kubernetes' limits of 10 and 15 % are for servers: many disks of laptops are fuller, and would take no pods.
+      # Kubernetes' eviction thresholds of 10 and 15 % suit servers. Many laptops have less free disk space, and would run no
+      # pods.
       printf '%s\n' --eviction-hard 'memory.available<100Mi,nodefs.available<1Gi,nodefs.inodesFree<5%,imagefs.available<1Gi,imagefs.inodesFree<5%' \
         --kubeconfig "$conf/kubelet-$node.conf" --node-name "$node" --node-ip "$(node_ip)" \
         --reserved-ports "$(reserved_ports | sort -nu | paste -sd,)" \
@@ -60,8 +62,9 @@ daemon_arguments() {
   esac
 }
 
-# store_quota: prints how many bytes the objects of the cluster may take in the memory of an api-server. Its own limit is a third of the
-# machine's memory, and here the other daemons are on the same machine. They keep copies of many objects, which can take nine times as much.
+# store_quota: prints how many bytes the objects of the cluster may take in the memory of an api-server. The default, a third of
+# the machine's memory, is too high here, because the other daemons share the machine. They cache many objects, which can take
+# nine times as much.
 store_quota() {
   local quota=$(($(memory_mb) / 16))
   [ $quota -ge 256 ] || quota=256
@@ -99,7 +102,7 @@ reserved_ports() {
   done
 }
 
-# daemon_listens NAME: the addresses that it serves others at, one a line. The supervisor keeps them while the daemon
+# daemon_listens NAME: prints the daemon's listening addresses, one per line. The supervisor keeps them bound while the daemon
 # restarts, so that no other program can take them.
 daemon_listens() {
   case "$1" in
@@ -110,12 +113,12 @@ daemon_listens() {
   case "$1" in api-server*) ! in_group || say "0.0.0.0:$COXSWAIN_PORT" ;; esac
 }
 
-# daemon_check NAME: the command, one word a line, that fails when a restart would help.
+# daemon_check NAME: prints the daemon's liveness check, one word per line. The check fails when a restart would help.
 daemon_check() {
   local program=$BUILD_DIR/bin/coxswain-supervisor
   case "$1" in
     dockerd | node-*) ;;
-    # It fails only when a restart helps. The socket is used because other users can keep the HTTPS port busy.
+    # This check fails only when a restart helps. The socket is used because other users can keep the HTTPS port busy.
     api-server | api-server-*) printf '%s\n' "$program" ask "$(health_socket "$1")" ;;
     # Any answer is good enough: a restart does not repair the problems that these daemons report, such as a missing Docker.
     *) printf '%s\n' "$program" ask --any-status "$(health_socket "$1")" ;;
@@ -159,7 +162,7 @@ daemon_await() {
   earlier=$(state_value "$name" failures) || true # the user may have removed the cause of these failures
   until daemon_current "$name" && daemon_ready "$name" >/dev/null 2>&1; do
     failures=$(state_value "$name" failures) || true
-    [ "${failures:-0}" -ge "${earlier:-0}" ] || earlier=0 # the supervisor counts from the beginning for a new command
+    [ "${failures:-0}" -ge "${earlier:-0}" ] || earlier=0 # the supervisor resets the count for a new command
     if cmp -s "$RUN/$name.started" "$RUN/wanted/$name" && [ "${failures:-0}" -ge 3 ] && [ "$failures" != "$earlier" ]; then
       stage_done "failed"
       daemon_failure "$name" | cut -c1-300 | sed -n 1,8p >&2
@@ -259,7 +262,7 @@ check_ingress_ports() {
 # stop_unwanted: stops api-servers whose folder was deleted.
 stop_unwanted() {
   local file name wanted
-  wanted=" $({ daemons; extra_nodes; } | paste -sd' ') dockerd " # not with `grep -q`, which ends at the first match and makes `daemons` fail
+  wanted=" $({ daemons; extra_nodes; } | paste -sd' ') dockerd " # `grep -q` would exit at the first match and make `daemons` fail
   for file in "$RUN"/wanted/*; do
     name=${file##*/}
     [ -f "$file" ] && [[ $wanted != *" $name "* ]] || continue
@@ -335,7 +338,8 @@ cluster_down() {
   machine_release "$stopped"
   daemon_stop dockerd || true
   supervisor_stop
-  # The processes of removed containers end a moment later. Those of the user may go on, unless the data of Docker is deleted.
+  # The processes of removed containers end a moment later. The user's containers may keep running, unless the data of Docker is
+  # deleted.
   wait_for 2 docker_containers_ended || docker_end_empty_shims
   wait_for 2 docker_containers_ended || [ "$purge" = no ] || [ -n "$things" ] || wait_for 10 docker_containers_ended ||
     fail "containers of the Docker in $COXSWAIN_HOME still run, so nothing was deleted: run this again"
@@ -381,7 +385,7 @@ cluster_status() {
   fi
 }
 
-# daemon_memory NAME PID: prints how much memory it has. The process of an extra node is only a shell.
+# daemon_memory NAME PID: prints how much memory the daemon uses. The process of an extra node is only a shell.
 daemon_memory() { if [[ $1 == node-* ]]; then printf -- -; else awk '/^VmRSS/ { printf "%d MiB", $2 / 1024 }' "/proc/$2/status"; fi; }
 
 # status_problems: prints why daemons crashed, and problems that the user must solve.

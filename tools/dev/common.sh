@@ -64,8 +64,8 @@ wait_for() {
   done
 }
 
-# show_waiting BEGAN: prints a dot for each 5 s since then, so that a long wait does not look like a standstill. BEGAN is a value of
-# SECONDS. It is called again and again.
+# show_waiting BEGAN: prints a dot for every 5 s since BEGAN, a value of SECONDS, so that a long wait does not look like a hang.
+# Call it repeatedly.
 show_waiting() {
   local due=$(((SECONDS - $1) / 5))
   [ "${DOTS_OF:-}" = "$1" ] || DOTS_OF=$1 DOTS=0

@@ -4,8 +4,8 @@
 PROGRAMS="api-server controller-manager scheduler kubelet kube-proxy coxswain-dns cloud-controller-manager coxswain-ingress coxctl coxswain-supervisor"
 RUN=$COXSWAIN_HOME/run
 
-# process_start PID: prints when the process was started, which tells it from a later process with the same number. Returns false when it
-# has ended.
+# process_start PID: prints when the process was started, which distinguishes it from a later process with the same pid. Returns
+# false when it has ended.
 process_start() {
   local stat
   [[ $1 =~ ^[1-9][0-9]*$ ]] && { stat=$(cat "/proc/$1/stat"); } 2>/dev/null || return 1
@@ -15,7 +15,7 @@ process_start() {
   [ "$1" != Z ] && printf '%s' "${20}"
 }
 
-# same_process PID STARTED BOOT: true if the process runs, and is not a later process with the same number.
+# same_process PID STARTED BOOT: true if the process runs, and is not a later process with the same pid.
 same_process() { [ "$3" = "$(cat /proc/sys/kernel/random/boot_id)" ] && [ "$(process_start "$1")" = "$2" ] && [ -n "$2" ]; }
 
 # state_value NAME KEY: prints a value from the state file that the supervisor keeps for a daemon.
@@ -97,7 +97,7 @@ process_stop() { # process_stop PID: SIGTERM, and SIGKILL after 20 s
 
 supervisor_pid() { daemon_pid supervisor; }
 
-# supervisor_start: starts the supervisor, and replaces one of another release. The daemons keep running meanwhile.
+# supervisor_start: starts the supervisor, replacing a supervisor of another release. The daemons keep running meanwhile.
 supervisor_start() {
   local program=$BUILD_DIR/bin/coxswain-supervisor pid version
   local start=("$program" "$RUN") scope=(systemd-run --quiet --scope --slice=system.slice --property=TasksMax=infinity --property=Delegate=yes --)
@@ -109,8 +109,8 @@ supervisor_start() {
     stop_unsupervised
   fi
   mkdir -p "$RUN" "$COXSWAIN_HOME/logs"
-  # A desktop ends all processes that were started in its terminals when the user logs out, also those of root. It leaves a scope alone.
-  # When memory is short and the kernel ends one process of a scope, systemd ends all others, too, unless the scope is delegated.
+  # At logout, a desktop kills all processes that were started in its terminals, even root's, unless they have their own systemd
+  # scope. The scope is delegated, because systemd would otherwise stop all its processes when the OOM killer ends one of them.
   if "${scope[@]}" true >/dev/null 2>&1; then start=("${scope[@]}" "${start[@]}"); fi
   setsid "${start[@]}" >>"$COXSWAIN_HOME/logs/supervisor.log" 2>&1 </dev/null &
   disown
@@ -127,8 +127,8 @@ supervisor_stop() {
   rm -f "$RUN"/supervisor.{state,program}
 }
 
-# stop_unsupervised: stops daemons that an earlier release started without a supervisor. They are known by their pid file, their name, and
-# an argument with the data directory: after a reboot the number may be that of a kubelet or kube-proxy of another cluster.
+# stop_unsupervised: stops daemons that an earlier release started without a supervisor. They are known by their pid file, their
+# name, and an argument with the data directory: after a reboot the pid may belong to a kubelet or kube-proxy of another cluster.
 stop_unsupervised() {
   local file name pid command
   for file in "$RUN"/*.pid; do

@@ -16,17 +16,17 @@ docker_socket() {
 
 docker_answers() { [ -S "$1" ] && ask --unix-socket "$1" http://localhost/_ping >/dev/null 2>&1; }
 
-# A script that prints the process of a dockerd in this network namespace that is not our own one, which uses the folder $run. It has one
-# line.
+# A one-line script that prints the pid of a foreign dockerd in this network namespace. Our own dockerd uses the folder $run.
 OTHER_DOCKERD='for process in /proc/[0-9]*; do [ "$(cat "$process/comm")" = dockerd ] && [ "$(stat -c %u "$process")" = 0 ] && '\
 '[ "$(readlink "$process/ns/net")" = "$(readlink /proc/self/ns/net)" ] && '\
 '! tr "\0" "\n" <"$process/cmdline" | grep -qxF "$run/dockerd-own.pid" && basename "$process" && break; done 2>/dev/null'
 
-# The command that starts dockerd. Two dockerds in one network namespace delete each other's packet rules, so it fails beside another one,
-# unless containers of our own dockerd run. Then it waits until the containerd of an earlier dockerd has ended, and deletes the pid files of
-# both: dockerd does not start when the process ids in them belong to other processes now.
-# A registry can fill the memory of dockerd. Then the kernel ends it before smaller programs, and not last like the other daemons:
-# containers go on without it (--live-restore).
+# The command that starts dockerd. It fails if another dockerd runs, because two dockerds in one network namespace delete each
+# other's packet rules. The exception is when our own dockerd still has running containers.
+# The command waits until the containerd of an earlier dockerd has ended, and deletes both pid files, because dockerd does not
+# start if their pids have been reused.
+# Unlike the other daemons, dockerd is not protected from the OOM killer: a registry can fill its memory, and containers keep
+# running without it (--live-restore).
 DOCKERD='run=$0
 other=$('$OTHER_DOCKERD')
 if [ -n "$other" ] && ! grep -lszxF -f - /proc/[0-9]*/cmdline <<<"$run/docker/containerd/containerd.sock" | xargs -r stat -c %u | grep -qx 0; then '\
@@ -47,7 +47,7 @@ docker_start() {
   if ! docker_socket >/dev/null; then
     [ -z "${COXSWAIN_DOCKER:-}" ] || fail "no Docker answers at $COXSWAIN_DOCKER: start it, or unset COXSWAIN_DOCKER"
     if other=$(docker_of_others); then
-      # It may be starting, as after a reboot or its installation.
+      # The other dockerd may still be starting, for example after a reboot or its installation.
       say "waiting for the dockerd that runs already (process $other) ..."
       wait_for 30 docker_socket >/dev/null ||
         fail "a dockerd runs (process $other), but does not answer at /var/run/docker.sock. A second one would damage the network of its" \
@@ -56,7 +56,7 @@ docker_start() {
       docker_start_own
     fi
   fi
-  # When another Docker has taken the place of our own one, the supervisor must not try to start that one again and again.
+  # When another Docker has replaced our dockerd, the supervisor must stop restarting ours.
   docker_answers "$RUN/docker.sock" || daemon_stop dockerd || true
 }
 
@@ -91,7 +91,7 @@ docker_end_empty_shims() {
   done
 }
 
-# docker_users_things: prints what the user has in our own dockerd, one thing a line, after it has removed the pods of the cluster there.
+# docker_users_things: removes the cluster's pods from our own dockerd, and prints the user's remaining objects, one per line.
 # Starts dockerd if necessary. Returns false when dockerd does not answer.
 docker_users_things() {
   local socket=$RUN/docker.sock
@@ -102,8 +102,8 @@ docker_users_things() {
   "$COXSWAIN_ROOT/tools/dev/docker-things" "$socket"
 }
 
-# docker_api_version SOCKET: prints 1.41 (Docker 20.10), or the oldest version of the API after it that this Docker takes. Docker 29.0
-# refuses those before 1.44.
+# docker_api_version SOCKET: prints the oldest API version that this Docker accepts, but at least 1.41 (Docker 20.10). Docker 29.0
+# refuses versions before 1.44.
 docker_api_version() {
   { say 1.41; ask --unix-socket "$1" http://localhost/version | sed -n 's/.*"MinAPIVersion": *"\([0-9.]*\)".*/\1/p'; } | sort -V | tail -1
 }

@@ -22,7 +22,7 @@ class Refused(SystemExit):
 
 @functools.lru_cache(maxsize=None)
 def api_version(path):
-    """1.41 (Docker 20.10), or the oldest version after it that this Docker takes: 29.0 refuses those before 1.44."""
+    """Returns the oldest API version that this Docker accepts, but at least 1.41 (Docker 20.10). Docker 29.0 needs 1.44."""
     connection = UnixConnection(path)
     connection.request("GET", "/version")
     oldest = json.loads(connection.getresponse().read())["MinAPIVersion"]

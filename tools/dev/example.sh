@@ -73,7 +73,7 @@ example_up() {
   fi
 }
 
-# example_commands KUBECTL: prints commands to try, one per line, that work with what the user has left of the example.
+# example_commands KUBECTL: prints commands to try, one per line, that work with the remaining parts of the example.
 example_commands() {
   local kubectl="$1 -n guestbook" file path
   if [ -n "$EXAMPLE_URL" ]; then
@@ -89,7 +89,7 @@ example_commands() {
     if [ "$COXSWAIN_HOME" = "$DEFAULT_HOME" ]; then
       say "$1 apply -f $file    # installs the example again"
     else
-      # With the folder for the entries in the data directory of this cluster.
+      # The command puts the folder for the entries into the data directory of this cluster.
       # shellcheck disable=SC2001
       path=$(sed 's/[&|\\]/\\&/g' <<<"$COXSWAIN_HOME")
       say "sed $(quoted "s|$DEFAULT_HOME|$path|") $file | $1 apply -f -    # installs the example again"

@@ -18,7 +18,7 @@ api_server_port() {
 }
 peer_address() { printf '127.0.0.1:%s' $((COXSWAIN_PEER_PORT + $(api_server_number "$1") - 1)); }
 
-api_server_arguments() { # of NAME, one a line
+api_server_arguments() { # api_server_arguments NAME: prints one argument per line
   printf '%s\n' --data-dir "$(api_server_dir "$1")" --secure-port "$(api_server_port "$1")" --advertise-address "$(node_ip)"
   # Kubeconfigs use a loopback address, so that they work in any network.
   printf '%s\n' --control-plane-endpoint "127.0.0.1:$COXSWAIN_PORT"
@@ -97,8 +97,8 @@ group_remove() {
   rm -rf --one-file-system -- "$dir"
 }
 
-# group_leave NAME: removes a member. Returns false until the group has confirmed the removal. The removal is repeated whatever the
-# list says, because the list of one api-server may be ahead of the others.
+# group_leave NAME: removes a member. Returns false until the group has confirmed the removal. The removal is repeated regardless
+# of the member list, because the list of one api-server may be ahead of the others.
 group_leave() {
   local id
   id=$(coxctl store member list 2>/dev/null | awk -v name="$1" '$2 == name { id = $1 } END { print id }') || return 1

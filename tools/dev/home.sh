@@ -7,7 +7,7 @@ HOME_MARKER=.coxswain-home
 HOME_ENTRIES=(pki kubeconfig store store.lock STORE STORE.tmp NEW-CLUSTER 'store.replaced-*' 'store.before-force-alone*' kubelet logs run docker LOCK 'api-server-[2-9]'
   'node-[2-9]' node-name example-applied example-guestbook settings settings.new)
 
-# home_foreign_entries: prints the names of all other files in the data directory.
+# home_foreign_entries: prints the names of the files in the data directory that do not belong to a cluster.
 home_foreign_entries() {
   local path name pattern known
   for path in "$COXSWAIN_HOME"/* "$COXSWAIN_HOME"/.[!.]*; do
@@ -44,8 +44,9 @@ This shows its process: lslocks | grep $(quoted "$file")"
   done
 }
 
-# home_check_owner: ends with an error when another user can change what ./dev and the daemons read. Such a user would be root: the
-# folder says which programs run. The folders of pods, images and the store have their own owners and are not searched.
+# home_check_owner: ends with an error when another user can change the files that ./dev and the daemons read. Such a user could
+# become root, because these files decide which programs run. The folders of pods, images and the store have their own owners and
+# are not searched.
 home_check_owner() {
   local pattern found paths=("$COXSWAIN_HOME")
   for pattern in "${HOME_ENTRIES[@]}" "$HOME_MARKER"; do
@@ -132,9 +133,9 @@ home_mounts() {
 }
 
 # home_unmount: unmounts the volumes of pods and the mounts of our own dockerd, which stay when both have stopped. A disk that the
-# user mounted there, for example at docker/volumes, stays mounted, and so does all that containers of the user need, which go on
-# without dockerd. The outer mounts come first, and each is made private before it is unmounted: otherwise disks that are mounted below
-# a hostPath volume would be unmounted on the host, too.
+# user mounted there, for example at docker/volumes, stays mounted, and so do the mounts of the user's containers, which keep
+# running without dockerd. The outer mounts come first, and each is made private before it is unmounted: otherwise disks that are
+# mounted below a hostPath volume would be unmounted on the host, too.
 home_unmount() {
   local point docker=stopped MOUNTS
   home_is_ours || return 0
@@ -149,7 +150,7 @@ home_unmount() {
       docker/*/* | run/docker/*) [ $docker = stopped ] || continue ;;
       *) continue ;;
     esac
-    mount --make-rprivate -- "$point" 2>/dev/null || continue # it was unmounted together with an outer mount
+    mount --make-rprivate -- "$point" 2>/dev/null || continue # an outer unmount has already removed this mount
     umount -R -- "$point" 2>/dev/null || umount -l -- "$point" || true
   done
   # This fails when a disk of the user is mounted below.
@@ -159,9 +160,9 @@ home_unmount() {
   fi
 }
 
-# home_purge [THINGS]: deletes the files of the cluster, and the folder if nothing else is in it. It deletes nothing while anything is
-# mounted below the folder, because a volume of a pod may be a folder of the user. THINGS is what the user has in our own dockerd: if there
-# is anything, the data of dockerd stays, with the marker, so that the next `up` uses it.
+# home_purge [THINGS]: deletes the files of the cluster, and the folder if nothing else is in it. It deletes nothing while
+# anything is mounted below the folder, because a volume of a pod may be a folder of the user. THINGS lists the user's objects in
+# our own dockerd. If there are any, the data of dockerd stays, with the marker, so that the next `up` uses it.
 home_purge() {
   local things=${1:-} pattern path others point MOUNTS
   [ -e "$COXSWAIN_HOME" ] || { say "nothing to remove: $COXSWAIN_HOME does not exist"; return 0; }

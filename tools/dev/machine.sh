@@ -50,7 +50,7 @@ machine_claim() {
   printf '%s' "$COXSWAIN_HOME" >"$MACHINE/home"
 }
 
-# machine_hint: says where the cluster is that runs, for shells in which COXSWAIN_HOME is not set.
+# machine_hint: prints the location of the running cluster, for shells in which COXSWAIN_HOME is not set.
 machine_hint() {
   local other
   if other=$(other_cluster); then
@@ -70,7 +70,8 @@ fail_without_cluster() {
 machine_release() {
   local table pods
   [ "$1" = yes ] || [ "$(cat "$MACHINE/home" 2>/dev/null)" = "$COXSWAIN_HOME" ] || return 0
-  for table in 'ip coxswain' 'ip coxswain-kubelet' 'bridge coxswain-kubelet' 'ip coxswain-policies'; do # of kube-proxy and of the kubelet
+  # These tables belong to kube-proxy and the kubelet.
+  for table in 'ip coxswain' 'ip coxswain-kubelet' 'bridge coxswain-kubelet' 'ip coxswain-policies'; do
     # shellcheck disable=SC2086
     nft delete table $table 2>/dev/null || true # `nft list tables` aborts on the sets of an earlier kubelet
   done
@@ -85,7 +86,7 @@ machine_release() {
 node_name() {
   local file=$COXSWAIN_HOME/node-name names=()
   if [ ! -s "$file" ]; then
-    names=("$COXSWAIN_HOME"/kubeconfig/kubelet-*.conf) # an earlier release had no such file
+    names=("$COXSWAIN_HOME"/kubeconfig/kubelet-*.conf) # earlier releases had no file node-name
     if [ ${#names[@]} = 1 ] && [ -f "${names[0]}" ]; then
       basename "${names[0]#*/kubeconfig/kubelet-}" .conf
     else
@@ -125,7 +126,7 @@ as() {
 }
 
 # Functions for `sh -c`, which runs as the user. The user may have the only key of another cluster in a file coxswain.conf. So ./dev replaces
-# only files that it has written and that are unchanged since: their first line has a checksum of the others. Else it takes another name.
+# only files that it has written and that are unchanged since: their first line has a checksum of the rest. Otherwise it uses another name.
 # shellcheck disable=SC2016
 KUBECONFIG_FILES='umask 077; set -e; dir=$1
 mark="# ./dev has written this file, and replaces it unless you change it. Checksum: "
@@ -183,7 +184,7 @@ home_readable() {
     fail "$COXSWAIN_HOME belongs to $(stat -c %U "$COXSWAIN_HOME"): run: sudo $GIVEN$1"
 }
 
-MERGED_NAME=coxswain-local # of the context, the cluster and the user in ~/.kube/config
+MERGED_NAME=coxswain-local # the name of the context, the cluster and the user in ~/.kube/config
 
 # ./dev kubeconfig [--merge]
 cluster_kubeconfig() {
@@ -208,9 +209,10 @@ cluster_kubeconfig() {
   esac
 }
 
-# merge_kubeconfig USER KUBECONFIG FOLDER: adds the cluster to FOLDER/config. Its entries get a name that no other cluster uses: the
-# names in KUBECONFIG are the usual ones of kubeadm, and kubectl keeps only one of two entries with the same name. Each state that is
-# changed is saved: the latest one as config.before-coxswain, earlier ones as config.before-coxswain.~1~ and so on.
+# merge_kubeconfig USER KUBECONFIG FOLDER: adds the cluster to FOLDER/config. Its entries get a name that no other cluster uses:
+# the names in KUBECONFIG are the usual ones of kubeadm, and kubectl keeps only one of two entries with the same name. The file is
+# backed up before each change. The latest backup is config.before-coxswain, and earlier ones are config.before-coxswain.~1~ and
+# so on.
 merge_kubeconfig() {
   # shellcheck disable=SC2016
   local script='umask 077; set -e; mkdir -p "$2"; cd "$2"; touch config

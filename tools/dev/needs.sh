@@ -1,4 +1,4 @@
-# What a cluster needs from this machine. Each problem is one line that says what to do.
+# Checks that this machine can run a cluster. Each problem is reported in one line that says what to do.
 
 # free_mb PATH: prints how many MB are free on the disk where the path is, or will be.
 free_mb() {
@@ -7,8 +7,8 @@ free_mb() {
   df -B1M --output=avail "$path" | tail -1 | tr -d ' '
 }
 
-# check_disk: ends with an error when the disk is too small for a new cluster. A cluster that exists is always started, because its
-# objects can be deleted then. The kubelet starts no pods with less than 1 GiB.
+# check_disk: ends with an error when the disk is too small for a new cluster. A cluster that exists is always started, so that
+# the user can delete objects to free space. The kubelet starts no pods with less than 1 GiB.
 check_disk() {
   local free needed=1200
   free=$(free_mb "$COXSWAIN_HOME")
@@ -26,7 +26,7 @@ check_disk() {
 
 # check_path: ends with an error when Docker or the supervisor could not use the path of the data directory.
 check_path() {
-  local longest=60 # containerd takes sockets with at most 104 characters: run/docker/containerd/containerd-debug.sock
+  local longest=60 # containerd accepts socket paths of at most 104 characters: run/docker/containerd/containerd-debug.sock
   if [[ $COXSWAIN_HOME =~ [[:cntrl:]\"\\:,] ]]; then
     fail "COXSWAIN_HOME is $(quoted "$COXSWAIN_HOME"): choose a path without colons, commas, double quotes, backslashes and line breaks"
   elif [ -z "$COXSWAIN_DOCKER" ] && [ ${#COXSWAIN_HOME} -gt $longest ] && ! docker_socket >/dev/null; then

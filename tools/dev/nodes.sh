@@ -4,7 +4,7 @@
 NODES_BRIDGE=coxnodes
 NODES_NETWORK=10.243.0 # .1 is this machine, and .N is node-N
 
-# extra_nodes: prints their names, one per line. Each has a folder of that name.
+# extra_nodes: prints the names of the extra nodes, one per line. Each has a folder of that name.
 extra_nodes() {
   local i
   for i in {2..9}; do [ ! -d "$COXSWAIN_HOME/node-$i" ] || say "node-$i"; done

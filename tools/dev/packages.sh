@@ -3,7 +3,7 @@
 # is_there COMMAND: true if the command of a line "PACKAGE|COMMAND" is installed, from any source.
 is_there() {
   case "$1" in
-    # It may come from Docker's own packages (docker-ce). In a container there may be only the socket of a Docker outside.
+    # dockerd may come from Docker's own packages (docker-ce). In a container there may be only the socket of a Docker outside.
     dockerd) command -v dockerd >/dev/null || docker_socket >/dev/null ;;
     *) command -v "$1" >/dev/null ;;
   esac
@@ -30,7 +30,7 @@ apt_install() {
     -o DPkg::Lock::Timeout=300 "$@" </dev/null 2>&1
 }
 
-# What apt-get says when it cannot reach the servers.
+# The messages of apt-get for unreachable servers.
 NO_NETWORK='Temporary failure resolving|Could not resolve|Could not connect|Cannot initiate the connection|Network is unreachable'
 
 packages_install() {

@@ -1,4 +1,4 @@
-# Orders the tests that do not all fit into one run of CI, so that the next run begins with those that this one has left out.
+# Orders the tests that do not all fit into one run of CI, so that the next run begins with the tests that this run has skipped.
 # The record is only a cache: without it, the commit decides where each list begins.
 ROTATION_DIR=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/coxswain-ci
 

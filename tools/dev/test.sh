@@ -1,8 +1,8 @@
 # Tests, sanitizer builds, fuzzing and benchmarks.
 
 # tests_run DIR [CTEST ARGS]: runs tests, several at a time. With REPEAT_FAILED=yes, as in CI, the tests that failed run once
-# more, one at a time, because a busy machine can be too slow for tests that wait. What a sanitizer, the simulation or chaos has
-# found is not repeated: such a fault may need luck to appear.
+# more, one at a time, because a busy machine can be too slow for tests that wait. Failures from a sanitizer, the simulation or
+# chaos tests are not retried, because such a bug may not show up twice.
 tests_run() {
   local dir=$1 results=$1/Testing/Temporary failed
   shift
@@ -13,7 +13,7 @@ tests_run() {
   ! grep -Eq '^(simulation|chaos)' <<<"$failed" || return 8
   ! grep -Eq 'Sanitizer: |runtime error: ' "$results/LastTest.log" || return 8
   say "These tests run once more, one at a time: ${failed//$'\n'/ }"
-  # --rerun-failed would choose them by their numbers, which differ when -E has left out tests.
+  # --rerun-failed would select the tests by their numbers, which differ when -E has left out tests.
   ctest --test-dir "$dir" -R "^(${failed//$'\n'/|})\$" --no-tests=error --output-on-failure || return 8
   warn "these tests failed beside others, and passed alone: ${failed//$'\n'/ }. They have a race, or are too slow for a busy machine"
 }
@@ -49,7 +49,7 @@ test_sanitized() {
     tests_run "$dir" -L unit --timeout 600 "$@"
 }
 
-# Real processes under faults. A machine that cannot do it says so, and that is a failure here: it was asked for.
+# Runs real processes under injected faults. A skip counts as a failure here, because the user asked for these tests.
 test_chaos() {
   build_all api-server api-server-older
   python3 tests/chaos/run.py --api-server "$BUILD_DIR/bin/api-server" --older "$BUILD_DIR/tests/api-server-older" "$@"
@@ -96,7 +96,7 @@ test_bench() {
   esac
 }
 
-# Whole processes: three api-servers that lose their leader, one with many watchers.
+# Benchmarks of real processes: three api-servers that lose their leader, and one api-server with many watchers.
 bench_group() {
   echo "| work | measured | etcd | ratio | goal | |"
   echo "|---|---|---|---|---|---|"

@@ -63,7 +63,7 @@ EXIT = "libs/registry/request/exit.cc"
 
 
 # Documents that name files. A decision in docs/decisions is history: its files may be gone.
-QUOTES = "docs/operations.md"  # this one also quotes the messages of programs
+QUOTES = "docs/operations.md"  # this document also quotes the messages of programs
 DOCUMENT = r"(README|CONTRIBUTING)\.md|docs/[^/]+\.md|libs/[^/]+/README\.md"
 FILE_NAME = r"(?<![\w./~$<>{}*-])[\w*][\w*.-]*(?:/[\w*][\w*.-]*)*"
 
@@ -78,7 +78,7 @@ def repository_files(root):
 
 
 class Names:
-    """What documents may call the files and folders of the repository: by the end of a path, as in `write/path.h`."""
+    """The names by which documents may refer to files and folders: any suffix of a path, such as `write/path.h`."""
 
     def __init__(self, files):
         paths = {str(path) for file in files for path in [pathlib.PurePath(file), *pathlib.PurePath(file).parents]}
@@ -116,10 +116,10 @@ def messages_in(text):
 
 
 def check_quotes(text, messages):
-    """Users look for an error in the first column of a table. The words there must be those of the message."""
+    """Users look for an error in the first column of a table. That column must quote the message exactly."""
     for number, line in enumerate(text.splitlines(), 1):
         for quoted in re.findall(r"`([^`]+)`", "".join(re.findall(r"^\|([^|]*)\|", line))):
-            for part in re.split(r"\.\.\.|D/\w+|(?:member )?\b[A-Z]\b", quoted):  # D/store, member N: these differ
+            for part in re.split(r"\.\.\.|D/\w+|(?:member )?\b[A-Z]\b", quoted):  # skips placeholders such as D/store and member N
                 if len(part.split()) > 3 and part.strip() not in messages:
                     yield number, f"no program says \"{part.strip()}\": write the words of the present message"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tidy.py must find what it is there for."""
+"""Tests that tidy.py detects violations of its rules."""
 import sys
 
 sys.path.insert(0, sys.path[0])

@@ -8,7 +8,7 @@
 
 namespace coxswain::registry {
 
-// An address that a Service names by itself, instead of getting it from the cluster.
+// An address that the user has set in a Service, as opposed to one that the cluster has allocated.
 struct ChosenAddress {
   std::string path;
   std::string ip;

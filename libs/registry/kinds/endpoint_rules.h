@@ -28,8 +28,8 @@ class FirstFew {
   std::size_t count_ = 0;
 };
 
-// Whether Endpoints or an EndpointSlice may have loopback addresses. Only those of the api-servers may: on a
-// single machine, they can listen there.
+// Whether Endpoints or an EndpointSlice may have loopback addresses. Only the api-servers' endpoints may,
+// because on a single machine the api-servers can listen on loopback.
 bool may_have_special_addresses(const json::Value& object);
 
 }  // namespace coxswain::registry

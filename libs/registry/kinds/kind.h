@@ -22,14 +22,14 @@ struct Kind {
   std::string_view kind;
   Strategy strategy;
   // For structs in lists and maps. A client can send thousands of them as `{}`, so the server adds up how
-  // much memory their defaults need before it fills them in. Each type is in the file of one kind; a test
-  // finds those that are missing.
+  // much memory their defaults need before it fills them in. Each type is listed by only one kind. A test
+  // finds missing types.
   std::vector<DefaultMembers> default_members = {};
   // Set only if the versions of a kind differ. Empty means all versions.
   std::string_view version = {};
 };
 
-// Most rules look at the object alone. validate<kCheck> makes a Strategy::validate_create of them.
+// Most rules need only the object. validate<kCheck> adapts such a rule to Strategy::validate_create.
 using CheckObject = void (*)(const json::Value& object, FieldErrors& errors);
 
 template <CheckObject kCheck>

@@ -7,7 +7,8 @@
 
 namespace coxswain::registry {
 
-// The strategy of a kind; one without functions for a kind that has no file. Static lifetime.
+// Returns the strategy of a kind, or an empty strategy if the kind has no file. The result has static
+// lifetime.
 const Strategy& find_strategy(std::string_view group, std::string_view kind, std::string_view version = "v1");
 
 // How many members the defaults of the kinds add to a struct of this type (Kind::default_members).

@@ -1,4 +1,4 @@
-// What holds for the functions of several kinds. The cases of each kind are in its .rules file.
+// Tests properties that several kinds share. The cases of each kind are in its .rules file.
 #include <catch2/catch.hpp>
 
 #include <algorithm>
@@ -16,8 +16,8 @@
 using namespace coxswain;            // NOLINT: a test
 using namespace coxswain::registry;  // NOLINT
 
-// A json::Object's members move when one is added. Nothing is filled in before the strategies here, so that
-// each of their steps adds members itself; with AddressSanitizer a reference kept too long is found.
+// Adding a member to a json::Object moves its other members. The documents here are bare, so every step of a
+// strategy adds members, and AddressSanitizer finds any dangling reference.
 TEST_CASE("strategies complete bare documents by themselves") {
   const char* const documents[] = {
       "{}",
@@ -64,7 +64,7 @@ TEST_CASE("strategies complete bare documents by themselves") {
 
 namespace {
 
-// The value of a field that holds one empty struct, and that struct.
+// holding_one() wraps a struct in the list or map that `field` requires, and held() unwraps it.
 json::Value holding_one(const api::schema::Field& field, json::Value element) {
   if (field.container == api::schema::Container::kList) return json::Value::array({std::move(element)});
   if (field.container == api::schema::Container::kMap)
@@ -87,7 +87,7 @@ std::size_t members_at(const json::Value& object, const Fields& path) {
   return at == nullptr ? 0 : at->as_object().size();
 }
 
-// Calls `check` for the path of each struct below `type` of which an object can have many.
+// Calls `check` with the path of each repeated struct below `type`.
 void for_each_repeated(const api::schema::Type& type, Fields& path, bool repeated,
                        const std::function<void(const Fields&)>& check) {
   for (const api::schema::Field& field : type.fields) {
@@ -106,7 +106,7 @@ void for_each_repeated(const api::schema::Type& type, Fields& path, bool repeate
 
 }  // namespace
 
-TEST_CASE("kinds say how many members their defaults add to structs of which there may be many") {
+TEST_CASE("kinds declare how many members their defaults add to repeated structs") {
   for (const api::schema::Resource& kind : api::schema::tables().resources) {
     const Strategy& strategy = find_strategy(kind.group, kind.kind, kind.version);
     if (!kind.served || strategy.default_object == nullptr) continue;
@@ -124,11 +124,11 @@ TEST_CASE("kinds say how many members their defaults add to structs of which the
   }
 }
 
-TEST_CASE("data is bounded by what it decodes to") {
+TEST_CASE("the size limit for data applies to the decoded size") {
   struct Case {
     const char* kind;
     const char* member;
-    std::size_t bytes;  // of one value, as it is written
+    std::size_t bytes;  // the encoded size of one value
     std::size_t causes;
   };
   constexpr std::size_t kMiB = 1024 * 1024;
@@ -161,7 +161,7 @@ TEST_CASE("docs/compatibility.md lists the kinds that are served") {
   REQUIRE(end != std::string::npos);
   std::set<std::string> listed;
   std::string word;
-  int depth = 0;  // what is in parentheses is an explanation
+  int depth = 0;  // text in parentheses is only an explanation
   for (const char c : text.substr(begin, end - begin)) {
     depth += c == '(' ? 1 : c == ')' ? -1 : 0;
     if (depth == 0 && std::isalnum(static_cast<unsigned char>(c)) != 0) {

@@ -10,7 +10,7 @@
 
 namespace coxswain::registry {
 
-// A member that is an object; an empty one when it is missing.
+// Returns the member `key`, or an empty object if it is missing.
 const json::Value& part_of(const json::Value& object, std::string_view key);
 inline const json::Value& spec_of(const json::Value& object) { return part_of(object, "spec"); }
 inline const json::Value& status_of(const json::Value& object) { return part_of(object, "status"); }

@@ -10,9 +10,10 @@ namespace coxswain::registry {
 void default_pod_spec(json::Value& spec);
 // The `spec` of a PersistentVolumeClaim or of a template for one.
 void default_claim_spec(json::Value* claim);
-// Appends the warnings of a pod spec to the request's, once each: a request may be planned more than once.
+// Appends the warnings of a pod spec to the request's warnings. Skips duplicates, because a request may be
+// planned more than once.
 void warn_of_pod_spec(const Context& context, const json::Value* spec, const std::string& path);
-// "a,b" of container names or images.
+// Returns the containers' names or images, separated by commas.
 std::string container_list(const json::Value* spec, const char* member);
 // A LabelSelector as text, "k=v,k2 in (a,b)"; "<none>" when it selects everything.
 std::string selector_cell(const json::Value* selector);

@@ -1,4 +1,4 @@
-// The cases of each kind: KIND.rules has a good object, what is changed in it, and what follows.
+// Runs the test cases of each kind. KIND.rules has a valid object, changes to it, and the expected results.
 //
 //   object JSON
 //   create | CHANGES | CAUSES             a new object
@@ -7,11 +7,12 @@
 //   default | CHANGES | VALUES            what a new object has when it is stored
 //   cells | CHANGES | CELLS               what `kubectl get` prints of an object that is 5 minutes old
 //
-// A change is POINTER=JSON (RFC 6901; missing objects are made; null removes). A cause is FIELD REASON, the
-// reason without its "FieldValue"; `!text` after it: its message holds the text. All causes are listed; none:
-// the object is good. A value is POINTER=JSON, and a cell is COLUMN=JSON, or +COLUMN=JSON if only `-o wide`
-// shows it; null: there is none. Two semicolons separate several of each. REWRITE=1 in the environment writes
-// what came into the files; read the difference before you commit it.
+// A change is POINTER=JSON (RFC 6901). Missing objects are created, and null removes the value. A cause is
+// FIELD REASON, without the prefix "FieldValue". If `!text` follows, the message must contain that text. A
+// case lists all its causes, so an empty list means that the object is valid. A value is POINTER=JSON. A cell
+// is COLUMN=JSON, or +COLUMN=JSON if only `-o wide` shows it. In both, null means absent. Two semicolons
+// separate list items. REWRITE=1 in the environment writes the actual results into the files. Review the diff
+// before you commit it.
 #include <catch2/catch.hpp>
 
 #include <cstdlib>
@@ -32,7 +33,7 @@ using namespace coxswain::registry;  // NOLINT
 namespace {
 
 const std::filesystem::path kFolder = "libs/registry/kinds";
-constexpr std::string_view kReason = "FieldValue";  // how the reasons of causes begin
+constexpr std::string_view kReason = "FieldValue";  // the common prefix of all reasons
 
 std::vector<std::string> split_on(std::string_view text, std::string_view separator) {
   std::vector<std::string> parts;
@@ -87,7 +88,7 @@ json::Value value_at(const json::Value& object, const std::string& pointer) {
 
 using Named = std::vector<std::pair<std::string, json::Value>>;
 
-// NAME=JSON, several times.
+// Parses a list of NAME=JSON pairs.
 Named read_named(const std::string& text) {
   Named out;
   for (const std::string& one : split_on(text, ";;")) {
@@ -186,7 +187,7 @@ Causes causes_of(const Subject& subject, const std::vector<std::string>& columns
   const json::Value given = changed(subject, columns[1]);
   json::Value object = created(subject, context, given);
   if (const json::Value* status = given.find("status")) {
-    // As a later write would have left it.
+    // Restore the given status, as if a later write had set it.
     for (const json::Member& member : status->as_object()) object["status"].set(member.first, member.second);
   }
   Causes causes;
@@ -209,7 +210,7 @@ Causes causes_of(const Subject& subject, const std::vector<std::string>& columns
   return causes;
 }
 
-// The values of `wanted` as they are in the new object.
+// Returns the new object's actual values at the pointers in `wanted`.
 Named defaults_of(const Subject& subject, const std::string& changes, const Named& wanted) {
   const ClusterSettings settings;
   Context context;
@@ -217,14 +218,14 @@ Named defaults_of(const Subject& subject, const std::string& changes, const Name
   const json::Value given = changed(subject, changes);
   json::Value again = given;
   apply_defaults(*subject.resource, *subject.strategy, again);
-  CHECK(again == given);  // as each later write does
+  CHECK(again == given);  // every write applies the defaults again, so they must be idempotent
   const json::Value object = created(subject, context, given);
   Named out;
   for (const auto& [pointer, value] : wanted) out.emplace_back(pointer, value_at(object, pointer));
   return out;
 }
 
-// The cells of `wanted` as they are in the object's row.
+// Returns the object's actual cells for the columns in `wanted`.
 Named cells_of(const Subject& subject, const std::string& changes, const Named& wanted) {
   constexpr std::int64_t kNow = 360'000;
   json::Value object = changed(subject, changes);

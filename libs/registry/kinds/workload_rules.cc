@@ -6,7 +6,7 @@
 namespace coxswain::registry {
 namespace {
 
-// The selector, when there is one that can be matched.
+// Returns the selector if it is present and valid.
 std::optional<api::LabelSelector> validate_selector(const json::Value& spec, const WorkloadNames& names,
                                                     FieldErrors& errors) {
   const json::Value* selector = object_at(spec, "selector");

@@ -25,7 +25,7 @@ void validate_lasting_pods(const json::Value& pod, const char* kind, FieldErrors
 void validate_match(const api::LabelSelector& selector, const json::Value& pod, FieldErrors& errors);
 
 using Members = std::initializer_list<const char*>;
-// Counts of pods in a status: none is negative, and `parts` are not more than status.replicas.
+// Validates the pod counts of a status: none may be negative, and `parts` may not exceed status.replicas.
 void validate_counts(const json::Value& status, Members counts, Members parts, FieldErrors& errors);
 void validate_collisions(const json::Value& old, const json::Value& status, FieldErrors& errors);
 void validate_workload_status(const Context&, const json::Value& old, const json::Value& object, Causes& out);

@@ -1,4 +1,4 @@
-// The specification of a PersistentVolumeClaim. Pods and StatefulSets have templates with it, too.
+// Validates the spec of a PersistentVolumeClaim, also in the claim templates of pods and StatefulSets.
 #include "libs/registry/validation/quantities.h"
 #include "libs/registry/validation/validation.h"
 

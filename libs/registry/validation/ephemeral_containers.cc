@@ -14,7 +14,7 @@ bool is_set(const json::Value* value) {
   return !value->is_object() || !value->as_object().empty();
 }
 
-// No service may depend on such a container: it is never restarted, and has no resources of its own.
+// No service may depend on an ephemeral container: it is never restarted, and has no resources of its own.
 void forbid_duties(const json::Value& container, const std::string& path, FieldErrors& errors) {
   for (const char* member : {"ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules"}) {
     if (is_set(container.find(member))) errors.forbidden(path + "." + member, kNotForEphemeral);

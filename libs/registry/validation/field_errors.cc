@@ -9,7 +9,7 @@ std::string with_detail(std::string message, const std::string& detail) {
   return detail.empty() ? message : message + ": " + detail;
 }
 
-// Returns as much of a value as a cause can hold, because a rule may quote a large list once for each
+// Truncates a value to the size that a cause can hold, because a rule may quote a large list once for each
 // element.
 std::string shown(const json::Value& value) {
   return json::write_start(value, api::StatusCauses::kMaxTextBytes - 256);

@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-// Limits for one request: servers take no more than that.
+// Limits for one probe request. Servers do not accept larger requests.
 constexpr std::size_t kMaxHeaderBytes = 8 * 1024;
 constexpr std::size_t kMaxHeaders = 100;
 constexpr std::size_t kMaxTargetBytes = 8 * 1024;

@@ -1,5 +1,5 @@
-// The specification of a PersistentVolume. Its kinds of storage are mostly those of a pod's volumes, but they
-// name Secrets with their namespace.
+// Validates the spec of a PersistentVolume. It has mostly the same sources as a pod's volume, but their
+// references to Secrets include a namespace.
 #include "libs/common/base/strings.h"
 #include "libs/registry/validation/pod_parts.h"
 #include "libs/registry/validation/quantities.h"
@@ -9,9 +9,9 @@ namespace {
 
 // The volume sources, in the order in which Kubernetes checks them.
 struct Source {
-  const char* name;               // the member
-  const char* second = nullptr;   // the field path if it is a second source; null: `name`
-  const char* checked = nullptr;  // the field path of its own errors; null: `name`
+  const char* name;               // the field name
+  const char* second = nullptr;   // the error path when another source is set, too; null: `name`
+  const char* checked = nullptr;  // the path for errors inside this source; null: `name`
 };
 constexpr Source kSources[] = {{"hostPath"},
                                {"gcePersistentDisk", nullptr, "persistentDisk"},

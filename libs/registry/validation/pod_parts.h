@@ -1,7 +1,8 @@
-// The pieces that pod specs are checked with; internal to this folder. Users see validation.h.
+// The parts of pod spec validation, internal to this folder. The public interface is validation.h.
 //
-// Field paths, error types and words are those of Kubernetes' pkg/apis/core/validation, odd paths (the list
-// instead of the element) included: clients match on them. Documents are defaulted and schema-checked.
+// Field paths, error types and messages match Kubernetes' pkg/apis/core/validation, because clients depend on
+// them. This includes odd paths (the list instead of the element). Documents are already defaulted and
+// schema-checked.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ struct PodScope {
   std::optional<std::int64_t> grace_period_seconds;
   std::string restart_policy;
   bool host_users = true;
-  bool is_pod = false;  // not a template
+  bool is_pod = false;  // false for a pod template
 };
 
 // --- volumes.cc, volume_sources.cc ---------------------------------------------------------------

@@ -1,5 +1,5 @@
 // The rules for the requests and limits of a whole pod (spec.resources). ResourceQuotas charge these amounts
-// instead of those of the containers. Other updates than a resize are not checked, so that stored pods can
+// instead of the containers' amounts. Updates other than a resize are not checked, so that stored pods can
 // still lose their finalizers.
 #pragma once
 

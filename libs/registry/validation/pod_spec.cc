@@ -173,7 +173,7 @@ void validate_rest(const json::Value& spec, const std::string& path, FieldErrors
   std::size_t index = 0;
   for (const json::Value& secret : list_at(spec, "imagePullSecrets")) {
     const std::string at = indexed(path + ".imagePullSecrets", index++) + ".name";
-    const std::string name = secret.get_string("name");  // empty, as some charts leave it: no secret
+    const std::string name = secret.get_string("name");  // some charts leave the name empty to mean no Secret
     if (!name.empty()) errors.invalid_each(at, name, api::check_dns1123_subdomain(name));
   }
   validate_tolerations(spec, path, errors);

@@ -1,4 +1,4 @@
-// Requests and limits: names, amounts, and which may exceed which.
+// Validates resource requests and limits.
 #include "libs/api/meta/quantity.h"
 #include "libs/registry/validation/pod_parts.h"
 

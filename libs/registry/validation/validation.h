@@ -1,5 +1,5 @@
-// Reusable rules of API objects over documents, as Kubernetes words them. They expect defaulted
-// objects whose types the schema has checked; wrong types are skipped, never fatal. Pure.
+// Reusable validation rules for API objects, with Kubernetes' error messages. They expect defaulted objects
+// whose types the schema has checked; wrong types are skipped, never fatal. Pure.
 #pragma once
 
 #include <set>
@@ -37,18 +37,18 @@ std::set<std::string> sidecars_of(const json::Value& pod);
 // Texts for Warning headers, about fields that are allowed and probably a mistake.
 void pod_spec_warnings(const json::Value& spec, const std::string& path, std::vector<std::string>& out);
 
-// The name of a resource, such as "cpu": any, one that containers request, or one that a quota can limit.
+// These validate a resource name, such as "cpu": in general, in a container, and in a quota.
 void validate_resource_name(const std::string& name, const std::string& path, FieldErrors& errors);
 void validate_container_resource_name(const std::string& name, const std::string& path, FieldErrors& errors);
 void validate_quota_resource_name(const std::string& name, const std::string& path, FieldErrors& errors);
-bool is_quota_resource(const std::string& name);     // one of Kubernetes' own
-bool is_extended_resource(const std::string& name);  // none of Kubernetes' own, such as "example.com/gpu"
+bool is_quota_resource(const std::string& name);     // true for Kubernetes' standard quota resources
+bool is_extended_resource(const std::string& name);  // true for names such as "example.com/gpu"
 // Whether the pods of a node may together have higher limits than the node has.
 bool is_overcommit_allowed(const std::string& name);
-// Quantities by resource name that must not be negative (and whole for extended resources).
+// Validates that a quantity is not negative, and is an integer for extended resources.
 void validate_quantity(const std::string& resource, const json::Value& value, const std::string& path,
                        FieldErrors& errors);
-// ResourceRequirements; also of `overhead`. `claims`: the names of the pod's resourceClaims.
+// Validates ResourceRequirements or `overhead`. `claims` has the names of the pod's resourceClaims.
 void validate_resources(const json::Value& resources, const std::string& path,
                         const std::set<std::string>& claims, FieldErrors& errors);
 // The member `tolerations` of a pod's spec, or of another object.
@@ -68,7 +68,7 @@ void validate_access_modes(const json::Value& spec, const std::string& path, Fie
 void validate_volume_mode(const json::Value& spec, const std::string& path, FieldErrors& errors);
 
 void validate_csi_driver_name(const std::string& name, const std::string& path, FieldErrors& errors);
-// The spec of a PersistentVolume. `name`: of the volume. `is_inline`: it belongs to a VolumeAttachment.
+// Validates the spec of the PersistentVolume `name`. `is_inline` is true inside a VolumeAttachment.
 void validate_persistent_volume(const json::Value& spec, const std::string& name, bool is_inline,
                                 const std::string& path, FieldErrors& errors);
 

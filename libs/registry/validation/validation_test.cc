@@ -1,5 +1,4 @@
-// Rules of metadata. Those of the kinds are tried through their strategies, defaults and all:
-// libs/registry/kinds/rules_test.cc.
+// Tests the validation of metadata. libs/registry/kinds/rules_test.cc tests the rules of each kind.
 #include "libs/registry/validation/validation.h"
 
 #include <catch2/catch.hpp>
@@ -10,10 +9,10 @@ using namespace coxswain::registry;
 namespace {
 
 struct Case {
-  const char* merge;  // members set in a good object, by JSON text of the whole value
+  const char* merge;  // JSON with the members to replace in a valid object
   const char* field;
   const char* reason;
-  const char* message;  // a part
+  const char* message;  // a substring of the expected message
 };
 
 template <typename Validate>

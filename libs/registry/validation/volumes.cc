@@ -6,8 +6,8 @@ namespace {
 
 // The sources in the order in which Kubernetes checks them. The second source of a volume gets the error.
 struct Source {
-  std::string_view name;  // the member
-  const char* path;       // where a second source is reported
+  std::string_view name;  // the field name
+  const char* path;       // the error path when another source is set, too
 };
 constexpr Source kSources[] = {{"emptyDir", "emptyDir"},
                                {"hostPath", "hostPath"},
@@ -24,7 +24,7 @@ constexpr Source kSources[] = {{"emptyDir", "emptyDir"},
                                {"cinder", "cinder"},
                                {"cephfs", "cephFS"},
                                {"quobyte", "quobyte"},
-                               {"downwardAPI", "downwarAPI"},  // sic
+                               {"downwardAPI", "downwarAPI"},  // Kubernetes has the same typo
                                {"fc", "fc"},
                                {"flexVolume", "flexVolume"},
                                {"configMap", "configMap"},

@@ -89,7 +89,7 @@ def test_contents(c):
 
 
 def test_modes_and_mounts(c):
-    # fsGroup lets the group read what its files' modes keep from it.
+    # fsGroup adds read permission for the group to the files' modes.
     modes = sh(c, "stat -L -c %a /all/conf/a /all/secret/key /items/deep/er/b").split()
     check(modes == ["440", "440", "640"], f"modes of files: {modes}")
     check(sh(c, "echo x > /all/new 2>/dev/null || echo refused") == "refused", "a projected volume cannot be written")

@@ -1,4 +1,4 @@
-"""Flow 13: what a container may do and have: security context, resources, host network and ports, names, logs, pulls."""
+"""Flow 13: container settings: security context, resources, host network and ports, names, logs, pulls."""
 import json
 import subprocess
 
@@ -68,7 +68,7 @@ def privileged(c):
 
 
 def lowest_oom_score():
-    """The kubelet cannot ask for less than the machine lets it."""
+    """Returns the lowest OOM score adjustment that the kubelet can set on this machine."""
     tried = subprocess.run(["sh", "-c", "echo -997 > /proc/self/oom_score_adj"], capture_output=True)
     return -997 if tried.returncode == 0 else 0
 
@@ -152,7 +152,7 @@ def test_runtime_classes(c):
 def test_ephemeral_containers(c):
     c.apply(one("patient"))
     c.wait_ready(NS, "app=patient", 1)
-    # What `kubectl debug patient --image=... --target=c` sends. Old clients ask for an API that is gone.
+    # Sends the same request as `kubectl debug patient --image=... --target=c`, because old clients use a removed API.
     script = "tr '\\0' ' ' </proc/1/cmdline; exit 3"
     debugger = {"name": "debugger", "image": "coxswain/e2e:1", "targetContainerName": "c", "command": ["/bin/sh", "-c", script]}
     c.api("PATCH", f"/api/v1/namespaces/{NS}/pods/patient/ephemeralcontainers",
@@ -178,7 +178,7 @@ def test_logs(c):
     c.apply(one("logs", "", "", script))
     followed = subprocess.run([c.kubectl_binary, "logs", "-f", "logs", "-n", NS, "--pod-running-timeout=20s"],
                               capture_output=True, text=True, env=c.environment(), timeout=30)
-    if "line 5" not in followed.stdout:  # asked before the container was there
+    if "line 5" not in followed.stdout:  # the request came before the container existed
         wait_until("a log", 10, lambda: c.kubectl("logs", "logs", "-n", NS))
     wait_until("it was restarted", 20, lambda: status(c, "logs")["restartCount"] >= 1)
     before = wait_until("the previous log", 10, lambda: c.kubectl("logs", "logs", "-n", NS, "-p"))

@@ -1,4 +1,4 @@
-"""Flow 14: real pulls from a registry, with and without credentials, and what is said when they fail."""
+"""Flow 14: real pulls from a registry, with and without credentials, and their error messages."""
 import time
 
 from cluster import IMAGE, check, wait_until
@@ -70,7 +70,7 @@ def test_credentials(c):
 
 
 def test_a_private_image_on_the_node_needs_its_credentials(c):
-    # The label makes it another image than the one that the node has already, which all pods may use.
+    # The label makes this image differ from the node's existing image, which all pods may use.
     registry = Registry(saved_image(c), "private/own", password="pass word", labels={"private": "yes"})
     image = f"{registry.address}/private/own:1"
     try:
@@ -125,7 +125,7 @@ def test_failures_are_said_and_end(c):
 
 
 def test_an_image_with_megabytes_of_labels_is_refused(c):
-    """Docker repeats them in each list, so such an image would keep the node busy as long as it is there."""
+    """Docker includes the labels in every list, so such an image would keep the node busy as long as it exists."""
     registry = Registry(saved_image(c), "team/labels", labels={"a": "x" * 3_000_000})
     image = f"{registry.address}/team/labels:1"
     try:
@@ -145,7 +145,7 @@ def test_an_image_with_megabytes_of_labels_is_refused(c):
 
 
 def test_a_pull_that_hangs_is_no_lost_node(c):
-    """Without a name server the Engine looks for a registry for 20 s, and for no other one meanwhile; that must not count as down."""
+    """Without a name server, Docker's lookup of a registry takes 20 s and blocks other lookups. The node must stay ready."""
     c.kubectl("run", "lost-image", "-n", NS, "--image=registry.invalid/none:1")
     end = time.monotonic() + 25
     while time.monotonic() < end:

@@ -1,4 +1,4 @@
-"""kube-proxy at its edges: nothing behind a Service, affinity that ends, rules that vanish, no rights, clean-up."""
+"""Edge cases of kube-proxy: Services without endpoints, expiring affinity, deleted rules, missing privileges, clean-up."""
 import json
 import socket
 import subprocess
@@ -15,7 +15,7 @@ def vip(c, name):
 
 
 def refused(address, port):
-    """Seconds until the connection is refused; a Failure when it is not."""
+    """Returns the seconds until the connection is refused. Raises Failure if it is not refused."""
     started = time.monotonic()
     try:
         socket.create_connection((address, port), timeout=5).close()
@@ -81,7 +81,7 @@ def test_affinity_times_out(c):
 
 
 def test_udp_clients_follow_the_endpoints(c):
-    """A client that keeps its port: conntrack would send it to the pod that is gone."""
+    """The client keeps its source port, so a stale conntrack entry would send it to the deleted pod."""
     ip = vip(c, "web")
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
         client.settimeout(1)

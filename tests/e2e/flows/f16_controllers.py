@@ -1,4 +1,4 @@
-"""What control loops owe their users beyond the happy path: conditions that say why, events, owners, hand-made Endpoints."""
+"""Controllers beyond the happy path: failure conditions, events, owner references, and manually created Endpoints."""
 import json
 import time
 
@@ -76,7 +76,7 @@ def test_recreate_has_no_two_versions_at_once(c):
     c.kubectl("set", "env", "deployment/serial", "-n", NS, "VERSION=2")
     deadline = time.monotonic() + 40
     while time.monotonic() < deadline:
-        # One whose containers have ended may still be shown for a moment.
+        # A pod whose containers have ended may still be listed for a moment.
         now = {p["metadata"]["uid"] for p in c.pods(NS, "app=serial") if p["status"].get("phase") in ("Pending", "Running")}
         check(not (now & old and now - old), "an old and a new pod at once")
         if len(now - old) == 2 and len(c.ready_pods(NS, "app=serial")) == 2:
@@ -105,7 +105,7 @@ def test_orphans_are_adopted_and_strangers_let_go(c):
 
 
 def test_a_namesake_is_no_owner(c):
-    """The owner was deleted and made again under the same name: another uid, so its dependents go."""
+    """The owner is recreated with the same name but a new uid, so its old dependents are deleted."""
     c.kubectl("create", "configmap", "owner", "-n", NS)
     uid = c.get("configmap", "owner", "-n", NS)["metadata"]["uid"]
     child = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "child", "namespace": NS, "ownerReferences": [

@@ -28,7 +28,7 @@ def leading(c, kind):
 
 
 def lose(c, victims, how, seconds, app):
-    """Ends these processes, and sees that the leases of their kinds change hands and that work goes on meanwhile."""
+    """Kills these processes, and checks that other processes take over their leases and that work continues."""
     kinds = [kind for kind in LEASES if any(name.startswith(kind) for name in victims)]
     before = {kind: holder(c, kind) for kind in kinds}
     started = time.monotonic()
@@ -54,18 +54,18 @@ def test_killed_leaders_are_followed_within_their_lease(c):
 
 
 def test_leaders_that_are_stopped_hand_over_at_once(c):
-    for kind in LEASES:  # the candidates look every 1.5 s
+    for kind in LEASES:  # the candidates poll the lease every 1.5 s
         lose(c, [leading(c, kind)], signal.SIGTERM, 5, f"polite-{kind}")
 
 
 def test_a_machine_is_lost(c):
-    """An api-server (the store's leader, if it has one) together with both leaders."""
+    """Kills an api-server (the store's leader, if any) together with the leading scheduler and controller-manager."""
     server = c.plane.leader() if c.plane.name == "three" else "api-server"
     lose(c, [server, *(leading(c, kind) for kind in LEASES)], signal.SIGKILL, WITHIN_S, "machine")
 
 
 class Follower(threading.Thread):
-    """Watches ConfigMaps through the port that all api-servers share, and goes on from where it was when that breaks off."""
+    """Watches ConfigMaps through the port that all api-servers share, and resumes the watch when it breaks."""
 
     def __init__(self, c):
         super().__init__(daemon=True)
@@ -85,7 +85,7 @@ class Follower(threading.Thread):
             time.sleep(0.1)
 
     def take(self, line):
-        if not line.endswith("\n"):  # cut off: it will be sent again
+        if not line.endswith("\n"):  # a truncated event is sent again after the resume
             return
         event = json.loads(line)
         metadata = event["object"].get("metadata", {})
@@ -103,7 +103,7 @@ class Follower(threading.Thread):
 
 
 def kubectl_watch(c, url):
-    """kubectl get -w at one api-server; what it prints is in the file."""
+    """Runs `kubectl get -w` against one api-server, with its output in a file."""
     out = open(c.home / f"watch-{url.rpartition(':')[2]}", "w+")
     subprocess.run([c.kubectl_binary, "get", "configmaps", "-n", NS, "--server", url], check=True, capture_output=True, env=c.environment())
     return subprocess.Popen([c.kubectl_binary, "get", "configmaps", "-n", NS, "-w", "-o", "name", "--server", url], stdout=out,
@@ -117,7 +117,7 @@ def test_kubectl_goes_on_while_any_one_is_lost(c):
     try:
         for victim in c.plane.spared():
             watches = {name: kubectl_watch(c, url) for name, url in servers.items()}
-            time.sleep(0.5)  # they have listed
+            time.sleep(0.5)  # lets the watchers finish their initial lists
             c.kill(victim)
             for n in range(5):
                 made.append(f"without-{victim}-{n}")

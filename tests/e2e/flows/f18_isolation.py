@@ -1,4 +1,4 @@
-"""Flow 18: a pod cannot take the address of another one, nor all processes of the node."""
+"""Flow 18: a pod can neither take another pod's address nor exhaust the node's pids."""
 import os
 import pathlib
 import signal
@@ -32,7 +32,7 @@ def start_thief(c, victim):
 
 
 def answers(c, address, seconds):
-    """How many requests the victim answers, and how many there were."""
+    """Returns the number of requests that the victim answered, and the number sent."""
     good, tries, end = 0, 0, time.monotonic() + seconds
     while time.monotonic() < end:
         tries += 1

@@ -1,4 +1,4 @@
-"""Jobs run to completion, CronJobs make Jobs, and finished Jobs go when their time is over."""
+"""Jobs run to completion, CronJobs make Jobs, and finished Jobs are deleted after their TTL."""
 from cluster import check, wait_until
 from flows.manifests import namespace
 
@@ -63,7 +63,7 @@ spec:
         return [x["metadata"]["name"] for x in c.get("jobs", "-n", NS)["items"]]
     made = wait_until("a Job", 20, lambda: [name for name in jobs() if name.startswith("tick-")])[0]
     wait_until("it succeeds", 60, lambda: end_of(c, made) == "Complete")
-    if c.kubectl_minor >= 21:  # older ones ask for batch/v1beta1
+    if c.kubectl_minor >= 21:  # older kubectl versions use batch/v1beta1
         c.kubectl("create", "job", "now", "-n", NS, "--from=cronjob/tick")
         wait_until("the one by hand, too", 60, lambda: end_of(c, "now") == "Complete")
     c.kubectl("delete", "cronjob", "tick", "-n", NS)

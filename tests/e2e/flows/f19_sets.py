@@ -1,4 +1,4 @@
-"""DaemonSets and StatefulSets: their pods, a rolling update, and the way back."""
+"""DaemonSets and StatefulSets: their pods, a rolling update, and a rollback."""
 from cluster import check, wait_until
 from flows.manifests import namespace
 

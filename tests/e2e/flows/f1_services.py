@@ -59,7 +59,7 @@ def test_cluster_ip_from_pod_and_hairpin(c):
 
 
 def test_cluster_ip_from_pod_when_bridges_are_not_filtered(c):
-    """Docker 27.3 and later leave the kernel so, and so do people with virtual machines."""
+    """Docker 27.3 and later leave bridge-nf-call-iptables off, and users of virtual machines often turn it off."""
     setting = pathlib.Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
     setting.write_text("0")
     try:
@@ -70,7 +70,7 @@ def test_cluster_ip_from_pod_when_bridges_are_not_filtered(c):
 
 
 def pod_asks(c, address, port, tries=40):
-    """The names that a pod sees behind an address."""
+    """Sends requests from a pod to an address, and returns the names of the pods that answer."""
     pod = c.ready_pods(NS, "app=web")[0]
     script = f"for i in $(seq {tries}); do printf 'GET /cgi-bin/who HTTP/1.0\\r\\n\\r\\n' | nc -w 2 {address} {port} | tail -n 1; done"
     return {line[5:] for line in c.pod_exec(pod, "/bin/sh", "-c", script).split() if line.startswith("name=")}

@@ -50,7 +50,7 @@ def test_crash_loop_backs_off(c):
     check("bye" in c.kubectl("logs", "crash", "-n", NS), "its log is readable")
 
     def started(count):
-        """Docker's time of start of the run number `count`, once it has ended: while it runs, the last one is another."""
+        """Returns the start time of run `count` once it has ended. Before that, lastState describes an earlier run."""
         s = c.get("pod", "crash", "-n", NS)["status"]["containerStatuses"][0]
         ended = s["restartCount"] == count and "waiting" in s["state"]
         return s["lastState"]["terminated"]["startedAt"] if ended else None

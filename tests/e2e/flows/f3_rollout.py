@@ -13,7 +13,7 @@ GRACEFUL = """
 
 
 class Load(threading.Thread):
-    """Requests one after the other until stopped; counts good and bad ones."""
+    """Sends requests one by one until stopped, and counts successes and failures."""
 
     def __init__(self, url):
         super().__init__(daemon=True)
@@ -57,7 +57,7 @@ def test_rolling_update_and_undo_without_a_failed_request(c):
 
 
 def generations(c, wanted):
-    """Only what users change counts as a new generation, not what the controller writes down."""
+    """Only changes by users increment the generation. The controller's writes do not."""
     d = wait_until("the controller has seen it", 10, lambda: (lambda x: x if x["status"].get("observedGeneration") == wanted else None)(
         c.get("deployment", "web", "-n", NS)))
     check(d["metadata"]["generation"] == wanted, f"generation: {d['metadata']['generation']}")

@@ -1,4 +1,4 @@
-"""Flow 5: kill -9 of any daemon: containers run on, Services route on, nothing is restarted."""
+"""Flow 5: after kill -9 of any daemon, containers keep running without a restart, and Services keep working."""
 import os
 import random
 import signal
@@ -48,8 +48,8 @@ def started_containers(c, ns, selector):
 
 
 def test_random_kills_under_load(c):
-    """For a minute: kill -9 of a random daemon at a random moment, while one Deployment stands under load and another
-    rolls. No request fails, no standing container is touched, and in the end everything is as wanted."""
+    """Kills random daemons with SIGKILL for a minute, while one Deployment serves load and another one rolls out. No request may
+    fail, the serving containers must not restart, and the cluster must reach the desired state."""
     seed = int(os.environ.get("COXSWAIN_SEED", random.randrange(1_000_000)))
     print(f"  seed  {seed} (COXSWAIN_SEED={seed} repeats it)", flush=True)
     chance = random.Random(seed)
@@ -92,12 +92,12 @@ def test_random_kills_under_load(c):
 
     def running():
         return len(c.engine.containers("pod-namespace", ns, running=True))
-    wait_until("no container is left of pods that are gone", 30, lambda: running() == 2 * (len(before) + 2))  # pause and web
+    wait_until("no container is left of pods that are gone", 30, lambda: running() == 2 * (len(before) + 2))  # two containers per pod
     c.kubectl("delete", "namespace", ns, "--timeout=90s")
 
 
 def test_long_outage_of_the_api_server(c):
-    """Longer than the leader leases' renew deadline: the control loops drop their leadership and take it up again."""
+    """The outage exceeds the leases' renew deadline, so the leaders lose their leadership and acquire it again."""
     victims = c.plane.majority()
     for name in victims:
         c.kill(name, signal.SIGKILL)

@@ -26,7 +26,7 @@ OTHER = "other-node"
 
 
 def beat(c):
-    """One heartbeat of the other node: a Lease renewed is what says that a node lives."""
+    """Sends one heartbeat for the other node by renewing its Lease."""
     now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
     c.apply(f"""apiVersion: coordination.k8s.io/v1
 kind: Lease
@@ -43,7 +43,7 @@ LOST = "node.kubernetes.io/unreachable"
 
 
 def test_the_only_node_is_lost(c):
-    """With no ready node left the trouble is more likely the cluster's: as in Kubernetes, no pod is evicted."""
+    """If no node is ready, the fault is probably not in the nodes. As in Kubernetes, no pod is evicted."""
     c.restart("controller-manager", "--node-monitor-grace-period", "15s")  # a heartbeat comes every 10 s
     c.apply(namespace(NS) + "---" + pod("evictme", NS, BODY))
     c.wait_ready(NS, "app=evictme", 1)
@@ -59,7 +59,7 @@ def test_the_only_node_is_lost(c):
 
 
 def test_unreachable_node(c):
-    """Beside a node that lives, the lost one's pods are evicted after their toleration."""
+    """If another node is ready, the pods of the lost node are evicted when their toleration expires."""
     c.apply(f"apiVersion: v1\nkind: Node\nmetadata: {{name: {OTHER}}}\nspec: {{unschedulable: true}}\n")
     beat(c)
     now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")

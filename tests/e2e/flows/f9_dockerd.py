@@ -25,7 +25,7 @@ def test_stopped_engine_is_said_and_pods_come_back(c):
     if c.engine.name == "containerd":
         container = before["status"]["containerStatuses"][0]["containerID"]
         check(c.wait_ready(NS, "app=web", 1, 60)[0]["status"]["containerStatuses"][0]["containerID"] == container, "the container runs on")
-        for one in c.engine.containers("pod-uid", before["metadata"]["uid"], running=True):  # as in a restart of the machine
+        for one in c.engine.containers("pod-uid", before["metadata"]["uid"], running=True):  # simulates a reboot
             c.engine.kill(one)
 
     def restarted():

@@ -4,7 +4,7 @@ import subprocess
 
 from cluster import IMAGE, check
 
-PYTHON = "/usr/bin/python3"  # the distribution's own, which sees its packages
+PYTHON = "/usr/bin/python3"  # the system's Python, which finds Debian's packages
 SCRIPT = pathlib.Path(__file__).resolve().parents[1] / "python_client.py"
 
 

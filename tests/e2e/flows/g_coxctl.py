@@ -1,4 +1,4 @@
-"""coxctl: the same answers as kubectl for what it does."""
+"""coxctl prints the same output as kubectl for the commands that it supports."""
 import re
 import subprocess
 
@@ -76,7 +76,7 @@ def test_mistakes_get_an_answer(c):
 
 
 def complete(c):
-    """What bash offers after `coxctl de` and after `coxctl get dep`."""
+    """Returns bash's completions for `coxctl de` and `coxctl get dep`."""
     script = rf"""source <({c.bin}/coxctl completion bash)
 COMP_WORDS=(coxctl "$@"); COMP_CWORD=$#; COMP_LINE="coxctl $*"; COMP_POINT=${{#COMP_LINE}}
 $(complete -p coxctl | sed 's/.*-F \([^ ]*\) .*/\1/')

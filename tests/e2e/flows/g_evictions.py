@@ -1,4 +1,4 @@
-"""Pods are evicted when they exceed their limits on the disk, and when they take what their node is short of."""
+"""Pods are evicted when they exceed their disk limits, or use a resource that their node is short of."""
 from cluster import EVICTION_HARD, IMAGE, NODE, check, wait_until
 from flows.manifests import namespace, pod
 
@@ -54,7 +54,7 @@ def pressure(c):
 
 
 def test_limits_of_ephemeral_storage(c):
-    limit = "{limits: {ephemeral-storage: 4Mi}}"  # of each container, so the pod has 8Mi
+    limit = "{limits: {ephemeral-storage: 4Mi}}"  # the limit is per container, so the pod has 8Mi
     c.apply("---\n".join([namespace(NS), writer("harmless", fill("/file", 1), limit), writer("layer", fill("/file", 5), limit),
                           writer("logs", "yes $(seq 300) | head -c 5000000", limit),
                           writer("volume", f"{fill('/data/file', 5)}; {fill('/dev/termination-log', 5)}", limit)]))
@@ -77,9 +77,10 @@ def test_the_file_with_the_host_name_counts(c):
 
 
 def test_a_shortage_costs_only_the_large_pods(c):
-    """No eviction ends this shortage, as when other programs have filled the machine. By its rank, `small` would go before
-    `disk`, which stays within its request. `deleted` is large only with all its deleted files: two are open, and one is a program that
-    runs. The size of the file of `socket` cannot be known. The priority of `disk` does not save it."""
+    """No eviction ends this shortage, as if other programs had filled the machine. In the usual order, the pod `small` would be
+    evicted before `disk`, which stays within its request. The priority of `disk` does not protect it. The pod `deleted` is large
+    only if all its deleted files count: two open files and a running program. The pod `socket` holds a file whose size cannot be
+    measured."""
     c.apply("---\n".join([namespace(NS), writer("small", fill("/file", 1)), writer("memory", fill("/memory/file", 260)),
                           writer("finished", fill("/file", 260), then="true"),
                           writer("deleted", "exec 3>/file 4>/data/file; rm /file /data/file; head -c 92000000 /dev/zero >&3; "

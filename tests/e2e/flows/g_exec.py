@@ -38,7 +38,7 @@ def test_a_command_in_a_container(c):
 
 
 def test_a_terminal(c):
-    """What a person sees who types in a shell."""
+    """Runs an interactive shell in a terminal."""
     master, slave = pty.openpty()
     shell = subprocess.Popen([c.kubectl_binary, "exec", "-it", "web", "-c", "web", *N, "--", "sh"], stdin=slave, stdout=slave,
                              stderr=slave, env=c.environment(), start_new_session=True)
@@ -98,7 +98,7 @@ def test_ports(c):
 
 
 def test_a_program_uses_the_api(c):
-    """With the token, the certificate and the namespace that its pod has in files."""
+    """The program uses the token, the CA certificate and the namespace that are mounted in its pod."""
     folder = "/var/run/secrets/kubernetes.io/serviceaccount"
     token, certificate, ns = (c.kubectl("exec", "web", "-c", "web", *N, "--", "cat", f"{folder}/{name}")
                               for name in ("token", "ca.crt", "namespace"))
@@ -134,7 +134,7 @@ def test_names(c):
 
 
 def test_a_client_that_leaves_costs_nothing(c):
-    """Its connection, its thread and its place are free again."""
+    """When a client disconnects, its connection, thread and slot are released."""
     for _ in range(3):
         started = [subprocess.Popen([c.kubectl_binary, "exec", "web", "-c", "web", *N, "--", "sleep", "30"], env=c.environment(),
                                     stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for _ in range(10)]

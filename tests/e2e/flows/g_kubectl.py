@@ -22,7 +22,7 @@ def test_basics(c):
         text = c.kubectl("explain", path)
         fields = [line for line in text[text.index("FIELDS"):].splitlines() if "\t<" in line]
         check(len(fields) > 5 and any(line.split()[0] == field for line in fields), f"explain {path}: {text}")
-        # Words of our own under every field.
+        # Every field must have a description.
         after = text[text.index("FIELDS"):].splitlines()
         bare = [line for line, below in zip(after, [*after[1:], ""]) if "\t<" in line and not below.strip()]
         check(not bare, f"explain {path} describes every field: {bare}")
@@ -164,7 +164,7 @@ def test_changes(c):
 
 
 def test_edit(c):
-    """The editor is a script: one that changes, one that leaves everything, one that breaks the object."""
+    """Uses three scripts as the editor: one changes the object, one leaves it unchanged, and one breaks it."""
     n = ["-n", NS]
 
     def edit(script, ok=True):
@@ -178,7 +178,7 @@ def test_edit(c):
     check(c.get("configmap", "cm", *n)["data"]["a"] == "edited", "the change is there")
     check("Edit cancelled" in edit("true\n").stdout + edit("true\n").stderr, "no change, no request")
     version = c.get("configmap", "cm", *n)["metadata"]["resourceVersion"]
-    # Once broken, then left alone: kubectl gives up and keeps the text in a file.
+    # The editor breaks the object and then does not fix it, so kubectl gives up and saves the text in a file.
     broken = edit("grep -q 'a: edited' $1 && sed -i 's/^data:/data: 5 #/; /^  a: /d' $1\ntrue\n")
     check(broken.returncode != 0, f"a broken object is refused: {broken.stdout} {broken.stderr}")
     check(c.get("configmap", "cm", *n)["metadata"]["resourceVersion"] == version, "and changes nothing")

@@ -1,4 +1,4 @@
-"""What pods use: kubectl top and kubectl autoscale. And kubectl debug and kubectl create token."""
+"""kubectl top, kubectl autoscale, kubectl debug and kubectl create token."""
 import subprocess
 
 from cluster import IMAGE, NODE, check, wait_until
@@ -34,7 +34,7 @@ def coxctl(c, *arguments):
 
 
 def numbers(table, name):
-    """Those in the line with this name, without their units."""
+    """Returns the numbers in the table row `name`, without their units."""
     [words] = [line.split() for line in table.splitlines() if name in line.split()]
     return [int(word.rstrip("mMi%")) for word in words[words.index(name) + 1:]]
 
@@ -78,7 +78,7 @@ def test_debug(c):
     made = c.kubectl("debug", f"node/{NODE}", f"--image={IMAGE}", *N, "--", "ls", f"/host{c.home}")
     [on_node] = [word for word in made.split() if word.startswith("node-debugger-")]
     wait_until("a pod sees the files of the node", 60, lambda: "kubeconfig" in c.kubectl("logs", on_node, *N))
-    if c.kubectl_minor >= 22:  # older ones ask for an API that is gone
+    if c.kubectl_minor >= 22:  # older kubectl versions use a removed API
         c.kubectl("debug", "patient", f"--image={IMAGE}", "--target=patient", "-c", "look", *N, "--", "cat", "/proc/1/cmdline")
         wait_until("it sees the process of its target", 60, lambda: "sleep" in c.kubectl("logs", "patient", "-c", "look", *N))
     c.kubectl("delete", "pods", "--all", "--grace-period=1", "--wait=false", *N)

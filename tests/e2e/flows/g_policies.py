@@ -1,4 +1,4 @@
-"""NetworkPolicies hold for real pods from their first moment, and while the kubelet restarts."""
+"""NetworkPolicies are enforced from the moment that a pod starts, and while the kubelet restarts."""
 import json
 import subprocess
 
@@ -52,7 +52,7 @@ def rules():
 
 def test_only_peers_reach_an_isolated_pod(c):
     c.apply("---\n".join([namespace(NS), POLICIES, service("db", NS), pod("db", NS, BODY), pod("web", NS, BODY)]))
-    c.wait_ready(NS, None, 2, 60)  # so the probes of the node pass
+    c.wait_ready(NS, None, 2, 60)  # readiness shows that the policies let the kubelet's probes through
     c.kubectl("label", "pod", "-n", NS, "web", "role=client")
     wait_until("a peer reaches the pod through its Service", 30, lambda: reaches(c, "web", "db", 80))
     c.kubectl("label", "pod", "-n", NS, "web", "role-")
@@ -60,7 +60,7 @@ def test_only_peers_reach_an_isolated_pod(c):
 
 
 def test_a_pod_of_another_node_is_a_peer(c):
-    """That node has no kubelet, so the test writes the address of its pod."""
+    """The other node has no kubelet, so the test writes the address of its pod."""
     address = "10.244.77.5"
     c.apply("apiVersion: v1\nkind: Node\nmetadata: {name: far}\nspec: {podCIDR: 10.244.77.0/24, unschedulable: true}\n---" +
             pod("far", NS, BODY + "  nodeName: far\n"))

@@ -25,13 +25,13 @@ def inside(c, script, ok=True):
 
 
 def limits_of_kernel(c):
-    """CPU and memory, in either version of control groups."""
+    """Returns the CPU and memory limits from cgroup v1 or v2."""
     text = inside(c, "cd /sys/fs/cgroup; cat cpu.max memory.max 2>/dev/null || cat cpu/cpu.cfs_quota_us memory/memory.limit_in_bytes")
     return [int(line.split()[0]) for line in text.splitlines()]
 
 
 def resize(c, **limits):
-    """Debian's kubectl has no --subresource."""
+    """Calls the API directly, because Debian's kubectl has no --subresource."""
     code, text = c.api("PATCH", f"/api/v1/namespaces/{NS}/pods/sized/resize",
                        json.dumps({"spec": {"containers": [{"name": "c", "resources": {"limits": limits}}]}}),
                        "application/strategic-merge-patch+json")

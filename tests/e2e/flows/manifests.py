@@ -2,7 +2,7 @@
 
 
 def deployment(name, ns, replicas=3, env="", extra_container="", extra_pod="", image="coxswain/e2e:1", readiness=True):
-    # Its time-out is long: a machine that is short of processors must not look like pods that are not ready.
+    # The probe's time-out is long, so that pods stay ready on an overloaded machine.
     probe = """
         readinessProbe:
           httpGet: {path: /cgi-bin/healthz, port: 8080}

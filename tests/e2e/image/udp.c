@@ -1,5 +1,5 @@
-// Answers every UDP datagram on port 9001 with the pod's name; or, as `udp ADDRESS PORT`, asks somebody else for
-// theirs and prints it. Built statically by the test harness.
+// Answers every UDP datagram on port 9001 with the pod's name. `udp ADDRESS PORT` instead queries such a
+// server and prints the answer. Built statically by the test harness.
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +14,7 @@ static int ask(const char* ip, const char* port) {
   if (fd < 0 || inet_pton(AF_INET, ip, &address.sin_addr) != 1) return 2;
   setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
   char answer[2048];
-  // Connected, so that only an answer from the address that was asked counts.
+  // The socket is connected, so it accepts answers only from the queried address.
   if (connect(fd, (struct sockaddr*)&address, sizeof address) != 0 || send(fd, "hello", 5, 0) != 5) return 1;
   const ssize_t size = recv(fd, answer, sizeof answer - 1, 0);
   if (size < 0) return 1;

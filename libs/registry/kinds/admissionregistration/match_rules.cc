@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 namespace {
 
-// `what`: the plural of what is in the list.
+// `what` names the list's elements in the error message, in the plural.
 void validate_wildcard(const json::Value& rule, const std::string& member, const std::string& what,
                        const std::string& path, FieldErrors& errors) {
   const json::Array& items = list_at(rule, member);
@@ -23,7 +23,8 @@ void validate_rule_resources(const json::Value& rule, const std::string& path, F
   if (list.empty()) return errors.required(path);
   const std::vector<std::string> resources = json::strings_in(list);
   TextSet with_all_subresources, of_all_resources;
-  bool last_is_named = false;  // of the entries without a subresource; Kubernetes checks only the last
+  // Among the entries without a subresource, Kubernetes checks only the last one.
+  bool last_is_named = false;
   for (std::size_t i = 0; i < resources.size(); ++i) {
     const std::string& text = resources[i];
     const std::size_t slash = text.find('/');

@@ -7,7 +7,7 @@
 
 namespace coxswain::registry {
 
-// Gives each rule in the list `member` of `holder` its scope.
+// Sets the default scope of each rule in the list `member` of `holder`.
 void default_match_rules(json::Value& holder, std::string_view member);
 void validate_match_rule(const json::Value& rule, const std::string& path, FieldErrors& errors);
 

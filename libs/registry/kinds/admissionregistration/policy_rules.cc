@@ -78,7 +78,8 @@ void validate_param_reference(const json::Value& reference, FieldErrors& errors)
   const std::string name = reference.get_string("name");
   const json::Value* selector = object_at(reference, "selector");
   if (!name.empty()) errors.invalid_each("spec.paramRef.name", name, api::check_path_segment(name));
-  if (const std::string ns = reference.get_string("namespace"); !ns.empty())  // it becomes a part of a key
+  // The namespace becomes part of a store key.
+  if (const std::string ns = reference.get_string("namespace"); !ns.empty())
     errors.invalid_each("spec.paramRef.namespace", ns, api::check_path_segment(ns));
   if (selector != nullptr) validate_label_selector(*selector, "spec.paramRef.selector", errors);
   if (selector != nullptr && !name.empty()) {

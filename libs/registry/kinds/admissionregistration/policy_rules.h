@@ -16,7 +16,8 @@ void default_policy_binding(json::Value& binding);
 // Returns the spec, or an empty object if there is none.
 const json::Value& spec_of_policy(const json::Value& object);
 
-// Validates the fields that both kinds of policy have. Returns the expressions, for the rules of that kind.
+// Validates the fields that both kinds of policy have. Returns the compiled expressions for further,
+// kind-specific checks.
 CompiledPolicy validate_policy_spec(const json::Value& spec, bool is_mutating, FieldErrors& errors);
 void validate_policy_binding_spec(const json::Value& spec, bool is_mutating, FieldErrors& errors);
 // `holder` is the spec of a policy, or a webhook.

@@ -98,7 +98,7 @@ void check_identity(const json::Value& object, FieldErrors& errors) {
   }
 }
 
-// The paths are those of Kubernetes' messages, which name the fields of an older version of this kind.
+// The field paths match Kubernetes' messages, which use the field names of an older version of this kind.
 void check_conversion(const json::Value& conversion, FieldErrors& errors) {
   const std::string config_path = "spec.conversion.webhookClientConfig";
   const std::string versions_path = "spec.conversion.conversionReviewVersions";

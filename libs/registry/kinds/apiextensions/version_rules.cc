@@ -11,9 +11,9 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostSelectableFields = 8;
-constexpr std::size_t kMostVersions = 100;         // each of them is a kind in discovery and OpenAPI
-constexpr std::size_t kMostColumns = 100;          // each of them can show 16 KiB of each object
-constexpr std::size_t kMostAlternatives = 20'000;  // each of them takes 40 times its size in memory
+constexpr std::size_t kMostVersions = 100;         // each version is a kind in discovery and OpenAPI
+constexpr std::size_t kMostColumns = 100;          // each column can show 16 KiB of each object
+constexpr std::size_t kMostAlternatives = 20'000;  // each alternative takes 40 times its size in memory
 
 // Kubernetes checks a part that all versions have in common once, and its messages call it `spec.NAME`.
 struct Part {
@@ -119,7 +119,7 @@ void check_selectable_fields(const json::Array& fields, const custom::Node& sche
 
 void check_names(const json::Array& versions, FieldErrors& errors) {
   TextSet names;
-  json::Array shown;  // without the schemas
+  json::Array shown;  // the versions without their schemas, for error messages
   std::size_t stored = 0;
   for (const json::Value& version : versions) {
     const std::string name = version.get_string("name");

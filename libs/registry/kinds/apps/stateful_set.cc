@@ -91,7 +91,8 @@ void validate_policies(const json::Value& spec, FieldErrors& errors) {
   }
 }
 
-// The pods as the controller will make them: with a volume for each claim, and a host name of their own.
+// Returns the spec to validate. Its pod template gets a volume for each claim, and loses hostname and
+// subdomain, which the controller sets.
 json::Value with_claims(const json::Value& spec) {
   json::Value out = spec;
   json::Value* pod = out.find_path({"template", "spec"});

@@ -9,7 +9,7 @@ json::Value policy(const char* type, int value) {
   return json::Value::object({{"type", type}, {"value", value}, {"periodSeconds", 15}});
 }
 
-// Sets the default rules of a scaling direction that has none when the other direction has some.
+// Fills in the missing rules of one scaling direction in `behavior`.
 void default_rules(json::Value& behavior, const char* direction) {
   json::Value& rules = object_in(behavior, direction);
   if (!rules.is_object()) return;

@@ -39,7 +39,7 @@ void prepare_status_update(const Context&, const json::Value& old, json::Value& 
   keep(kScalerSpecAnnotations, &old, object);
 }
 
-// Rules see and name the fields of autoscaling/v2, as those of Kubernetes do.
+// Validation and its error messages use the fields of autoscaling/v2, as in Kubernetes.
 void rules(const json::Value& object, FieldErrors& errors) {
   validate_scaler(nullptr, scaler_v2_of(object), errors);
 }
@@ -50,7 +50,8 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
 }
 
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {
-  return scaler_cell(column == "Targets" ? scaler_v2_of(object) : object, column);  // the others are the same
+  // Only the column Targets needs the conversion to v2.
+  return scaler_cell(column == "Targets" ? scaler_v2_of(object) : object, column);
 }
 
 }  // namespace

@@ -186,7 +186,7 @@ void validate_direction(const json::Value& rules, const std::string& path, Field
     validate_not_negative(*tolerance, path + ".tolerance", errors);
 }
 
-// --- the whole -------------------------------------------------------------------------------------
+// --- whole object ----------------------------------------------------------------------------------
 
 void validate_replicas(const json::Value& spec, FieldErrors& errors) {
   const std::int64_t least = spec.get_int("minReplicas", 1);

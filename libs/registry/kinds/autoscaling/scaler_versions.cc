@@ -17,8 +17,8 @@ constexpr const char* kBehavior = kScalerSpecAnnotations[1];
 constexpr const char* kCurrentMetrics = kScalerStatusAnnotations[0];
 constexpr const char* kConditions = kScalerStatusAnnotations[1];
 
-// A member of a metric in both versions. `part` is an object around it in v2; null: there is none. In a
-// status, "target" is called "current".
+// The names of a metric's field in both versions. `part` is the enclosing object in v2, or null if there is
+// none. In a status, "target" is called "current".
 struct Rename {
   const char* source;
   const char* v1;

@@ -1,6 +1,6 @@
 // HorizontalPodAutoscalers have one stored form (autoscaling/v2), and two that are served. autoscaling/v1 has
-// fields for processor time only. All other values are in annotations, as in Kubernetes, so that a client of
-// v1 that writes back what it has read loses nothing.
+// fields for processor time only. All other values are in annotations, as in Kubernetes, so that a
+// read-modify-write through v1 loses nothing.
 #pragma once
 
 #include "libs/common/json/json.h"
@@ -13,7 +13,7 @@ inline constexpr const char* kScalerSpecAnnotations[] = {"autoscaling.alpha.kube
 inline constexpr const char* kScalerStatusAnnotations[] = {"autoscaling.alpha.kubernetes.io/current-metrics",
                                                            "autoscaling.alpha.kubernetes.io/conditions"};
 
-json::Value scaler_v2_of(json::Value scaler);  // from the form of autoscaling/v1
-json::Value scaler_v1_of(json::Value scaler);  // to the form of autoscaling/v1
+json::Value scaler_v2_of(json::Value scaler);  // converts from autoscaling/v1
+json::Value scaler_v1_of(json::Value scaler);  // converts to autoscaling/v1
 
 }  // namespace coxswain::registry

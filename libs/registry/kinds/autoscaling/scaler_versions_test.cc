@@ -50,7 +50,7 @@ TEST_CASE("a scaler that is read and written in autoscaling/v1 loses nothing") {
   }
 }
 
-TEST_CASE("annotations that are no metrics are dropped") {
+TEST_CASE("annotations that do not contain valid metrics are dropped") {
   for (const char* text : {"", "no JSON", "7", R"([1,null,{"type":7}])"}) {
     json::Value object = scaler(R"({"maxReplicas":5})");
     object.set("apiVersion", "autoscaling/v1");

@@ -10,7 +10,7 @@
 namespace coxswain::registry {
 namespace {
 
-// The Jobs have the name of the CronJob and a number.
+// Leaves room for the number that is appended to the CronJob's name to name its Jobs.
 constexpr std::size_t kMostNameBytes = 52;
 
 void default_object(json::Value& object) {

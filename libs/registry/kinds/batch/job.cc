@@ -22,7 +22,7 @@ bool has_labels(const json::Value& object) {
   return labels != nullptr && labels->is_object() && !labels->as_object().empty();
 }
 
-// A Job without labels has those of its pods.
+// A Job without labels gets the labels of its pod template.
 void take_labels(json::Value& object) {
   const json::Value* found = pod_labels(object);
   if (found == nullptr) return;
@@ -120,7 +120,7 @@ void validate_selector(const json::Value& spec, FieldErrors& errors) {
   if (parsed.ok()) validate_match(*parsed, part_of(spec, "template"), errors);
 }
 
-// The pods of an Indexed Job have its name and their index as host name.
+// The host name of an Indexed Job's pod is the Job's name plus the pod's index.
 void validate_host_names(const json::Value& object, FieldErrors& errors) {
   const json::Value& spec = spec_of(object);
   const std::int64_t completions = spec.get_int("completions");

@@ -6,7 +6,7 @@
 
 namespace coxswain::registry {
 
-// `job`: has the member `spec`.
+// `job` is the object that contains `spec`.
 void default_job_pods(json::Value& job);
 // Validates all of `spec` except its selector. `path` is the field path of `spec`.
 void validate_job_spec(const json::Value& spec, const std::string& path, FieldErrors& errors);

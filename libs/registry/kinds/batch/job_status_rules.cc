@@ -31,7 +31,7 @@ struct Change {
     return has_job_condition(old_job, type) != has_job_condition(job, type);
   }
   bool changes_end() const { return is_finished(old_job) != is_finished(job); }
-  // For rules whose message has the value.
+  // Adds an error that quotes the field's value.
   void invalid(const char* member, const char* why) const {
     const json::Value* value = now.find(member);
     errors.invalid(std::string("status.") + member, value == nullptr ? json::Value() : *value, why);
@@ -109,7 +109,7 @@ void check_finished(const Change& change) {
   }
 }
 
-// Returns the ranges of the member when they can be read.
+// Returns the field's index ranges, or nullopt if they cannot be parsed.
 std::optional<std::vector<api::IndexRange>> check_indexes(const Change& change, const char* member,
                                                           bool checked) {
   const auto ranges =
@@ -179,7 +179,7 @@ void check_history(const Change& change) {
   }
   if (change.now.get_int("failed") < change.before.get_int("failed"))
     change.invalid("failed", "cannot decrease the failed counter");
-  // An Indexed Job can be made smaller.
+  // An Indexed Job can be scaled down, which may decrease its succeeded counter.
   const json::Value* completions = change.spec.find("completions");
   const json::Value* parallelism = change.spec.find("parallelism");
   const bool scalable = change.spec.get_string("completionMode") == "Indexed" && completions != nullptr &&

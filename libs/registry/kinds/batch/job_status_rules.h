@@ -1,6 +1,6 @@
-// How the status of a Job may change. Other controllers than the cluster's own may write it (spec.managedBy),
-// so there are many rules. Most look only at what changes: a status that is wrong already can still be
-// corrected part by part.
+// Validates status updates of a Job. There are many rules, because external controllers may write the status
+// (spec.managedBy). Most rules check only changed fields, so that an invalid status can be corrected step by
+// step.
 #pragma once
 
 #include <string_view>

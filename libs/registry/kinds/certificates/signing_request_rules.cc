@@ -114,7 +114,7 @@ void validate_conditions_of_request(const json::Value& object, FieldErrors& erro
 
 void set_times(const Context& context, const json::Value& old, json::Value& conditions) {
   if (!conditions.is_array()) return;
-  TextMap<std::string> before;  // type and status -> when it began
+  TextMap<std::string> before;  // the last transition time by type and status
   for (const json::Value& condition : list_at(status_of(old), "conditions")) {
     before.emplace(condition.get_string("type") + "/" + condition.get_string("status"),
                    condition.get_string("lastTransitionTime"));

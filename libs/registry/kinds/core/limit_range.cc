@@ -168,7 +168,7 @@ class ItemCheck {
   const std::string path_;
   FieldErrors& errors_;
   TextSet seen_;
-  std::vector<std::string> names_;  // of all resources, in the order in which they came
+  std::vector<std::string> names_;  // all resource names, in order of appearance
 };
 
 void rules(const json::Value& object, FieldErrors& errors) {

@@ -9,7 +9,7 @@
 namespace coxswain::registry {
 namespace {
 
-// The members of the spec that do not say where the storage is.
+// The fields of the spec that are not volume sources.
 constexpr const char* kNotSource[] = {
     "capacity",     "accessModes",  "claimRef",   "persistentVolumeReclaimPolicy", "storageClassName",
     "mountOptions", "nodeAffinity", "volumeMode", "volumeAttributesClassName"};
@@ -61,7 +61,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   rules(object, errors);
   const json::Value before = source_of(old);
   json::Value now = source_of(object);
-  // It may be set once.
+  // controllerExpandSecretRef may be set once.
   json::Value* csi = now.find("csi");
   const json::Value* old_csi = before.find("csi");
   if (csi != nullptr && old_csi != nullptr && old_csi->find("controllerExpandSecretRef") == nullptr)

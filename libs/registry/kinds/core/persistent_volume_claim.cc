@@ -18,8 +18,8 @@ void default_object(json::Value& object) {
   if (status.is_object() && status.get_string("phase").empty()) status.set("phase", "Pending");
 }
 
-// dataSource and its newer form dataSourceRef say the same. Older clients know only the first one, which can
-// name claims and snapshots; anything else in it is dropped.
+// dataSource and its newer form dataSourceRef are kept in sync. Older clients know only dataSource, which can
+// name claims and snapshots. Any other value of dataSource is dropped.
 void unite_sources(json::Value& object, const json::Value* old) {
   json::Value* spec = object.find("spec");
   if (spec == nullptr || !spec->is_object()) return;
@@ -62,7 +62,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
 json::Value fixed_part(const json::Value& object, const json::Value& old) {
   json::Value spec = spec_of(object);
   const json::Value& before = spec_of(old);
-  if (before.get_string("volumeName").empty()) spec.erase("volumeName");  // it may be set once
+  if (before.get_string("volumeName").empty()) spec.erase("volumeName");  // volumeName may be set once
   const std::string old_class = api::storage_class_of(old);
   if (before.find("storageClassName") == nullptr &&
       (old_class.empty() || spec.get_string("storageClassName") == old_class)) {

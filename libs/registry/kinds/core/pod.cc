@@ -18,7 +18,7 @@
 namespace coxswain::registry {
 namespace {
 
-// A limit without a request is also the request.
+// A missing request defaults to the limit.
 void default_requests(json::Value& container) {
   const json::Value* limits = container.find_path({"resources", "limits"});
   if (limits == nullptr || !limits->is_object()) return;
@@ -58,7 +58,8 @@ void default_pod_ips(json::Value& status) {
 void default_object(json::Value& object) {
   if (json::Value* status = object.find("status")) default_pod_ips(*status);
   json::Value* spec = object.find("spec");
-  if (spec == nullptr || spec->is_null()) {  // as if it were `{}`: only what has no default is then missing
+  // Treat a missing spec as `{}`, so that only fields without a default are reported as missing.
+  if (spec == nullptr || spec->is_null()) {
     object.set("spec", json::Value::object());
     spec = object.find("spec");
   }
@@ -77,7 +78,7 @@ void default_object(json::Value& object) {
   }
 }
 
-// A pod with limits of its own requests what its containers request, and otherwise its limits.
+// With pod-level limits, the pod-level requests default to the containers' requests, or else to the limits.
 void default_pod_requests(json::Value& spec) {
   const json::Value* limits = spec.find_path({"resources", "limits"});
   if (limits == nullptr || !limits->is_object() || limits->as_object().empty()) return;
@@ -196,7 +197,7 @@ bool has_condition(const json::Value& object, std::string_view type) {
 }
 
 // The first init container that has not finished determines the pod's state. Returns "" if all have finished.
-// `sidecars` gets the restarts of those that keep running with the pod.
+// `sidecars` gets the restarts of the init containers that keep running with the pod.
 std::string count_init(const json::Value& object, Counts& counts, Counts& sidecars) {
   const std::set<std::string> names = sidecars_of(object);
   std::size_t index = 0;
@@ -268,12 +269,12 @@ Counts count(const json::Value& object) {
   return counts;
 }
 
-// "1/2": gates whose condition is true.
+// Returns how many readiness gates are true, as in "1/2".
 json::Value readiness_gates(const json::Value& object) {
   const json::Value* spec = object.find("spec");
   if (spec == nullptr || list_at(*spec, "readinessGates").empty()) return "<none>";
   const json::Array& gates = list_at(*spec, "readinessGates");
-  std::map<std::string, bool> conditions;  // the first of a type counts
+  std::map<std::string, bool> conditions;  // the first condition of each type counts
   for (const json::Value& condition : list_at_path(object, {"status", "conditions"}))
     conditions.emplace(condition.get_string("type"), condition.get_string("status") == "True");
   std::size_t open = 0;

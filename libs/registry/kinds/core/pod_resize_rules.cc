@@ -40,10 +40,10 @@ bool validate_order(const json::Value& old_spec, const json::Value& spec, const 
 
 struct Change {
   bool any = false;
-  bool of_others = false;  // of other resources than CPU and memory
+  bool of_others = false;  // a resource other than CPU and memory has changed
 };
 
-// `old` and `now`: a container, or the spec of the pod. `what` begins the message.
+// `old` and `now` are containers or pod specs. `what` is the start of the error message.
 Change validate_amounts(const json::Value& old, const json::Value& now, const std::string& path,
                         const std::string& what, FieldErrors& errors) {
   Change out;

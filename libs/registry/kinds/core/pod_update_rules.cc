@@ -72,7 +72,7 @@ void validate_removed_gates(const json::Value& before, const json::Value& now, F
   }
 }
 
-// The spec without what may change, and without its containers.
+// Returns the spec without its mutable fields and its containers.
 json::Value frozen(const json::Value& source, bool gated) {
   static const std::set<std::string_view> kChanging = {
       "activeDeadlineSeconds", "tolerations", "terminationGracePeriodSeconds",
@@ -180,7 +180,8 @@ void validate_states(const json::Value& old, const json::Value& pod, const char*
   const bool ephemeral = std::string_view(list) == "ephemeralContainerStatuses";
   const std::string policy = ephemeral ? "Never" : old.get_string_path({"spec", "restartPolicy"});
   if (policy == "Always") return;
-  // Init containers run again in a new sandbox. A refused status would keep the address of the old one.
+  // Init containers run again in a new sandbox. If that status were refused, the pod would keep the address
+  // of the old sandbox.
   if (policy == "OnFailure" && std::string_view(list) == "initContainerStatuses") return;
   const json::Value* before = object_at(old, "status");
   const json::Value* now = object_at(pod, "status");
@@ -245,7 +246,7 @@ void validate_pod_update(const json::Value& old_spec, const json::Value& spec, F
 void validate_ephemeral_containers_update(const json::Value& old_spec, const json::Value& spec,
                                           FieldErrors& errors) {
   const std::string path = "spec.ephemeralContainers";
-  TextMap<const json::Value*> now;  // a patch may change their order
+  TextMap<const json::Value*> now;  // a patch may reorder the containers
   for (const json::Value& container : list_at(spec, "ephemeralContainers"))
     now[container.get_string("name")] = &container;
   for (const json::Value& old : list_at(old_spec, "ephemeralContainers")) {

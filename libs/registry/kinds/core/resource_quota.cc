@@ -99,7 +99,7 @@ void validate_selector(const json::Value& spec, FieldErrors& errors) {
   validate_scopes(scopes, spec, path, *selector, errors);
 }
 
-// --- the whole -------------------------------------------------------------------------------------
+// --- whole object ----------------------------------------------------------------------------------
 
 void rules(const json::Value& object, FieldErrors& errors) {
   const json::Value& spec = spec_of(object);
@@ -146,7 +146,7 @@ void validate_status(const Context&, const json::Value&, const json::Value& obje
   validate_amounts(part_of(status, "used"), "status.used", errors);
 }
 
-// "pods: 1/10, ...": the limits of containers, or everything else.
+// Returns a cell such as "pods: 1/10, ...". `limits` selects the "limits.*" resources or all others.
 std::string usage_cell(const json::Value& object, bool limits) {
   const json::Value& status = part_of(object, "status");
   const json::Value& used = part_of(status, "used");

@@ -63,7 +63,7 @@ void rules(const json::Value& object, FieldErrors& errors) {
   validate_type(object, data, errors);
 }
 
-// stringData is write-only: it lands in data, encoded.
+// stringData is write-only: its values are base64-encoded and moved to data.
 void default_object(json::Value& object) {
   if (object.get_string("type").empty()) object.set("type", "Opaque");
   json::Value* found = object.find("stringData");

@@ -13,7 +13,7 @@
 namespace coxswain::registry {
 namespace {
 
-// An ingress with an address is a virtual IP unless it says otherwise.
+// The ipMode of a load balancer ingress with an IP address defaults to VIP.
 void default_ip_mode(json::Value& object) {
   json::Value* ingress = object.find_path({"status", "loadBalancer", "ingress"});
   if (ingress == nullptr || !ingress->is_array()) return;
@@ -130,7 +130,8 @@ void validate_status(const Context& context, const json::Value& old, const json:
   validate_service_status(object, errors);
 }
 
-// All pods reach the API through the Service `default/kubernetes`. Metadata that users have added is dropped.
+// All pods reach the API through the Service `default/kubernetes`, so it is recreated when it is deleted.
+// Metadata that users have added is dropped.
 json::Value successor(const json::Value& deleted) {
   if (deleted.get_string_path({"metadata", "namespace"}) != "default" ||
       deleted.get_string_path({"metadata", "name"}) != "kubernetes")

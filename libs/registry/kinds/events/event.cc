@@ -1,4 +1,4 @@
-// Events of events.k8s.io, which are stored as those of the core group.
+// Events of events.k8s.io, which are stored as core/v1 Events.
 #include "libs/registry/kinds/event_rules.h"
 
 namespace coxswain::registry {

@@ -55,7 +55,7 @@ void validate_queues(const json::Value& queuing, const std::string& path, FieldE
   if (hand <= 0) return errors.invalid(at, hand, "must be positive");
   if (hand > queues)
     return errors.invalid(at, hand, "should not be greater than queues (" + std::to_string(queues) + ")");
-  // Each user gets a few of the queues, chosen by a hash. It must have enough bits for all choices.
+  // Shuffle sharding picks each user's queues from a hash, which must have enough bits for all picks.
   if (std::ceil(std::log2(static_cast<double>(queues)) * static_cast<double>(hand)) <= kMostHashBits) return;
   errors.invalid(at, hand,
                  "required entropy bits of deckSize " + std::to_string(queues) + " and handSize " +

@@ -7,7 +7,7 @@
 namespace coxswain::registry {
 namespace {
 
-// The rules of one direction, and where they name the other side.
+// The field names for the rules and the peers of one direction.
 struct Direction {
   const char* rules;
   const char* peers;

@@ -1,5 +1,5 @@
-// RuntimeClasses: names for the container runtimes of the nodes. admission/runtime_class.cc makes pods fit
-// them.
+// RuntimeClasses: names for the container runtimes of the nodes. admission/runtime_class.cc applies them to
+// pods.
 #include "libs/common/base/text_map.h"
 #include "libs/registry/kinds/kind.h"
 

@@ -85,7 +85,7 @@ constexpr Line kLines[] = {
     {"system:aggregate-to-admin", "create", "authorization.k8s.io", "localsubjectaccessreviews"},
     {"system:aggregate-to-admin", kReadWrite, "rbac.authorization.k8s.io", "roles,rolebindings"},
 
-    // The role for kubelets: see authorization/node_access.cc, which allows less.
+    // The role for kubelets. authorization/node_access.cc restricts it further.
     {"system:node", "create", "authentication.k8s.io", "tokenreviews"},
     {"system:node", "create", "authorization.k8s.io", "subjectaccessreviews,localsubjectaccessreviews"},
     {"system:node", kRead, "core", "services,pods,secrets,configmaps"},
@@ -96,7 +96,8 @@ constexpr Line kLines[] = {
     {"system:node", "create", "core", "pods/eviction,serviceaccounts/token"},
     {"system:node", "get", "core", "persistentvolumeclaims,persistentvolumes,endpoints,serviceaccounts"},
     {"system:node", "get,update,patch", "core", "persistentvolumeclaims/status"},
-    {"system:node", "list,patch", "core", "persistentvolumes"},  // to delete the folders of local volumes
+    // Kubelets delete the folders of local volumes.
+    {"system:node", "list,patch", "core", "persistentvolumes"},
     {"system:node", "create,get,list,watch", "certificates.k8s.io", "certificatesigningrequests"},
     {"system:node", "get,create,update,patch,delete", "coordination.k8s.io", "leases"},
     {"system:node", "get", "storage.k8s.io", "volumeattachments"},
@@ -104,7 +105,7 @@ constexpr Line kLines[] = {
     {"system:node", "get,create,update,patch,delete", "storage.k8s.io", "csinodes"},
     {"system:node", kRead, "node.k8s.io", "runtimeclasses"},
     {"system:node", "get", "resource.k8s.io", "resourceclaims"},
-    // To enforce NetworkPolicies. The IPAddresses stand for the pods of other nodes.
+    // Kubelets enforce NetworkPolicies. The IPAddresses represent the pods of other nodes.
     {"system:node", "list,watch", "networking.k8s.io", "networkpolicies,ipaddresses"},
     {"system:node", "list,watch", "core", "namespaces"},
 
@@ -151,7 +152,8 @@ constexpr Line kLines[] = {
     {"system:coxswain-dns", "get,list,watch,create", "core", "services"},
     {"system:coxswain-dns", "get,list,watch,create,update", "discovery.k8s.io", "endpointslices"},
     {"system:cloud-controller-manager", "list,watch", "core", "nodes"},
-    {"system:cloud-controller-manager", "list,watch,patch", "core", "services"},  // patch: for its finalizer
+    // The controller needs `patch` for its finalizer.
+    {"system:cloud-controller-manager", "list,watch,patch", "core", "services"},
     {"system:cloud-controller-manager", "patch", "core", "services/status"},
     {"system:cloud-controller-manager", "list,watch", "discovery.k8s.io", "endpointslices"},
     {"system:cloud-controller-manager", "list,watch", "networking.k8s.io", "ingresses"},
@@ -159,7 +161,8 @@ constexpr Line kLines[] = {
     {"system:cloud-controller-manager", "create", "coordination.k8s.io", "leases"},
     {"system:cloud-controller-manager", "get,update", "coordination.k8s.io", "leases",
      "cloud-controller-manager"},
-    // admission/ingress_controller.cc limits what it creates, and request/authorization.cc its Secrets.
+    // admission/ingress_controller.cc limits which objects this role creates, and request/authorization.cc
+    // limits which Secrets it reads.
     {"system:coxswain-ingress", "list,watch", "core", "nodes,services,secrets"},
     {"system:coxswain-ingress", "list,watch", "discovery.k8s.io", "endpointslices"},
     {"system:coxswain-ingress", "list,watch", "networking.k8s.io", "ingresses"},

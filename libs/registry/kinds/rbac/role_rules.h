@@ -10,7 +10,7 @@ namespace coxswain::registry {
 void validate_policy_rules(const json::Value& role, bool namespaced, FieldErrors& errors);
 
 void default_binding(json::Value& binding);
-// `namespaced`: a RoleBinding.
+// `namespaced` is true for a RoleBinding.
 void validate_binding(const json::Value& binding, bool namespaced, FieldErrors& errors);
 void validate_binding_change(const json::Value& old, const json::Value& binding, FieldErrors& errors);
 json::Value binding_cell(const json::Value& object, std::string_view column, std::int64_t);

@@ -6,7 +6,7 @@
 
 namespace coxswain::registry {
 
-// The requests of a claim, by name. "request/alternative" names one of those that `firstAvailable` lists.
+// The requests of a claim, by name. "request/alternative" names an entry of `firstAvailable`.
 class RequestNames {
  public:
   explicit RequestNames(const json::Value& claim_spec);

@@ -8,7 +8,7 @@
 namespace coxswain::registry {
 namespace {
 
-constexpr std::size_t kMostDataBytes = 10 * 1024;  // of an expression, and of a driver's data
+constexpr std::size_t kMostDataBytes = 10 * 1024;  // the limit for an expression or a driver's data
 constexpr std::size_t kMostPoolBytes = 253;
 constexpr std::size_t kMostIdBytes = 32;
 constexpr std::size_t kMostBindingConditions = 4;

@@ -1,6 +1,6 @@
 // Rules that the kinds of resource.k8s.io have in common: how devices are named, chosen and configured.
 //
-// Expressions in CEL are not compiled here, so one that is wrong is noticed by the scheduler only.
+// CEL expressions are not compiled here, so only the scheduler detects an invalid expression.
 #pragma once
 
 #include "libs/registry/kinds/kind.h"

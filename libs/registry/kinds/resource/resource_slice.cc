@@ -9,7 +9,7 @@ namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostDevices = 128;
-constexpr std::size_t kMostSpecialDevices = 64;  // if one has taints or shares counters
+constexpr std::size_t kMostSpecialDevices = 64;  // the limit if any device has taints or shares counters
 constexpr std::size_t kMostTaints = 16;
 constexpr std::size_t kMostCounterSets = 8;
 constexpr std::size_t kMostCounters = 32;
@@ -87,7 +87,7 @@ void validate_properties(const json::Value& device, const std::string& path, Fie
 
 // --- counters and taints ---------------------------------------------------------------------------
 
-// An object with a name, and counters by name.
+// Validates the field `name` and the map `counters` of `object`.
 void validate_counters(const json::Value& object, const char* name, const std::string& path,
                        FieldErrors& errors) {
   if (object.get_string(name).empty())

@@ -88,7 +88,7 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   const json::Value& before = spec_of(old);
   const json::Value& now = spec_of(object);
   errors.immutable("spec.attachedRequired", before.find("attachRequired"),
-                   now.find("attachRequired"));  // sic
+                   now.find("attachRequired"));  // Kubernetes misspells the path, too
   errors.immutable("spec.volumeLifecycleModes", before.find("volumeLifecycleModes"),
                    now.find("volumeLifecycleModes"));
 }

@@ -51,7 +51,8 @@ void validate_status(const Context&, const json::Value&, const json::Value& obje
     const json::Value* error = object_at(*status, member);
     if (error == nullptr) continue;
     if (error->get_string("message").size() > kMostMessageBytes)
-      errors.too_long("status." + member + ".message", kMostMetadataBytes);  // as Kubernetes says it
+      // Kubernetes reports this limit, although it checks another one.
+      errors.too_long("status." + member + ".message", kMostMetadataBytes);
     if (const std::int64_t code = error->get_int("errorCode"); code < 0)
       errors.invalid("status." + member + ".errorCode", code, "must be between 0 and 2147483647, inclusive");
   }
