@@ -271,6 +271,8 @@ TEST_CASE("neither a node nor a user can make a pod too large for other writers"
                merge);
   cluster.json("PATCH", target, 200, R"({"metadata":{"annotations":{"a":"2"}}})", merge);
   cluster.json("DELETE", target + "?propagationPolicy=Foreground", 200);
+  cluster.json("PATCH", target, 422,
+               R"({"metadata":{"finalizers":["foregroundDeletion","foregroundDeletion"]}})", merge);
   cluster.json("PATCH", target, 413, R"({"metadata":{"finalizers":null,"annotations":{"a":"12"}}})", merge);
   cluster.json("PATCH", target, 200, R"({"metadata":{"finalizers":null}})", merge);
 }

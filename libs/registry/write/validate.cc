@@ -16,15 +16,20 @@
 namespace coxswain::registry {
 namespace {
 
-// An object that is being deleted gets no more finalizers.
+// An object that is being deleted gets no more finalizers. A further copy of one counts as new, because it
+// could take the room that is reserved for the finalizer of a deletion (commit.cc).
 void check_finalizers(const json::Value& old, const json::Value& object, Causes& causes) {
   if (old.find_path({"metadata", "deletionTimestamp"}) == nullptr) return;
-  TextViewSet known;
+  TextViewMap<int> known;
   for (const json::Value& finalizer : json::list_at_path(old, {"metadata", "finalizers"})) {
-    if (finalizer.is_string()) known.insert(finalizer.as_string());
+    if (finalizer.is_string()) ++known[finalizer.as_string()];
   }
+  const auto is_known = [&](std::string_view name) {
+    const auto found = known.find(name);
+    return found != known.end() && found->second-- > 0;
+  };
   for (const json::Value& finalizer : json::list_at_path(object, {"metadata", "finalizers"})) {
-    if (!finalizer.is_string() || known.count(finalizer.as_string()) != 0) continue;
+    if (!finalizer.is_string() || is_known(finalizer.as_string())) continue;
     if (causes.full()) {
       causes.count_one();
       continue;
