@@ -164,11 +164,14 @@ api::ApiResult<void> settle_unknown_fields(const schema::Resource& resource, jso
 }
 
 void apply_defaults(const schema::Resource& resource, const Strategy& strategy, json::Value& object) {
-  set_schema_defaults(*resource.type, object);
-  if (const CustomKind* kind = custom_kind(resource))
-    custom::set_defaults(kind->schema, object, kMaxDefaultBytesWithStatus);
-  if (strategy.default_object != nullptr) strategy.default_object(object);
-  omit_empty_fields(*resource.type, object);
+  // An empty field gets its default in a second pass, which few objects need.
+  for (int pass = 0; pass < 2; ++pass) {
+    set_schema_defaults(*resource.type, object);
+    if (const CustomKind* kind = custom_kind(resource))
+      custom::set_defaults(kind->schema, object, kMaxDefaultBytesWithStatus);
+    if (strategy.default_object != nullptr) strategy.default_object(object);
+    if (!omit_empty_fields(*resource.type, object) || resource.custom) return;
+  }
 }
 
 api::ApiResult<json::Value> apply_patch(const api::schema::Type& type, PatchType kind,

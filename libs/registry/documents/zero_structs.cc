@@ -41,8 +41,8 @@ json::Value zero_struct(const schema::Type& type) {
   return object;
 }
 
-void visit_structs(const schema::Field& field, json::Value& value,
-                   void (*visit)(const schema::Type&, json::Value&)) {
+template <typename Visit>
+void visit_structs(const schema::Field& field, json::Value& value, const Visit& visit) {
   if (field.container == schema::Container::kOne) return visit(*field.type, value);
   if (field.container == schema::Container::kList && value.is_array()) {
     for (json::Value& item : value.as_array()) visit(*field.type, item);
@@ -71,17 +71,24 @@ bool has_omitempty(const schema::Field& field) {
 
 }  // namespace
 
-void omit_empty_fields(const schema::Type& type, json::Value& object) {
-  if (!object.is_object()) return;
+bool omit_empty_fields(const schema::Type& type, json::Value& object) {
+  if (!object.is_object()) return false;
+  bool removed = false;
+  const auto omit_below = [&](const schema::Type& inner, json::Value& part) {
+    removed |= omit_empty_fields(inner, part);
+  };
   object.as_object().erase_if([&](json::Member& member) {
     json::Value& value = member.second;
     if (value.is_string() && !value.as_string().empty()) return false;  // most members need no lookup
     const schema::Field* field = type.find(member.first);
     if (field == nullptr) return false;
     if (field->kind == schema::Kind::kStruct && field->type != nullptr)
-      visit_structs(*field, value, omit_empty_fields);
-    return has_omitempty(*field) && means_absent(*field, value);
+      visit_structs(*field, value, omit_below);
+    const bool is_empty = has_omitempty(*field) && means_absent(*field, value);
+    removed |= is_empty;
+    return is_empty;
   });
+  return removed;
 }
 
 void add_zero_structs(const schema::Type& type, json::Value& object) {

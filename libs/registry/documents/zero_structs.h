@@ -18,7 +18,8 @@ void add_zero_structs(const api::schema::Type& type, json::Value& object);
 
 // Removes the fields that Kubernetes does not store, as Go's `omitempty` does: optional fields with an empty
 // string, list or map, `false` or 0. It keeps structs, pointers, and the content of custom objects.
-void omit_empty_fields(const api::schema::Type& type, json::Value& object);
+// Returns whether it has removed a field.
+bool omit_empty_fields(const api::schema::Type& type, json::Value& object);
 
 // Removes what a Go client omits or adds when it sends an object back: empty strings, lists, maps and
 // by-value structs, `false` and 0, at every depth. A field is kept if its absence means something else than

@@ -151,7 +151,8 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
     complete_new(attempt);
   } else {
     // An earlier release may have stored other zero values, which must not count as changes.
-    omit_empty_fields(*attempt.resource().type, attempt.old);
+    if (omit_empty_fields(*attempt.resource().type, attempt.old))
+      apply_defaults(attempt.resource(), attempt.strategy(), attempt.old);
     add_zero_structs(*attempt.resource().type, attempt.old);
     COX_RETURN_IF_ERROR(complete_changed(attempt));
     if (is_from_client) record_manager(attempt);

@@ -63,8 +63,11 @@ bool QuotaSum::lacks_count() const {
 
 json::Value QuotaSum::status() const {
   const json::Value* hard = quota_.find_path({"spec", "hard"});
-  return json::Value::object(
-      {{"hard", hard == nullptr ? json::Value::object() : *hard}, {"used", api::to_json(used_)}});
+  // The api-server stores no empty maps.
+  json::Value out = json::Value::object();
+  if (hard != nullptr && !hard_.empty()) out.set("hard", *hard);
+  if (!used_.empty()) out.set("used", api::to_json(used_));
+  return out;
 }
 
 }  // namespace coxswain::controllers

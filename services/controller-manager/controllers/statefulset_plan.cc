@@ -176,7 +176,8 @@ void Round::roll_one(std::int64_t partition) {
   }
 }
 
-// Like roll_one(), for several pods at once. Unavailable old pods are always replaced.
+// Like roll_one(), for up to `max_unavailable` pods. Replacing an unavailable pod does not add to the
+// unavailable count.
 void Round::roll_many(std::int64_t partition, std::int64_t max_unavailable) {
   std::int64_t unavailable = wanted_ - static_cast<std::int64_t>(replicas_.size());
   for (const auto& [ordinal, pod] : replicas_) unavailable += !available(*pod);
