@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <climits>
 #include <cstring>
+#include <functional>
 
 #include "libs/common/base/strings.h"
 #include "libs/common/files/descriptor.h"
@@ -16,8 +17,8 @@
 namespace coxswain {
 namespace {
 
-constexpr std::size_t kSourceField = 3, kMountPointField = 4;  // columns of mountinfo; see proc(5)
-constexpr int kUnmountRounds = 64;                             // mounts may lie on top of each other
+constexpr std::size_t kMountPointField = 4;  // columns of mountinfo; see proc(5)
+constexpr int kUnmountRounds = 64;           // mounts may lie on top of each other
 
 Error failed(const std::string& what) {
   return make_error(ErrorCode::kIo, what + ": " + std::strerror(errno));
@@ -38,7 +39,7 @@ std::string decode(std::string_view text) {
   return out;
 }
 
-using MountVisitor = std::function<void(std::string point, std::size_t source_bytes)>;
+using MountVisitor = std::function<void(std::string point)>;
 
 Result<void> visit_mount_lines(std::string_view text, const MountVisitor& visit) {
   for (const std::string& line : split(text, '\n')) {
@@ -46,7 +47,7 @@ Result<void> visit_mount_lines(std::string_view text, const MountVisitor& visit)
     const std::vector<std::string> fields = split(line, ' ');
     if (fields.size() <= kMountPointField || !fields[kMountPointField].starts_with('/'))
       return make_error(ErrorCode::kCorruption, "the kernel's table of mounts has an unknown form");
-    visit(decode(fields[kMountPointField]), fields[kSourceField].size());
+    visit(decode(fields[kMountPointField]));
   }
   return {};
 }
@@ -91,24 +92,14 @@ Result<std::string> true_path(const std::string& folder) {
 
 Result<std::vector<std::string>> parse_mountinfo(std::string_view text) {
   std::vector<std::string> out;
-  COX_RETURN_IF_ERROR(
-      visit_mount_lines(text, [&](std::string point, std::size_t) { out.push_back(std::move(point)); }));
+  COX_RETURN_IF_ERROR(visit_mount_lines(text, [&](std::string point) { out.push_back(std::move(point)); }));
   return out;
-}
-
-Result<void> visit_mounts_below(const std::string& folder,
-                                const std::function<void(std::string_view, std::size_t)>& visit) {
-  COX_ASSIGN_OR_RETURN(const std::string path, true_path(folder));
-  return visit_mountinfo([&](std::string point, std::size_t source_bytes) {
-    if (point.size() > path.size() && point.starts_with(path))
-      visit(std::string_view(point).substr(path.size()), source_bytes);
-  });
 }
 
 Result<std::vector<std::string>> mounts_below(const std::string& folder) {
   COX_ASSIGN_OR_RETURN(const std::string path, true_path(folder));
   std::vector<std::string> out;
-  COX_RETURN_IF_ERROR(visit_mountinfo([&](std::string point, std::size_t) {
+  COX_RETURN_IF_ERROR(visit_mountinfo([&](std::string point) {
     if (point.size() > path.size() && point.starts_with(path)) out.push_back(std::move(point));
   }));
   return out;

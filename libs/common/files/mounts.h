@@ -2,7 +2,6 @@
 // a slash at the end and spaces make no difference.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,12 +16,6 @@ Result<std::vector<std::string>> parse_mountinfo(std::string_view text);
 // The mount points below `folder`, without the folder itself, oldest first. kNotFound: there is no such
 // folder. After any other error it is unknown what is mounted there, so nothing may be deleted.
 Result<std::vector<std::string>> mounts_below(const std::string& folder);
-
-// Calls `visit` for each mount below `folder`, and keeps only a small part of the kernel's table in memory.
-// `point` is relative to the folder. `source_bytes` is the length of the mounted path in that table.
-Result<void> visit_mounts_below(
-    const std::string& folder,
-    const std::function<void(std::string_view point, std::size_t source_bytes)>& visit);
 
 // Unmounts `point` and all that is mounted below it, without propagation: otherwise the kernel could also
 // unmount the host's original of a shared bind mount. On failure, returns false and sets errno.

@@ -180,7 +180,7 @@ TEST_CASE("hostile pods: a start that an earlier kubelet began has a time limit"
   node.settle();
   CHECK(node.runtime.calls("signal").empty());
   node.clock.advance_ms(121'000);
-  CHECK(node.eventually([&] { return std::ranges::count(node.runtime.calls(), "signal c1 SIGKILL") == 1; }));
+  CHECK(node.eventually([&] { return std::ranges::count(node.runtime.calls(), "signal c1 SIGKILL") >= 2; }));
   CHECK(node.running("c0") == 1);
 }
 
@@ -199,7 +199,7 @@ TEST_CASE("hostile pods: a pod is evicted if it moves a subPath to a very long p
   node.settle();
   CHECK(is_mount_point(point));
   const std::filesystem::path volume = node.volumes->volume_dir("uid-1", "v");
-  for (int level = 0; level < 5; ++level) {  // mountinfo escapes each space as four characters
+  for (int level = 0; level < 20; ++level) {
     std::filesystem::create_directory(volume / "next");
     std::filesystem::rename(volume / "top", volume / "next" / std::string(250, ' '));
     std::filesystem::rename(volume / "next", volume / "top");
@@ -207,6 +207,31 @@ TEST_CASE("hostile pods: a pod is evicted if it moves a subPath to a very long p
   CHECK(node.eventually([&] { return !is_mount_point(point); }));
   starts.release();
   CHECK(node.eventually([&] { return node.cluster.status("uid-1").reason == "Evicted"; }));
+  node.manager.reset();
+  CHECK(node.volumes->tear_down("uid-1").ok());  // std::filesystem cannot remove such long paths
+}
+
+TEST_CASE("hostile pods: the subPath mounts of an earlier kubelet are removed") {
+  if (::geteuid() != 0) {
+    WARN("skipped: only root may mount");
+    return;
+  }
+  Node node;
+  const std::string mounts = R"(,"volumeMounts":[{"name":"v","mountPath":"/etc","subPath":"top"}])";
+  node.runtime.before_start = [&](const std::string& container) {
+    if (container == "c") node.runtime.fail_next("start");
+  };
+  node.run(pod_from(R"({"volumes":[{"name":"v","emptyDir":{}}],"containers":[)" +
+                    container("c", kServe + mounts) + "]}"));
+  REQUIRE(node.eventually([&] { return !node.runtime.id_of("c").empty(); }));
+  node.manager.reset();
+  node.volumes = std::make_unique<VolumeManager>(node.root.string());
+  HangingStarts starts(node);
+  node.boot();
+  node.settle();
+  const std::string point = node.volumes->pod_dir("uid-1") + "/subpaths/c/0";
+  CHECK(is_mount_point(point));
+  CHECK(node.eventually([&] { return !is_mount_point(point); }, 100));
 }
 
 TEST_CASE("hostile pods: the files of a waiting pod are not read again after every change") {

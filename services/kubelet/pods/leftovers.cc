@@ -69,8 +69,10 @@ void Leftovers::end_held_pods(const std::vector<ObservedContainer>& all) {
   }
   for (auto& [uid, containers] : running) {
     // The kill of a container whose start hangs takes long, and the others must not wait for it.
-    std::partition(containers.begin(), containers.end(),
-                   [](const ObservedContainer& c) { return c.state == RunState::kRunning; });
+    // The sandbox comes last, because the status shows its address until the worker is free again.
+    std::ranges::sort(containers, {}, [](const ObservedContainer& c) {
+      return std::pair(c.sandbox, c.state != RunState::kRunning);
+    });
     kill_aside(uid, std::move(containers));
   }
 }
@@ -86,10 +88,8 @@ void Leftovers::end_earlier_starts(const std::vector<ObservedContainer>& all, bo
     const std::set<std::string> before = std::exchange(earlier_starts_, {});
     for (const auto& c : all) {
       if (c.state != RunState::kCreated || !(first || before.contains(c.id))) continue;
-      if (now < earlier_starts_end_ms_)
-        earlier_starts_.insert(c.id);
-      else
-        late[c.pod_uid].push_back(c);
+      earlier_starts_.insert(c.id);
+      if (now >= earlier_starts_end_ms_) late[c.pod_uid].push_back(c);
     }
   }
   for (auto& [uid, containers] : late) kill_aside(uid, std::move(containers));

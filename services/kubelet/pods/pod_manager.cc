@@ -461,14 +461,18 @@ void PodManager::eviction_loop(std::stop_token stop) {
   while (sleep_for_ms(pause_ms, stop)) pause_ms = evictions_.look();
 }
 
-// See VolumeManager::release_sub_paths(). The pod is evicted, so that its next start cannot do the same.
+// See volumes/sub_path_sources.h. The pod is evicted, so that its next start cannot do the same.
 void PodManager::sub_path_loop(std::stop_token stop) {
   constexpr std::int64_t kLeastPauseMs = 100, kMostPauseMs = 1000;
-  const Ended why{std::string(kEvicted),
-                  "A subPath of the pod lies below folders whose names have more than " +
-                      std::to_string(kMostSubPathBytes) + " bytes together. Use a shorter path."};
+  constexpr std::int64_t kEarlierMountsMs = 10'000;  // enough to finish the starts of an earlier kubelet
+  const Ended why{std::string(kEvicted), std::string("The pod was evicted, because ") + kSubPathsTooLong};
+  std::optional<std::int64_t> earlier_until_ms = options_.clock->now_ms() + kEarlierMountsMs;
   std::int64_t rest = 0;
   while (sleep_for_ms(std::max(kLeastPauseMs, rest), stop)) {
+    if (earlier_until_ms && options_.clock->now_ms() >= *earlier_until_ms) {
+      volumes_.remove_earlier_sub_paths();
+      earlier_until_ms.reset();
+    }
     const std::int64_t began = system_clock().now_ms();
     for (const std::string& uid : volumes_.remove_long_sub_paths()) evict({uid, why});
     rest = rest_ms(system_clock().now_ms() - began, kMostPauseMs);

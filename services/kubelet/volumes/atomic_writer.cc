@@ -124,6 +124,7 @@ Result<bool> write_atomically(const std::string& folder, const VolumeFiles& file
     return false;
   }
 
+  sweep(folder);  // a failed swap leaves its files, and a subPath can make a folder named ..data_tmp
   std::string fresh = folder + "/..data_XXXXXX";
   if (!::mkdtemp(fresh.data())) return io_error("cannot make a folder in", folder);
   ::chmod(fresh.c_str(), 0755);

@@ -109,3 +109,12 @@ TEST_CASE("an fsGroup may read its files") {
   CHECK(st.st_gid == ::getgid());
   CHECK_FALSE(folder.write({{"key", {"s", 0400}}}, group));
 }
+
+TEST_CASE("a folder that a subPath has made at ..data_tmp does not stop the swap") {
+  const Folder folder;
+  folder.write({{"a", {"1", 0644}}});
+  fs::create_directories(folder.path / "..data_tmp/below");
+  folder.write({{"a", {"2", 0644}}});
+  CHECK(folder.read("a") == "2");
+  CHECK(folder.generations() == 1);
+}

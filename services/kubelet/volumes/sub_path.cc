@@ -83,7 +83,8 @@ Result<void> make_point(const std::string& point, bool folder) {
 }  // namespace
 
 Result<void> mount_sub_path(const std::string& volume, const std::string& relative, const std::string& point,
-                            const std::string& propagation, const std::function<Result<void>()>& may_create) {
+                            const std::string& propagation, const std::function<Result<void>()>& may_create,
+                            const SourceCheck& may_mount) {
   const Descriptor root(::open(volume.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!root) return io_error("cannot open volume " + volume);
   Descriptor found = open_inside(root.get(), relative, O_PATH, Inside::kFolder);
@@ -94,6 +95,7 @@ Result<void> mount_sub_path(const std::string& volume, const std::string& relati
   }
   struct stat st {};
   if (!found || ::fstat(found.get(), &st) != 0) return io_error("subPath " + relative + " is not usable");
+  COX_RETURN_IF_ERROR(may_mount(root, found));
   COX_RETURN_IF_ERROR(make_point(point, S_ISDIR(st.st_mode)));
   const std::string source = "/proc/self/fd/" + std::to_string(found.get());
   if (::mount(source.c_str(), point.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)

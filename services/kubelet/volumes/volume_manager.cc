@@ -255,6 +255,7 @@ void VolumeManager::forget_pod(const std::string& uid) {
   missing_sub_paths_.erase(uid);
   file_bytes_.erase(uid);
   sub_path_files_.erase(uid);
+  sub_path_sources_.forget_pod(uid);
 }
 
 Result<void> VolumeManager::prepare_one(const v1::Pod& pod, const v1::Volume& volume,
@@ -318,6 +319,8 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
   const std::string& uid = pod.metadata.uid;
   COX_RETURN_IF_ERROR(check_name(uid));
   COX_RETURN_IF_ERROR(check_name(container.name));
+  remove_sub_paths({uid, container.name});  // an earlier attempt may have left some
+  sub_path_sources_.forget({uid, container.name});
   TextViewMap<const v1::Volume*> volumes;
   for (const auto& v : pod.spec.volumes) volumes.emplace(v.name, &v);
   for (std::size_t i = 0; i < container.volumeMounts.size(); ++i) {
@@ -357,8 +360,11 @@ Result<std::vector<Mount>> VolumeManager::mounts(const v1::Pod& pod, const v1::C
       const auto may_create = [&] {
         return has_files(*volume) ? count_missing_sub_path(uid) : Result<void>();
       };
-      COX_RETURN_IF_ERROR(mount_sub_path(mount.source, relative, point, mount.propagation, may_create));
-      may_have_sub_paths_ = true;
+      const auto may_mount = [&](const Descriptor& folder, const Descriptor& source) {
+        return sub_path_sources_.add({uid, container.name}, folder, source);
+      };
+      COX_RETURN_IF_ERROR(
+          mount_sub_path(mount.source, relative, point, mount.propagation, may_create, may_mount));
       mount.source = point;
     }
     out.push_back(std::move(mount));
@@ -384,25 +390,29 @@ void VolumeManager::release_sub_paths(const std::string& uid, const std::string&
     const std::lock_guard lock(mutex_);
     sub_path_files_[uid][point] = file ? std::make_shared<const Descriptor>(std::move(file)) : nullptr;
   }
+  sub_path_sources_.forget({uid, container});
+}
+
+// Only the pod's worker forgets the sources, because it may be about to mount one of them.
+void VolumeManager::remove_sub_paths(const SubPathSources::Owner& owner) {
+  const std::string folder = pod_dir(owner.pod_uid) + "/subpaths/" + owner.container;
+  for (const std::string& name : names_in(folder)) release_sub_path(folder + "/" + name);
 }
 
 std::vector<std::string> VolumeManager::remove_long_sub_paths() {
   std::vector<std::string> uids;
-  if (!may_have_sub_paths_.exchange(false)) return uids;
-  const auto read =
-      visit_mounts_below(root_dir_ + "/pods", [&](std::string_view point, std::size_t source_bytes) {
-        const std::vector<std::string> parts = split(point, '/');  // UID/subpaths/CONTAINER/NUMBER
-        if (parts.size() != 4 || parts[1] != "subpaths") return;
-        may_have_sub_paths_ = true;
-        if (source_bytes <= kMostSubPathBytes) return;
-        // The container's other mounts may have equally long paths, so they are removed before their lines
-        // are read.
-        const std::string folder = pod_dir(parts[0]) + "/subpaths/" + parts[2];
-        for (const std::string& name : names_in(folder)) release_sub_path(folder + "/" + name);
-        uids.push_back(parts[0]);
-      });
-  if (!read.ok() && read.error().code != ErrorCode::kNotFound) may_have_sub_paths_ = true;
+  for (const SubPathSources::Owner& owner : sub_path_sources_.too_long()) {
+    remove_sub_paths(owner);
+    uids.push_back(owner.pod_uid);
+  }
   return uids;
+}
+
+void VolumeManager::remove_earlier_sub_paths() {
+  for (const std::string& uid : pods_on_disk()) {
+    for (const std::string& container : names_in(pod_dir(uid) + "/subpaths"))
+      if (!sub_path_sources_.has({uid, container})) remove_sub_paths({uid, container});
+  }
 }
 
 std::vector<std::shared_ptr<const Descriptor>> VolumeManager::sub_path_files(const std::string& uid) const {

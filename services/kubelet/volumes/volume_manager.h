@@ -4,7 +4,6 @@
 // folder of ours. Thread-safe as long as one pod is used by one thread at a time.
 #pragma once
 
-#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -15,12 +14,11 @@
 #include "services/kubelet/core/env.h"
 #include "services/kubelet/runtime/containers.h"
 #include "services/kubelet/volumes/atomic_writer.h"
+#include "services/kubelet/volumes/sub_path_sources.h"
 
 namespace coxswain::kubelet {
 
 inline constexpr const char* kPodRecords = "pod-records";  // in the root folder
-// How long the path of a subPath may be in the kernel's table of mounts. runc fails at 64 KiB.
-inline constexpr std::size_t kMostSubPathBytes = 4096;
 
 class VolumeManager {
  public:
@@ -45,6 +43,8 @@ class VolumeManager {
   // make hang. Returns the uids of their pods. Any thread may call it, and it costs nothing while no subPath
   // is mounted.
   std::vector<std::string> remove_long_sub_paths();
+  // Removes the subPath mounts that an earlier kubelet has left, because their paths cannot be measured.
+  void remove_earlier_sub_paths();
   // The regular files among the released subPaths. Even if deleted, they take disk space while they are
   // mounted.
   std::vector<std::shared_ptr<const Descriptor>> sub_path_files(const std::string& uid) const;
@@ -77,10 +77,11 @@ class VolumeManager {
   Result<void> mount_claim(const v1::Pod& pod, const v1::Volume& volume, const ObjectSource& objects);
   Result<void> claim_file_bytes(const std::string& uid, std::size_t bytes);
   Result<void> count_missing_sub_path(const std::string& uid);
+  void remove_sub_paths(const SubPathSources::Owner& owner);
   void forget_pod(const std::string& uid);
   const std::string root_dir_;
   const std::size_t most_file_bytes_;
-  std::atomic<bool> may_have_sub_paths_ = true;  // an earlier kubelet may have left some
+  SubPathSources sub_path_sources_;
   mutable std::mutex mutex_;
   std::map<std::string, std::size_t> file_bytes_;         // by pod uid; guarded by mutex_
   std::map<std::string, std::size_t> missing_sub_paths_;  // by pod uid; guarded by mutex_

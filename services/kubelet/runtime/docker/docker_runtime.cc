@@ -10,6 +10,7 @@
 #include <set>
 
 #include "libs/api/rules/image_name.h"
+#include "libs/common/base/clock.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
 #include "libs/common/files/mounts.h"
@@ -160,10 +161,12 @@ class DockerRuntime : public Runtime {
   // container.
   Result<void> start(const std::string& id) override {
     constexpr int kAttempts = 4, kPauseMs = 500;
+    const std::int64_t last_retry_ms =
+        system_clock().now_ms() + 10'000;  // a pod can cause this error in its own start
     for (int attempt = 1;; ++attempt) {
       auto started = client_.order("POST", "/containers/" + id + "/start");
       if (is_late(started)) end_container(id);  // otherwise the Engine would keep waiting for the start
-      if (started.ok() || attempt == kAttempts ||
+      if (started.ok() || attempt == kAttempts || system_clock().now_ms() > last_retry_ms ||
           started.error().message.find("token too long") == std::string::npos)
         return started;
       sleep_for_ms(kPauseMs, {});
