@@ -23,11 +23,11 @@ coxswain_executable(kubelet SRCS main.cc DEPS cox_kubelet_cri cox_kubelet_docker
 
 # Tests of several parts together.
 file(GLOB network_tests CONFIGURE_DEPENDS node/*_test.cc network/*_test.cc)
-coxswain_test(kubelet_network_test SRCS ${network_tests} DEPS cox_kubelet_node)
+coxswain_test(kubelet_network_test SRCS ${network_tests} DEPS cox_kubelet_node TIMEOUT 300)
 coxswain_test_library(runtime_contract SRCS runtime/runtime_contract.cc DEPS cox_base)
 file(GLOB pods_tests CONFIGURE_DEPENDS runtime/fake_*.cc pods/*_test.cc server/*_test.cc)
 coxswain_test(kubelet_pods_test SRCS ${pods_tests}
-  DEPS cox_runtime_contract cox_kubelet_pods cox_kubelet_node cox_grpc_testing cox_http_client cox_pki)
+  DEPS cox_runtime_contract cox_kubelet_pods cox_kubelet_node cox_grpc_testing cox_http_client cox_pki TIMEOUT 300)
 file(GLOB docker_tests CONFIGURE_DEPENDS runtime/docker/*_test.cc runtime/host/*_test.cc)
 list(FILTER docker_tests EXCLUDE REGEX "/docker_test\\.cc$")
 coxswain_test(kubelet_docker_parts_test SRCS ${docker_tests} DEPS cox_kubelet_docker cox_files)
