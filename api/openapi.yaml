@@ -1020,7 +1020,7 @@ components:
       properties:
         stabilizationWindowSeconds: {type: integer, format: int32, x-pointer: true, x-protobuf: 3, description: "The most careful result of these last seconds counts. At most 3,600."}
         selectPolicy: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.ScalingPolicySelect", x-pointer: true, x-protobuf: 1, description: "Which of the policies counts: Max (the default) allows the largest change, Min the smallest, Disabled none."}
-        policies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingPolicy"}, x-protobuf: 2, description: "Limits for periods."}
+        policies: {type: array, items: {$ref: "#/components/schemas/io.k8s.api.autoscaling.v2.HPAScalingPolicy"}, x-keeps-zero: true, x-protobuf: 2, description: "Limits for periods."}
         tolerance: {type: string, format: quantity, x-pointer: true, x-protobuf: 4, x-feature-gate: HPAConfigurableTolerance, description: "Smaller differences from the target change nothing, for example 0.05 for 5 percent."}
     io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler:
       description: "Changes the number of pods with their load."
