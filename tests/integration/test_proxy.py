@@ -152,6 +152,10 @@ def test_pods_and_services(s):
             equal((answer.status, b"no endpoints available" in answer.body), (code, code == 503), f"{name} to {ip} of {pod}")
     equal(s.call("GET", f"{DEFAULT}/services/s:81/proxy/").status, 503, "a port that the Service does not have")
     equal(s.call("GET", f"{DEFAULT}/pods/none/proxy/").status, 404, "a pod that does not exist")
+    add_pod(s, "late", POD_IP, plain.port)
+    patch(s, f"{DEFAULT}/pods/late", {"metadata": {"finalizers": ["example.com/hold"]}})
+    s.call("DELETE", f"{DEFAULT}/pods/late?gracePeriodSeconds=0")
+    equal(s.call("GET", f"{DEFAULT}/pods/late/proxy/").status, 400, "a deleted pod whose grace period is over")
     subprocess.run(["ip", "address", "add", f"{POD_IP}/32", "dev", "lo"], check=True)
     equal(s.call("GET", f"{DEFAULT}/pods/p/proxy/").status, 400, "an address of the api-server's machine")
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libs/api/rules/addresses.h"
+#include "libs/api/rules/quota_usage.h"
 #include "libs/common/base/host_port.h"
 #include "libs/common/base/own_addresses.h"
 #include "libs/common/base/strings.h"
@@ -93,6 +94,12 @@ api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const 
   if (!object.ok()) return status_of_store_error(object.error());
   if (*object == nullptr) return api::not_found({"", resource}, name);
   return *object;
+}
+
+bool has_lost_address(const json::Value& pod, std::int64_t now_unix_ms) {
+  const std::string phase = pod.get_string_path({"status", "phase"});
+  const std::int64_t overdue_ms = api::pod_overdue_ms(pod);
+  return phase == "Succeeded" || phase == "Failed" || (overdue_ms != 0 && now_unix_ms >= overdue_ms);
 }
 
 void relay_to(const CallPtr& call, FindServer find) {

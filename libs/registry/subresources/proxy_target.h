@@ -41,6 +41,10 @@ api::ApiResult<http::ClientOptions> client_of_address(const Call& call, const st
 api::ApiResult<ParsedObjects::Pointer> read_core_object(const Call& call, const std::string& resource,
                                                         const std::string& name);
 
+// Whether the pod has ended, or should have ended after its deletion. The address in its status may then
+// belong to the pod of another user.
+bool has_lost_address(const json::Value& pod, std::int64_t now_unix_ms);
+
 // Forwards the request to the server that `find` chooses.
 using FindServer = api::ApiResult<http::ClientOptions> (*)(const Call& call, const ProxyName& named);
 void relay_to(const CallPtr& call, FindServer find);

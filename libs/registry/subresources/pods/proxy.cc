@@ -17,9 +17,7 @@ std::string first_port(const json::Value& pod) {
 api::ApiResult<http::ClientOptions> find_server(const Call& call, const ProxyName& named) {
   COX_ASSIGN_OR_RETURN(const ParsedObjects::Pointer pod, read_core_object(call, "pods", named.name));
   const std::string ip = pod->get_string_path({"status", "podIP"});
-  const std::string phase = pod->get_string_path({"status", "phase"});
-  // The address of a pod that has ended may belong to the pod of another user by now.
-  if (ip.empty() || phase == "Succeeded" || phase == "Failed")
+  if (ip.empty() || has_lost_address(*pod, call.core.clock.unix_ms()))
     return api::bad_request("address not allowed: pod " + named.name + " is not running");
   return client_of_address(call, named.scheme, ip, named.port.empty() ? first_port(*pod) : named.port);
 }

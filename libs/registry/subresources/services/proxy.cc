@@ -16,9 +16,7 @@ bool is_own_pod(const Call& call, const json::Value& address) {
   if (address.get_string_path({"targetRef", "namespace"}) != call.info.ns) return false;
   const api::ApiResult<ParsedObjects::Pointer> pod =
       read_core_object(call, "pods", address.get_string_path({"targetRef", "name"}));
-  if (!pod.ok()) return false;
-  const std::string phase = (*pod)->get_string_path({"status", "phase"});
-  if (phase == "Succeeded" || phase == "Failed") return false;
+  if (!pod.ok() || has_lost_address(**pod, call.core.clock.unix_ms())) return false;
   const std::string ip = address.get_string("ip");
   const json::Array& all = json::list_at_path(**pod, {"status", "podIPs"});
   return (*pod)->get_string_path({"status", "podIP"}) == ip ||
