@@ -16,6 +16,7 @@
 #include "services/kubelet/core/pod_state.h"
 #include "services/kubelet/core/rest.h"
 #include "services/kubelet/pods/images.h"
+#include "services/kubelet/runtime/host/start_limits.h"
 #include "services/kubelet/volumes/volume_files.h"
 
 namespace coxswain::kubelet {
@@ -355,7 +356,7 @@ bool PodActions::start_container(PodEntry& entry, const Action& action) {
     id = *made;
     pod_api_.event(*entry.pod, c->name, false, "Created", "Created container: " + c->name);
   }
-  auto started = runtime_.start(id);
+  auto started = start_within_limits(runtime_, id, resource_settings(*entry.pod, *c, options_.node));
   auto seen = inspect(id);
   if (!seen.ok()) {
     health_.failed(seen.error());

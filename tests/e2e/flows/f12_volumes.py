@@ -109,6 +109,26 @@ def test_a_sub_path_below_long_folders_stops_no_other_container(c):
     c.kubectl("delete", "pod", "later", "-n", NS, "--grace-period=1", "--wait=false")
 
 
+def test_links_in_mount_paths_do_not_get_around_the_limits(c):
+    """runc creates the 500,000 folders that these links name, before it sets the limits of the container."""
+    mounts = "".join(f", {{name: e, mountPath: /v/{i}}}" for i in range(500))
+    c.apply(pod("links", NS, f"""  restartPolicy: Never
+  volumes: [{{name: v, emptyDir: {{}}}}, {{name: e, emptyDir: {{}}}}]
+  initContainers:
+  - name: link
+    image: coxswain/e2e:1
+    command: [/bin/sh, -c, 'for i in $(seq 0 499); do ln -s /dev/$i/{"a/" * 1000} /v/$i; done']
+    volumeMounts: [{{name: v, mountPath: /v}}]
+  containers:
+  - name: main
+    image: coxswain/e2e:1
+    resources: {{limits: {{cpu: 50m, memory: 32Mi}}}}
+    volumeMounts: [{{name: v, mountPath: /v}}{mounts}]
+"""))
+    wait_until("the kubelet kills the start", 90, lambda: "use fewer volumeMounts" in c.kubectl("get", "events", "-n", NS))
+    c.kubectl("delete", "pod", "links", "-n", NS, "--grace-period=1", "--wait=false")
+
+
 def test_updates_reach_the_volumes(c):
     c.kubectl("annotate", "pod", "vols", "-n", NS, "note=changed")
     c.kubectl("label", "pod", "vols", "-n", NS, "extra=1")
