@@ -460,8 +460,9 @@ TEST_CASE("tables, partial metadata and YAML") {
   CHECK(json::parse(partial->body())->get_string("kind") == "PartialObjectMetadata");
   auto yaml = cluster.send("GET", kMaps + "/a", "", "", {{"Accept", "application/yaml"}});
   CHECK(yaml->body().find("kind: ConfigMap") != std::string::npos);
-  CHECK(cluster.send("GET", kMaps, "", "", {{"Accept", "application/vnd.kubernetes.protobuf"}})->status() ==
-        406);
+  CHECK(cluster.send("GET", kMaps, "", "", {{"Accept", "application/vnd.kubernetes.protobuf"}})
+            ->body()
+            .starts_with("k8s"));
 }
 
 TEST_CASE("without credentials only health and version") {

@@ -27,7 +27,6 @@ constexpr int kMaxDepth = 64;  // the nesting limit for messages, including embe
 // take less than ten times their size, and small ones may take more.
 constexpr std::size_t kFreeBytes = 2 * 1024 * 1024;
 constexpr std::size_t kBytesPerByte = 12;
-constexpr std::string_view kMagic("k8s\0", 4);
 
 // Decodes one body. It records the first failure and stops there.
 class Decoder {
@@ -437,21 +436,6 @@ bool Decoder::message(WireReader reader, const Type& type, json::Object& out, in
   return charge(reader, (out.size() - before) * 2 * sizeof(json::Member));
 }
 
-const Type* type_of(std::string_view api_version, std::string_view kind) {
-  const auto [group, version] = split_api_version(api_version);
-  if (const schema::Resource* resource = schema::find_kind(group, version, kind)) return resource->type;
-  // These kinds belong to no resource. They are accepted under any group, as in Kubernetes.
-  static constexpr std::string_view kOptions[] = {"DeleteOptions", "CreateOptions", "UpdateOptions",
-                                                  "PatchOptions",  "GetOptions",    "ListOptions",
-                                                  "Status"};
-  for (const std::string_view option : kOptions) {
-    if (kind == option) return schema::find_type("io.k8s.apimachinery.pkg.apis.meta.v1." + std::string(kind));
-  }
-  const std::string package(group.substr(0, group.find('.')));
-  return schema::find_type("io.k8s.api." + (package.empty() ? std::string("core") : package) + "." +
-                           std::string(version) + "." + std::string(kind));
-}
-
 struct Envelope {
   std::string_view api_version, kind, raw;
   std::size_t raw_offset = 0;
@@ -511,6 +495,21 @@ bool Decoder::object(std::string_view bytes, std::size_t origin, DecodedObject& 
 }
 
 }  // namespace
+
+const Type* type_of(std::string_view api_version, std::string_view kind) {
+  const auto [group, version] = split_api_version(api_version);
+  if (const schema::Resource* resource = schema::find_kind(group, version, kind)) return resource->type;
+  // These kinds belong to no resource. They are accepted under any group, as in Kubernetes.
+  static constexpr std::string_view kOptions[] = {"DeleteOptions", "CreateOptions",        "UpdateOptions",
+                                                  "PatchOptions",  "GetOptions",           "ListOptions",
+                                                  "Status",        "PartialObjectMetadata"};
+  for (const std::string_view option : kOptions) {
+    if (kind == option) return schema::find_type("io.k8s.apimachinery.pkg.apis.meta.v1." + std::string(kind));
+  }
+  const std::string package(group.substr(0, group.find('.')));
+  return schema::find_type("io.k8s.api." + (package.empty() ? std::string("core") : package) + "." +
+                           std::string(version) + "." + std::string(kind));
+}
 
 Result<DecodedObject> decode(std::string_view bytes) {
   Decoder decoder(bytes.size());

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "libs/api/schema/schema.h"
 #include "libs/common/base/result.h"
 #include "libs/common/json/json.h"
 
@@ -21,6 +22,10 @@ struct DecodedObject {
 };
 
 inline constexpr std::string_view kContentType = "application/vnd.kubernetes.protobuf";
+inline constexpr std::string_view kMagic("k8s\0", 4);
+
+// The message of a built-in kind, or null.
+const schema::Type* type_of(std::string_view api_version, std::string_view kind);
 
 // kInvalidArgument: damaged bytes (the message has the offset) or a kind that the catalogue lacks.
 Result<DecodedObject> decode(std::string_view bytes);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <sstream>
 
+#include "libs/api/protobuf/encode.h"
 #include "libs/api/protobuf/protobuf.h"
 #include "libs/common/base/check.h"
 
@@ -46,10 +47,13 @@ std::string grow(const std::string& input) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string bytes = grow(std::string(reinterpret_cast<const char*>(data), size));
+  (void)coxswain::api::protobuf::Encoder("v1", "Pod").object(bytes);  // any text must be safe to encode
   const auto decoded = coxswain::api::protobuf::decode(bytes);
   if (!decoded.ok()) return 0;
   coxswain::json::ParseOptions options;
   options.max_depth = 256;  // each message adds at most two JSON levels: a list and an object
   COX_CHECK(coxswain::json::parse(coxswain::json::write(decoded->value), options).ok());
+  (void)coxswain::api::protobuf::Encoder(decoded->api_version, decoded->kind)
+      .object(coxswain::json::write(decoded->value));
   return 0;
 }

@@ -6,6 +6,8 @@
 #include <fstream>
 #include <iterator>
 
+#include "libs/api/protobuf/encode.h"
+
 using namespace coxswain;
 namespace fs = std::filesystem;
 
@@ -68,7 +70,7 @@ std::string error_of(const std::string& body) {
 
 }  // namespace
 
-TEST_CASE("every sample object decodes to its JSON") {
+TEST_CASE("every sample object decodes to its JSON, also after encoding that JSON") {
   int samples = 0;
   for (const auto& entry : fs::directory_iterator(kSamples)) {
     if (entry.path().extension() != ".pb") continue;
@@ -80,6 +82,9 @@ TEST_CASE("every sample object decodes to its JSON") {
     const auto expected = json::parse(read_file(fs::path(entry.path()).replace_extension(".json")));
     REQUIRE(expected.ok());
     CHECK(difference(decoded->value, *expected, "") == "");
+    const api::protobuf::Encoder encoder(decoded->api_version, decoded->kind);
+    CHECK(difference(api::protobuf::decode(encoder.object(json::write(*expected))).value().value, *expected,
+                     "") == "");
   }
   CHECK(samples == 65);  // Eviction, the 66th, has no protobuf sample
 }
@@ -161,4 +166,36 @@ TEST_CASE("a field of the wrong wire type is refused") {
   const std::string name = bytes_field(1, bytes_field(1, "name"));
   const std::string fixed64("\x19\1\2\3\4\5\6\7\x08", 9);  // Secret.type = 3, a string
   CHECK(error_of(envelope("v1", "Secret", name + fixed64)).find("wrong wire type") != std::string::npos);
+}
+
+TEST_CASE("encoding keeps escapes, negative numbers, old times and the unions of schemas") {
+  for (
+      const char* text :
+      {R"({"apiVersion":"v1","kind":"ConfigMap","data":{"a\"":"\\\n\u0000","":""},"binaryData":{"b":"AP8="}})",
+       R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease","spec":{"leaseTransitions":-1,
+               "leaseDurationSeconds":0,"renewTime":"1969-12-31T23:59:58.999999Z","acquireTime":"1970-01-01T00:00:00.000000Z"}})",
+       R"({"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","spec":{"group":"g","scope":"Cluster",
+               "versions":[{"name":"v","schema":{"openAPIV3Schema":{"maximum":-1.5,"enum":[null,{"a":[1]}],
+               "additionalItems":false,"additionalProperties":{"items":[{},{"items":{"default":""}}]},
+               "dependencies":{"a":["b"],"c":{"additionalProperties":true}}}}}]}})"}) {
+    const json::Value object = json::parse(text).value();
+    const api::protobuf::Encoder encoder(object.get_string("apiVersion"), object.get_string("kind"));
+    CHECK(difference(api::protobuf::decode(encoder.object(json::write(object))).value().value, object, "") ==
+          "");
+  }
+}
+
+TEST_CASE("lists and watch events have the framing of Kubernetes") {
+  const api::protobuf::Encoder encoder("v1", "ConfigMap");
+  const std::string value(300, 'x'),
+      text = R"({"unknown":[{}],"data":{"a":")" + value + R"("},"immutable":null})";
+  std::string items;
+  encoder.append_item(text, items);
+  CHECK(encoder.list_start(R"({"resourceVersion":"7"})", items.size()) + items ==
+        envelope("v1", "ConfigMapList",
+                 bytes_field(1, bytes_field(2, "7")) + bytes_field(2, data_entry("a", value))));
+  const std::string event =
+      bytes_field(1, "ADDED") +
+      bytes_field(2, bytes_field(1, envelope("v1", "ConfigMap", data_entry("a", value))));
+  CHECK(encoder.event("ADDED", text) == std::string{0, 0, 1, static_cast<char>(event.size() - 256)} + event);
 }

@@ -119,8 +119,7 @@ void respond_raw_list(const CallPtr& call, Page page) {
 void respond_shaped_list(const CallPtr& call, Page page) {
   const bool table = call->output.shape == Output::Shape::kTable;
   const bool partial = call->output.shape == Output::Shape::kPartial;
-  const bool cuts =
-      partial && !call->output.yaml && !call->output.pretty && call->strategy->from_storage == nullptr;
+  const bool from_text = answers_from_text(*call);
   json::Value head =
       table ? table_head(*call->resource, std::to_string(page.revision)) : json::Value::object();
   if (!table) {
@@ -134,8 +133,10 @@ void respond_shaped_list(const CallPtr& call, Page page) {
   for (store::EntryPtr& each : page.entries) {
     const store::EntryPtr entry = std::move(each);
     if (call->exchange->closed()) return;
-    if (cuts) {
-      if (!list.add_text(partial_metadata_text(entry->value))) return respond_status(call, no_room());
+    if (from_text) {
+      const bool has_room =
+          partial ? list.add_text(partial_metadata_text(entry->value)) : list.add_text(entry->value);
+      if (!has_room) return respond_status(call, no_room());
       continue;
     }
     const bool hides_managers = table && include != "Object";

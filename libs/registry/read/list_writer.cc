@@ -23,7 +23,15 @@ void append_indented(const std::string& text, std::size_t spaces, std::string& o
 ListWriter::ListWriter(http::Exchange& exchange, const Output& output, const json::Value& head,
                        std::string_view field, std::size_t held_bytes)
     : exchange_(exchange), output_(output), field_(field), held_bytes_(held_bytes) {
-  if (output_.yaml) {
+  if (output_.type == BodyType::kProtobuf) {
+    const std::string kind = head.get_string("kind");
+    encoder_.emplace(head.get_string("apiVersion"), kind.substr(0, kind.rfind("List")));
+    if (const json::Value* metadata = head.find("metadata")) metadata_ = json::write(*metadata);
+    if (encoder_->knows_kind()) return;
+    encoder_.reset();
+    output_.type = BodyType::kJson;
+  }
+  if (output_.type == BodyType::kYaml) {
     piece_ = yaml::write(head);
     return;
   }
@@ -33,8 +41,9 @@ ListWriter::ListWriter(http::Exchange& exchange, const Output& output, const jso
 }
 
 bool ListWriter::add(json::Value object) {
+  if (encoder_) return add_text(json::write(object));
   const bool first = objects_++ == 0;
-  if (output_.yaml) {
+  if (output_.type == BodyType::kYaml) {
     json::Value list;
     list[field_].push_back(std::move(object));
     const std::string text = yaml::write(list);
@@ -53,8 +62,12 @@ bool ListWriter::add(json::Value object) {
 }
 
 bool ListWriter::add_text(std::string_view object) {
-  if (objects_++ > 0) piece_ += ',';
-  piece_ += object;
+  if (encoder_) {
+    encoder_->append_item(object, piece_);
+  } else {
+    if (objects_++ > 0) piece_ += ',';
+    piece_ += object;
+  }
   return piece_.size() < kPieceBytes || end_piece();
 }
 
@@ -66,14 +79,18 @@ bool ListWriter::end_piece() {
 }
 
 http::Response ListWriter::finish() {
-  if (output_.yaml) {
+  if (encoder_) {
+    std::size_t bytes = piece_.size();
+    for (const http::Chunk& piece : pieces_) bytes += piece.bytes.size();
+    pieces_.insert(pieces_.begin(), http::Chunk::of(encoder_->list_start(metadata_, bytes)));
+  } else if (output_.type == BodyType::kYaml) {
     if (objects_ == 0) piece_ += field_ + ": []\n";
   } else {
     piece_ += !output_.pretty ? "]}\n" : objects_ == 0 ? "]\n}\n" : "\n  ]\n}\n";
   }
   pieces_.push_back(http::Chunk::of(std::exchange(piece_, {})));
   http::Response response;
-  response.headers.emplace_back("Content-Type", output_.yaml ? "application/yaml" : "application/json");
+  response.headers.emplace_back("Content-Type", content_type_of(output_.type));
   response.body = std::move(pieces_);
   return response;
 }

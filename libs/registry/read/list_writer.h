@@ -1,12 +1,14 @@
-// Writes a list as text, object by object, so that only one parsed object is in memory at a time. While the
-// text grows, it counts against the memory limit for unread responses.
+// Writes a list, object by object, so that only one parsed object is in memory at a time. While the
+// answer grows, it counts against the memory limit for unread responses.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "libs/api/meta/status.h"
+#include "libs/api/protobuf/encode.h"
 #include "libs/common/json/json.h"
 #include "libs/http/server.h"
 #include "libs/registry/request/media.h"
@@ -21,16 +23,18 @@ class ListWriter {
              std::size_t held_bytes = 0);
   // Returns false if there is no memory for the object. Respond with no_room() then.
   bool add(json::Value object);
-  bool add_text(std::string_view object);  // compact JSON, for an answer that is neither pretty nor YAML
+  bool add_text(std::string_view object);  // compact JSON, for an answer in compact JSON or protobuf
   http::Response finish();
 
  private:
   bool end_piece();
   http::Exchange& exchange_;
-  const Output output_;
+  Output output_;
   const std::string field_;
   std::size_t held_bytes_;
   std::size_t objects_ = 0;
+  std::optional<api::protobuf::Encoder> encoder_;  // set for protobuf
+  std::string metadata_;                           // for protobuf: the JSON of the list's metadata
   std::string piece_;
   std::vector<http::Chunk> pieces_;
 };

@@ -65,7 +65,8 @@ TEST_CASE("a list that is written object by object equals a list that is written
     for (const bool pretty : {false, true}) {
       CAPTURE(count, yaml, pretty);
       LocalExchange exchange(make_request("GET", "/"));
-      ListWriter writer(exchange, {Output::Shape::kFull, yaml, pretty}, head, "items");
+      ListWriter writer(exchange, {Output::Shape::kFull, yaml ? BodyType::kYaml : BodyType::kJson, pretty},
+                        head, "items");
       json::Value whole = head;
       whole.set("items", json::Value::array());
       for (int i = 0; i < count; ++i) {

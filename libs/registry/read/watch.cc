@@ -10,6 +10,7 @@
 #include "libs/registry/documents/selection.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/documents/table.h"
+#include "libs/registry/read/encoded_events.h"
 #include "libs/registry/read/initial_objects.h"
 #include "libs/registry/read/list_options.h"
 #include "libs/registry/read/parse_share.h"
@@ -66,10 +67,12 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool initial_bookmark = false;  // a bookmark follows the initial events (sendInitialEvents)
   bool table = false;
   bool first_row = true;
-  bool raw = false;    // events contain the stored bytes unchanged
-  bool cuts = false;   // events contain only the metadata of the stored bytes
-  bool parses = true;  // the next read probably needs much parsing
-  bool yaml = false;   // a stream of YAML documents
+  bool raw = false;                               // events contain the stored objects unchanged
+  bool cuts = false;                              // events contain only the metadata of the stored bytes
+  bool parses = true;                             // the next read probably needs much parsing
+  bool yaml = false;                              // a stream of YAML documents
+  std::optional<api::protobuf::Encoder> encoder;  // set for a stream of protobuf frames
+  bool parsed_for_selector = false;               // in the current read
   bool over = false;
   bool waiting_for_client = false;
   bool has_turn = false;  // a call of pump() is scheduled
@@ -88,7 +91,10 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool passes(const store::Entry& entry) {
     if (!exact_key.empty() && entry.key != exact_key) return false;
     if (selection.everything()) return true;
-    if (entry.attachment() == nullptr || selection.reads_custom_fields()) turn.add(entry.value.size());
+    if (entry.attachment() == nullptr || selection.reads_custom_fields()) {
+      turn.add(entry.value.size());
+      parsed_for_selector = true;
+    }
     return selection.selects(*call->resource, *call->strategy, entry);
   }
 
@@ -121,14 +127,28 @@ struct Watch : std::enable_shared_from_this<Watch> {
       turn.add(entry->value.size());
       return frame_stored(type, decode_stored(*entry), out);
     }
+    if (encoder) return frame_shared(type, entry, out);
     out.push_back(http::Chunk::literal(event_prefix(type)));
     out.push_back(http::Chunk{entry, entry->value});
     out.push_back(http::Chunk::literal(kSuffix));
   }
 
+  void frame_shared(std::string_view type, const store::EntryPtr& entry, std::vector<http::Chunk>& out) {
+    thread_local const auto recent = std::make_unique<EncodedEvents>();
+    if (const http::Chunk* known = recent->find(type, entry)) return out.push_back(*known);
+    frame_protobuf(type, entry->value, out);
+    recent->add(type, entry, out.back());
+  }
+
+  void frame_protobuf(std::string_view type, std::string_view text, std::vector<http::Chunk>& out) {
+    turn.add(text.size());
+    out.push_back(http::Chunk::of(encoder->event(type, text)));
+  }
+
   void frame_metadata(std::string_view type, std::string_view stored, std::vector<http::Chunk>& out) {
     constexpr std::size_t kLarge = 16 * 1024;
     std::string text = partial_metadata_text(stored);
+    if (encoder) return frame_protobuf(type, text, out);
     if (text.size() > kLarge) turn.add(text.size());  // copying a large text counts as parsing
     out.push_back(http::Chunk::literal(event_prefix(type)));
     out.push_back(http::Chunk::of(text.append(kSuffix)));
@@ -142,6 +162,10 @@ struct Watch : std::enable_shared_from_this<Watch> {
   }
 
   void frame_object(std::string_view type, json::Value object, std::vector<http::Chunk>& out) {
+    if (encoder) {
+      const api::protobuf::Encoder own = type == "ERROR" ? api::protobuf::Encoder("v1", "Status") : *encoder;
+      return out.push_back(http::Chunk::of(own.event(type, json::write(object))));
+    }
     if (yaml) {
       json::Value event = json::Value::object({{"type", std::string(type)}});
       event.set("object", std::move(object));  // an initializer list would copy the object
@@ -161,6 +185,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
       turn.add(before.value.size());
       return frame_stored("DELETED", decode_stored(with_revision(before, at)), out);
     }
+    if (encoder) return frame_protobuf("DELETED", with_revision(before, at), out);
     out.push_back(http::Chunk::literal(event_prefix("DELETED")));
     out.push_back(http::Chunk::of(with_revision(before, at)));
     out.push_back(http::Chunk::literal(kSuffix));
@@ -197,6 +222,10 @@ struct Watch : std::enable_shared_from_this<Watch> {
     }
     bookmarked = revision;
     frame_object("BOOKMARK", std::move(object), out);
+  }
+
+  void begin() {
+    begin_stream(call, std::string(content_type_of(call->output.type)) + (encoder ? ";stream=watch" : ""));
   }
 
   void fail(const api::Status& status) {
@@ -332,7 +361,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
       looked_at(*event->entry);
       last = event->revision;
     }
-    parses = !(raw || cuts) || turn.enough();
+    parses = !(raw || cuts) || turn.enough() || (encoder && turn.objects > 0);
     revision = std::max(revision, batch.progress);
     initial.caught_up(revision);
     return !batch.events.empty() && batch.progress < call->core.store.revision();
@@ -387,6 +416,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
   bool read_more() {
     std::vector<http::Chunk> out;
     framed = 0;
+    parsed_for_selector = false;
     const std::size_t parsed_before = turn.objects;
     const std::size_t looked_before = looked_objects;
     const std::int64_t began_ms = call->core.clock.now_ms();
@@ -414,9 +444,7 @@ struct Watch : std::enable_shared_from_this<Watch> {
       fail(more.error().code == ErrorCode::kCompacted ? too_old() : status_of_store_error(more.error()));
       return false;
     }
-    const bool parsed_for_selector =
-        (raw || cuts) && !selection.everything() && turn.objects != parsed_before;
-    if (*more && parsed_for_selector && initial.ended() && !initial_bookmark &&
+    if (*more && (raw || cuts) && parsed_for_selector && initial.ended() && !initial_bookmark &&
         lag.is_too_long(revision, call->core.store.revision(), ended_ms)) {
       fail(too_old());
       return false;
@@ -511,7 +539,7 @@ void end_with_definition(const std::shared_ptr<Watch>& watch, const Definition& 
 // The closed callback owns the Watch for as long as the stream lives; timers and wakes hold it weakly.
 void start(const std::shared_ptr<Watch>& watch, std::int64_t timeout_ms) {
   const CallPtr call = watch->call;
-  begin_stream(call, watch->yaml ? "application/yaml" : "application/json");
+  watch->begin();
   call->exchange->on_closed([watch] { watch->finish(); });
   call->exchange->post(timeout_ms, [weak = std::weak_ptr<Watch>(watch)] {
     if (const std::shared_ptr<Watch> self = weak.lock()) self->finish();
@@ -531,6 +559,16 @@ bool selects_by_key(const http::Request& request, std::string_view ns, std::stri
            if (term.field == "metadata.name") return (term.value == name) == term.equals;
            return term.field == "metadata.namespace" && (term.value == ns) == term.equals;
          });
+}
+
+void choose_format(Watch& watch) {
+  const Output& output = watch.call->output;
+  watch.table = output.shape == Output::Shape::kTable;
+  watch.yaml = output.type == BodyType::kYaml;
+  const bool from_text = watch.call->strategy->from_storage == nullptr && !watch.yaml;
+  watch.raw = from_text && output.shape == Output::Shape::kFull;
+  watch.cuts = from_text && output.shape == Output::Shape::kPartial;
+  if (output.type == BodyType::kProtobuf) watch.encoder = encoder_of(*watch.call);
 }
 
 // Metadata is the same in all versions.
@@ -566,7 +604,7 @@ void repeat_shared_revision(Watch& watch) {
 api::ApiResult<void> take_snapshot(Watch& watch) {
   const bool few = !watch.exact_key.empty() || !watch.selection.everything() ||
                    watch.call->core.store.count(watch.prefix) <= static_cast<std::int64_t>(kMaxBatch);
-  if (!watch.raw || !few || custom_kind(*watch.call->resource) != nullptr) {
+  if (!watch.raw || watch.encoder || !few || custom_kind(*watch.call->resource) != nullptr) {
     watch.revision = watch.call->core.store.revision();
     watch.initial = InitialObjects(watch.revision);
     return {};
@@ -597,12 +635,7 @@ void handle_watch(const CallPtr& call) {
   watch->call = call;
   watch->selection = *selection;
   watch->bookmarks = query_bool(request, "allowWatchBookmarks");
-  watch->table = call->output.shape == Output::Shape::kTable;
-  watch->yaml = call->output.yaml;
-  watch->raw =
-      call->output.shape == Output::Shape::kFull && call->strategy->from_storage == nullptr && !watch->yaml;
-  watch->cuts = call->output.shape == Output::Shape::kPartial && call->strategy->from_storage == nullptr &&
-                !watch->yaml;
+  choose_format(*watch);
   std::string ns = call->info.ns;
   if (ns.empty() && call->resource->namespaced) ns = selection->ns();
   std::string& prefix = watch->prefix;
@@ -613,7 +646,7 @@ void handle_watch(const CallPtr& call) {
     watch->exact_key = prefix;
     if (selects_by_key(request, ns, name)) watch->selection = {};
   }
-  watch->parses = !(watch->raw || watch->cuts) || !watch->selection.everything();
+  watch->parses = !(watch->raw || watch->cuts) || watch->encoder || !watch->selection.everything();
   watch->converts = needs_webhook(*watch);
   const std::size_t selector_bytes =
       request.query_value("labelSelector").size() + request.query_value("fieldSelector").size();
@@ -636,7 +669,7 @@ void handle_watch(const CallPtr& call) {
     const bool unknown = watcher.error().code == ErrorCode::kOutOfRange;
     if (!unknown && watcher.error().code != ErrorCode::kCompacted)
       return respond_status(call, status_of_store_error(watcher.error()));
-    begin_stream(call, watch->yaml ? "application/yaml" : "application/json");
+    watch->begin();
     return watch->fail(unknown ? watch->never_given() : watch->too_old());
   }
   watch->watcher = std::move(*watcher);

@@ -37,7 +37,9 @@ MediaType parse_media_type(std::string_view text) {
 std::optional<Output> output_of(const MediaType& media) {
   Output output;
   if (iequals(media.type, "application/yaml")) {
-    output.yaml = true;
+    output.type = BodyType::kYaml;
+  } else if (iequals(media.type, content_type_of(BodyType::kProtobuf))) {
+    output.type = BodyType::kProtobuf;
   } else if (!iequals(media.type, "application/json") && media.type != "*/*" &&
              media.type != "application/*") {
     return std::nullopt;
@@ -54,7 +56,20 @@ std::optional<Output> output_of(const MediaType& media) {
   return output;
 }
 
+bool is_offered(const Output& output, Offered offered) {
+  const bool is_protobuf = output.type == BodyType::kProtobuf;
+  if (output.shape == Output::Shape::kTable) return offered.table && !is_protobuf;
+  return !is_protobuf ||
+         (output.shape == Output::Shape::kFull ? offered.protobuf : offered.protobuf_metadata);
+}
+
 }  // namespace
+
+std::string_view content_type_of(BodyType type) {
+  return type == BodyType::kJson   ? "application/json"
+         : type == BodyType::kYaml ? "application/yaml"
+                                   : "application/vnd.kubernetes.protobuf";
+}
 
 std::optional<BodyType> body_type(std::string_view content_type) {
   const std::string_view type = parse_media_type(content_type).type;
@@ -82,14 +97,14 @@ std::optional<PatchType> patch_type(std::string_view content_type) {
   return std::nullopt;
 }
 
-std::optional<Output> negotiate(std::string_view accept) {
+std::optional<Output> negotiate(std::string_view accept, Offered offered) {
   if (trim(accept).empty()) return Output{};
   std::optional<Output> best;
   double best_quality = 0;
   while (!accept.empty()) {
     const MediaType media = parse_media_type(next_part(accept, ','));
     if (media.quality <= best_quality) continue;
-    if (std::optional<Output> output = output_of(media)) {
+    if (std::optional<Output> output = output_of(media); output && is_offered(*output, offered)) {
       best = output;
       best_quality = media.quality;
     }

@@ -20,11 +20,20 @@ std::optional<PatchType> patch_type(std::string_view content_type);
 struct Output {
   enum class Shape { kFull, kTable, kPartial };  // kPartial: PartialObjectMetadata(List)
   Shape shape = Shape::kFull;
-  bool yaml = false;
-  bool pretty = false;
+  BodyType type = BodyType::kJson;
+  bool pretty = false;  // has an effect only on JSON
+  bool is_compact_json() const { return type == BodyType::kJson && !pretty; }
+};
+std::string_view content_type_of(BodyType type);
+
+// The optional formats that an endpoint has.
+struct Offered {
+  bool table = true;
+  bool protobuf = false;           // for whole objects
+  bool protobuf_metadata = false;  // for PartialObjectMetadata
 };
 // The first alternative of `accept` that can be served, by quality and then order; nullopt: 406.
-std::optional<Output> negotiate(std::string_view accept);
+std::optional<Output> negotiate(std::string_view accept, Offered offered = {});
 
 inline constexpr std::string_view kSupportedMediaTypes = "application/json, application/yaml";
 inline constexpr std::string_view kSupportedBodyTypes =

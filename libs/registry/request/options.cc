@@ -1,21 +1,18 @@
 #include "libs/registry/request/options.h"
 
-#include "libs/common/base/strings.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
 
 namespace coxswain::registry {
 namespace {
 
-// Reviews are not stored and have no printer columns, so they cannot be shown as a Table.
-std::optional<Output> negotiate_without_table(std::string_view accept) {
-  std::optional<Output> output = negotiate(accept);
-  if (!output || output->shape != Output::Shape::kTable) return output;
-  for (const std::string& alternative : split(accept, ',')) {
-    output = negotiate(alternative);
-    if (output && output->shape != Output::Shape::kTable) return output;
-  }
-  return std::nullopt;
+Offered offered_for(const Call& call, const http::Request& head) {
+  // Reviews are not stored and have no printer columns, so they cannot be shown as a Table.
+  const bool is_review =
+      call.subresource != nullptr && call.subresource->name.empty() && head.method == "POST";
+  const bool is_binary = http::find_header(head.headers, "Upgrade").empty();  // WebSocket events are text
+  const bool is_custom = call.resource != nullptr && call.resource->custom;
+  return {.table = !is_review, .protobuf = is_binary && !is_custom, .protobuf_metadata = is_binary};
 }
 
 }  // namespace
@@ -32,10 +29,10 @@ api::ApiResult<void> read_options(Call& call, const http::Request& head) {
       call.subresource == nullptr || !(call.subresource->streams || call.subresource->leaves_http);
   if (is_object) {
     const std::string_view accept = http::find_header(head.headers, "Accept");
-    const bool is_review =
-        call.subresource != nullptr && call.subresource->name.empty() && head.method == "POST";
-    const std::optional<Output> output = is_review ? negotiate_without_table(accept) : negotiate(accept);
-    if (!output) return api::not_acceptable(std::string(kSupportedMediaTypes));
+    const Offered offered = offered_for(call, head);
+    const std::optional<Output> output = negotiate(accept, offered);
+    if (!output)
+      return api::not_acceptable(std::string(offered.protobuf ? kSupportedBodyTypes : kSupportedMediaTypes));
     const bool pretty = call.output.pretty;
     call.output = *output;
     call.output.pretty = pretty;

@@ -10,16 +10,32 @@
 namespace coxswain::registry {
 namespace {
 
-http::Response make_response(const Call& call, const api::Status& status) {
+http::Response make_response(int code, BodyType type, http::Chunk body) {
   http::Response response;
-  response.status = status.code;
-  response.headers.emplace_back("Content-Type", "application/json");
-  if (status.retry_after_seconds > 0) {
-    response.headers.emplace_back("Retry-After", std::to_string(status.retry_after_seconds));
+  response.status = code;
+  response.headers.emplace_back("Content-Type", content_type_of(type));
+  response.body.push_back(std::move(body));
+  return response;
+}
+
+// Clients choose their decoder by the Content-Type, so a value without a protobuf message is sent as JSON.
+http::Response make_response(int code, const Output& output, const json::Value& value) {
+  if (output.type == BodyType::kYaml)
+    return make_response(code, output.type, http::Chunk::of(yaml::write(value)));
+  if (output.type == BodyType::kProtobuf) {
+    const api::protobuf::Encoder encoder(value.get_string("apiVersion"), value.get_string("kind"));
+    if (encoder.knows_kind())
+      return make_response(code, output.type, http::Chunk::of(encoder.object(json::write(value))));
   }
-  const json::Value value = status.to_json();
-  std::string text = call.output.pretty ? json::write_pretty(value) : json::write(value);
-  response.body.push_back(http::Chunk::of(text + "\n"));
+  std::string text = output.pretty ? json::write_pretty(value) : json::write(value);
+  text += '\n';
+  return make_response(code, BodyType::kJson, http::Chunk::of(std::move(text)));
+}
+
+http::Response make_response(const Call& call, const api::Status& status) {
+  http::Response response = make_response(status.code, call.output, status.to_json());
+  if (status.retry_after_seconds > 0)
+    response.headers.emplace_back("Retry-After", std::to_string(status.retry_after_seconds));
   return response;
 }
 
@@ -29,18 +45,7 @@ auto view_of(const Call& call) { return call.subresource == nullptr ? nullptr : 
 }  // namespace
 
 void respond_json(const CallPtr& call, int code, const json::Value& value) {
-  http::Response response;
-  response.status = code;
-  if (call->output.yaml) {
-    response.headers.emplace_back("Content-Type", "application/yaml");
-    response.body.push_back(http::Chunk::of(yaml::write(value)));
-  } else {
-    response.headers.emplace_back("Content-Type", "application/json");
-    std::string text = call->output.pretty ? json::write_pretty(value) : json::write(value);
-    text += '\n';
-    response.body.push_back(http::Chunk::of(std::move(text)));
-  }
-  respond_raw(call, std::move(response));
+  respond_raw(call, make_response(code, call->output, value));
 }
 
 http::Response response_of(const Call& call, const api::Status& status) {
@@ -76,27 +81,30 @@ void respond_created(const CallPtr& call) {
 bool answers_stored_bytes(const Call& call) {
   const CustomKind* kind = custom_kind(*call.resource);
   if (kind != nullptr && kind != &kind->definition.storage_version()) return false;
-  return call.output.shape == Output::Shape::kFull && !call.output.yaml && !call.output.pretty &&
+  return call.output.shape == Output::Shape::kFull && call.output.is_compact_json() &&
          call.strategy->from_storage == nullptr && view_of(call) == nullptr;
 }
 
+bool answers_from_text(const Call& call) {
+  const Output& output = call.output;
+  if (call.strategy->from_storage != nullptr || view_of(call) != nullptr) return false;
+  return output.type == BodyType::kProtobuf ||
+         (output.shape == Output::Shape::kPartial && output.is_compact_json());
+}
+
+api::protobuf::Encoder encoder_of(const Call& call) {
+  if (call.output.shape == Output::Shape::kPartial) return {"meta.k8s.io/v1", "PartialObjectMetadata"};
+  return {api_version(*call.resource), call.resource->kind};
+}
+
 void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry) {
-  if (answers_stored_bytes(*call) && is_served_as_stored(*call->resource, *call->strategy, *entry)) {
-    http::Response response;
-    response.status = code;
-    response.headers.emplace_back("Content-Type", "application/json");
-    response.body.push_back(http::Chunk{entry, entry->value});
-    respond_raw(call, std::move(response));
-    return;
-  }
-  const Output& output = call->output;
-  if (output.shape == Output::Shape::kPartial && !output.yaml && !output.pretty &&
-      call->strategy->from_storage == nullptr && view_of(*call) == nullptr) {
-    http::Response response;
-    response.status = code;
-    response.headers.emplace_back("Content-Type", "application/json");
-    response.body.push_back(http::Chunk::of(partial_metadata_text(entry->value) + "\n"));
-    return respond_raw(call, std::move(response));
+  if (answers_stored_bytes(*call) && is_served_as_stored(*call->resource, *call->strategy, *entry))
+    return respond_raw(call, make_response(code, BodyType::kJson, {entry, entry->value}));
+  if (answers_from_text(*call)) {
+    const BodyType type = call->output.type;
+    std::string body = type == BodyType::kProtobuf ? encoder_of(*call).object(entry->value)
+                                                   : partial_metadata_text(entry->value) + "\n";
+    return respond_raw(call, make_response(code, type, http::Chunk::of(std::move(body))));
   }
   if (needs_conversion(*call, *entry)) {
     return convert_entries(call, {entry},

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "libs/api/protobuf/encode.h"
 #include "libs/registry/request/exit.h"
 
 namespace coxswain::registry {
@@ -15,6 +16,10 @@ void respond_entry(const CallPtr& call, int code, const store::EntryPtr& entry);
 // Whether the requested format allows sending stored bytes; is_served_as_stored() must also hold. Otherwise
 // the response requires parsing the object.
 bool answers_stored_bytes(const Call& call);
+// Whether the requested format is made from the stored text without parsing it: protobuf, or compact
+// metadata.
+bool answers_from_text(const Call& call);
+api::protobuf::Encoder encoder_of(const Call& call);  // for the requested kind, or for its metadata
 // Like respond_entry(), for an object that is not in the store (dry runs, deleted objects).
 void respond_object(const CallPtr& call, int code, const json::Value& object);
 void respond_success(const CallPtr& call, const std::string& uid);
