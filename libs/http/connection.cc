@@ -6,11 +6,11 @@
 
 #include <cerrno>
 #include <charconv>
-#include <ctime>
 #include <boost/asio/post.hpp>
 
 #include "libs/common/base/clock.h"
 #include "libs/common/log/contain.h"
+#include "libs/http/http2_streams.h"
 #include "libs/http/unread_limit.h"
 
 namespace coxswain::http {
@@ -20,23 +20,9 @@ constexpr std::size_t kReadBytes = 16 * 1024;
 constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
 constexpr std::size_t kMostPongs = 1024;        // pings are ignored above this many unsent pieces
+constexpr std::size_t kMostAbandoned = 1024;    // for each payer
 constexpr int kMostIdleWakeUps = 16;
 constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a receive buffer
-
-const std::string& http_date() {
-  const std::time_t now = static_cast<std::time_t>(system_clock().unix_ms() / 1000);
-  thread_local std::time_t cached_at = 0;
-  thread_local std::string cached;
-  if (now != cached_at) {
-    std::tm tm{};
-    gmtime_r(&now, &tm);
-    char text[64];
-    std::strftime(text, sizeof(text), "%a, %d %b %Y %H:%M:%S GMT", &tm);
-    cached = text;
-    cached_at = now;
-  }
-  return cached;
-}
 
 NamedPayer user_of_certificate(const Request& head) { return {head.peer.common_name, Rank::kUser}; }
 
@@ -63,7 +49,8 @@ Shared::Shared(const ServerOptions& o, std::size_t most_connections, Handler han
       places(most_connections),
       requests(o.max_request_bytes_held, o.max_request_bytes_held / 4, o.max_request_bytes_held / 32),
       answers(o.max_answer_bytes_held, o.max_answer_bytes_held / 4, o.max_answer_bytes_held / 8),
-      unread(2 * o.max_answer_bytes_held, o.max_answer_bytes_held / 2, o.max_answer_bytes_held / 4) {}
+      unread(2 * o.max_answer_bytes_held, o.max_answer_bytes_held / 2, o.max_answer_bytes_held / 4),
+      abandoned(64 * kMostAbandoned, kMostAbandoned, kMostAbandoned / 16) {}
 
 Connection::Connection(IoLoop& loop, boost::asio::ip::tcp::socket socket,
                        std::unique_ptr<Transport> transport, Client client)
@@ -131,6 +118,10 @@ void Connection::start() {
 }
 
 void Connection::on_started() {
+  if (transport_->uses_http2()) {
+    streams_ = std::make_unique<Http2Streams>(*this, loop_);
+    phase_ = Phase::kHttp2;
+  }
   if (client_.tls) read_some();  // the first request often comes with the end of the handshake
   drive();
 }
@@ -143,8 +134,9 @@ void Connection::check(std::int64_t now_ms) {
   }
   if (exchange_ != nullptr && exchange_->cut_off()) return close();
   if (is_abandoned()) return close();
-  contained([this] {
-    if (!hold_unread()) close();
+  contained([&] {
+    if (!hold_unread()) return close();
+    if (phase_ == Phase::kHttp2) check_streams(now_ms);
   });
   if (std::exchange(rests_, false)) {
     write_blocked_ = write_blocked_ && waiting_write_;
@@ -182,6 +174,7 @@ void Connection::drain() {
 
 void Connection::end_soon() {
   if (closed_) return;
+  if (phase_ == Phase::kHttp2) return streams_->drain();
   if (phase_ == Phase::kReading && reader_.idle() && !has_request_ && out_.empty() && batch_.empty()) {
     close();
   } else if (phase_ == Phase::kStreaming && exchange_ != nullptr) {
@@ -200,6 +193,7 @@ void Connection::close() noexcept {
   boost::system::error_code ignored;
   socket_.close(ignored);
   out_.clear();
+  if (streams_ != nullptr) streams_->close();
   if (exchange_ != nullptr) {
     exchange_->mark_closed();
     exchange_.reset();
@@ -218,6 +212,17 @@ void Connection::close() noexcept {
 void Connection::drive() {
   if (driving_ || will_drive_ || closed_ || phase_ == Phase::kLinger) return;
   driving_ = true;
+  if (phase_ == Phase::kHttp2)
+    drive_streams();
+  else
+    drive_requests();
+  driving_ = false;
+  // The wait is level-triggered. It would spin if it were armed while the connection reads nothing.
+  if (!closed_ && !peer_ended_ && !holds_enough() && phase_ != Phase::kFlushClose && phase_ != Phase::kLinger)
+    wait_read();
+}
+
+void Connection::drive_requests() {
   while (!closed_ && !will_drive_) {
     if (!flush()) break;
     if (closed_ || phase_ != Phase::kReading) break;
@@ -240,10 +245,6 @@ void Connection::drive() {
     if (peer_ended_) close();  // all requests of the client are answered
     break;
   }
-  driving_ = false;
-  // The wait is level-triggered. It would spin if it were armed while the connection reads nothing.
-  if (!closed_ && !peer_ended_ && !holds_enough() && phase_ != Phase::kFlushClose && phase_ != Phase::kLinger)
-    wait_read();
 }
 
 // Pipelined requests are handled or refused one at a time. In between, the thread serves its other
@@ -265,13 +266,15 @@ bool Connection::must_not_parse() const {
 
 // When this is true, further requests of a pipelining client stay in the kernel's buffer.
 bool Connection::holds_enough() const {
+  if (phase_ == Phase::kHttp2) return streams_->session().has_frame();
   return is_full_ || (must_not_parse() && reader_.buffered() > kReadBytes);
 }
 
 // The client closed its sending half. Watches end, since most clients that do so are gone; a request
 // that was sent whole is still answered.
 void Connection::on_peer_end() {
-  if (phase_ == Phase::kStreaming || (phase_ == Phase::kReading && !must_not_parse())) {
+  if (phase_ == Phase::kStreaming || phase_ == Phase::kHttp2 ||
+      (phase_ == Phase::kReading && !must_not_parse())) {
     close();
     return;
   }
@@ -298,6 +301,12 @@ void Connection::linger() {
   wait_read();
 }
 
+// A client that has neither shown a certificate nor sent a request gets little time.
+std::int64_t Connection::idle_timeout_ms() const {
+  const bool may_idle = has_asked_ || !peer_.common_name.empty();
+  return may_idle ? loop_.options.idle_timeout_ms : loop_.options.header_timeout_ms;
+}
+
 // A deadline covers a whole stage. If each byte reset it, a slow client could keep its connection forever.
 void Connection::update_read_deadline() {
   const ReadStage stage = reader_.idle()      ? ReadStage::kIdle
@@ -305,9 +314,7 @@ void Connection::update_read_deadline() {
                                               : ReadStage::kHeader;
   if (stage == read_stage_) return;
   const ServerOptions& options = loop_.options;
-  // A client that has neither shown a certificate nor sent a request gets little time.
-  const bool may_idle = has_asked_ || !peer_.common_name.empty();
-  set_deadline(stage == ReadStage::kIdle   ? (may_idle ? options.idle_timeout_ms : options.header_timeout_ms)
+  set_deadline(stage == ReadStage::kIdle   ? idle_timeout_ms()
                : stage == ReadStage::kBody ? options.body_timeout_ms
                                            : options.header_timeout_ms);
   read_stage_ = stage;
@@ -330,6 +337,10 @@ void Connection::read_some() {
     if (status == Transport::Status::kClosed) {
       close();
       return;
+    }
+    if (phase_ == Phase::kHttp2) {
+      streams_->session().feed({buffer, taken});
+      continue;
     }
     if (frames_ != nullptr) {
       receive_frames({buffer, taken});
@@ -410,35 +421,44 @@ bool Connection::find_payer(const Request& head) {
 // Counts the bytes that this client makes the server keep, even before they are known to be a request.
 bool Connection::hold_request() {
   if (held_request_.resize(loop_.shared.requests, *payer_, reader_.held_bytes())) return true;
-  send_error(429, "the server is receiving too many large requests; try again later");
+  send_error(429, kTooManyLargeRequests);
   return false;
 }
 
-// Called when the headers have arrived. A request that the gate refuses is answered now, and its body is not
-// read.
-void Connection::judge() {
-  Request& head = reader_.head();
+Result<Verdict, OwnError> Connection::ask_gate(Request& head) {
   head.peer = peer_;
   head.remote_address = client_.name;
   head.tls = client_.tls;
-  is_head_ = head.method == "HEAD";
   if (transport_->peer_has_expired())
-    return send_error(401, "the client certificate has expired: connect again with a new one");
+    return OwnError{401, "the client certificate has expired: connect again with a new one"};
   const bool is_first = !std::exchange(has_asked_, true);
   Verdict verdict;
   try {
     if (loop_.shared.gate) verdict = loop_.shared.gate(head);
   } catch (...) {
     log_contained("gate");
-    return send_error(500, "the server failed to handle this request");
+    return OwnError{500, "the server failed to handle this request"};
   }
-  if (!find_payer(head)) return close();
+  if (!find_payer(head)) {
+    close();
+    return verdict;
+  }
   if (payer_->rank == Rank::kStranger) loop_.shared.places.heard_from(client_.id);
   if (payer_->rank == Rank::kStranger && is_first)
     limit_unread_bytes(socket_.native_handle(), kStrangersUnreadBytes);
-  if (verdict.refusal) return refuse(std::move(*verdict.refusal));
+  return verdict;
+}
+
+// Called when the headers have arrived. A request that the gate refuses is answered now, and its body is not
+// read.
+void Connection::judge() {
+  is_head_ = reader_.head().method == "HEAD";
+  Result<Verdict, OwnError> verdict = ask_gate(reader_.head());
+  if (closed_) return;
+  if (!verdict.ok()) return send_error(verdict.error().status, verdict.error().message);
+  if (verdict->refusal) return refuse(std::move(*verdict->refusal));
   if (!hold_request()) return;
-  handle_state(reader_.step_with_limit(verdict.max_body_bytes));
+  handle_state(reader_.step_with_limit(verdict->max_body_bytes));
 }
 
 // If the whole body is here already, it is thrown away and the connection goes on. Otherwise the connection
@@ -446,8 +466,7 @@ void Connection::judge() {
 void Connection::refuse(Response refusal) {
   const bool whole = reader_.step() == RequestReader::State::kRequest;
   if (!whole) close_after_flush_ = linger_ = true;
-  std::size_t size = 0;
-  for (const Chunk& chunk : refusal.body) size += chunk.bytes.size();
+  const std::size_t size = size_of(refusal.body);
   if (!reader_.keep_alive() || loop_.draining.load(std::memory_order_relaxed)) close_after_flush_ = true;
   queue(Chunk::of(head(refusal.status, refusal.headers, static_cast<std::int64_t>(size), false)));
   for (Chunk& chunk : refusal.body) {
@@ -474,19 +493,7 @@ void Connection::dispatch() {
   answers_payer_ = payer_;
   exchange_ = std::make_shared<ExchangeImpl>(weak_from_this(), loop_, std::move(request),
                                              std::move(held_request_), payer_);
-  // The handler's references are counted separately, so that the connection notices when the handler drops
-  // the exchange.
-  std::shared_ptr<Exchange> handed(exchange_.get(), [impl = exchange_](Exchange*) { impl->dropped(); });
-  const std::shared_ptr<ExchangeImpl> handling = exchange_;
-  try {
-    loop_.shared.handler(std::move(handed));
-  } catch (const std::bad_alloc&) {
-    log_contained("request");
-    handling->fail(503, "the server is out of memory; try again later");
-  } catch (...) {
-    log_contained("request");
-    handling->fail(500, "the server failed to handle this request");
-  }
+  run_handler(loop_.shared.handler, exchange_);
 }
 
 std::string Connection::head(int status, const Headers& headers, std::int64_t content_length,
@@ -517,10 +524,9 @@ std::string Connection::head(int status, const Headers& headers, std::int64_t co
 
 void Connection::respond(ExchangeImpl& exchange, Response response) {
   if (closed_ || exchange_.get() != &exchange || phase_ != Phase::kHandling) return;
-  std::size_t size = 0;
-  for (const Chunk& chunk : response.body) size += chunk.bytes.size();
+  const std::size_t size = size_of(response.body);
   if (!reader_.keep_alive() || loop_.draining.load(std::memory_order_relaxed)) close_after_flush_ = true;
-  const bool no_body = response.status == 204 || response.status == 304 || response.status < 200;
+  const bool no_body = !has_body(response.status);
   held_answer_ = exchange.take_held_answer();
   queue(Chunk::of(
       head(response.status, response.headers, no_body ? -1 : static_cast<std::int64_t>(size), false)));
@@ -569,8 +575,7 @@ void Connection::upgrade(ExchangeImpl& exchange, Headers headers, Upgradable::On
 
 void Connection::write(ExchangeImpl& exchange, std::vector<Chunk> chunks) {
   if (closed_ || exchange_.get() != &exchange || phase_ != Phase::kStreaming) return;
-  std::size_t size = 0;
-  for (const Chunk& chunk : chunks) size += chunk.bytes.size();
+  const std::size_t size = size_of(chunks);
   if (is_head_) {
     exchange.sent(size);
     return;
@@ -614,12 +619,11 @@ void Connection::report_own_error(int status) const {
 
 void Connection::send_error(int status, const std::string& message) {
   report_own_error(status);
-  const std::string body = status_body(status, message);
+  Response error = error_response(status, message);
   close_after_flush_ = true;
   linger_ = true;
-  Headers headers = {{"Content-Type", "application/json"}};
-  if (status == 429 || status == 503) headers.emplace_back("Retry-After", "1");
-  queue(Chunk::of(head(status, headers, static_cast<std::int64_t>(body.size()), false) + body));
+  queue(Chunk::of(head(status, error.headers, static_cast<std::int64_t>(size_of(error.body)), false)));
+  for (Chunk& chunk : error.body) queue(std::move(chunk));
   reader_.forget_all();
   held_request_.release();
   phase_ = Phase::kFlushClose;
@@ -733,7 +737,7 @@ bool Connection::flush() {
     return false;
   }
   if (phase_ == Phase::kReading) update_read_deadline();
-  if (phase_ == Phase::kStreaming || phase_ == Phase::kHandling) set_deadline(0);
+  if (phase_ == Phase::kStreaming || phase_ == Phase::kHandling || phase_ == Phase::kHttp2) set_deadline(0);
   return true;
 }
 

@@ -39,6 +39,9 @@ struct Shared {
   ByteBudget requests;               // the bytes of unanswered requests
   ByteBudget answers;                // the unsent bytes of answers
   ByteBudget unread;                 // answers that clients read slowly, including the stored objects in them
+  // The number of HTTP/2 requests that were cancelled but are still being handled. Without a limit, a client
+  // could pile up work by cancelling each request at once ("rapid reset").
+  ByteBudget abandoned;
 };
 
 struct Timer;  // see exchange.cc
@@ -57,8 +60,32 @@ struct IoLoop {
 };
 
 class ExchangeImpl;
+class Http2Streams;
 
-class Connection : public Guest, public std::enable_shared_from_this<Connection> {
+// Sends the answer of an exchange: an HTTP/1.1 connection, or an HTTP/2 stream. The functions run on the I/O
+// thread. They do nothing unless `exchange` is the current exchange, and may throw.
+class Responder {
+ public:
+  virtual ~Responder() = default;
+  virtual void respond(ExchangeImpl& exchange, Response response) = 0;
+  virtual void begin(ExchangeImpl& exchange, int status, Headers headers) = 0;
+  virtual void upgrade(ExchangeImpl& exchange, Headers headers, Upgradable::OnBytes on_bytes) = 0;
+  virtual void read_on(const ExchangeImpl& exchange) = 0;
+  virtual void write(ExchangeImpl& exchange, std::vector<Chunk> chunks) = 0;
+  virtual void end(ExchangeImpl& exchange) = 0;
+  virtual void abort(const ExchangeImpl& exchange) noexcept = 0;  // breaks off, so that the client notices
+  virtual void report_own_error(int status) const = 0;            // see ServerOptions::on_own_error
+};
+
+// An error that the server answers by itself.
+struct OwnError {
+  int status = 500;
+  std::string message;
+};
+inline constexpr const char* kTooManyLargeRequests =
+    "the server is receiving too many large requests; try again later";
+
+class Connection final : public Guest, public Responder, public std::enable_shared_from_this<Connection> {
  public:
   struct Client {
     ConnectionId id = 0;
@@ -79,22 +106,24 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   void close() noexcept override;
   bool closed() const { return closed_; }
 
-  // These functions send answers, on the I/O thread. They do nothing unless `exchange` is the current
-  // exchange, and may throw.
-  void respond(ExchangeImpl& exchange, Response response);
-  void begin(ExchangeImpl& exchange, int status, Headers headers);
-  void upgrade(ExchangeImpl& exchange, Headers headers, Upgradable::OnBytes on_bytes);
-  void read_on(const ExchangeImpl& exchange);
-  void write(ExchangeImpl& exchange, std::vector<Chunk> chunks);
-  void end(ExchangeImpl& exchange);
-  void report_own_error(int status) const;  // see ServerOptions::on_own_error
-  // Closes if `exchange` is the current one.
-  void abort(const ExchangeImpl& exchange) noexcept {
+  void respond(ExchangeImpl& exchange, Response response) override;
+  void begin(ExchangeImpl& exchange, int status, Headers headers) override;
+  void upgrade(ExchangeImpl& exchange, Headers headers, Upgradable::OnBytes on_bytes) override;
+  void read_on(const ExchangeImpl& exchange) override;
+  void write(ExchangeImpl& exchange, std::vector<Chunk> chunks) override;
+  void end(ExchangeImpl& exchange) override;
+  void report_own_error(int status) const override;
+  void abort(const ExchangeImpl& exchange) noexcept override {
     if (exchange_.get() == &exchange) close();
   }
 
+  // Adds the peer to `head`, asks the gate, and sets payer(). Closes if that payer has no place.
+  Result<Verdict, OwnError> ask_gate(Request& head);
+  const std::shared_ptr<const Payer>& payer() const { return payer_; }
+  void send_soon();  // an HTTP/2 stream has output
+
  private:
-  enum class Phase { kReading, kHandling, kStreaming, kFlushClose, kLinger };
+  enum class Phase { kReading, kHandling, kStreaming, kHttp2, kFlushClose, kLinger };
   enum class ReadStage { kNone, kIdle, kHeader, kBody };
 
   template <typename Task>
@@ -109,6 +138,10 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   void on_writable();
   void drive_again();
   void drive();
+  void drive_requests();
+  void drive_streams();
+  void check_streams(std::int64_t now_ms);
+  std::int64_t idle_timeout_ms() const;
   void drive_later();
   void read_some();
   void handle_state(RequestReader::State state);
@@ -179,6 +212,7 @@ class Connection : public Guest, public std::enable_shared_from_this<Connection>
   std::int64_t deadline_ms_ = 0;             // 0: none
   std::int64_t longest_pause_ms_ = 0;        // how long a stream's client may pause; see allow_pauses()
 
+  std::unique_ptr<Http2Streams> streams_;  // set if the client has chosen HTTP/2
   std::deque<Chunk> out_;
   std::size_t out_offset_ = 0;  // the offset into out_.front()
   std::string batch_;           // small pieces joined, so that TLS records are full
@@ -195,9 +229,9 @@ class ExchangeImpl final : public Exchange,
                            public Upgradable,
                            public std::enable_shared_from_this<ExchangeImpl> {
  public:
-  ExchangeImpl(std::weak_ptr<Connection> connection, IoLoop& loop, Request request, HeldBytes held,
+  ExchangeImpl(std::weak_ptr<Responder> responder, IoLoop& loop, Request request, HeldBytes held,
                std::shared_ptr<const Payer> payer)
-      : connection_(std::move(connection)),
+      : responder_(std::move(responder)),
         io_(loop.io),
         streams_(loop.streams),
         answers_(loop.shared.answers),
@@ -252,7 +286,7 @@ class ExchangeImpl final : public Exchange,
   bool over() const { return done_ || closed(); }  // I/O thread only
   void cancel_timers();
 
-  std::weak_ptr<Connection> connection_;
+  std::weak_ptr<Responder> responder_;
   boost::asio::io_context& io_;
   StreamTurns& streams_;
   ByteBudget& answers_;
@@ -271,6 +305,14 @@ class ExchangeImpl final : public Exchange,
   std::vector<std::weak_ptr<Timer>> timers_;
 };
 
+// Passes the exchange to the handler. `kept` is released when the handler has let go of the exchange.
+void run_handler(const Handler& handler, std::shared_ptr<ExchangeImpl> exchange,
+                 std::shared_ptr<void> kept = nullptr);
+
+Response error_response(int status, const std::string& message);
+constexpr bool has_body(int status) { return status >= 200 && status != 204 && status != 304; }
+const std::string& http_date();
+std::size_t size_of(const std::vector<Chunk>& chunks);
 // The memory that only these chunks keep alive. A chunk that points into the store counts only with its entry
 // in the list.
 std::size_t memory_of(const std::vector<Chunk>& chunks);

@@ -98,6 +98,14 @@ ConnectionId ConnectionTable::identify(ConnectionId id, const Payer& payer) {
   return gone;
 }
 
+ConnectionId ConnectionTable::add(ConnectionId id, const Payer& payer) {
+  ConnectionId gone = identify(id, payer);
+  if (gone != 0 || size() <= places_) return gone;
+  gone = strangers().first_to_go();
+  strangers().remove(gone);
+  return gone;
+}
+
 void ConnectionTable::leave(ConnectionId id) {
   for (ConnectionGroups& rank : groups_) rank.remove(id);
 }

@@ -59,10 +59,11 @@ class ConnectionGroups {
 class ConnectionTable {
  public:
   explicit ConnectionTable(std::size_t places);
-  // Both return the connection that must be closed to make room: 0 is none, and it may be `id` itself.
+  // These three return the connection that must be closed to make room: 0 is none, and it may be `id` itself.
   ConnectionId arrive(ConnectionId id, const std::string& address);
   // Moves a connection to another payer, who may be a stranger again.
   ConnectionId identify(ConnectionId id, const Payer& payer);
+  ConnectionId add(ConnectionId id, const Payer& payer);  // like arrive(), if the payer is already known
   void heard_from(ConnectionId id) { strangers().refresh(id); }  // a stranger has sent a request
   void leave(ConnectionId id);
   std::size_t size() const;

@@ -1,3 +1,4 @@
+#include <ctime>
 #include <boost/asio/dispatch.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -16,6 +17,52 @@ std::size_t memory_of(const std::vector<Chunk>& chunks) {
   for (const Chunk& chunk : chunks)
     bytes += sizeof(Chunk) + (chunk.owner.use_count() == 1 ? chunk.bytes.size() : 0);
   return bytes;
+}
+
+std::size_t size_of(const std::vector<Chunk>& chunks) {
+  std::size_t size = 0;
+  for (const Chunk& chunk : chunks) size += chunk.bytes.size();
+  return size;
+}
+
+const std::string& http_date() {
+  const std::time_t now = static_cast<std::time_t>(system_clock().unix_ms() / 1000);
+  thread_local std::time_t cached_at = 0;
+  thread_local std::string cached;
+  if (now != cached_at) {
+    std::tm tm{};
+    gmtime_r(&now, &tm);
+    char text[64];
+    std::strftime(text, sizeof(text), "%a, %d %b %Y %H:%M:%S GMT", &tm);
+    cached = text;
+    cached_at = now;
+  }
+  return cached;
+}
+
+Response error_response(int status, const std::string& message) {
+  Response response{
+      status, {{"Content-Type", "application/json"}}, {Chunk::of(status_body(status, message))}};
+  if (status == 429 || status == 503) response.headers.emplace_back("Retry-After", "1");
+  return response;
+}
+
+void run_handler(const Handler& handler, std::shared_ptr<ExchangeImpl> exchange, std::shared_ptr<void> kept) {
+  // The handler's references are counted separately, so that the server notices when the handler drops the
+  // exchange.
+  std::shared_ptr<Exchange> handed(exchange.get(), [exchange, kept = std::move(kept)](Exchange*) mutable {
+    kept.reset();
+    exchange->dropped();
+  });
+  try {
+    handler(std::move(handed));
+  } catch (const std::bad_alloc&) {
+    log_contained("request");
+    exchange->fail(503, "the server is out of memory; try again later");
+  } catch (...) {
+    log_contained("request");
+    exchange->fail(500, "the server failed to handle this request");
+  }
 }
 
 struct Timer {
@@ -57,7 +104,7 @@ void ExchangeImpl::contained(F& task) noexcept {
     task();
   } catch (...) {
     log_contained("answer");
-    if (const auto connection = connection_.lock()) connection->abort(*this);
+    if (const auto responder = responder_.lock()) responder->abort(*this);
   }
 }
 
@@ -91,15 +138,12 @@ void ExchangeImpl::dropped() noexcept {
 }
 
 void ExchangeImpl::fail(int status, const std::string& message) noexcept {
-  const auto connection = connection_.lock();
-  if (done_ || closed() || connection == nullptr) return;
-  if (answered_.exchange(true)) return connection->abort(*this);
+  const auto responder = responder_.lock();
+  if (done_ || closed() || responder == nullptr) return;
+  if (answered_.exchange(true)) return responder->abort(*this);
   const auto answer = [&] {
-    connection->report_own_error(status);
-    Response response{status, {{"Content-Type", "application/json"}}, {}};
-    if (status == 503) response.headers.emplace_back("Retry-After", "1");
-    response.body.push_back(Chunk::of(status_body(status, message)));
-    connection->respond(*this, std::move(response));
+    responder->report_own_error(status);
+    responder->respond(*this, error_response(status, message));
   };
   contained(answer);
 }
@@ -113,8 +157,7 @@ bool ExchangeImpl::hold_answer(std::size_t bytes) {
 // Compresses in the answering thread, so that a large answer does not hold up the I/O thread's other
 // connections. The compressed bytes count against the budget; without room, the answer goes out uncompressed.
 void ExchangeImpl::pack_if_wanted(Response& response) {
-  std::size_t size = 0;
-  for (const Chunk& chunk : response.body) size += chunk.bytes.size();
+  const std::size_t size = size_of(response.body);
   if (!response.may_pack || !will_pack(request_, size) ||
       !find_header(response.headers, "Content-Encoding").empty())
     return;
@@ -135,7 +178,7 @@ void ExchangeImpl::respond(Response response) {
     // from a broken connection: it must check whether the write was done.
     if (request_.method != "GET" && request_.method != "HEAD") {
       return on_io([self = shared_from_this()] {
-        if (auto c = self->connection_.lock()) c->abort(*self);
+        if (auto to = self->responder_.lock()) to->abort(*self);
       });
     }
     held_answer_.release();
@@ -144,45 +187,44 @@ void ExchangeImpl::respond(Response response) {
         status_body(429, "too many answers are waiting for their clients to read them; read those first")));
   }
   on_io([self = shared_from_this(), response = std::move(response)]() mutable {
-    if (auto c = self->connection_.lock()) c->respond(*self, std::move(response));
+    if (auto to = self->responder_.lock()) to->respond(*self, std::move(response));
   });
 }
 
 void ExchangeImpl::begin(int status, Headers headers) {
   if (answered_.exchange(true)) return;
   on_io([self = shared_from_this(), status, headers = std::move(headers)]() mutable {
-    if (auto c = self->connection_.lock()) c->begin(*self, status, std::move(headers));
+    if (auto to = self->responder_.lock()) to->begin(*self, status, std::move(headers));
   });
 }
 
 void ExchangeImpl::upgrade(Headers headers, OnBytes on_bytes) {
   if (answered_.exchange(true)) return;
   on_io([self = shared_from_this(), headers = std::move(headers), on_bytes = std::move(on_bytes)]() mutable {
-    if (auto c = self->connection_.lock()) c->upgrade(*self, std::move(headers), std::move(on_bytes));
+    if (auto to = self->responder_.lock()) to->upgrade(*self, std::move(headers), std::move(on_bytes));
   });
 }
 
 void ExchangeImpl::read_on() {
   post_to_io([this] {
-    if (auto c = connection_.lock()) c->read_on(*this);
+    if (auto to = responder_.lock()) to->read_on(*this);
   });
 }
 
 bool ExchangeImpl::write(std::vector<Chunk> chunks) {
   if (closed_.load(std::memory_order_acquire)) return false;
-  std::size_t size = 0;
-  for (const Chunk& chunk : chunks) size += chunk.bytes.size();
+  const std::size_t size = size_of(chunks);
   if (size == 0) return true;
   queued_.fetch_add(size, std::memory_order_relaxed);
   on_io([self = shared_from_this(), chunks = std::move(chunks)]() mutable {
-    if (auto c = self->connection_.lock()) c->write(*self, std::move(chunks));
+    if (auto to = self->responder_.lock()) to->write(*self, std::move(chunks));
   });
   return true;
 }
 
 void ExchangeImpl::end() {
   on_io([self = shared_from_this()] {
-    if (auto c = self->connection_.lock()) c->end(*self);
+    if (auto to = self->responder_.lock()) to->end(*self);
   });
 }
 

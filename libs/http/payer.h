@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "libs/http/protocols.h"
 #include "libs/http/server.h"
 
 namespace coxswain::http {
@@ -43,6 +44,6 @@ using PayerOf = std::function<NamedPayer(const Request& head)>;
 
 // The serve() in server.h charges the user of the certificate. This overload asks a PayerOf function instead.
 Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler handler, Gate gate,
-                                      PayerOf payer_of);
+                                      PayerOf payer_of, Protocols protocols = Protocols::kHttp1);
 
 }  // namespace coxswain::http

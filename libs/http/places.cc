@@ -34,6 +34,16 @@ bool Places::settle(ConnectionId id, std::weak_ptr<Guest> guest, boost::asio::io
   return true;
 }
 
+ConnectionId Places::add(const Payer& payer, std::weak_ptr<Guest> guest, boost::asio::io_context& io) {
+  const std::lock_guard lock(mutex_);
+  const ConnectionId id = ++last_;
+  const ConnectionId gone = table_.add(id, payer);
+  if (gone == id) return 0;
+  close(gone);
+  seats_.emplace(id, Seat{std::move(guest), &io});
+  return id;
+}
+
 bool Places::identify(ConnectionId id, const Payer& payer) {
   const std::lock_guard lock(mutex_);
   if (!seats_.contains(id)) return false;

@@ -27,6 +27,8 @@ class Places {
   ConnectionId arrive(const std::string& address);
   // Attaches or replaces the object of a connection. Returns false if it has lost its place meanwhile.
   bool settle(ConnectionId id, std::weak_ptr<Guest> guest, boost::asio::io_context& io);
+  // Gives a further place to a connection, for one of its HTTP/2 streams. Returns 0 if there is none.
+  ConnectionId add(const Payer& payer, std::weak_ptr<Guest> guest, boost::asio::io_context& io);
   // Moves the connection to another payer. Returns false if the connection must be closed.
   bool identify(ConnectionId id, const Payer& payer);
   void heard_from(ConnectionId id);  // a stranger has sent a request

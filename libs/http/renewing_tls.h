@@ -8,6 +8,6 @@
 
 namespace coxswain::http {
 
-Result<std::shared_ptr<TlsContext>> make_renewing_tls_context(const TlsConfig& config);
+Result<std::shared_ptr<TlsContext>> make_renewing_tls_context(const TlsConfig& config, Protocols protocols);
 
 }  // namespace coxswain::http

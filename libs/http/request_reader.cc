@@ -25,11 +25,10 @@ struct RequestReader::Parser {
 
 namespace {
 
-constexpr std::size_t kMaxHeaders = 1000;     // each header has a hundred bytes of overhead
-constexpr std::size_t kMaxParameters = 1000;  // query parameters have the same overhead
+constexpr std::size_t kMaxParameters = 1000;  // each one has a hundred bytes of overhead
 
-// Estimates the memory of a header until the request is answered. A watch keeps it for a day, along with the
-// selector from its query, whose short words take many times their length.
+}  // namespace
+
 std::size_t cost_of_head(const Request& head, std::size_t header_bytes) {
   constexpr std::size_t kField = 150, kQueryFactor = 15;
   std::size_t query_bytes = 0;
@@ -37,7 +36,9 @@ std::size_t cost_of_head(const Request& head, std::size_t header_bytes) {
   return header_bytes + kField * (head.headers.size() + head.query.size()) + kQueryFactor * query_bytes;
 }
 
-}  // namespace
+std::string body_limit_message(std::size_t max_body_bytes) {
+  return "request body too large: the limit is " + std::to_string(max_body_bytes) + " bytes";
+}
 
 RequestReader::RequestReader(const ReaderLimits& limits) : limits_(limits) { next(); }
 RequestReader::~RequestReader() = default;
@@ -132,9 +133,7 @@ RequestReader::State RequestReader::parse_header() {
 }
 
 RequestReader::State RequestReader::body_too_large() {
-  return fail(413, "request body too large: the limit is " +
-                       std::to_string(parser_ == nullptr ? limits_.max_body_bytes : parser_->max_body_bytes) +
-                       " bytes");
+  return fail(413, body_limit_message(parser_ == nullptr ? limits_.max_body_bytes : parser_->max_body_bytes));
 }
 
 // Returns kRequest when the body is complete, and kNeedMore while bytes are missing.

@@ -84,6 +84,14 @@ class RequestReader {
   std::string error_message_;
 };
 
+inline constexpr std::size_t kMaxHeaders = 1000;  // each header has a hundred bytes of overhead
+
+// Estimates the memory of a header until the request is answered. A watch keeps it for a day, along with the
+// selector from its query, whose short words take many times their length.
+std::size_t cost_of_head(const Request& head, std::size_t header_bytes);
+
+std::string body_limit_message(std::size_t max_body_bytes);  // the message of a 413
+
 // Splits a target such as "/a/b?x=1&y" and decodes the query. Returns false if an escape is malformed.
 bool parse_target(std::string_view target, std::string& path,
                   std::vector<std::pair<std::string, std::string>>& query);

@@ -109,9 +109,9 @@ class ServerImpl final : public Server {
         options_(shared_.options) {}
   ~ServerImpl() override { shutdown(0); }
 
-  Result<void> start() {
+  Result<void> start(Protocols protocols) {
     if (options_.tls_enabled) {
-      COX_ASSIGN_OR_RETURN(tls_, make_renewing_tls_context(options_.tls));
+      COX_ASSIGN_OR_RETURN(tls_, make_renewing_tls_context(options_.tls, protocols));
     }
     for (int i = 0; i < std::max(options_.io_threads, 1); ++i) {
       threads_.push_back(std::make_unique<ConnectionThread>(shared_));
@@ -305,10 +305,10 @@ Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler hand
 }
 
 Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler handler, Gate gate,
-                                      PayerOf payer_of) {
+                                      PayerOf payer_of, Protocols protocols) {
   auto server =
       std::make_unique<ServerImpl>(options, std::move(handler), std::move(gate), std::move(payer_of));
-  COX_RETURN_IF_ERROR(server->start());
+  COX_RETURN_IF_ERROR(server->start(protocols));
   return std::unique_ptr<Server>(std::move(server));
 }
 

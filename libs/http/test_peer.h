@@ -29,6 +29,7 @@ class RawPeer {
   RawPeer(const RawPeer&) = delete;
   RawPeer& operator=(const RawPeer&) = delete;
 
+  int fd() const { return fd_; }
   bool connected() const { return connected_; }
   void set_timeout_ms(int timeout_ms) {
     const timeval value{timeout_ms / 1000, timeout_ms % 1000 * 1000};

@@ -112,6 +112,13 @@ class TlsTransport final : public Transport {
     return identity;
   }
 
+  bool uses_http2() const override {
+    const unsigned char* name = nullptr;
+    unsigned size = 0;
+    SSL_get0_alpn_selected(ssl_, &name, &size);
+    return std::string_view(reinterpret_cast<const char*>(name), size) == "h2";
+  }
+
   bool peer_has_expired() const override { return std::time(nullptr) > expires_; }
 
   bool has_answered() const override {
@@ -182,11 +189,13 @@ class TlsContextImpl final : public TlsContext {
   const tls::Context context_;
 };
 
-int select_http_1_1(SSL*, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
+template <Protocols kOffered>
+int select_protocol(SSL*, const unsigned char** out, unsigned char* out_size, const unsigned char* in,
                     unsigned in_size, void*) {
-  static constexpr unsigned char kProtocols[] = "\x08http/1.1";
+  constexpr std::string_view kList = kOffered == Protocols::kHttp1 ? "\x08http/1.1" : "\x02h2\x08http/1.1";
   const int found =
-      SSL_select_next_proto(const_cast<unsigned char**>(out), out_size, kProtocols, 9, in, in_size);
+      SSL_select_next_proto(const_cast<unsigned char**>(out), out_size,
+                            reinterpret_cast<const unsigned char*>(kList.data()), kList.size(), in, in_size);
   return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_NOACK;
 }
 
@@ -194,13 +203,16 @@ int select_http_1_1(SSL*, const unsigned char** out, unsigned char* out_size, co
 
 std::unique_ptr<Transport> plain_transport(int fd) { return std::make_unique<PlainTransport>(fd); }
 
-Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsConfig& config) {
+Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsConfig& config, Protocols protocols) {
   COX_ASSIGN_OR_RETURN(tls::Context owner, tls::make_context(tls::Role::kServer));
   SSL_CTX* const context = owner.get();
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);  // saves memory on idle connections
   static constexpr unsigned char kSessionContext[] = "coxswain";
   SSL_CTX_set_session_id_context(context, kSessionContext, sizeof(kSessionContext) - 1);
-  SSL_CTX_set_alpn_select_cb(context, select_http_1_1, nullptr);
+  SSL_CTX_set_alpn_select_cb(context,
+                             protocols == Protocols::kHttp1 ? &select_protocol<Protocols::kHttp1>
+                                                            : &select_protocol<Protocols::kHttp1AndHttp2>,
+                             nullptr);
   COX_RETURN_IF_ERROR(tls::use_certificate(context, config.certificate_pem_path, config.key_pem_path));
   if (!config.client_ca_pem_path.empty()) {
     COX_RETURN_IF_ERROR(tls::trust(context, config.client_ca_pem_path));

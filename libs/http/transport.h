@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "libs/common/base/result.h"
+#include "libs/http/protocols.h"
 #include "libs/http/server.h"
 
 namespace coxswain::http {
@@ -23,6 +24,7 @@ class Transport {
   virtual bool pending() const = 0;       // buffered bytes are ready, which polling would not report
   virtual void close_notify() = 0;        // best effort
   virtual PeerIdentity peer() const = 0;  // valid after the handshake
+  virtual bool uses_http2() const { return false; }  // valid after the handshake
   // Whether the peer's certificate has expired since the handshake.
   virtual bool peer_has_expired() const { return false; }
   virtual bool has_answered() const = 0;  // the server has answered the peer's whole first message
@@ -38,7 +40,8 @@ class TlsContext {
   virtual std::unique_ptr<Transport> accept(int fd) = 0;
 };
 
-Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsConfig& config);
+Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsConfig& config,
+                                                     Protocols protocols = Protocols::kHttp1);
 std::unique_ptr<Transport> plain_transport(int fd);
 
 }  // namespace coxswain::http

@@ -117,6 +117,7 @@ int main(int argc, char** argv) {
   line.add_option("--io-threads", options.io_threads, "Threads that serve connections").capture_default_str();
   line.add_option("--healthz-bind-address", options.healthz_bind_address,
                   "unix:PATH of a socket for /healthz that only root can open, for supervisors");
+  line.add_flag("--disable-http2-serving", options.disable_http2, "Offer only HTTP/1.1 to clients");
   line.add_option("--port-file", options.port_file, "Write the port here once ready (for --secure-port 0)");
   line.add_option("--shared-port", options.shared_port,
                   "One more HTTPS port, which kubeconfigs contain. One api-server of this machine serves it; "

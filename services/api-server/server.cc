@@ -179,7 +179,8 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
         if (ready != nullptr) return ready->gate(head);
         return {http::Response{503, {{"Retry-After", "1"}}, {http::Chunk::literal("starting\n")}}};
       },
-      registry::payer_of_request);
+      registry::payer_of_request,
+      options.disable_http2 ? http::Protocols::kHttp1 : http::Protocols::kHttp1AndHttp2);
 }
 
 // `issue-cluster` writes this file, and the next start deletes it.

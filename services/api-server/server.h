@@ -24,6 +24,7 @@ struct ServerOptions {
   std::int64_t event_ttl_s = 3600;
   std::string port_file;  // when set, the port is written there once ready
   int io_threads = 2;
+  bool disable_http2 = false;
   std::string healthz_bind_address;    // "unix:/run/x" (libs/daemon/health.h); empty: only the HTTPS port
   std::string control_plane_endpoint;  // HOST[:PORT] of a load balancer for several api-servers; empty: none
   std::uint16_t shared_port = 0;       // a port that all api-servers on this machine share; 0: none

@@ -37,7 +37,7 @@ PRIVATE = {
 HEAVY = {
     r"boost/(asio|beast)": r"(libs/http/.*\.(cc|h)|tests/bench/.*)",
     r"rocksdb/": r"libs/store/.*\.cc",
-    r"nghttp2/": r"libs/grpc/(session|test_server)\.cc",
+    r"nghttp2/": r"libs/grpc/(session|test_server)\.cc|libs/http/http2_(session|test)\.cc",
     r"rapidjson/": r"libs/common/json/json\.cc",
     r"re2/": r"libs/common/regex/regex\.cc",
     r"yaml\.h$": r"libs/api/yaml/yaml_parse\.cc",

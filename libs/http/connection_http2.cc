@@ -1,0 +1,48 @@
+// The part of Connection that moves the bytes of HTTP/2. http2_streams.h has the requests.
+#include "libs/http/connection.h"
+#include "libs/http/http2_streams.h"
+
+namespace coxswain::http {
+namespace {
+
+// Frames are made only when the socket has taken the earlier ones. No budget counts them, so there are few.
+constexpr std::size_t kOutputBytes = 16 * 1024;
+constexpr int kOutputsPerTurn = 16;
+
+}  // namespace
+
+// Waiting for a turn lets the answers of several streams share one write.
+void Connection::send_soon() {
+  if (!driving_ && !closed_ && !write_blocked_) drive_later();
+}
+
+// No frames are parsed while the client does not read. So it cannot pile up answers to its pings or requests.
+void Connection::drive_streams() {
+  if (!flush()) return;
+  if (!has_turn_) return drive_later();
+  Http2Session& session = streams_->session();
+  streams_->read_requests();
+  if (!held_request_.resize(loop_.shared.requests, *payer_, session.open_header_bytes())) close();
+  bool has_more = true;
+  for (int round = 0; round < kOutputsPerTurn && has_more && !closed_; ++round) {
+    std::string output = streams_->take_output(kOutputBytes);
+    has_more = output.size() >= kOutputBytes;
+    if (output.empty()) break;
+    answers_payer_ = payer_;
+    queue(Chunk::of(std::move(output)));
+    if (!flush()) return;
+  }
+  if (closed_) return;
+  if (session.is_over()) {
+    streams_->close();
+    return linger();
+  }
+  if (has_more || session.has_frame()) drive_later();
+}
+
+void Connection::check_streams(std::int64_t now_ms) {
+  longest_pause_ms_ = streams_->longest_pause_ms();
+  if (!streams_->check(now_ms, idle_timeout_ms())) close();
+}
+
+}  // namespace coxswain::http
