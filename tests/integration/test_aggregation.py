@@ -12,6 +12,10 @@ def serve(request):
         request.reply({"kind": "APIResourceList", "resources": [
             {"name": "things/status", "namespaced": True, "kind": "Thing", "verbs": ["get"]},
             {"name": "things", "namespaced": True, "kind": "Thing", "verbs": ["list", 1], "shortNames": ["th"]}, 7]})
+    elif request.path.startswith("/openapi/v3"):
+        request.reply({"paths": {"apis/example.com/v1": {}, "apis/apps/v1": {}}, "asked": request.path})
+    elif request.path.endswith("/details"):
+        request.reply([request.headers["X-Remote-Uid"], request.headers["X-Remote-Extra-a%2Fb"]])
     elif request.path.endswith("/moved"):
         request.reply(b"", 302, {"Location": "https://169.254.169.254/"})
     else:
@@ -51,6 +55,11 @@ def test_a_server_serves_its_group(s):
           ["example.com/v1", "metrics.k8s.io/v1beta1"], "the list of groups")
     equal(s.call("GET", "/apis/example.com").json()["kind"], "APIGroup", "the group")
     equal(s.call("GET", "/apis/example.com/v1").json()["kind"], "APIResourceList", "the version")
+    links = {name: link["serverRelativeURL"] for name, link in s.call("GET", "/openapi/v3").json()["paths"].items()}
+    equal([s.call("GET", links[f"apis/{group}/v1"]).json().get("asked") for group in ("example.com", "apps")],
+          ["/openapi/v3/apis/example.com/v1", None], "the server describes only its own group")
+    other = {"Impersonate-User": "u", "Impersonate-Group": "system:masters", "Impersonate-Uid": "1", "Impersonate-Extra-a%2fb": "c"}
+    equal(s.call("GET", f"{THINGS}/details", None, other).json(), ["1", "c"], "the uid and the extra fields")
 
     reader = user(s, "reader", {"apiGroups": ["example.com"], "resources": ["things"], "verbs": ["list", "get"]})
     forged = {"X-Remote-User": "admin", "X-Remote-Group": "system:masters", "Authorization": "Bearer secret", "Accept": "a/b"}

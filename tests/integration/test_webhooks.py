@@ -142,6 +142,7 @@ def test_failures_follow_the_failure_policy(s):
             answer = s.call("POST", MAPS, {"metadata": {"generateName": "m"}})
             if policy == "Fail":
                 refused(answer, 500, 'failed calling webhook "f.example.com"', part)
+                check("kubectl edit" in answer.headers["Warning"], "a warning says how to get past the webhook")
             else:
                 equal(answer.status, 201, part)
             equal(s.call("DELETE", CONFIGURATIONS % "validating" + "/f").status, 200, "no webhook protects its configuration")

@@ -7,6 +7,7 @@
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/documents/stored_object.h"
+#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/documents/zero_structs.h"
 
 namespace coxswain::registry {
@@ -94,8 +95,7 @@ json::Value describe_request(const AdmissionRequest& request, const CatalogueEnt
   if (!request.name.empty()) out.set("name", request.name);
   if (!request.ns.empty()) out.set("namespace", request.ns);
   out.set("operation", request.operation);
-  out.set("userInfo", json::Value::object({{"username", request.user->name},
-                                           {"groups", json::list_of_strings(request.user->groups)}}));
+  out.set("userInfo", user_document(*request.user));
   out.set("dryRun", request.dry_run);
   out.set("options", request.options ? request.options() : json::Value());
   return out;

@@ -48,11 +48,12 @@ json::Value condition_of_service(Core& core, const json::Value& reference, const
   return available(false, has_port ? "MissingEndpoints" : "ServicePortError", why);
 }
 
-Result<json::Value> read_resource_list(const http::ClientOptions& server, const json::Value& spec,
-                                       std::stop_token stop) {
+std::string path_of_version(const json::Value& spec) { return "apis/" + spec.get_string("group") + "/" + spec.get_string("version"); }
+
+Result<json::Value> read_document(const http::ClientOptions& server, const std::string& path, std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<http::Client> client, http::make_client(server));
   http::ClientRequest request;
-  request.target = "/apis/" + spec.get_string("group") + "/" + spec.get_string("version");
+  request.target = path;
   request.headers = identity_headers({"system:kube-aggregator", {"system:masters"}});
   request.headers.emplace_back("Accept", "application/json");
   request.timeout_ms = kAnswerMs;
@@ -60,7 +61,11 @@ Result<json::Value> read_resource_list(const http::ClientOptions& server, const 
   COX_ASSIGN_OR_RETURN(const http::ClientResponse response, client->send(request, std::move(stop)));
   if (response.status != 200)
     return make_error(ErrorCode::kIo, "bad status " + std::to_string(response.status));
-  COX_ASSIGN_OR_RETURN(json::Value list, parse_json(response.body));
+  return parse_json(response.body);
+}
+
+Result<json::Value> read_resource_list(const http::ClientOptions& server, const json::Value& spec, std::stop_token stop) {
+  COX_ASSIGN_OR_RETURN(json::Value list, read_document(server, "/" + path_of_version(spec), std::move(stop)));
   if (list.get_string("kind") != "APIResourceList" && list.find("resources") == nullptr)
     return make_error(ErrorCode::kIo, "the answer is not an APIResourceList");
   return list;
@@ -97,7 +102,7 @@ void ApiServiceWatch::publish() const {
   for (const auto& [key, known] : known_) {
     const json::Value& spec = spec_of(*known.object);
     if (json::object_at(spec, "service") == nullptr || !is_open_to_others(spec.get_string("group"))) continue;
-    apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.resources});
+    apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.resources, known.has_openapi});
   }
   add_metrics_api(apis);
   core_.extensions->publish(std::move(apis));
@@ -108,13 +113,14 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
   const std::string group = spec.get_string("group");
   const json::Value* service = json::object_at(spec, "service");
   known.resources = nullptr;
+  known.has_openapi = false;
   if (service == nullptr) {
     known.condition = available(true, "Local", "Local APIServices are always available");
   } else if (!is_open_to_others(group)) {
     known.condition = available(false, "BuiltInGroup", "the api-server serves this group itself");
   } else if (const Result<http::ClientOptions> server = client_of_extension(core_, spec); !server.ok()) {
     known.condition = condition_of_service(core_, *service, server.error().message);
-  } else if (const Result<json::Value> list = read_resource_list(*server, spec, std::move(stop));
+  } else if (const Result<json::Value> list = read_resource_list(*server, spec, stop);
              !list.ok()) {
     known.condition =
         available(false, "FailedDiscoveryCheck",
@@ -122,6 +128,8 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
   } else {
     known.condition = available(true, "Passed", "all checks passed");
     known.resources = resources_for_discovery(*list, group, spec.get_string("version"));
+    const Result<json::Value> index = read_document(*server, "/openapi/v3", stop);
+    known.has_openapi = index.ok() && index->find_path({"paths", path_of_version(spec)}) != nullptr;
   }
   const bool is_available = known.condition.get_string("status") == "True";
   known.due_ms = system_clock().now_ms() + (is_available ? kAvailableMs : kUnavailableMs);

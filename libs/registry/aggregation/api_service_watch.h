@@ -26,6 +26,7 @@ class ApiServiceWatch {
  private:
   struct Known {
     ParsedObjects::Pointer object;
+    bool has_openapi = false;
     std::int64_t due_ms = 0;  // the time of the next check
     json::Value condition;    // null: not checked yet
     json::Value resources;    // see ExtensionApi

@@ -18,7 +18,8 @@ Value content_of(const std::string& ca_pem) {
                         {"requestheader-client-ca-file", ca_pem},
                         {"requestheader-allowed-names", json::write(Value::array({pki::kFrontProxyUser}))},
                         {"requestheader-username-headers", R"(["X-Remote-User"])"},
-                        {"requestheader-group-headers", R"(["X-Remote-Group"])"},
+                        {"requestheader-uid-headers", R"(["X-Remote-Uid"])"},
+{"requestheader-group-headers", R"(["X-Remote-Group"])"},
                         {"requestheader-extra-headers-prefix", R"(["X-Remote-Extra-"])"}});
 }
 

@@ -1,5 +1,6 @@
 #include "libs/registry/aggregation/extension_server.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -9,15 +10,21 @@
 #include "libs/registry/aggregation/extension_apis.h"
 #include "libs/registry/backends/relay.h"
 #include "libs/registry/backends/service_address.h"
+#include "libs/registry/request/deadline.h"
 #include "libs/registry/usage/metrics_api.h"
 
 namespace coxswain::registry {
 namespace {
 
-// Returns the spec of the APIService that serves a path at or below /apis/GROUP/VERSION, or null.
+// Returns the spec of the APIService that serves a path at or below /apis/GROUP/VERSION, or its OpenAPI
+// document. Returns null if there is none.
 json::Value spec_for(const Core& core, const std::string& path) {
   const std::shared_ptr<const ExtensionApis::Snapshot> snapshot = core.extensions->get();
-  if (snapshot == nullptr || !path.starts_with("/apis/")) return nullptr;
+  if (snapshot == nullptr) return nullptr;
+  for (const ExtensionApi& api : snapshot->apis) {
+    if (api.has_openapi && path == api.openapi_path()) return api.spec;
+  }
+  if (!path.starts_with("/apis/")) return nullptr;
   const std::vector<std::string> parts = split(path, '/');
   if (parts.size() < 4) return nullptr;
   // The extension server must not interpret the path as a different request than the one that was authorized.
@@ -38,10 +45,11 @@ api::ApiResult<Backend> find_backend(const Call& call) {
   Result<http::ClientOptions> server = client_of_extension(call.core, spec);
   if (!server.ok())
     return api::service_unavailable("error trying to reach service: " + server.error().message);
+  const std::optional<std::int64_t> left_ms = time_left_ms(call);
   return Backend{.server = *std::move(server),
                  .path = call.request().path,
                  .headers = identity_headers(call.user),
-                 .may_redirect = false};
+                 .may_redirect = false, .timeout_ms = left_ms ? std::max<std::int64_t>(*left_ms, 1) : 0};
 }
 
 void handle(const CallPtr& call) { relay(call, call->core.extensions->places, find_backend); }
@@ -63,6 +71,9 @@ Result<http::ClientOptions> client_of_extension(Core& core, const json::Value& s
 http::Headers identity_headers(const UserInfo& user) {
   http::Headers headers = {{"X-Remote-User", user.name}};
   for (const std::string& group : user.groups) headers.emplace_back("X-Remote-Group", group);
+  if (user.details == nullptr) return headers;
+  if (!user.details->uid.empty()) headers.emplace_back("X-Remote-Uid", user.details->uid);
+  for (const auto& [key, value] : user.details->extra) headers.emplace_back("X-Remote-Extra-" + url_encode(key), value);
   return headers;
 }
 

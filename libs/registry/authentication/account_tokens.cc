@@ -55,6 +55,20 @@ std::optional<TokenClaims> parse_claims(std::string_view text) {
   return out;
 }
 
+std::shared_ptr<const UserDetails> details_of(const TokenClaims& claims) {
+  auto details = std::make_shared<UserDetails>();
+  details->uid = claims.account_uid;
+  const auto add = [&](const std::string& key, const std::string& value) {
+    if (!value.empty()) details->extra.emplace_back("authentication.kubernetes.io/" + key, value);
+  };
+  add("credential-id", claims.id.empty() ? "" : "JTI=" + claims.id);
+  add("node-name", claims.node);
+  add("node-uid", claims.node_uid);
+  add("pod-name", claims.pod);
+  add("pod-uid", claims.pod_uid);
+  return details;
+}
+
 }  // namespace
 
 Result<void> AccountTokens::load(store::Store& store) {
@@ -109,7 +123,8 @@ std::shared_ptr<const TokenClaims> AccountTokens::verify(std::string_view token,
   if (!claims || !signature || claims->expires_s <= now_s ||
       !known->key.has_signed(token.substr(0, end), *signature))
     return nullptr;
-  auto verified = std::make_shared<const TokenClaims>(*claims);
+  auto verified = std::make_shared<TokenClaims>(*claims);
+  verified->details = details_of(*claims);
   const std::lock_guard lock(mutex_);
   if (verified_.size() >= kMostVerified) verified_.clear();
   verified_.insert_or_assign(std::string(token), verified);
@@ -143,7 +158,7 @@ std::optional<UserInfo> user_of(const TokenClaims& claims, const FindUid& find_u
       find_uid("serviceaccounts", claims.ns, claims.account) != claims.account_uid)
     return std::nullopt;
   if (!claims.pod.empty() && find_uid("pods", claims.ns, claims.pod) != claims.pod_uid) return std::nullopt;
-  UserInfo user{account_user_name(claims.ns, claims.account), account_groups(claims.ns)};
+  UserInfo user{account_user_name(claims.ns, claims.account), account_groups(claims.ns), claims.details};
   user.groups.emplace_back("system:authenticated");
   return user;
 }

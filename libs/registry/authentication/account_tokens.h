@@ -29,6 +29,7 @@ struct TokenClaims {
   std::string id;              // the token's id; "" in tokens of earlier releases
   std::vector<std::string> audiences;
   std::int64_t issued_s = 0, expires_s = 0;
+  std::shared_ptr<const UserDetails> details{};  // verify() derives it from the other members
 };
 
 // Thread-safe.

@@ -136,8 +136,19 @@ TEST_CASE("a request that impersonates a user has only the rights of this user")
   CHECK(ask("root", "system:masters",
             {{"Impersonate-User", "john"}, {"Impersonate-Group", "system:masters"}}) == 200);
   CHECK(ask("root", "system:masters", {{"Impersonate-Group", "x"}}) == 400);
-  CHECK(ask("root", "system:masters", {{"Impersonate-User", "jane"}, {"Impersonate-Extra-a", "x"}}) == 403);
+  CHECK(ask("root", "system:masters", {{"Impersonate-User", "jane"}, {"Impersonate-Extra-a", "x"}}) == 200);
+  CHECK(ask("root", "system:masters", {{"Impersonate-Uid", "x"}}) == 400);
+  CHECK(ask("root", "system:masters", {{"Impersonate-User", "\xff"}}) == 400);
   CHECK(ask("john", "users", {{"Impersonate-User", "jane"}}) == 403);
+
+  cluster.json("POST", kRbac + "/clusterroles", 201, R"({"metadata":{"name":"actor"},"rules":[
+      {"verbs":["impersonate","list"],"apiGroups":[""],"resources":["users","pods"]},
+      {"verbs":["impersonate"],"apiGroups":["authentication.k8s.io"],"resources":["userextras/a/b"],"resourceNames":["x"]}]})");
+  cluster.json("POST", kRbac + "/clusterrolebindings", 201, binding("john", "actor"));
+  REQUIRE(cluster.soon("john", kPods, "200"));
+  CHECK(ask("john", "users", {{"Impersonate-User", "jane"}, {"Impersonate-Extra-A%2Fb", "x"}}) == 200);
+  for (const http::Header& more : http::Headers{{"Impersonate-Extra-A%2Fb", "y"}, {"Impersonate-Extra-C", "x"}, {"Impersonate-Uid", "x"}})
+    CHECK(ask("john", "users", {{"Impersonate-User", "jane"}, more}) == 403);
 }
 
 TEST_CASE("users can grant only what they have") {

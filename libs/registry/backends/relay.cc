@@ -10,6 +10,7 @@
 #include "libs/registry/backends/backend_stream.h"
 #include "libs/registry/backends/links.h"
 #include "libs/registry/backends/relayed_headers.h"
+#include "libs/registry/request/deadline.h"
 #include "libs/registry/request/respond.h"
 
 namespace coxswain::registry {
@@ -33,7 +34,7 @@ api::Status unreachable(const std::string& why) {
 class RelayedAnswer {
  public:
   RelayedAnswer(BackendStream& stream, const Backend& backend)
-      : stream_(stream), call_(stream.call), may_redirect_(backend.may_redirect) {
+      : stream_(stream), call_(stream.call), may_redirect_(backend.may_redirect), has_deadline_(backend.timeout_ms != 0) {
     const std::string& url = backend.server.base_url;
     places_ = {.backend_host = url.substr(url.find("://") + 3),
                .client_host = std::string(http::find_header(call_->request().headers, "Host")),
@@ -66,6 +67,7 @@ class RelayedAnswer {
       if (response.ok()) end_stream(call_);  // otherwise the client sees a truncated response
       return;
     }
+    if (!response.ok() && has_deadline_ && response.error().code == ErrorCode::kDeadlineExceeded) return respond_status(call_, deadline_exceeded());
     if (!response.ok()) return respond_status(call_, unreachable(response.error().message));
     if (status_ < 200 || status_ > 599)
       return respond_status(call_, unreachable("its answer has no valid status"));
@@ -94,7 +96,7 @@ class RelayedAnswer {
 
   BackendStream& stream_;
   const CallPtr& call_;
-  const bool may_redirect_;
+  const bool may_redirect_, has_deadline_;
   LinkPlaces places_;
   int status_ = 0;
   http::Headers headers_;
@@ -130,7 +132,7 @@ void pass_request(BackendStream& stream, const Backend& backend) {
   request.headers.emplace_back("X-Forwarded-Uri", backend.prefix + path);
   request.headers.insert(request.headers.end(), backend.headers.begin(), backend.headers.end());
   request.body = std::move(call->exchange->mutable_request().body);
-  request.timeout_ms = 0;  // the request ends when the client disconnects
+  request.timeout_ms = backend.timeout_ms;
   if (upgrades) return pass_upgrade(stream, backend, std::move(request));
   const Result<std::unique_ptr<http::Client>> client = http::make_client(backend.server);
   if (!client.ok()) return respond_status(call, unreachable(client.error().message));

@@ -21,6 +21,7 @@ struct Backend {
   // False if clients treat the server's responses as the API's own: they would follow a redirect with their
   // credentials.
   bool may_redirect = true;
+  std::int64_t timeout_ms = 0;  // 0: the request ends only when its client disconnects
 };
 
 // The request holds one of `places` until it ends. `find` runs on the request's own thread, so it may block.

@@ -26,6 +26,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -47,9 +48,16 @@ struct ClusterSettings {
   std::int32_t node_port_last = 32767;
 };
 
+// The parts of an identity that only webhooks, policies and other servers use.
+struct UserDetails {
+  std::string uid;
+  std::vector<std::pair<std::string, std::string>> extra;  // a key may have several values
+};
+
 struct UserInfo {
   std::string name;
   std::vector<std::string> groups;
+  std::shared_ptr<const UserDetails> details{};  // may be null
 };
 
 struct Context {
@@ -86,6 +94,8 @@ struct Strategy {
   // The Kubernetes behaviour that is not implemented yet, such as "no pods are created". A user who creates
   // an object gets it as a warning. It is null if nothing is missing.
   const char* missing_effect = nullptr;
+  const char* deprecation = nullptr;  // a warning for every request for the kind, or null
+  const char* orphan_warning = nullptr;  // a warning for deletions without a propagation policy, or null
 
   // --- create ----------------------------------------------------------------------------------
   // Defaults that the schema's static ones cannot express (imagePullPolicy from the tag...). Must be

@@ -115,13 +115,12 @@ void canonicalize(schema::Kind kind, json::Value& value) {
   constexpr std::size_t kCanonicalSize = 27;  // 2006-01-02T15:04:05.000000Z
   if (text.size() == kCanonicalSize && text.back() == 'Z') return;
   if (!parse_rfc3339(text, &unix_ms)) return;
-  // "+00:00" becomes "Z" and keeps its microseconds. Other zones are rare, and are converted with millisecond
-  // precision.
-  const std::size_t zone = text.size() - 6;
-  if (text.size() == kCanonicalSize + 5 && text.substr(zone) == "+00:00")
-    text = text.substr(0, zone) + "Z";
-  else
-    text = format_rfc3339_micro(unix_ms);
+  // parse_rfc3339() keeps only milliseconds, so the fraction is copied from the text.
+  std::string fraction;
+  if (const std::size_t dot = text.find('.'); dot != std::string::npos)
+    fraction = text.substr(dot + 1, text.find_first_not_of("0123456789", dot + 1) - dot - 1);
+  fraction.resize(6, '0');
+  text = format_rfc3339_micro(unix_ms).replace(kCanonicalSize - 7, 6, fraction);
 }
 
 bool has_spellings(schema::Kind kind) {

@@ -20,6 +20,11 @@ api::Status forbidden_match(const std::string& why) {
 api::ApiResult<void> parse_match(const http::Request& request, bool is_watch, ListOptions& options) {
   const std::string_view match = request.query_value("resourceVersionMatch");
   const bool initial_events = request.has_query("sendInitialEvents");
+  if (initial_events && !is_watch) {
+    api::StatusCauses causes;
+    FieldErrors(causes).forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
+    return invalid_options(std::move(causes));
+  }
   if (match.empty()) {
     if (is_watch && initial_events) {
       return forbidden_match("sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");

@@ -211,10 +211,24 @@ bool handle_discovery(const CallPtr& call, std::string_view path) {
   return true;
 }
 
-// The document at /openapi/v3, or at a path below it; null when there is none.
+// The document at /openapi/v3. The links of APIServices have no hash, so clients do not cache their targets.
+DocumentCache::Document openapi_index(const CallPtr& call) {
+  const std::string key = "/openapi/v3";
+  const auto own = [&] { return api::openapi::openapi_v3_root(call->catalogue->served(), custom_schemas()); };
+  const std::shared_ptr<const ExtensionApis::Snapshot> extensions = call->core.extensions->get();
+  if (extensions == nullptr) return cached(call, key, own);
+  return call->core.extensions->documents(extensions, call->catalogue)->get(key, [&] {
+    json::Value index = own();
+    for (const ExtensionApi& one : extensions->apis) {
+      if (one.has_openapi) index["paths"][api::openapi::group_version_path(one.group, one.version)].set("serverRelativeURL", one.openapi_path());
+    }
+    return json::write(index) + "\n";
+  });
+}
+
+// The document at a path below /openapi/v3; null when there is none.
 json::Value openapi_document(const Catalogue& catalogue, const std::string& path) {
   const auto& served = catalogue.served();
-  if (path == "/openapi/v3") return api::openapi::openapi_v3_root(served, custom_schemas());
   const std::vector<std::string> parts = split(std::string_view(path).substr(12), '/');
   if (parts.size() == 2 && parts[0] == "api") return api::openapi::openapi_v3(served, "", parts[1]);
   if (parts.size() == 3 && parts[0] == "apis")
@@ -235,6 +249,7 @@ bool handle_openapi(const CallPtr& call, std::string_view path) {
     return true;
   }
   const auto answer = [call, key = std::string(path), protobuf] {
+    if (key == "/openapi/v3") return respond_document(call, openapi_index(call), "application/json");
     if (key != "/openapi/v2")
       return respond_document(call,
                               cached(call, key, [&] { return openapi_document(*call->catalogue, key); }),

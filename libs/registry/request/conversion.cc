@@ -1,11 +1,13 @@
 #include "libs/registry/request/conversion.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "libs/registry/custom/conversion_review.h"
 #include "libs/registry/documents/stored_object.h"
 #include "libs/registry/read/list_writer.h"
+#include "libs/registry/request/deadline.h"
 #include "libs/registry/request/fairness.h"
 
 namespace coxswain::registry {
@@ -50,6 +52,7 @@ struct Conversion : std::enable_shared_from_this<Conversion> {
   }
 
   void take_answer() {
+    if (!answer.ok() && time_left_ms(*call).value_or(1) <= 0) return done(deadline_exceeded());
     const api::ApiResult<json::Array> converted = converted_objects(kind(), uid, objects, std::move(answer));
     if (!converted.ok()) return done(converted.error());
     for (std::size_t i = 0; i < places.size(); ++i) {
@@ -87,8 +90,10 @@ json::Value as_written(const CustomKind& kind, json::Value stored) {
 void send_conversion_review(const Call& call, std::string review,
                             std::function<void(Result<json::Value>)> done) {
   const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
+  // Rounded up, so that the deadline has passed when the call times out.
+  const std::int64_t seconds = std::clamp<std::int64_t>(time_left_ms(call).value_or(30'000) / 1000 + 1, 1, 30);
   call.core.webhooks.call(
-      call.payer, {.client_config = config == nullptr ? json::Value() : *config, .body = std::move(review)},
+      call.payer, {.client_config = config == nullptr ? json::Value() : *config, .body = std::move(review), .timeout_seconds = static_cast<int>(seconds)},
       std::move(done));
 }
 

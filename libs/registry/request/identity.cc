@@ -82,44 +82,60 @@ std::string payer_of(const UserInfo& user) {
   return std::string(kAccountUserPrefix) + std::string(impersonation_of(user.name).ns);
 }
 
+api::ApiResult<void> check_impersonation(const Call& call, const Access& access) {
+  // With authorization off, only administrators may impersonate, so that no user can become an administrator.
+  if (call.core.options.authorize ? may(call.core, call.user, access) : is_administrator(call.user)) return {};
+  return api::forbidden({std::string(access.group), std::string(access.resource)}, std::string(access.name.substr(0, 256)),
+                        describe_refusal(call.user.name, access));
+}
+
+// Authorizes the header Impersonate-`part`, and adds its value to the identity.
+api::ApiResult<void> impersonate_part(const Call& call, const std::string& part, const std::string& value,
+                                      UserInfo& user, UserDetails& details) {
+  constexpr std::string_view kExtra = "extra-", kGroup = "authentication.k8s.io";
+  const std::string key = part.starts_with(kExtra) ? url_decode(part.substr(kExtra.size())).value_or("") : "";
+  // Identities are stored in CertificateSigningRequests, and sent to webhooks as JSON.
+  if (!json::is_utf8(value) || !json::is_utf8(key)) return api::bad_request("an impersonated identity must be UTF-8");
+  Access access{.verb = "impersonate", .group = kGroup, .name = value};
+  if (part == "user") {
+    access = impersonation_of(value);
+    user.name = value;
+  } else if (part == "group") {
+    access = {.verb = "impersonate", .resource = "groups", .name = value};
+    user.groups.push_back(value);
+  } else if (part == "uid") {
+    access.resource = "uids";
+    details.uid = value;
+  } else if (!key.empty()) {
+    access.resource = "userextras";
+    access.subresource = key;
+    details.extra.emplace_back(key, value);
+  } else {
+    return api::bad_request("unknown header Impersonate-" + part.substr(0, 64));
+  }
+  return check_impersonation(call, access);
+}
+
 // Implements `kubectl --as USER --as-group GROUP`: the request runs as that user, if its sender may
 // impersonate the user.
 api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
   constexpr std::string_view kPrefix = "Impersonate-";
   UserInfo other;
-  bool has_groups = false;
+  UserDetails details;
   for (const auto& [name, value] : head.headers) {
-    if (!iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix)) continue;
-    const std::string_view kind = std::string_view(name).substr(kPrefix.size());
-    const bool is_user = iequals(kind, "User");
-    if (!is_user && !iequals(kind, "Group"))
-      return api::forbidden(
-          {"", "impersonation"}, "",
-          "only Impersonate-User and Impersonate-Group are supported, not " + name.substr(0, 64));
-    const Access access = is_user ? impersonation_of(value)
-                                  : Access{.verb = "impersonate", .resource = "groups", .name = value};
-    // With authorization off, only administrators may impersonate, so that no user can become an
-    // administrator.
-    const bool allowed =
-        call.core.options.authorize ? may(call.core, call.user, access) : is_administrator(call.user);
-    if (!allowed)
-      return api::forbidden({"", std::string(access.resource)}, value.substr(0, 256),
-                            describe_refusal(call.user.name, access));
-    if (is_user) {
-      other.name = value;
-    } else {
-      other.groups.push_back(value);
-      has_groups = true;
-    }
+    if (iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix))
+{      COX_RETURN_IF_ERROR(impersonate_part(call, to_lower(name.substr(kPrefix.size())), value, other, details));}
   }
+  if (!details.uid.empty() || !details.extra.empty()) other.details = std::make_shared<UserDetails>(std::move(details));
   if (other.name.empty()) {
-    if (!has_groups) return {};
-    return api::bad_request("requested groups to impersonate without impersonating a user");
+    if (other.groups.empty() && other.details == nullptr) return {};
+    return api::bad_request("requested groups, a uid or extra fields to impersonate without impersonating a user");
   }
-  if (!has_groups && other.name.starts_with(kAccountUserPrefix)) {
+  if (other.groups.empty() && other.name.starts_with(kAccountUserPrefix))
     other.groups = account_groups(impersonation_of(other.name).ns);
-  }
-  other.groups.emplace_back("system:authenticated");
+  const auto has = [&](const char* group) { return std::ranges::count(other.groups, group) != 0; };
+  const char* implied = other.name == "system:anonymous" ? "system:unauthenticated" : "system:authenticated";
+  if (!has(implied) && !has("system:unauthenticated")) other.groups.emplace_back(implied);
   call.user = std::move(other);
   return {};
 }

@@ -18,6 +18,7 @@ struct MediaType {
   std::string_view type;
   std::string_view as;
   std::string_view group;
+  std::string_view version;
   double quality = 1;
 };
 
@@ -29,6 +30,7 @@ MediaType parse_media_type(std::string_view text) {
     const std::string_view key = next_part(parameter, '=');
     if (key == "as") media.as = parameter;
     if (key == "g") media.group = parameter;
+    if (key == "v") media.version = parameter;
     if (key == "q") media.quality = std::strtod(std::string(parameter).c_str(), nullptr);
   }
   return media;
@@ -45,7 +47,7 @@ std::optional<Output> output_of(const MediaType& media) {
     return std::nullopt;
   }
   if (media.as.empty()) return output;
-  if (media.group != "meta.k8s.io") return std::nullopt;
+  if (media.group != "meta.k8s.io" || (media.version != "v1" && media.version != "v1beta1")) return std::nullopt;
   if (media.as == "Table") {
     output.shape = Output::Shape::kTable;
   } else if (media.as == "PartialObjectMetadata" || media.as == "PartialObjectMetadataList") {

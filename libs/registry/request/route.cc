@@ -87,6 +87,7 @@ api::ApiResult<void> find_route(Call& call, const http::Request& head) {
   if (call.handler == nullptr) return api::method_not_allowed(call.group_resource(), call.info.verb);
   if (kind != nullptr && !kind->deprecation_warning.empty())
     call.warnings.push_back(kind->deprecation_warning);
+  if (call.strategy->deprecation != nullptr) call.warnings.emplace_back(call.strategy->deprecation);
   return {};
 }
 

@@ -143,8 +143,9 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
     if (was_there) drop_cluster_ip(spec);
     return;
   }
-  check_families(spec, out);
   std::string ip = wanted_ip(old, spec, out);
+  // A headless Service without a selector needs no address of the cluster. Kubernetes exports it as dual-stack.
+  if (ip != "None" || spec.find("selector") != nullptr) check_families(spec, out);
   if (!out.empty()) return;
   // If the old type uses no cluster IP, the old clusterIP may be any unvalidated string.
   const bool had_ip = old != nullptr && uses_cluster_ip(old->get_string_path({"spec", "type"}));

@@ -7,6 +7,8 @@
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/validation/field_errors.h"
+#include "libs/common/base/text_map.h"
+#include "libs/common/json/identity.h"
 #include "libs/registry/write/managers.h"
 
 namespace coxswain::registry {
@@ -136,6 +138,18 @@ bool same_annotations(const json::Value& a, const json::Value& b) {
 
 // --- the step --------------------------------------------------------------------------------------
 
+void drop_repeated_owners(Attempt& attempt) {
+  json::Value* owners = attempt.operation.object.find_path({"metadata", "ownerReferences"});
+  if (owners == nullptr || !owners->is_array() || owners->as_array().size() < 2) return;
+  TextSet seen;
+  const auto is_repeated = [&](const json::Value& owner) {
+ std::string identity;
+ json::write_identity(owner, identity);
+ return !seen.insert(std::move(identity)).second; };
+  if (std::erase_if(owners->as_array(), is_repeated) != 0)
+    attempt.call.warnings.emplace_back(".metadata.ownerReferences contains duplicate entries; the API server has removed them");
+}
+
 api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   if (attempt.rules == Rules::kOwn) return {};
   json::Value& object = attempt.operation.object;
@@ -144,6 +158,7 @@ api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {
   if (kind != nullptr && kind->has_status && attempt.operation.action == Action::kCreate)
     object.erase("status");
   apply_defaults(attempt.resource(), attempt.strategy(), object);
+  drop_repeated_owners(attempt);
   // The field manager owns defaulted fields. It does not own fields that the server adds to a new object, or
   // fields that the request may not change.
   if (attempt.operation.action == Action::kCreate) {

@@ -81,6 +81,14 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
   return workload_cell(object, column);
 }
 
+// Unlike other kinds, a Deployment keeps its labels when its status is written.
+void keep_labels(const Context&, const json::Value& old, json::Value& object) {
+  if (const json::Value* labels = old.find_path({"metadata", "labels"}))
+    object["metadata"].set("labels", *labels);
+  else
+    object["metadata"].erase("labels");
+}
+
 }  // namespace
 
 Kind apps_deployment() {
@@ -92,7 +100,8 @@ Kind apps_deployment() {
            .prepare_create = clear_status,
            .validate_create = validate_new_workload<rules>,
            .validate_update = validate_workload_update<rules>,
-           .validate_status_update = validate_workload_status,
+           .prepare_status_update = keep_labels,
+.validate_status_update = validate_workload_status,
            .table_cell = table_cell}};
 }
 

@@ -2,6 +2,7 @@
 #include "libs/api/meta/human_duration.h"
 #include "libs/registry/kinds/certificates/signing_request_rules.h"
 #include "libs/registry/kinds/kind.h"
+#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/kinds/object_parts.h"
 
 namespace coxswain::registry {
@@ -15,9 +16,8 @@ void prepare_create(const Context& context, json::Value& object) {
   if (!spec.is_object()) return;
   for (const char* member : {"username", "uid", "groups", "extra"}) spec.erase(member);
   if (context.user == nullptr) return;
-  spec.set("username", context.user->name);
-  if (!context.user->groups.empty())
-    spec.set("groups", json::Value(json::Array(context.user->groups.begin(), context.user->groups.end())));
+  json::Value user = user_document(*context.user);
+  for (json::Member& member : user.as_object()) spec.set(member.first, std::move(member.second));
 }
 
 void prepare_update(const Context& context, const json::Value& old, json::Value& object) {

@@ -2,6 +2,7 @@
 #include "libs/api/rules/cidr.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/kinds/kind.h"
+#include "libs/common/base/clock.h"
 #include "libs/registry/kinds/object_parts.h"
 
 namespace coxswain::registry {
@@ -51,6 +52,14 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
   if (adds) rules(object, errors);
 }
 
+// Services get their addresses only from the range that the api-servers publish under this name.
+void set_readiness(const Context& context, json::Value& object) {
+  clear_status(context, object);
+  if (object.get_string_path({"metadata", "name"}) != "kubernetes") return;
+  object["status"]["conditions"].push_back(json::Value::object({{"type", "Ready"}, {"status", "True"},
+      {"lastTransitionTime", format_rfc3339(context.now_unix_ms)}, {"reason", ""}, {"message", "Kubernetes default Service CIDR is ready"}}));
+}
+
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {
   if (column != "CIDRs") return nullptr;
   std::vector<std::string> ranges;
@@ -63,7 +72,7 @@ json::Value table_cell(const json::Value& object, std::string_view column, std::
 Kind networking_service_cidr() {
   return {"networking.k8s.io",
           "ServiceCIDR",
-          {.prepare_create = clear_status,
+          {.prepare_create = set_readiness,
            .validate_create = validate<rules>,
            .validate_update = validate_update,
            .table_cell = table_cell}};

@@ -6,28 +6,13 @@
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
+#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/write/body.h"
 
 namespace coxswain::registry {
 namespace {
 
 constexpr std::size_t kMostAudiences = 100;  // each is compared with all audiences of the token
-
-json::Value describe(const UserInfo& user, const TokenClaims& claims) {
-  json::Value extra = json::Value::object();
-  const auto add = [&](const std::string& key, const std::string& value) {
-    if (!value.empty()) extra.set("authentication.kubernetes.io/" + key, json::Value::array({value}));
-  };
-  add("credential-id", claims.id.empty() ? "" : "JTI=" + claims.id);
-  add("node-name", claims.node);
-  add("node-uid", claims.node_uid);
-  add("pod-name", claims.pod);
-  add("pod-uid", claims.pod_uid);
-  return json::Value::object({{"username", user.name},
-                              {"uid", claims.account_uid},
-                              {"groups", json::list_of_strings(user.groups)},
-                              {"extra", std::move(extra)}});
-}
 
 void handle(const CallPtr& call) {
   api::ApiResult<json::Value> review =
@@ -44,10 +29,9 @@ void handle(const CallPtr& call) {
   if (audiences.empty()) audiences = {kTokenIssuer};
   const std::string token = review->get_string_path({"spec", "token"});
   json::Value status = json::Value::object({{"authenticated", false}});
-  const auto claims = call->core.account_tokens.verify(token, call->now_unix_ms / 1000);
-  if (const auto known = claims ? user_of_token(call->core, token, audiences) : std::nullopt) {
+  if (const auto known = user_of_token(call->core, token, audiences)) {
     status = json::Value::object({{"authenticated", true},
-                                  {"user", describe(known->user, *claims)},
+                                  {"user", user_document(known->user)},
                                   {"audiences", json::list_of_strings(known->audiences)}});
   }
   review->set("kind", "TokenReview");

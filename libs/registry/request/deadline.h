@@ -1,0 +1,17 @@
+// How long a request may wait for other servers.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "libs/registry/request/call.h"
+
+namespace coxswain::registry {
+
+// As in Kubernetes, a request has one minute, or less if its parameter `timeout` says so. Returns nullopt for
+// watches and other streams, which have no limit.
+std::optional<std::int64_t> time_left_ms(const Call& call);
+
+api::Status deadline_exceeded();  // 504
+
+}  // namespace coxswain::registry
