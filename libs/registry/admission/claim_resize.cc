@@ -7,7 +7,8 @@ namespace coxswain::registry {
 namespace {
 
 api::Quantity requested_storage(const json::Value& claim) {
-  return api::Quantity::parse(claim.get_string_path({"spec", "resources", "requests", "storage"})).value_or(api::Quantity());
+  return api::Quantity::parse(claim.get_string_path({"spec", "resources", "requests", "storage"}))
+      .value_or(api::Quantity());
 }
 
 std::string refuse_growth(Surroundings& surroundings, const Operation& operation) {
@@ -19,11 +20,14 @@ std::string refuse_growth(Surroundings& surroundings, const Operation& operation
     const json::Value* found = surroundings.find("storage.k8s.io", "storageclasses", "", name);
     if (found != nullptr && found->get_bool("allowVolumeExpansion")) return {};
   }
-  return "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize";
+  return "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must "
+         "support resize";
 }
 
 }  // namespace
 
-AdmissionPlugin claim_resize() { return {.name = "PersistentVolumeClaimResize", .order = 91, .validate = refuse_growth}; }
+AdmissionPlugin claim_resize() {
+  return {.name = "PersistentVolumeClaimResize", .order = 91, .validate = refuse_growth};
+}
 
 }  // namespace coxswain::registry

@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "libs/common/json/string_list.h"
+#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/schema_walk.h"
 #include "libs/registry/documents/stored_object.h"
-#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/documents/zero_structs.h"
 
 namespace coxswain::registry {

@@ -48,9 +48,12 @@ json::Value condition_of_service(Core& core, const json::Value& reference, const
   return available(false, has_port ? "MissingEndpoints" : "ServicePortError", why);
 }
 
-std::string path_of_version(const json::Value& spec) { return "apis/" + spec.get_string("group") + "/" + spec.get_string("version"); }
+std::string path_of_version(const json::Value& spec) {
+  return "apis/" + spec.get_string("group") + "/" + spec.get_string("version");
+}
 
-Result<json::Value> read_document(const http::ClientOptions& server, const std::string& path, std::stop_token stop) {
+Result<json::Value> read_document(const http::ClientOptions& server, const std::string& path,
+                                  std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(const std::unique_ptr<http::Client> client, http::make_client(server));
   http::ClientRequest request;
   request.target = path;
@@ -64,7 +67,8 @@ Result<json::Value> read_document(const http::ClientOptions& server, const std::
   return parse_json(response.body);
 }
 
-Result<json::Value> read_resource_list(const http::ClientOptions& server, const json::Value& spec, std::stop_token stop) {
+Result<json::Value> read_resource_list(const http::ClientOptions& server, const json::Value& spec,
+                                       std::stop_token stop) {
   COX_ASSIGN_OR_RETURN(json::Value list, read_document(server, "/" + path_of_version(spec), std::move(stop)));
   if (list.get_string("kind") != "APIResourceList" && list.find("resources") == nullptr)
     return make_error(ErrorCode::kIo, "the answer is not an APIResourceList");
@@ -102,7 +106,8 @@ void ApiServiceWatch::publish() const {
   for (const auto& [key, known] : known_) {
     const json::Value& spec = spec_of(*known.object);
     if (json::object_at(spec, "service") == nullptr || !is_open_to_others(spec.get_string("group"))) continue;
-    apis.push_back({spec.get_string("group"), spec.get_string("version"), spec, known.resources, known.has_openapi});
+    apis.push_back(
+        {spec.get_string("group"), spec.get_string("version"), spec, known.resources, known.has_openapi});
   }
   add_metrics_api(apis);
   core_.extensions->publish(std::move(apis));
@@ -120,8 +125,7 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
     known.condition = available(false, "BuiltInGroup", "the api-server serves this group itself");
   } else if (const Result<http::ClientOptions> server = client_of_extension(core_, spec); !server.ok()) {
     known.condition = condition_of_service(core_, *service, server.error().message);
-  } else if (const Result<json::Value> list = read_resource_list(*server, spec, stop);
-             !list.ok()) {
+  } else if (const Result<json::Value> list = read_resource_list(*server, spec, stop); !list.ok()) {
     known.condition =
         available(false, "FailedDiscoveryCheck",
                   "failing or missing response from " + server->base_url + ": " + list.error().message);

@@ -19,7 +19,7 @@ Value content_of(const std::string& ca_pem) {
                         {"requestheader-allowed-names", json::write(Value::array({pki::kFrontProxyUser}))},
                         {"requestheader-username-headers", R"(["X-Remote-User"])"},
                         {"requestheader-uid-headers", R"(["X-Remote-Uid"])"},
-{"requestheader-group-headers", R"(["X-Remote-Group"])"},
+                        {"requestheader-group-headers", R"(["X-Remote-Group"])"},
                         {"requestheader-extra-headers-prefix", R"(["X-Remote-Extra-"])"}});
 }
 

@@ -16,8 +16,8 @@ namespace coxswain::registry {
 struct ExtensionApi {
   std::string group;
   std::string version;
-  json::Value spec;       // the APIService's spec; it has no `service` for usage/metrics_api.h
-  json::Value resources;  // in the form of aggregated discovery; null: its server does not answer
+  json::Value spec;          // the APIService's spec; it has no `service` for usage/metrics_api.h
+  json::Value resources;     // in the form of aggregated discovery; null: its server does not answer
   bool has_openapi = false;  // its server has a document at openapi_path()
 
   std::string openapi_path() const { return "/openapi/v3/apis/" + group + "/" + version; }

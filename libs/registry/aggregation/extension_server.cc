@@ -49,7 +49,8 @@ api::ApiResult<Backend> find_backend(const Call& call) {
   return Backend{.server = *std::move(server),
                  .path = call.request().path,
                  .headers = identity_headers(call.user),
-                 .may_redirect = false, .timeout_ms = left_ms ? std::max<std::int64_t>(*left_ms, 1) : 0};
+                 .may_redirect = false,
+                 .timeout_ms = left_ms ? std::max<std::int64_t>(*left_ms, 1) : 0};
 }
 
 void handle(const CallPtr& call) { relay(call, call->core.extensions->places, find_backend); }
@@ -73,7 +74,8 @@ http::Headers identity_headers(const UserInfo& user) {
   for (const std::string& group : user.groups) headers.emplace_back("X-Remote-Group", group);
   if (user.details == nullptr) return headers;
   if (!user.details->uid.empty()) headers.emplace_back("X-Remote-Uid", user.details->uid);
-  for (const auto& [key, value] : user.details->extra) headers.emplace_back("X-Remote-Extra-" + url_encode(key), value);
+  for (const auto& [key, value] : user.details->extra)
+    headers.emplace_back("X-Remote-Extra-" + url_encode(key), value);
   return headers;
 }
 

@@ -147,7 +147,8 @@ TEST_CASE("a request that impersonates a user has only the rights of this user")
   cluster.json("POST", kRbac + "/clusterrolebindings", 201, binding("john", "actor"));
   REQUIRE(cluster.soon("john", kPods, "200"));
   CHECK(ask("john", "users", {{"Impersonate-User", "jane"}, {"Impersonate-Extra-A%2Fb", "x"}}) == 200);
-  for (const http::Header& more : http::Headers{{"Impersonate-Extra-A%2Fb", "y"}, {"Impersonate-Extra-C", "x"}, {"Impersonate-Uid", "x"}})
+  for (const http::Header& more : http::Headers{
+           {"Impersonate-Extra-A%2Fb", "y"}, {"Impersonate-Extra-C", "x"}, {"Impersonate-Uid", "x"}})
     CHECK(ask("john", "users", {{"Impersonate-User", "jane"}, more}) == 403);
 }
 

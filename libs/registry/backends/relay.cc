@@ -34,7 +34,10 @@ api::Status unreachable(const std::string& why) {
 class RelayedAnswer {
  public:
   RelayedAnswer(BackendStream& stream, const Backend& backend)
-      : stream_(stream), call_(stream.call), may_redirect_(backend.may_redirect), has_deadline_(backend.timeout_ms != 0) {
+      : stream_(stream),
+        call_(stream.call),
+        may_redirect_(backend.may_redirect),
+        has_deadline_(backend.timeout_ms != 0) {
     const std::string& url = backend.server.base_url;
     places_ = {.backend_host = url.substr(url.find("://") + 3),
                .client_host = std::string(http::find_header(call_->request().headers, "Host")),
@@ -67,7 +70,8 @@ class RelayedAnswer {
       if (response.ok()) end_stream(call_);  // otherwise the client sees a truncated response
       return;
     }
-    if (!response.ok() && has_deadline_ && response.error().code == ErrorCode::kDeadlineExceeded) return respond_status(call_, deadline_exceeded());
+    if (!response.ok() && has_deadline_ && response.error().code == ErrorCode::kDeadlineExceeded)
+      return respond_status(call_, deadline_exceeded());
     if (!response.ok()) return respond_status(call_, unreachable(response.error().message));
     if (status_ < 200 || status_ > 599)
       return respond_status(call_, unreachable("its answer has no valid status"));

@@ -94,7 +94,7 @@ struct Strategy {
   // The Kubernetes behaviour that is not implemented yet, such as "no pods are created". A user who creates
   // an object gets it as a warning. It is null if nothing is missing.
   const char* missing_effect = nullptr;
-  const char* deprecation = nullptr;  // a warning for every request for the kind, or null
+  const char* deprecation = nullptr;     // a warning for every request for the kind, or null
   const char* orphan_warning = nullptr;  // a warning for deletions without a propagation policy, or null
 
   // --- create ----------------------------------------------------------------------------------

@@ -220,7 +220,9 @@ DocumentCache::Document openapi_index(const CallPtr& call) {
   return call->core.extensions->documents(extensions, call->catalogue)->get(key, [&] {
     json::Value index = own();
     for (const ExtensionApi& one : extensions->apis) {
-      if (one.has_openapi) index["paths"][api::openapi::group_version_path(one.group, one.version)].set("serverRelativeURL", one.openapi_path());
+      if (one.has_openapi)
+        index["paths"][api::openapi::group_version_path(one.group, one.version)].set("serverRelativeURL",
+                                                                                     one.openapi_path());
     }
     return json::write(index) + "\n";
   });

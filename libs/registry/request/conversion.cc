@@ -91,10 +91,13 @@ void send_conversion_review(const Call& call, std::string review,
                             std::function<void(Result<json::Value>)> done) {
   const json::Value* config = custom_kind(*call.resource)->definition.webhook.find("clientConfig");
   // Rounded up, so that the deadline has passed when the call times out.
-  const std::int64_t seconds = std::clamp<std::int64_t>(time_left_ms(call).value_or(30'000) / 1000 + 1, 1, 30);
-  call.core.webhooks.call(
-      call.payer, {.client_config = config == nullptr ? json::Value() : *config, .body = std::move(review), .timeout_seconds = static_cast<int>(seconds)},
-      std::move(done));
+  const std::int64_t seconds =
+      std::clamp<std::int64_t>(time_left_ms(call).value_or(30'000) / 1000 + 1, 1, 30);
+  call.core.webhooks.call(call.payer,
+                          {.client_config = config == nullptr ? json::Value() : *config,
+                           .body = std::move(review),
+                           .timeout_seconds = static_cast<int>(seconds)},
+                          std::move(done));
 }
 
 }  // namespace coxswain::registry

@@ -12,9 +12,12 @@ std::optional<std::int64_t> time_left_ms(const Call& call) {
     if (call.info.subresource == stream) return std::nullopt;
   constexpr std::int64_t kLongestMs = 60'000;
   const std::int64_t asked_ms = parse_duration_ms(call.request().query_value("timeout")).value_or(0);
-  return call.started_ms + (asked_ms > 0 ? std::min(asked_ms, kLongestMs) : kLongestMs) - call.core.clock.now_ms();
+  return call.started_ms + (asked_ms > 0 ? std::min(asked_ms, kLongestMs) : kLongestMs) -
+         call.core.clock.now_ms();
 }
 
-api::Status deadline_exceeded() { return api::timeout("request did not complete within the allotted timeout"); }
+api::Status deadline_exceeded() {
+  return api::timeout("request did not complete within the allotted timeout");
+}
 
 }  // namespace coxswain::registry

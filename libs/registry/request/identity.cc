@@ -84,9 +84,10 @@ std::string payer_of(const UserInfo& user) {
 
 api::ApiResult<void> check_impersonation(const Call& call, const Access& access) {
   // With authorization off, only administrators may impersonate, so that no user can become an administrator.
-  if (call.core.options.authorize ? may(call.core, call.user, access) : is_administrator(call.user)) return {};
-  return api::forbidden({std::string(access.group), std::string(access.resource)}, std::string(access.name.substr(0, 256)),
-                        describe_refusal(call.user.name, access));
+  if (call.core.options.authorize ? may(call.core, call.user, access) : is_administrator(call.user))
+    return {};
+  return api::forbidden({std::string(access.group), std::string(access.resource)},
+                        std::string(access.name.substr(0, 256)), describe_refusal(call.user.name, access));
 }
 
 // Authorizes the header Impersonate-`part`, and adds its value to the identity.
@@ -95,7 +96,8 @@ api::ApiResult<void> impersonate_part(const Call& call, const std::string& part,
   constexpr std::string_view kExtra = "extra-", kGroup = "authentication.k8s.io";
   const std::string key = part.starts_with(kExtra) ? url_decode(part.substr(kExtra.size())).value_or("") : "";
   // Identities are stored in CertificateSigningRequests, and sent to webhooks as JSON.
-  if (!json::is_utf8(value) || !json::is_utf8(key)) return api::bad_request("an impersonated identity must be UTF-8");
+  if (!json::is_utf8(value) || !json::is_utf8(key))
+    return api::bad_request("an impersonated identity must be UTF-8");
   Access access{.verb = "impersonate", .group = kGroup, .name = value};
   if (part == "user") {
     access = impersonation_of(value);
@@ -123,13 +125,17 @@ api::ApiResult<void> impersonate(Call& call, const http::Request& head) {
   UserInfo other;
   UserDetails details;
   for (const auto& [name, value] : head.headers) {
-    if (iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix))
-{      COX_RETURN_IF_ERROR(impersonate_part(call, to_lower(name.substr(kPrefix.size())), value, other, details));}
+    if (iequals(std::string_view(name).substr(0, kPrefix.size()), kPrefix)) {
+      COX_RETURN_IF_ERROR(
+          impersonate_part(call, to_lower(name.substr(kPrefix.size())), value, other, details));
+    }
   }
-  if (!details.uid.empty() || !details.extra.empty()) other.details = std::make_shared<UserDetails>(std::move(details));
+  if (!details.uid.empty() || !details.extra.empty())
+    other.details = std::make_shared<UserDetails>(std::move(details));
   if (other.name.empty()) {
     if (other.groups.empty() && other.details == nullptr) return {};
-    return api::bad_request("requested groups, a uid or extra fields to impersonate without impersonating a user");
+    return api::bad_request(
+        "requested groups, a uid or extra fields to impersonate without impersonating a user");
   }
   if (other.groups.empty() && other.name.starts_with(kAccountUserPrefix))
     other.groups = account_groups(impersonation_of(other.name).ns);

@@ -47,7 +47,8 @@ std::optional<Output> output_of(const MediaType& media) {
     return std::nullopt;
   }
   if (media.as.empty()) return output;
-  if (media.group != "meta.k8s.io" || (media.version != "v1" && media.version != "v1beta1")) return std::nullopt;
+  if (media.group != "meta.k8s.io" || (media.version != "v1" && media.version != "v1beta1"))
+    return std::nullopt;
   if (media.as == "Table") {
     output.shape = Output::Shape::kTable;
   } else if (media.as == "PartialObjectMetadata" || media.as == "PartialObjectMetadataList") {

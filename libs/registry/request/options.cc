@@ -38,7 +38,8 @@ api::ApiResult<void> read_options(Call& call, const http::Request& head) {
     call.output.pretty = pretty;
   }
   const std::string_view include = head.query_value("includeObject");
-  if (call.output.shape == Output::Shape::kTable && !include.empty() && include != "Metadata" && include != "Object" && include != "None")
+  if (call.output.shape == Output::Shape::kTable && !include.empty() && include != "Metadata" &&
+      include != "Object" && include != "None")
     return api::bad_request("includeObject must be 'Metadata', 'Object', 'None', or empty");
   const std::string_view dry_run = head.query_value("dryRun");
   if (!dry_run.empty() && dry_run != "All") {

@@ -144,7 +144,8 @@ void allocate_cluster_ip(const Context& context, const json::Value* old, json::V
     return;
   }
   std::string ip = wanted_ip(old, spec, out);
-  // A headless Service without a selector needs no address of the cluster. Kubernetes exports it as dual-stack.
+  // A headless Service without a selector needs no address of the cluster. Kubernetes exports it as
+  // dual-stack.
   if (ip != "None" || spec.find("selector") != nullptr) check_families(spec, out);
   if (!out.empty()) return;
   // If the old type uses no cluster IP, the old clusterIP may be any unvalidated string.

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "libs/common/base/text_map.h"
 #include "libs/common/base/utf8.h"
+#include "libs/common/json/identity.h"
 #include "libs/registry/custom/definition.h"
 #include "libs/registry/documents/incoming_object.h"
 #include "libs/registry/documents/zero_structs.h"
 #include "libs/registry/validation/field_errors.h"
-#include "libs/common/base/text_map.h"
-#include "libs/common/json/identity.h"
 #include "libs/registry/write/managers.h"
 
 namespace coxswain::registry {
@@ -143,11 +143,13 @@ void drop_repeated_owners(Attempt& attempt) {
   if (owners == nullptr || !owners->is_array() || owners->as_array().size() < 2) return;
   TextSet seen;
   const auto is_repeated = [&](const json::Value& owner) {
- std::string identity;
- json::write_identity(owner, identity);
- return !seen.insert(std::move(identity)).second; };
+    std::string identity;
+    json::write_identity(owner, identity);
+    return !seen.insert(std::move(identity)).second;
+  };
   if (std::erase_if(owners->as_array(), is_repeated) != 0)
-    attempt.call.warnings.emplace_back(".metadata.ownerReferences contains duplicate entries; the API server has removed them");
+    attempt.call.warnings.emplace_back(
+        ".metadata.ownerReferences contains duplicate entries; the API server has removed them");
 }
 
 api::ApiResult<void> fill_in(Attempt& attempt, bool is_from_client) {

@@ -8,7 +8,8 @@ namespace coxswain::registry {
 void handle_delete(const CallPtr& call) {
   const api::ApiResult<DeleteOptions> options = parse_delete_options(*call);
   if (!options.ok()) return respond_status(call, options.error());
-  if (options->propagation.empty() && call->strategy->orphan_warning != nullptr) call->warnings.emplace_back(call->strategy->orphan_warning);
+  if (options->propagation.empty() && call->strategy->orphan_warning != nullptr)
+    call->warnings.emplace_back(call->strategy->orphan_warning);
   Write write = deletion_of(call, *options);
   write.done = [call](const api::ApiResult<Written>& result) {
     if (result.ok() && result->removed && !call->strategy->deletion_returns_object)

@@ -101,7 +101,7 @@ Kind apps_deployment() {
            .validate_create = validate_new_workload<rules>,
            .validate_update = validate_workload_update<rules>,
            .prepare_status_update = keep_labels,
-.validate_status_update = validate_workload_status,
+           .validate_status_update = validate_workload_status,
            .table_cell = table_cell}};
 }
 

@@ -281,7 +281,9 @@ Kind batch_job() {
           "Job",
           {.has_generation = true,
            .orphans_by_default = true,
-.orphan_warning = "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning",
+           .orphan_warning =
+               "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background "
+               "to remove them or set propagationPolicy=Orphan to suppress this warning",
            .default_object = default_object,
            .prepare_create = prepare_create,
            .validate_create = validate_create,

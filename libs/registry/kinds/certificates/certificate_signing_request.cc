@@ -1,8 +1,8 @@
 // CertificateSigningRequests.
 #include "libs/api/meta/human_duration.h"
+#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/kinds/certificates/signing_request_rules.h"
 #include "libs/registry/kinds/kind.h"
-#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/kinds/object_parts.h"
 
 namespace coxswain::registry {

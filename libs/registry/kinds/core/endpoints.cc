@@ -86,7 +86,7 @@ Kind core_endpoints() {
           "Endpoints",
           {.allow_create_on_update = true,
            .deprecation = "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
-.default_object = default_object,
+           .default_object = default_object,
            .validate_create = validate<rules>,
            .table_cell = table_cell},
           {{"io.k8s.api.core.v1.EndpointPort", 1}}};

@@ -75,7 +75,7 @@ void prepare_update(const Context&, const json::Value& old, json::Value& object)
   if (reachable_from_outside(*before) && !reachable_from_outside(*spec))
     drop_if_same(*spec, *before, "externalTrafficPolicy");
   if (spec->get_string("type") == "ExternalName" && before->get_string("type") != "ExternalName")
- drop_if_same(*spec, *before, "internalTrafficPolicy");
+    drop_if_same(*spec, *before, "internalTrafficPolicy");
   if (spec->get_string("type") == "LoadBalancer") return;
   if (before->get_string("type") == "LoadBalancer") {
     drop_if_same(*spec, *before, "allocateLoadBalancerNodePorts");

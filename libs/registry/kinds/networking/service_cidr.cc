@@ -1,8 +1,8 @@
 // ServiceCIDRs: ranges for the addresses of Services.
 #include "libs/api/rules/cidr.h"
+#include "libs/common/base/clock.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/kinds/kind.h"
-#include "libs/common/base/clock.h"
 #include "libs/registry/kinds/object_parts.h"
 
 namespace coxswain::registry {
@@ -56,8 +56,12 @@ void validate_update(const Context&, const json::Value& old, const json::Value& 
 void set_readiness(const Context& context, json::Value& object) {
   clear_status(context, object);
   if (object.get_string_path({"metadata", "name"}) != "kubernetes") return;
-  object["status"]["conditions"].push_back(json::Value::object({{"type", "Ready"}, {"status", "True"},
-      {"lastTransitionTime", format_rfc3339(context.now_unix_ms)}, {"reason", ""}, {"message", "Kubernetes default Service CIDR is ready"}}));
+  object["status"]["conditions"].push_back(
+      json::Value::object({{"type", "Ready"},
+                           {"status", "True"},
+                           {"lastTransitionTime", format_rfc3339(context.now_unix_ms)},
+                           {"reason", ""},
+                           {"message", "Kubernetes default Service CIDR is ready"}}));
 }
 
 json::Value table_cell(const json::Value& object, std::string_view column, std::int64_t) {

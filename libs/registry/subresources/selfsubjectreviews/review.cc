@@ -1,7 +1,7 @@
 // authentication.k8s.io/v1 SelfSubjectReview: who am I.
+#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
-#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/write/body.h"
 
 namespace coxswain::registry {
@@ -17,7 +17,7 @@ void handle(const CallPtr& call) {
           {{"kind", "SelfSubjectReview"},
            {"apiVersion", "authentication.k8s.io/v1"},
            {"metadata", json::Value::object({{"creationTimestamp", format_rfc3339(call->now_unix_ms)}})},
-{"status", json::Value::object({{"userInfo", user_document(call->user)}})}}));
+           {"status", json::Value::object({{"userInfo", user_document(call->user)}})}}));
 }
 
 }  // namespace

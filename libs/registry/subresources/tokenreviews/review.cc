@@ -2,11 +2,11 @@
 // authenticate their clients.
 #include "libs/common/json/members.h"
 #include "libs/common/json/string_list.h"
+#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/request/identity.h"
 #include "libs/registry/request/respond.h"
 #include "libs/registry/subresources/subresource.h"
 #include "libs/registry/validation/field_errors.h"
-#include "libs/registry/authentication/user_document.h"
 #include "libs/registry/write/body.h"
 
 namespace coxswain::registry {
