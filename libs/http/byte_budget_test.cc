@@ -104,3 +104,10 @@ TEST_CASE("a few payers with many requests leave room for others of their rank")
   CHECK(take_all({"d"}) == 50);
   CHECK(budget.take({"e"}, 50));
 }
+
+TEST_CASE("a chunk keeps little more memory than budgets count for it") {
+  std::string text(100, 'x');
+  text.reserve(1 << 20);
+  const auto chunk = coxswain::http::Chunk::of(std::move(text));
+  CHECK(std::static_pointer_cast<const std::string>(chunk.owner)->capacity() < 2048);
+}

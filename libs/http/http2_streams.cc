@@ -168,7 +168,7 @@ class Http2Streams::Stream final : public Responder,
     if (exchange_ == nullptr || is_streaming_) return;
     held_answer_ = exchange.take_held_answer();
     send(std::move(response));
-    std::exchange(exchange_, nullptr)->mark_done();
+    if (!is_forgotten_) std::exchange(exchange_, nullptr)->mark_done();
   }
 
   void begin(ExchangeImpl& exchange, int status, Headers headers) override {
@@ -258,6 +258,9 @@ class Http2Streams::Stream final : public Responder,
   }
 
   void send_head(int status, Headers headers, bool with_body) {
+    std::size_t bytes = 0;  // nghttp2 keeps the headers while the socket is blocked
+    for (const auto& [name, value] : headers) bytes += sizeof(Header) + name.size() + value.size();
+    if (!held_head_.resize(shared_.answers, *payer_, bytes)) return reset();
     headers.emplace_back("Date", http_date());
     all_.session_.answer(id_, status, headers, with_body ? this : nullptr);
     all_.connection_.send_soon();
@@ -284,7 +287,7 @@ class Http2Streams::Stream final : public Responder,
   std::shared_ptr<ExchangeImpl> exchange_;  // set until the handler has finished its answer
   std::weak_ptr<Handling> handling_;
   Unsent unsent_;
-  HeldBytes held_answer_, held_unread_;
+  HeldBytes held_head_, held_answer_, held_unread_;
   std::int64_t deadline_ms_ = 0;  // for the body, and later for the next read of the client; 0: none
   std::int64_t longest_pause_ms_ = 0;
   bool is_head_ = false;

@@ -58,6 +58,8 @@ bool will_pack(const Request& request, std::size_t bytes) {
 }
 
 Chunk Chunk::of(std::string text) {
+  // Budgets count the size, so a string must not keep much more memory than that.
+  if (text.capacity() > 2 * text.size() + 1024) text.shrink_to_fit();
   auto owner = std::make_shared<const std::string>(std::move(text));
   const std::string_view bytes = *owner;
   return {std::move(owner), bytes};

@@ -30,6 +30,15 @@ api::Status unreachable(const std::string& why) {
   return api::service_unavailable("error trying to reach service: " + why);
 }
 
+// Any pod can be the backend, and each Location header grows when it is rewritten.
+bool is_too_large(const http::Headers& headers) {
+  std::size_t bytes = 0;
+  for (const auto& [name, value] : headers) bytes += name.size() + value.size();
+  return headers.size() > 100 || bytes > 32 * 1024;
+}
+
+api::Status large_head() { return api::Status(502, "", "the answer of the backend has more than 100 headers, or more than 32 KiB of them"); }
+
 // The answer of the backend on its way to the client.
 class RelayedAnswer {
  public:
@@ -46,6 +55,8 @@ class RelayedAnswer {
 
   void take_head(int status, const http::Headers& headers) {
     status_ = status;
+    has_large_head_ = is_too_large(headers);
+    if (has_large_head_) return;
     headers_ = headers_for_client(headers, false);
     for (auto& [name, value] : headers_) {
       if (iequals(name, "Location")) value = rewrite_link(value, places_);
@@ -58,6 +69,7 @@ class RelayedAnswer {
   }
 
   bool take_bytes(std::string_view bytes) {
+    if (has_large_head_) return false;
     if (has_begun_) return stream_.push(std::string(bytes));
     held_ += bytes;
     if (held_.size() <= kMostPageBytes) return true;
@@ -66,6 +78,7 @@ class RelayedAnswer {
   }
 
   void finish(Result<http::ClientResponse> response) {
+    if (has_large_head_) return respond_status(call_, large_head());
     if (has_begun_) {
       if (response.ok()) end_stream(call_);  // otherwise the client sees a truncated response
       return;
@@ -104,6 +117,7 @@ class RelayedAnswer {
   LinkPlaces places_;
   int status_ = 0;
   http::Headers headers_;
+  bool has_large_head_ = false;
   bool is_page_ = false;
   bool has_begun_ = false;
   std::string held_;
@@ -114,6 +128,7 @@ void pass_upgrade(BackendStream& stream, const Backend& backend, http::ClientReq
   std::erase_if(request.headers, [](const http::Header& header) { return header.second.empty(); });
   Result<http::TunnelAnswer> opened = http::open_tunnel(backend.server, request, stream.token());
   if (!opened.ok()) return respond_status(stream.call, unreachable(opened.error().message));
+  if (is_too_large(opened->response.headers)) return respond_status(stream.call, large_head());
   if (opened->tunnel != nullptr)
     return stream.join(*opened->tunnel, headers_for_client(opened->response.headers, true));
   RelayedAnswer answer(stream, backend);

@@ -56,7 +56,8 @@ std::optional<ProxyName> split_proxy_name(std::string_view text) {
   std::vector<std::string> parts = split(text, ':');
   if (parts.size() == 1) parts.emplace_back();
   if (parts.size() == 2) parts.insert(parts.begin(), std::string());
-  if (parts.size() != 3 || parts[1].empty()) return std::nullopt;
+  constexpr std::size_t kLongestPort = 63;  // rewritten links repeat the port as it was written
+  if (parts.size() != 3 || parts[1].empty() || parts[2].size() > kLongestPort) return std::nullopt;
   if (parts[0].empty()) parts[0] = "http";
   if (parts[0] != "http" && parts[0] != "https") return std::nullopt;
   return ProxyName{parts[0], parts[1], parts[2]};

@@ -18,6 +18,7 @@ TEST_CASE("the name of a proxy may have a scheme and a port") {
     const std::optional<ProxyName> named = split_proxy_name(text);
     CHECK((named ? named->scheme + " " + named->name + " " + named->port : "") == wanted);
   }
+  CHECK_FALSE(split_proxy_name("a:" + std::string(100, '0') + "80"));
 }
 
 TEST_CASE("a proxy refuses addresses that only the api-server can reach") {
