@@ -140,6 +140,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   void drive();
   void drive_requests();
   void drive_streams();
+  bool hold_frames();
   void check_streams(std::int64_t now_ms);
   std::int64_t idle_timeout_ms() const;
   void drive_later();

@@ -16,13 +16,25 @@ void Connection::send_soon() {
   if (!driving_ && !closed_ && !write_blocked_) drive_later();
 }
 
+// A known client pays only for an incomplete header here. Otherwise it would lose all of its watches when its
+// uploads have used up its share.
+bool Connection::hold_frames() {
+  const Http2Session& session = streams_->session();
+  if (payer_->rank != Rank::kStranger)
+    return held_request_.resize(loop_.shared.requests, *payer_, session.open_header_bytes());
+  // Until the first request limits the receive buffer, the kernel enlarges it for a client that sends much.
+  if (!has_asked_ && session.received_bytes() > loop_.options.max_header_bytes + 2 * kOutputBytes)
+    return false;
+  return held_request_.resize(loop_.shared.requests, *payer_, session.held_bytes());
+}
+
 // No frames are parsed while the client does not read. So it cannot pile up answers to its pings or requests.
 void Connection::drive_streams() {
   if (!flush()) return;
   if (!has_turn_) return drive_later();
   Http2Session& session = streams_->session();
   streams_->read_requests();
-  if (!held_request_.resize(loop_.shared.requests, *payer_, session.open_header_bytes())) close();
+  if (!hold_frames()) return close();
   bool has_more = true;
   for (int round = 0; round < kOutputsPerTurn && has_more && !closed_; ++round) {
     std::string output = streams_->take_output(kOutputBytes);
@@ -42,7 +54,7 @@ void Connection::drive_streams() {
 
 void Connection::check_streams(std::int64_t now_ms) {
   longest_pause_ms_ = streams_->longest_pause_ms();
-  if (!streams_->check(now_ms, idle_timeout_ms())) close();
+  if (!streams_->check(now_ms, idle_timeout_ms()) || !hold_frames()) close();
 }
 
 }  // namespace coxswain::http

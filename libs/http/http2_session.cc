@@ -1,8 +1,10 @@
 #include "libs/http/http2_session.h"
 
+#include <malloc.h>
 #include <nghttp2/nghttp2.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <iterator>
 
 #include "libs/common/log/contain.h"
@@ -37,6 +39,27 @@ std::size_t payload_bytes(std::string_view frame) {
 bool ends_stream(const nghttp2_frame& frame) {
   return (frame.hd.type == NGHTTP2_HEADERS || frame.hd.type == NGHTTP2_DATA) &&
          (frame.hd.flags & NGHTTP2_FLAG_END_STREAM) != 0;
+}
+
+// An allocator for nghttp2 that keeps its total in `bytes`.
+nghttp2_mem counting_allocator(std::size_t& bytes) {
+  static constexpr auto added = [](void* block, void* total) {
+    *static_cast<std::size_t*>(total) += malloc_usable_size(block);
+    return block;
+  };
+  return {
+      &bytes, [](std::size_t size, void* total) { return added(std::malloc(size), total); },
+      [](void* block, void* total) {
+        *static_cast<std::size_t*>(total) -= malloc_usable_size(block);
+        std::free(block);
+      },
+      [](std::size_t count, std::size_t size, void* total) { return added(std::calloc(count, size), total); },
+      [](void* block, std::size_t size, void* total) {
+        const std::size_t before = malloc_usable_size(block);
+        void* const moved = std::realloc(block, std::max<std::size_t>(size, 1));
+        if (moved != nullptr) *static_cast<std::size_t*>(total) -= before;
+        return added(moved, total);
+      }};
 }
 
 }  // namespace
@@ -110,7 +133,8 @@ struct Http2Session::Callbacks {
       nghttp2_session_callbacks_set_on_stream_close_callback(all, on_closed);
       nghttp2_option_set_no_closed_streams(options, 1);
       nghttp2_option_set_max_deflate_dynamic_table_size(options, 512);
-      if (nghttp2_session_server_new2(&session, all, owner, options) != 0) session = nullptr;
+      nghttp2_mem allocator = counting_allocator(owner->library_bytes_);
+      if (nghttp2_session_server_new3(&session, all, owner, options, &allocator) != 0) session = nullptr;
     }
     nghttp2_option_del(options);
     nghttp2_session_callbacks_del(all);
@@ -123,6 +147,7 @@ Http2Session::Http2Session(std::size_t max_header_bytes)
   if (is_broken_) return;
   const nghttp2_settings_entry settings[] = {
       {NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, kMostStreams},
+      {NGHTTP2_SETTINGS_NO_RFC7540_PRIORITIES, 1},  // clients could fill a tree of priorities
       {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, kWindowBytes},
       {NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, static_cast<std::uint32_t>(max_header_bytes)}};
   check(nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, settings, std::size(settings)));
@@ -145,6 +170,7 @@ void Http2Session::feed(std::string_view bytes) {
   if (is_terminated_ || is_broken_) return;
   input_.erase(0, std::exchange(parsed_, 0));
   input_.append(bytes);
+  received_bytes_ += bytes.size();
 }
 
 // The preface counts as a frame. Of a frame that is too large, only the head is needed to refuse it.
@@ -164,6 +190,7 @@ void Http2Session::parse_frame() {
   const bool is_preface = !std::exchange(has_preface_, true);
   if (!is_preface && payload_bytes(frame) > kMostPayloadBytes) return terminate(NGHTTP2_FRAME_SIZE_ERROR);
   const bool has_fields = !is_preface && (frame[3] == NGHTTP2_HEADERS || frame[3] == NGHTTP2_CONTINUATION);
+  if (has_fields && block_.packed_bytes == 0) block_.library_bytes_before = library_bytes_;
   if (has_fields) block_.packed_bytes += frame.size();
   check(
       nghttp2_session_mem_recv(session_, reinterpret_cast<const std::uint8_t*>(frame.data()), frame.size()));
@@ -171,14 +198,22 @@ void Http2Session::parse_frame() {
     return terminate(NGHTTP2_ENHANCE_YOUR_CALM);
   // An assignment would keep the memory of the strings.
   if (has_fields && (frame[4] & NGHTTP2_FLAG_END_HEADERS) != 0) (void)std::exchange(block_, {});
-  if (parsed_ < input_.size()) return;
-  std::string().swap(input_);  // an idle connection keeps no buffer
-  parsed_ = 0;
+  if (has_frame()) return;
+  input_.erase(0, std::exchange(parsed_, 0));
+  input_.shrink_to_fit();  // an idle connection keeps no buffer
 }
 
-// nghttp2 keeps an incomplete field, which Huffman decoding makes up to twice as long.
+// nghttp2 allocates twice the declared length of a field before its bytes have arrived.
 std::size_t Http2Session::open_header_bytes() const {
-  return 2 * block_.packed_bytes + cost_of_head(block_.head, block_.bytes);
+  if (block_.packed_bytes == 0) return 0;
+  const std::size_t grown = library_bytes_ - std::min(library_bytes_, block_.library_bytes_before);
+  return block_.packed_bytes + grown + cost_of_head(block_.head, block_.bytes);
+}
+
+std::size_t Http2Session::held_bytes() const {
+  constexpr std::size_t kIdleBytes = 28 * 1024;  // a session without streams
+  return library_bytes_ - std::min(library_bytes_, kIdleBytes) + input_.capacity() +
+         cost_of_head(block_.head, block_.bytes);
 }
 
 bool Http2Session::add_field(std::string_view name, std::string_view value) {
@@ -221,6 +256,10 @@ void Http2Session::answer(StreamId stream, int status, const Headers& headers, B
   fields.reserve(headers.size() + 1);
   fields.push_back(field_of(":status", code));
   for (const auto& [name, value] : headers) fields.push_back(field_of(name, value));
+  // By default, a long list would be sent completely before the answers of later streams.
+  const nghttp2_extpri in_turns{NGHTTP2_EXTPRI_DEFAULT_URGENCY, 1};
+  check(nghttp2_session_change_extpri_stream_priority(session_, stream, &in_turns, 1));
+  if (is_broken_) return;
   const nghttp2_data_provider source{{.ptr = body}, Callbacks::read_body};
   check(nghttp2_submit_response(session_, stream, fields.data(), fields.size(), body ? &source : nullptr));
 }

@@ -57,6 +57,8 @@ class Http2Session {
   std::vector<Event> take_events() { return std::exchange(events_, {}); }
   // The memory of a header block that is not complete yet, or 0.
   std::size_t open_header_bytes() const;
+  std::size_t held_bytes() const;                                 // all memory beyond that of an idle session
+  std::size_t received_bytes() const { return received_bytes_; }  // since the start
   std::size_t decoded_header_bytes() const { return decoded_header_bytes_; }  // since the start
 
   void send_continue(StreamId stream);
@@ -81,6 +83,8 @@ class Http2Session {
   void check(long result);
 
   const std::size_t max_header_bytes_;
+  std::size_t library_bytes_ = 0;  // the memory that nghttp2 has allocated
+  std::size_t received_bytes_ = 0;
   nghttp2_session* session_ = nullptr;
   std::string input_;
   std::size_t parsed_ = 0;  // the offset of the next frame in input_
@@ -95,7 +99,7 @@ class Http2Session {
   struct Block {
     Request head;
     std::string cookies;
-    std::size_t packed_bytes = 0, bytes = 0, fields = 0;
+    std::size_t packed_bytes = 0, bytes = 0, fields = 0, library_bytes_before = 0;
   } block_;
 };
 

@@ -110,10 +110,9 @@ struct Client {
     SSL_set_fd(ssl, socket.fd());
     SSL_set_alpn_protos(ssl, reinterpret_cast<const unsigned char*>("\2h2"), 3);
     REQUIRE(SSL_connect(ssl) == 1);
-    send(NGHTTP2_CLIENT_MAGIC +
-         frame(NGHTTP2_SETTINGS, 0, 0,
-               big_endian(NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, 2) + big_endian(window)) +
-         frame(NGHTTP2_WINDOW_UPDATE, 0, 0, big_endian(1 << 30)));
+    send(NGHTTP2_CLIENT_MAGIC);
+    set_window(window);
+    send(frame(NGHTTP2_WINDOW_UPDATE, 0, 0, big_endian(1 << 30)));
   }
   ~Client() {
     nghttp2_hd_inflate_del(inflater);
@@ -123,6 +122,10 @@ struct Client {
 
   bool send(const std::string& bytes) {
     return SSL_write(ssl, bytes.data(), static_cast<int>(bytes.size())) > 0;
+  }
+  void set_window(std::size_t bytes) {
+    send(frame(NGHTTP2_SETTINGS, 0, 0,
+               big_endian(NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, 2) + big_endian(bytes)));
   }
   int open(const std::string& block, int flags = kWhole) {
     send(frame(NGHTTP2_HEADERS, flags, last += 2, block));
@@ -308,6 +311,30 @@ TEST_CASE("HTTP/2: the server stops reading from a client that does not read the
   int megabytes = 0;
   while (megabytes < 200 && client.send(pings)) ++megabytes;
   CHECK(megabytes < 200);
+}
+
+TEST_CASE("HTTP/2: a stranger pays for declared fields, and may send little before its first request") {
+  ServerOptions options;
+  options.header_timeout_ms = 600'000;
+  options.max_request_bytes_held = 256 << 10;
+  Served served(options);
+  Client talker(served), user(served), declarer(served);
+  for (int i = 0; i < 8; ++i) talker.send(frame(99, 0, 0, std::string(16'000, 'x')));
+  CHECK(talker.is_closed_by_server());
+  user.send(frame(NGHTTP2_DATA, 0, user.open(head("POST", "/", {}), kOpen), std::string(16 << 10, 'x')));
+  CHECK(user.result(user.get("/")) == kEcho);                        // the share of strangers is used up now
+  declarer.open(head("GET", "/") + "\x40\x01x\xff\xff\xff\x02", 0);  // a value of 48 KiB is to follow
+  CHECK(declarer.is_closed_by_server());
+}
+
+TEST_CASE("HTTP/2: a long answer does not hold up later ones") {
+  Served served;
+  Client client(served, 0);
+  const int large = client.get("/large"), small = client.get("/");
+  CHECK(client.start_of(small) == "200 ");
+  client.set_window(1 << 30);
+  CHECK(client.result(small) == kEcho);
+  CHECK(client.seen[large].size() < 100'000);
 }
 
 TEST_CASE("HTTP/2: a shutdown ends streams, and lets other requests finish") {

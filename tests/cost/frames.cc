@@ -6,6 +6,7 @@
 
 #include "libs/common/base/check.h"
 #include "libs/grpc/session.h"
+#include "libs/http/http2_session.h"
 #include "libs/http/spdy.h"
 #include "libs/http/websocket.h"
 #include "services/dns/message.h"
@@ -61,6 +62,17 @@ void read_web_socket(std::string_view bytes) {
                 .ok());
 }
 
+void read_http2(std::string_view bytes) {
+  constexpr std::size_t kPiece = 16 * 1024;
+  http::Http2Session session(1024);
+  session.feed("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0"s);
+  for (std::size_t at = 0; at < bytes.size(); at += kPiece) {
+    for (session.feed(bytes.substr(at, kPiece)); session.has_frame(); session.take_output(kPiece))
+      session.parse_frame();
+  }
+  COX_CHECK(!session.is_over());
+}
+
 // Feeds the reader in chunks of the size of an HTTP/2 frame.
 void read_grpc(std::string_view bytes) {
   constexpr std::size_t kPiece = 16 * 1024;
@@ -99,6 +111,7 @@ std::vector<Row> frame_rows() {
           frames_row("SPDY: frames of one byte", always(http::spdy::data_frame(1, "x")), read_spdy),
           frames_row("WebSocket: a message in frames of one byte", fragment, read_web_socket),
           frames_row("WebSocket: pings", always("\x89\x80mask"), read_web_socket),
+          frames_row("HTTP/2: pings", always("\0\0\x08\x06\0\0\0\0\0pingping"s), read_http2),
           frames_row("gRPC: messages of one byte", always("\0\0\0\0\x01x"s), read_grpc),
           {"DNS: records with long names", dns_answers}};
 }
