@@ -80,11 +80,13 @@ int main(int argc, char** argv) {
                   "PORT,PORT,...: ports of the nodes that load balancers may not use, in addition to 22")
       .delimiter(',')
       .capture_default_str();
-  line.add_option("--service-node-port-range", options.node_ports,
-                  "The value of the api-server's flag with this name. No load balancer gets these ports")
+  line.add_option(
+          "--service-node-port-range", options.node_ports,
+          "The range of node ports, as given to the api-server. Load balancers cannot use these ports")
       .capture_default_str();
-  line.add_option("--service-cluster-ip-range", options.service_range,
-                  "The value of the api-server's flag with this name. No load balancer gets these addresses")
+  line.add_option(
+          "--service-cluster-ip-range", options.service_range,
+          "The range of cluster IPs, as given to the api-server. Load balancers cannot use these addresses")
       .capture_default_str();
   client::add_leader_election_flags(line, options.election);
   if (const auto exit_code = line.parse(argc, argv)) return *exit_code;

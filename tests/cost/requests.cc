@@ -5,6 +5,7 @@
 #include <string>
 
 #include "libs/api/patch/patch.h"
+#include "libs/api/protobuf/encode.h"
 #include "libs/api/protobuf/protobuf.h"
 #include "libs/api/rules/selector.h"
 #include "libs/api/yaml/yaml.h"
@@ -251,6 +252,9 @@ void add_texts(std::vector<Row>& rows) {
   rows.push_back(text_row(
       "field selector", "", [](std::size_t i) { return "k" + number(i) + "=\\,"; }, "",
       [](const std::string& text) { (void)api::parse_field_selector(text); }));
+  rows.push_back(
+      text_row("protobuf answer", R"({"spec":{"volumes":[)", always(R"({"configMap":{"name":"\n"}})"), "]}}",
+               [](const std::string& text) { (void)api::protobuf::Encoder("v1", "Pod").object(text); }));
   rows.push_back(text_row("Accept", "", always("a/b;q=0.1"), "",
                           [](const std::string& text) { (void)registry::negotiate(text); }));
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
+#include "libs/api/protobuf/protobuf.h"
+#include "libs/api/protobuf/wire.h"
 #include "libs/common/base/strings.h"
 #include "libs/registry/request/test_timed_exchange.h"
 #include "libs/registry/test_clock.h"
@@ -221,4 +223,44 @@ TEST_CASE("an event that comes while a watch writes waits for the next write") {
   busy.pass_ms(20);
   CHECK(first.writes == 2);
   CHECK(first.events() == 3);
+}
+
+TEST_CASE("protobuf watches of one change each get their own type and shape") {
+  const auto events = [](std::string_view stream) {
+    Seen out;
+    while (!stream.empty()) {
+      const std::size_t size =
+          static_cast<unsigned char>(stream[2]) << 8 | static_cast<unsigned char>(stream[3]);
+      api::protobuf::WireReader event(stream.substr(4, size), 0);
+      api::protobuf::WireField type, object;
+      REQUIRE((event.next(type) && event.next(object) &&
+               api::protobuf::WireReader(object.bytes, 0).next(object)));
+      out.push_back(std::string(type.bytes) + " " + api::protobuf::decode(object.bytes).value().kind);
+      stream.remove_prefix(4 + size);
+    }
+    return out;
+  };
+  Cluster cluster;
+  const std::string from =
+      "&resourceVersion=" +
+      cluster.json("POST", kMaps, 201, map_named("a")).get_string_path({"metadata", "resourceVersion"});
+  cluster.json("PUT", kMaps + "/a", 200, R"({"metadata":{"name":"a","labels":{"x":"y"}}})");
+  for (const auto& [query, shape, wanted] : std::vector<std::tuple<std::string, std::string, Seen>>{
+           {from, "", {"MODIFIED ConfigMap"}},
+           {from, "", {"MODIFIED ConfigMap"}},
+           {from, ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1", {"MODIFIED PartialObjectMetadata"}},
+           {from + "&labelSelector=x", "", {"ADDED ConfigMap"}},
+           {from + "&labelSelector=!x", "", {"DELETED ConfigMap"}},
+           {"&sendInitialEvents=1&allowWatchBookmarks=1&resourceVersionMatch=NotOlderThan",
+            "",
+            {"ADDED ConfigMap", "BOOKMARK ConfigMap"}}}) {
+    http::Request request = make_request("GET", kMaps + "?watch=1" + query);
+    request.headers.emplace_back("Accept", std::string(api::protobuf::kContentType) + shape);
+    const auto exchange = std::make_shared<LocalExchange>(std::move(request));
+    cluster.registry->handle(exchange);
+    exchange->wait_body(
+        [&, count = wanted.size()](const std::string& all) { return events(all).size() >= count; });
+    CHECK(events(exchange->body()) == wanted);
+    exchange->close();
+  }
 }

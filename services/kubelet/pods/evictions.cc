@@ -57,8 +57,10 @@ std::int64_t Evictions::look() {
   }
   wait_.reset();
   if (!shortages.empty() && !std::exchange(said_spared_, true)) {
-    log_warning("this node is short of a resource, but evicting pods would free little of it: make room",
-                {{"resource", resource_name(shortages.front())}});
+    log_warning(
+        "this node is short of a resource, but evicting pods would free little of it: check what else uses "
+        "it on this machine",
+        {{"resource", resource_name(shortages.front())}});
   }
   return options_.eviction_ms;
 }
