@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "libs/api/meta/status.h"
 #include "libs/common/base/descriptors.h"
 #include "libs/common/base/sleep.h"
 #include "libs/common/base/strings.h"
@@ -177,7 +178,10 @@ Result<std::unique_ptr<http::Server>> listen(const ServerOptions& options,
       [&gate](http::Request& head) -> http::Verdict {
         registry::Registry* ready = gate.load(std::memory_order_acquire);
         if (ready != nullptr) return ready->gate(head);
-        return {http::Response{503, {{"Retry-After", "1"}}, {http::Chunk::literal("starting\n")}}};
+        const json::Value status = api::service_unavailable("the server is starting", 1).to_json();
+        return {http::Response{503,
+                               {{"Content-Type", "application/json"}, {"Retry-After", "1"}},
+                               {http::Chunk::of(json::write(status))}}};
       },
       registry::payer_of_request,
       options.disable_http2 ? http::Protocols::kHttp1 : http::Protocols::kHttp1AndHttp2);

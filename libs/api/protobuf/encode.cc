@@ -69,6 +69,29 @@ double leading_number(std::string_view text) {
   return number;
 }
 
+// json::write() uses \u only for control characters.
+void unescape(std::string_view written, std::string& out) {
+  constexpr std::string_view kLetters = "nrtbf", kControls = "\n\r\t\b\f";
+  out.clear();
+  for (std::size_t at = written.find('\\'); at != std::string_view::npos && at + 1 < written.size();
+       at = written.find('\\')) {
+    out += written.substr(0, at);
+    const char letter = written[at + 1];
+    written.remove_prefix(at + 2);
+    if (letter != 'u') {
+      const std::size_t control = kLetters.find(letter);
+      out += control == std::string_view::npos ? letter : kControls[control];
+      continue;
+    }
+    const std::string_view digits = written.substr(0, 4);
+    unsigned code = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
+    written.remove_prefix(digits.size());
+    out += static_cast<char>(code);
+  }
+  out += written;
+}
+
 // Each function reads the JSON value at the current position, and moves behind it.
 class Transcoder {
  public:
@@ -113,8 +136,7 @@ class Transcoder {
     if (has_escapes) written = json::string_at(json_, from);
     at_ = std::min(json_.size(), from + written.size() + 2);
     if (!has_escapes) return written;
-    Result<json::Value> parsed = json::parse(json_.substr(from, at_ - from));
-    unescaped_ = parsed.ok() ? std::move(parsed->as_string()) : std::string();
+    unescape(written, unescaped_);
     return unescaped_;
   }
 

@@ -171,7 +171,7 @@ TEST_CASE("a field of the wrong wire type is refused") {
 TEST_CASE("encoding keeps escapes, negative numbers, old times and the unions of schemas") {
   for (
       const char* text :
-      {R"({"apiVersion":"v1","kind":"ConfigMap","data":{"a\"":"\\\n\u0000","":""},"binaryData":{"b":"AP8="}})",
+      {R"({"apiVersion":"v1","kind":"ConfigMap","data":{"a\"":"\\\n\u0000\u001f\u007f\u2028\ud83d\ude00<\/\r\t\b\fx","":""},"binaryData":{"b":"AP8="}})",
        R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease","spec":{"leaseTransitions":-1,
                "leaseDurationSeconds":0,"renewTime":"1969-12-31T23:59:58.999999Z","acquireTime":"1970-01-01T00:00:00.000000Z"}})",
        R"({"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","spec":{"group":"g","scope":"Cluster",

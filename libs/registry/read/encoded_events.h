@@ -1,10 +1,11 @@
 // The protobuf frames of recent watch events, so that all watches of an I/O thread share one encoding. It
-// keeps no entry of the store alive, and at most 4 MiB of frames. Not thread-safe.
+// keeps no entry of the store alive, and at most 8 MiB of frames. Not thread-safe.
 #pragma once
 
 #include <array>
 #include <memory>
 #include <string_view>
+#include <utility>
 
 #include "libs/http/server.h"
 #include "libs/store/store.h"
@@ -15,25 +16,34 @@ class EncodedEvents {
  public:
   // `type` must be a literal, such as "ADDED". Returns null if the frame is not known.
   const http::Chunk* find(std::string_view type, const store::EntryPtr& entry) {
-    const Slot& slot = slot_of(*entry);
+    const Slot& slot = slots_[index_of(type, *entry)];
     return slot.type == type && slot.entry.lock() == entry ? &slot.frame : nullptr;
   }
 
   void add(std::string_view type, const store::EntryPtr& entry, const http::Chunk& frame) {
-    if (entry->value.size() <= kLargestBytes) slot_of(*entry) = {type, entry, frame};
+    const std::size_t index = index_of(type, *entry);
+    replace(index, {type, entry, frame});
+    // The following slots usually have the oldest revisions.
+    for (std::size_t i = 1; bytes_ > kMostBytes; ++i) replace((index + i) % kSlots, {});
   }
 
  private:
-  static constexpr std::size_t kLargestBytes = 16 * 1024;
+  static constexpr std::size_t kSlots = 512, kMostBytes = 8 << 20;
   struct Slot {
     std::string_view type;
     std::weak_ptr<const store::Entry> entry;
     http::Chunk frame;
   };
-  Slot& slot_of(const store::Entry& entry) {
-    return slots_[static_cast<std::size_t>(entry.mod_revision) % slots_.size()];
+  // One change can be ADDED for watches with a selector, and MODIFIED for others.
+  static std::size_t index_of(std::string_view type, const store::Entry& entry) {
+    return (2 * static_cast<std::size_t>(entry.mod_revision) + (type == "ADDED" ? 1 : 0)) % kSlots;
   }
-  std::array<Slot, 256> slots_;
+  void replace(std::size_t index, Slot slot) {
+    bytes_ += slot.frame.bytes.size();
+    bytes_ -= std::exchange(slots_[index], std::move(slot)).frame.bytes.size();
+  }
+  std::array<Slot, kSlots> slots_;
+  std::size_t bytes_ = 0;
 };
 
 }  // namespace coxswain::registry

@@ -384,7 +384,8 @@ struct Watch : std::enable_shared_from_this<Watch> {
 
   // Returns false if the watch must wait for its share of parsing time. pump() is then scheduled.
   bool may_parse() {
-    if (!parses) return true;
+    // One large object can be expensive for thousands of idle watches that convert it.
+    if (!parses && !encoder && !cuts) return true;
     const std::int64_t wait_ms = call->core.parse_shares->wait_ms(call->payer, call->core.clock.now_ms());
     if (wait_ms == 0) return true;
     pump_in(wait_ms);

@@ -364,3 +364,29 @@ TEST_CASE("a watch of very many objects sends its initial events in batches") {
   CHECK(watch->body().find("m1900") == std::string::npos);
   watch->close_and_forget();
 }
+
+TEST_CASE("an idle watch that converts events waits while its user has no time left") {
+  // While `step_ms` is set, all work of the test's thread seems to take long.
+  static thread_local std::int64_t step_ms = 0, time_ms = 0;
+  struct SlowClock : ManualClock {
+    std::int64_t now_ms() const override { return time_ms += step_ms; }
+  } clock;
+  Options options;
+  options.clock = &clock;
+  Cluster cluster(options);
+  put_unparsed(cluster, "a", 10);
+  const auto idle = open_watch(cluster, "", true,
+                               GENERATE(as<std::string>(), kMetadata, "application/vnd.kubernetes.protobuf"));
+  const auto costly = open_watch(cluster, "", true, "application/yaml");
+  const std::string before = idle->body();
+  put_unparsed(cluster, "b", 10);
+  while (idle->turns() == 0 || costly->turns() == 0) std::this_thread::yield();
+  step_ms = 10;
+  costly->turn();
+  step_ms = time_ms = 0;
+  idle->turn();
+  CHECK(idle->body() == before);
+  CHECK(idle->delays_ms().back() > 0);
+  idle->close_and_forget();
+  costly->close_and_forget();
+}
