@@ -525,10 +525,10 @@ TEST_CASE("the status is written separately from the rest of the object") {
   CHECK(main.find("status")->get_int("replicas") == 0);
   const json::Value status = cluster.json(
       "PATCH", d + "/status", 200,
-      R"({"spec":{"replicas":7},"status":{"replicas":1},"metadata":{"labels":{"l":"m"}}})", kMerge);
+      R"({"spec":{"replicas":7},"status":{"replicas":1},"metadata":{"annotations":{"l":"m"}}})", kMerge);
   CHECK(status.find("spec")->get_int("replicas") == 2);
   CHECK(status.find("status")->get_int("replicas") == 1);
-  CHECK(status.get_string_path({"metadata", "labels", "l"}) == "m");
+  CHECK(status.get_string_path({"metadata", "annotations", "l"}) == "m");
   CHECK(cluster.json("GET", d + "/status", 200) == cluster.json("GET", d, 200));
 }
 

@@ -58,7 +58,7 @@ def test_media_types(s):
     names(s, "a")
     rows = [("application/json", "application/json"), ("application/yaml", "application/yaml"), ("*/*", "application/json"),
             ("application/json;as=Table;g=meta.k8s.io;v=v1,application/json", "application/json"),
-            ("application/vnd.kubernetes.protobuf,application/json", "application/json")]
+            ("application/vnd.kubernetes.protobuf,application/json", "application/vnd.kubernetes.protobuf")]
     for accept, wanted in rows:
         answer = s.call("GET", MAPS, headers={"Accept": accept})
         equal(answer.status, 200, accept)
