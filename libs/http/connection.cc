@@ -20,11 +20,8 @@ constexpr std::size_t kReadBytes = 16 * 1024;
 constexpr std::size_t kBatchBytes = 64 * 1024;  // four full TLS records
 constexpr std::size_t kJoinBelow = 16 * 1024;   // larger pieces go to the socket as they are
 constexpr std::size_t kMostPongs = 1024;        // pings are ignored above this many unsent pieces
-constexpr std::size_t kMostAbandoned = 1024;    // for each payer
 constexpr int kMostIdleWakeUps = 16;
 constexpr int kStrangersUnreadBytes = 128 * 1024;  // the initial size of a receive buffer
-
-NamedPayer user_of_certificate(const Request& head) { return {head.peer.common_name, Rank::kUser}; }
 
 // Whether the client has closed a connection that the server is not reading at the moment.
 bool has_left(int socket) {
@@ -39,18 +36,6 @@ void set_corked(int socket, bool corked) {
 }
 
 }  // namespace
-
-Shared::Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
-               PayerOf name_payer)
-    : options(o),
-      handler(std::move(handle)),
-      gate(std::move(judge)),
-      payer_of(name_payer ? std::move(name_payer) : user_of_certificate),
-      places(most_connections),
-      requests(o.max_request_bytes_held, o.max_request_bytes_held / 4, o.max_request_bytes_held / 32),
-      answers(o.max_answer_bytes_held, o.max_answer_bytes_held / 4, o.max_answer_bytes_held / 8),
-      unread(2 * o.max_answer_bytes_held, o.max_answer_bytes_held / 2, o.max_answer_bytes_held / 4),
-      abandoned(64 * kMostAbandoned, kMostAbandoned, kMostAbandoned / 16) {}
 
 Connection::Connection(IoLoop& loop, boost::asio::ip::tcp::socket socket,
                        std::unique_ptr<Transport> transport, Client client)
@@ -411,6 +396,8 @@ void Connection::handle_state(RequestReader::State state) {
 // payer may not have another connection.
 bool Connection::find_payer(const Request& head) {
   NamedPayer named = loop_.shared.payer_of(head);
+  // One refused request must not take the rank from the watches that share its connection.
+  if (named.name.empty() && streams_ != nullptr && streams_->has_known_client()) return true;
   if (named.name.empty()) named = {client_.address, Rank::kStranger};
   if (named.rank == payer_->rank && named.name == payer_->name) return true;
   payer_ = std::make_shared<const Payer>(Payer{std::string(named.name), named.rank});

@@ -2,6 +2,7 @@
 // order. Lives on one I/O thread; only ExchangeImpl crosses threads, by posting to that thread.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <deque>
 #include <functional>
@@ -121,6 +122,7 @@ class Connection final : public Guest, public Responder, public std::enable_shar
   Result<Verdict, OwnError> ask_gate(Request& head);
   const std::shared_ptr<const Payer>& payer() const { return payer_; }
   void send_soon();  // an HTTP/2 stream has output
+  void allow_pause(std::int64_t ms) { longest_pause_ms_ = std::max(longest_pause_ms_, ms); }
 
  private:
   enum class Phase { kReading, kHandling, kStreaming, kHttp2, kFlushClose, kLinger };

@@ -8,6 +8,7 @@ namespace {
 // Frames are made only when the socket has taken the earlier ones. No budget counts them, so there are few.
 constexpr std::size_t kOutputBytes = 16 * 1024;
 constexpr int kOutputsPerTurn = 16;
+constexpr std::size_t kMostQueuedFrames = 32;
 
 }  // namespace
 
@@ -16,11 +17,12 @@ void Connection::send_soon() {
   if (!driving_ && !closed_ && !write_blocked_) drive_later();
 }
 
-// A known client pays only for an incomplete header here. Otherwise it would lose all of its watches when its
-// uploads have used up its share.
+// Up to kUsualBytes, a known client pays only for an incomplete header here. Otherwise it would lose all of
+// its watches when its uploads have used up its share.
 bool Connection::hold_frames() {
   const Http2Session& session = streams_->session();
-  if (payer_->rank != Rank::kStranger)
+  constexpr std::size_t kUsualBytes = 192 * 1024;  // enough for the most streams and two frames
+  if (payer_->rank != Rank::kStranger && session.held_bytes() <= kUsualBytes)
     return held_request_.resize(loop_.shared.requests, *payer_, session.open_header_bytes());
   // Until the first request limits the receive buffer, the kernel enlarges it for a client that sends much.
   if (!has_asked_ && session.received_bytes() > loop_.options.max_header_bytes + 2 * kOutputBytes)
@@ -28,23 +30,29 @@ bool Connection::hold_frames() {
   return held_request_.resize(loop_.shared.requests, *payer_, session.held_bytes());
 }
 
-// No frames are parsed while the client does not read. So it cannot pile up answers to its pings or requests.
 void Connection::drive_streams() {
-  if (!flush()) return;
-  if (!has_turn_) return drive_later();
   Http2Session& session = streams_->session();
+  // Go's client may not read until its upload goes on, so frames are parsed even while the socket is blocked.
+  // That stops when answers pile up, for example those to pings.
+  const auto parses_while_blocked = [&] {
+    return !closed_ && payer_->rank != Rank::kStranger && session.has_frame() &&
+           session.queued_frames() < kMostQueuedFrames;
+  };
+  if (!flush() && !parses_while_blocked()) return;
+  if (!has_turn_) return drive_later();
   streams_->read_requests();
   if (!hold_frames()) return close();
   bool has_more = true;
-  for (int round = 0; round < kOutputsPerTurn && has_more && !closed_; ++round) {
+  for (int round = 0; round < kOutputsPerTurn && has_more && !closed_ && !write_blocked_; ++round) {
     std::string output = streams_->take_output(kOutputBytes);
     has_more = output.size() >= kOutputBytes;
     if (output.empty()) break;
     answers_payer_ = payer_;
     queue(Chunk::of(std::move(output)));
-    if (!flush()) return;
+    flush();
   }
-  if (closed_) return;
+  if (write_blocked_ && parses_while_blocked()) drive_later();
+  if (closed_ || write_blocked_) return;
   if (session.is_over()) {
     streams_->close();
     return linger();

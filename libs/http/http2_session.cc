@@ -302,6 +302,10 @@ std::string Http2Session::take_output(std::size_t bytes) {
   return out;
 }
 
+std::size_t Http2Session::queued_frames() const {
+  return is_broken_ ? 0 : nghttp2_session_get_outbound_queue_size(session_);
+}
+
 bool Http2Session::is_over() const {
   return is_broken_ ||
          (nghttp2_session_want_read(session_) == 0 && nghttp2_session_want_write(session_) == 0);

@@ -72,7 +72,8 @@ class Http2Session {
 
   // Returns whole frames, and stops when it has at least `bytes`.
   std::string take_output(std::size_t bytes);
-  bool is_over() const;  // nothing more will be read or written
+  std::size_t queued_frames() const;  // the frames other than DATA that wait for take_output()
+  bool is_over() const;               // nothing more will be read or written
 
  private:
   struct Callbacks;

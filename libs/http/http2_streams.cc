@@ -143,6 +143,7 @@ class Http2Streams::Stream final : public Responder,
       if (now_ms >= deadline_ms_) send_error(408, "the request took too long to arrive");
       return;
     }
+    if (unsent_.bytes() == 0 && is_broken_off_) return reset();
     if (unsent_.bytes() == 0 && !is_complete_) return;
     // This waits for the second check, because curl 7 drops an answer that arrives together with the reset.
     if (was_unread_ && all_.session_.stop_body_if_answered(id_)) {
@@ -175,6 +176,7 @@ class Http2Streams::Stream final : public Responder,
     if (exchange_ == nullptr || std::exchange(is_streaming_, true)) return;
     if (status < 200) return reset();
     longest_pause_ms_ = exchange.longest_pause_ms();
+    all_.connection_.allow_pause(longest_pause_ms_);
     send_head(status, std::move(headers), !is_head_ && has_body(status));
   }
 
@@ -198,6 +200,10 @@ class Http2Streams::Stream final : public Responder,
   void report_own_error(int status) const override { all_.connection_.report_own_error(status); }
 
   void abort(const ExchangeImpl&) noexcept override {
+    if (exchange_ != nullptr && is_streaming_) {
+      is_broken_off_ = true;
+      return std::exchange(exchange_, nullptr)->mark_closed();
+    }
     if (exchange_ != nullptr && !contain("stream", [this] { reset(); })) all_.connection_.close();
   }
 
@@ -292,7 +298,8 @@ class Http2Streams::Stream final : public Responder,
   std::int64_t longest_pause_ms_ = 0;
   bool is_head_ = false;
   bool is_streaming_ = false;
-  bool is_complete_ = false;  // the whole answer is queued
+  bool is_complete_ = false;    // the whole answer is queued
+  bool is_broken_off_ = false;  // the stream is reset when the client has what was written
   bool is_forgotten_ = false;
   bool was_unread_ = false;  // output has been pending since the last check()
 };

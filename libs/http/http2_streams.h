@@ -23,6 +23,7 @@ class Http2Streams {
   // Resets the streams whose deadlines have passed. Returns false if the connection must be closed.
   bool check(std::int64_t now_ms, std::int64_t idle_timeout_ms);
   std::int64_t longest_pause_ms() const;  // see allow_pauses()
+  bool has_known_client() const { return streams_.size() > strangers_streams_; }
   void drain();
   void close() noexcept;  // tells all handlers that their client is gone
 

@@ -12,6 +12,7 @@
 
 #include "libs/common/base/clock.h"
 #include "libs/common/pki/pki.h"
+#include "libs/http/pauses.h"
 #include "libs/http/payer.h"
 #include "libs/http/test_peer.h"
 
@@ -88,8 +89,10 @@ struct Served {
       for (const auto& [name, value] : r.headers) seen += " " + name + "=" + value;
       return exchange->respond({200, {}, {Chunk::of(seen)}});
     }
+    if (r.path == "/log") allow_pauses(*exchange, 60'000);
     if (r.path != "/silent") exchange->begin(200, {});
-    if (r.path == "/broken") return;
+    if (r.path == "/log") exchange->write({Chunk::of(std::string(16 << 20, 'x'))});
+    if (r.path == "/broken") return (void)exchange->write({Chunk::literal("last ")});
     const std::lock_guard lock(mutex);
     kept.push_back(exchange);
   }
@@ -206,7 +209,7 @@ TEST_CASE("HTTP/2: a request that fails leaves the other streams of its connecti
                {head("GET", "/", {{"x", "a\r\nb: c"}}), "reset 1."},
                {head("GET", "/", {{"upgrade", "websocket"}}), "reset 1."}})
     CHECK_THAT(client.result(client.open(block)), Catch::StartsWith(start));
-  CHECK(client.result(client.get("/broken")).ends_with("reset 2."));
+  CHECK(client.result(client.get("/broken")) == "200 last reset 2.");
   CHECK(client.result(client.get("/large")).size() == (1 << 20) + 5);
   const auto kept = served.let_go();
   kept.at(0)->write({Chunk::literal("a"), Chunk::literal(""), Chunk::literal("b")});
@@ -311,6 +314,36 @@ TEST_CASE("HTTP/2: the server stops reading from a client that does not read the
   int megabytes = 0;
   while (megabytes < 200 && client.send(pings)) ++megabytes;
   CHECK(megabytes < 200);
+  CHECK(SSL_want_write(client.ssl));
+  for (const auto& exchange : served.let_go()) CHECK_FALSE(exchange->closed());
+}
+
+TEST_CASE("HTTP/2: uploads go on while the client does not read, and a log may pause") {
+  ServerOptions options;
+  options.write_stall_timeout_ms = 100;
+  Served served(options);
+  Client client(served);
+  client.get("/log");
+  std::this_thread::sleep_for(std::chrono::milliseconds(1'200));  // two checks of the deadlines
+  client.send(frame(NGHTTP2_DATA, kEnd, client.open(head("POST", "/silent"), kOpen), "body"));
+  std::vector<std::shared_ptr<Exchange>> kept;
+  for (int i = 0; i < 3'000 && kept.size() < 2; ++i) {
+    for (const auto& exchange : served.let_go()) kept.push_back(exchange);
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  REQUIRE(kept.size() == 2);
+  CHECK(kept[0]->queued_bytes() > 0);
+}
+
+TEST_CASE("HTTP/2: a refused request does not let strangers displace the watches of its connection") {
+  ServerOptions options;
+  options.max_connections = 4;
+  Served served(options);
+  Client client(served);
+  CHECK(client.start_of(client.get("/stream")) == "200 ");
+  CHECK(client.result(client.open(head("GET", "/refused", {}))) == "403 .");
+  const Client first(served), second(served), third(served);
+  CHECK(client.result(client.get("/")) == kEcho);
 }
 
 TEST_CASE("HTTP/2: a stranger pays for declared fields, and may send little before its first request") {

@@ -30,6 +30,10 @@ using tcp = boost::asio::ip::tcp;
 // connections are refused for at most this time.
 constexpr std::chrono::milliseconds kTakeOver{20};
 
+constexpr std::size_t kMostAbandoned = 1024;  // for each payer
+
+NamedPayer user_of_certificate(const Request& head) { return {head.peer.common_name, Rank::kUser}; }
+
 std::size_t places_for(const ServerOptions& options) {
   return std::min(options.max_connections, descriptors_for_connections(raise_descriptor_limit()));
 }
@@ -299,6 +303,18 @@ class ServerImpl final : public Server {
 };
 
 }  // namespace
+
+Shared::Shared(const ServerOptions& o, std::size_t most_connections, Handler handle, Gate judge,
+               PayerOf name_payer)
+    : options(o),
+      handler(std::move(handle)),
+      gate(std::move(judge)),
+      payer_of(name_payer ? std::move(name_payer) : user_of_certificate),
+      places(most_connections),
+      requests(o.max_request_bytes_held, o.max_request_bytes_held / 4, o.max_request_bytes_held / 32),
+      answers(o.max_answer_bytes_held, o.max_answer_bytes_held / 4, o.max_answer_bytes_held / 8),
+      unread(2 * o.max_answer_bytes_held, o.max_answer_bytes_held / 2, o.max_answer_bytes_held / 4),
+      abandoned(64 * kMostAbandoned, kMostAbandoned, kMostAbandoned / 16) {}
 
 Result<std::unique_ptr<Server>> serve(const ServerOptions& options, Handler handler, Gate gate) {
   return serve(options, std::move(handler), std::move(gate), nullptr);

@@ -1,6 +1,6 @@
 // Encodes answers in Kubernetes protobuf (protobuf.h describes the format). The input is compact JSON, as the
 // store has it. It is converted in one pass without building a document, so fields keep the order of the
-// text. Members that the schema lacks, or that have another type, are left out. Pure.
+// text. Members that the schema lacks are left out, and the types of values are not checked. Pure.
 #pragma once
 
 #include <cstddef>

@@ -154,11 +154,13 @@ std::optional<WebhookVerdict> consult_webhook(Surroundings& surroundings, const 
                                         verdict.error().message);
     // The error keeps the text of Kubernetes, because programs look for it.
     if (std::vector<std::string>* warnings = surroundings.context.warnings) {
-      warnings->push_back("webhook " + json::write(webhook.name()) +
-                          " blocks this request until its server works. To get past it, run `kubectl edit " +
-                          (webhook.is_mutating ? "mutating" : "validating") + "webhookconfiguration " +
-                          webhook.configuration.get_string_path({"metadata", "name"}) +
-                          "` and set failurePolicy to Ignore; no webhook can block that");
+      warnings->push_back(
+          "webhook " + json::write(webhook.name()) +
+          " blocks this request until its server works. If that prevents the repair, an administrator can "
+          "run `kubectl edit " +
+          (webhook.is_mutating ? "mutating" : "validating") + "webhookconfiguration " +
+          webhook.configuration.get_string_path({"metadata", "name"}) +
+          "` and set failurePolicy to Ignore. Requests then pass unchecked, so undo it afterwards");
     }
   }
   return failed;

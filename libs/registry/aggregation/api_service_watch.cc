@@ -118,7 +118,7 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
   const std::string group = spec.get_string("group");
   const json::Value* service = json::object_at(spec, "service");
   known.resources = nullptr;
-  known.has_openapi = false;
+  const bool had_openapi = std::exchange(known.has_openapi, false);
   if (service == nullptr) {
     known.condition = available(true, "Local", "Local APIServices are always available");
   } else if (!is_open_to_others(group)) {
@@ -133,7 +133,8 @@ void ApiServiceWatch::check(Known& known, std::stop_token stop) const {
     known.condition = available(true, "Passed", "all checks passed");
     known.resources = resources_for_discovery(*list, group, spec.get_string("version"));
     const Result<json::Value> index = read_document(*server, "/openapi/v3", stop);
-    known.has_openapi = index.ok() && index->find_path({"paths", path_of_version(spec)}) != nullptr;
+    known.has_openapi =
+        index.ok() ? index->find_path({"paths", path_of_version(spec)}) != nullptr : had_openapi;
   }
   const bool is_available = known.condition.get_string("status") == "True";
   known.due_ms = system_clock().now_ms() + (is_available ? kAvailableMs : kUnavailableMs);

@@ -37,7 +37,10 @@ bool is_too_large(const http::Headers& headers) {
   return headers.size() > 100 || bytes > 32 * 1024;
 }
 
-api::Status large_head() { return api::Status(502, "", "the answer of the backend has more than 100 headers, or more than 32 KiB of them"); }
+api::Status large_head() {
+  return api::Status(502, "",
+                     "the answer of the backend has more than 100 headers, or more than 32 KiB of them");
+}
 
 // The answer of the backend on its way to the client.
 class RelayedAnswer {

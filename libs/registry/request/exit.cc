@@ -49,6 +49,7 @@ void begin_stream(const CallPtr& call, std::string content_type) {
 }
 
 void begin_stream(const CallPtr& call, int code, http::Headers headers) {
+  add_warnings(call->warnings, headers);
   count(*call, code);
   call->exchange->begin(code, std::move(headers));
 }

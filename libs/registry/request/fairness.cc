@@ -113,7 +113,10 @@ std::size_t bytes_to_parse(const Call& call) {
     return as_stored && !streams ? 0 : stored_bytes(call, call.key());
   }
   if (verb == "list" || verb == "watch") {
-    if (!as_stored || (verb == "list" && reads_past(request))) return kUnknown;
+    // A watch limits its own time for converting objects, and informers open many watches at once.
+    const bool is_cheap = as_stored || (verb == "watch" && call.output.type == BodyType::kProtobuf &&
+                                        custom_kind(*call.resource) == nullptr);
+    if (!is_cheap || (verb == "list" && reads_past(request))) return kUnknown;
     if (request.query_value("labelSelector").empty() && request.query_value("fieldSelector").empty())
       return verb == "list" && lists_many(call) ? kUnknown : 0;
     const std::string key = only_key(call);

@@ -18,6 +18,7 @@ constexpr std::int64_t kLeastMemoryBytes = 32 << 20;           // runc needs abo
 constexpr std::int64_t kFreeCpuUs = 2'000'000;                 // runc needs about 20 ms
 constexpr std::int64_t kNoLimitAbove = std::int64_t{1} << 62;  // how cgroup v1 shows "no limit"
 
+// Returns 0 for a missing file. A controller is in cgroup v1 or in v2, so the two readings can be added.
 std::int64_t number_in(const std::string& file) {
   const std::string text = read_file(file).value_or("");
   const std::string_view line = std::string_view(text).substr(0, text.find('\n'));
@@ -69,7 +70,7 @@ Result<void> start_within_limits(Runtime& runtime, const std::string& id, const 
     });
   });
   Result<void> started = runtime.start(id);
-  if (started.ok() || !killed) return started;
+  if (!killed) return started;
   return make_error(ErrorCode::kResourceExhausted,
                     "preparing the container took more than its memory limit, or more than 2 s of processor "
                     "time: use fewer volumeMounts, or shorter mount paths");

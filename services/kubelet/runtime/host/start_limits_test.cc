@@ -17,6 +17,7 @@ TEST_CASE("a start exceeds only limits that the container wants and that runc ha
   using Files = std::map<std::string, std::string>;
   for (const auto& [files, exceeds] : std::vector<std::pair<Files, bool>>{
            {{}, false},
+           {{{v1 + "usage_in_bytes", "40000000"}, {v1 + "limit_in_bytes", "50000000"}}, false},
            {{{v1 + "usage_in_bytes", "40000000"}, {v1 + "limit_in_bytes", none}}, true},
            {{{v1 + "usage_in_bytes", "20000000"}, {v1 + "limit_in_bytes", none}}, false},
            {{{usage, "3000000000"}, {"cpu/coxswain/a/cpu.cfs_quota_us", "-1"}}, true},
@@ -33,6 +34,7 @@ TEST_CASE("a start exceeds only limits that the container wants and that runc ha
     }
     CHECK(start_exceeds_limits("a", {.cpu_quota_us = 5000, .memory_bytes = 10 << 20}, mount) == exceeds);
     CHECK_FALSE(start_exceeds_limits("a", {}, mount));
+    CHECK_FALSE(start_exceeds_limits("a", {.memory_bytes = 64 << 20}, mount));
     std::filesystem::remove_all(mount);
   }
 }
